@@ -51,6 +51,18 @@ pub const TICKETS_MAX: usize = 1 << 16;
 pub const WORLD_QUEUE_MAX: usize = 1 << 20;
 /// Trace events kept for drawing; later ones still count into the trace hash.
 pub const TRACE_EVENTS_MAX: usize = 1 << 18;
+/// Frames of a film.
+pub const FILM_FRAMES_MAX: usize = 1 << 14;
+/// Keys that a film follows.
+pub const FILM_KEYS_MAX: usize = 8;
+/// Requests in one take of a film.
+pub const TAKE_CALLS_MAX: usize = 12;
+/// Messages of one kind in one take of a film; and as many syncs, and notes.
+pub const TAKE_ALIKE_MAX: usize = 36;
+/// Changes of nodes in one take of a film; at its end every node is looked at once more.
+pub const TAKE_SIGHTS_MAX: usize = 256;
+/// Faults and requests that wait for their time.
+pub const PLANNED_MAX: usize = 1 << 10;
 /// Keys named in one repair message.
 pub const REPAIR_KEYS_MAX: usize = 1 << 10;
 /// Cells sent in one repair message, bytes; a cell that is larger goes alone.
@@ -75,9 +87,9 @@ pub const LOAD_OPERATIONS_MAX: u64 = 1_000_000;
 /// Keys sampled for one movement or balance figure.
 pub const SAMPLE_KEYS_MAX: u64 = 1_000_000;
 /// A memtable's configured size, bytes.
-pub const MEMTABLE_BYTES_MAX: usize = 1 << 32;
+pub const MEMTABLE_BYTES_MAX: usize = 2_usize.saturating_pow(32);
 /// A block cache's configured size, bytes.
-pub const CACHE_BYTES_MAX: usize = 1 << 40;
+pub const CACHE_BYTES_MAX: usize = 2_usize.saturating_pow(40);
 /// Snapshots that a store keeps at a time.
 pub const SNAPSHOTS_MAX: usize = 1 << 16;
 /// Changes that a register remembers, so that each takes effect once.

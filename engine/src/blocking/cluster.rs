@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use super::config::ClusterConfig;
 use super::journal::Journal;
+use super::planned::{self, PlannedActs};
 use super::policy::Conflict;
 use super::sessions::Sessions;
 use super::tickets::Tickets;
@@ -58,6 +59,7 @@ pub struct Cluster {
     pub(super) spoiled: BTreeSet<NodeId>,
     pub(super) tickets: Tickets,
     pub(super) journal: Journal,
+    pub(super) planned: PlannedActs,
 }
 
 impl Cluster {
@@ -176,6 +178,7 @@ impl Cluster {
             spoiled: BTreeSet::new(),
             tickets: Tickets::default(),
             journal: Journal::default(),
+            planned: PlannedActs::default(),
         }
     }
 
@@ -253,7 +256,7 @@ impl Cluster {
     pub fn run_for(&mut self, span: Duration) -> Result<()> {
         Self::check_run(span)?;
         let from = self.now();
-        let ran = self.world.run_until(from.after(span));
+        let ran = planned::run_until(self, from.after(span));
         // What was broken off has run for a while.
         self.journal.note_run(self.now().since(from));
         ran?;
@@ -277,7 +280,7 @@ impl Cluster {
     /// [`Error::Overloaded`] when that does not come about.
     pub fn settle(&mut self) -> Result<()> {
         self.journal.note_line(|| "settle".to_owned());
-        self.world.settle()?;
+        planned::settle(self)?;
         self.collect();
         Ok(())
     }
@@ -382,6 +385,10 @@ impl Cluster {
     /// Puts a remark into the trace, for the reader of its picture.
     pub fn note(&mut self, text: &str) {
         self.world.note(text);
+    }
+
+    pub(crate) fn world_mut(&mut self) -> &mut World {
+        &mut self.world
     }
 
     /// The world under the cluster, to look into.

@@ -3,8 +3,9 @@
 use core::time::Duration;
 
 use super::cluster::Cluster;
+use crate::base::time::{Mono, clock};
 use crate::sim::{ClockFault, DiskFault, FaultCounts, LinkConfig, NetworkConfig};
-use crate::{NodeId, Result};
+use crate::{Error, NodeId, Result};
 
 impl Cluster {
     /// Stops a node at once; what its disk had not synced may be torn.
@@ -159,6 +160,22 @@ impl Cluster {
             self.lost.insert(node, self.world.now());
         }
         Ok(())
+    }
+
+    /// Has something done at a time to come, which must let no time pass. Where it fails, so does the call that lets
+    /// time run then.
+    pub(crate) fn plan_at(
+        &mut self,
+        at: Mono,
+        act: impl FnOnce(&mut Self) -> Result<()> + Send + Sync + 'static,
+    ) -> Result<()> {
+        if at < self.now() {
+            let (at, now) = (clock(at), clock(self.now()));
+            return Err(Error::invalid(format!(
+                "{at} has passed, it is {now}: plan it in an earlier line"
+            )));
+        }
+        self.planned.add(at, Box::new(act))
     }
 
     /// How often each kind of fault has struck.

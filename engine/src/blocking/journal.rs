@@ -78,6 +78,11 @@ impl Journal {
     /// From now on all stands here as this line, until it [ends](Self::end_line).
     pub(crate) fn begin_line(&mut self, line: impl FnOnce() -> String) {
         self.note_line(line);
+        self.begin_unnoted();
+    }
+
+    /// The same for what stands here already.
+    pub(super) fn begin_unnoted(&mut self) {
         self.within += 1;
     }
 

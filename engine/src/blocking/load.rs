@@ -159,7 +159,7 @@ impl LoadPlan {
         };
         for turn in 0..self.operations {
             let at = begin.after(Duration::from_nanos(turn * 1_000_000_000 / rate));
-            cluster.world.run_until(at.max(cluster.now()))?;
+            super::planned::run_until(cluster, at.max(cluster.now()))?;
             match client.start(cluster, self).0 {
                 Ok(ticket) => tickets.push_back(ticket),
                 Err(Error::Closed) => return Err(Error::Closed),

@@ -11,6 +11,7 @@ mod lease;
 mod load;
 mod look;
 mod options;
+mod planned;
 mod policy;
 mod request_text;
 mod requests;

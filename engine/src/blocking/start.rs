@@ -184,14 +184,20 @@ impl Cluster {
             if !self.tickets.open.contains_key(&ticket) {
                 return Err(Error::invalid("this request was waited for already"));
             }
-            let stepped = self.world.step();
+            let stepped = super::planned::step(self);
             if let Err(error) = &stepped
                 && *error != Error::Closed
-                && let Some(open) = self.tickets.open.get_mut(&ticket)
             {
-                open.given_up = true;
+                self.give_up(ticket);
             }
             assert!(stepped?, "an open request always has its deadline to come");
+        }
+    }
+
+    /// Nobody will wait for this request.
+    pub(crate) fn give_up(&mut self, ticket: Ticket) {
+        if let Some(open) = self.tickets.open.get_mut(&ticket) {
+            open.given_up = true;
         }
     }
 

@@ -58,6 +58,7 @@ fn ring_picture(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
     let mut svg = Svg::new();
     let heading = heading(ring);
     svg.text("kv-head", at(20.0, 30.0), Anchor::Start, &heading);
+    svg.end_panel();
 
     band(&mut svg, ring);
     token_labels(&mut svg, ring);
@@ -85,6 +86,7 @@ fn ring_picture(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
             );
         }
     }
+    svg.end_panel();
 
     let mut y = draw_legend(
         &mut svg,
@@ -118,6 +120,7 @@ fn ring_picture(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
     if let Some(walk) = &walk {
         y = glyphs(&mut svg, walk, y);
     }
+    svg.end_panel();
     let height = (CENTRE.y + RADIUS + 74.0).max(y + 24.0);
     svg.finish(WIDTH, height, &heading, &description)
 }

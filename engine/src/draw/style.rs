@@ -12,9 +12,10 @@ const DARK: &str = "--kv-ink:#e4e9ee;--kv-soft:#a0acb9;--kv-hair:#47525e;--kv-pa
 --kv-msg:#6cbcf2;--kv-lost:#ff9a62;--kv-client:#d9a6e6;--kv-disk:#4fd3a8;--kv-shade:#ffffff14;\
 --kv-0:#4aa3df;--kv-1:#f2b33d;--kv-2:#2fc595;--kv-3:#ec93c3;--kv-4:#f57f45;--kv-5:#a6dcfb;--kv-6:#b193ea;--kv-7:#d3cf6b";
 
-/// The page's own theme, where it names one, wins over what the system prefers: two classes outweigh one.
+/// The page's own theme, where it names one, wins over what the system prefers: two classes outweigh one. Without scripts
+/// mdBook calls every page light, and follows the system.
 const LIGHT_PAGES: &str =
-    "html.light .kv-pic,html.rust .kv-pic,body[data-jp-theme-light=true] .kv-pic";
+    "html.js.light .kv-pic,html.rust .kv-pic,body[data-jp-theme-light=true] .kv-pic";
 const DARK_PAGES: &str =
     "html.navy .kv-pic,html.coal .kv-pic,html.ayu .kv-pic,body[data-jp-theme-light=false] .kv-pic";
 

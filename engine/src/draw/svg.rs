@@ -71,6 +71,14 @@ impl Svg {
         self.body.push('\n');
     }
 
+    /// Makes a group of what was drawn since the last one: a narrow page puts these below each other.
+    pub(super) fn end_panel(&mut self) {
+        const END: &str = "</g>\n";
+        let start = self.body.rfind(END).map_or(0, |at| at + END.len());
+        self.body.insert_str(start, "<g class=\"kv-panel\">\n");
+        self.body.push_str(END);
+    }
+
     pub(super) fn line(&mut self, class: &str, from: Point, to: Point) {
         let (x1, y1) = (number(from.x), number(from.y));
         let (x2, y2) = (number(to.x), number(to.y));

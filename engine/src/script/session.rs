@@ -12,7 +12,7 @@ use super::send::{SentRequest, Shows, send};
 use super::syntax::{ScriptLine, SourcePlace, line, written};
 use super::variables::{Variables, room};
 use super::{RunOptions, ScriptError, Step};
-use crate::base::limits::SCRIPT_NAMES_MAX;
+use crate::base::limits::{FILM_KEYS_MAX, SCRIPT_NAMES_MAX};
 use crate::blocking::{Cluster, ClusterConfig, Conflict, GetOptions, Read};
 use crate::{Code, Error, Result};
 
@@ -35,6 +35,9 @@ pub struct Session {
     started: BTreeMap<String, UnderWay>,
     variables: Variables,
     leases: Leases,
+    is_filmed: bool,
+    /// The filmed cluster whose place another has taken.
+    replaced: Option<Cluster>,
 }
 
 /// What was sent by `start`.
@@ -55,7 +58,23 @@ impl Session {
             started: BTreeMap::new(),
             variables: Variables::default(),
             leases: Leases::default(),
+            is_filmed: false,
+            replaced: None,
         }
+    }
+
+    /// A session whose clusters have a [film](crate::sim::trace::Trace::film), each line a take of its number.
+    #[must_use]
+    pub fn filmed(options: &RunOptions) -> Self {
+        Self {
+            is_filmed: true,
+            ..Self::new(options)
+        }
+    }
+
+    /// The filmed cluster that the last `cluster` line has put an end to.
+    pub fn take_replaced(&mut self) -> Option<Cluster> {
+        self.replaced.take()
     }
 
     /// A session on a cluster that others ask, too.
@@ -118,6 +137,15 @@ impl Session {
         if let Some(cluster) = &mut self.cluster {
             cluster.journal_mut().begin_line(|| source);
         }
+        let is_take = self.is_filmed && !matches!(parsed, Instruction::Cluster(_));
+        if is_take && let Ok(cluster) = self.ready() {
+            // The keys of a load would leave no room for those that lines name.
+            let keys_max = match parsed {
+                Instruction::Load(_) => 1,
+                _ => FILM_KEYS_MAX,
+            };
+            cluster.world_mut().begin_take(line_number, keys_max);
+        }
         let expects = matches!(parsed, Instruction::Expect(_));
         let result = match line.start {
             Some(name) => self.start(name, parsed),
@@ -125,6 +153,9 @@ impl Session {
         };
         if let Some(cluster) = &mut self.cluster {
             cluster.journal_mut().end_line();
+            if is_take {
+                cluster.world_mut().end_take();
+            }
         }
         let printed = result.unwrap_or_else(|error| Printed {
             // What could not be looked at was not seen to hold.
@@ -189,7 +220,7 @@ impl Session {
         let RunOptions { parts, stop, .. } = self.options.clone();
         let mut cluster = Cluster::with_parts(config, parts, stop)?;
         cluster.keep_trace(self.options.keep);
-        self.cluster = Some(cluster);
+        self.replaced = self.cluster.replace(cluster).filter(|_| self.is_filmed);
         self.started.clear();
         self.variables.clear();
         self.leases.clear();

@@ -205,6 +205,8 @@ pub const VERBS: &[Verb] = &[
         "keeps messages from the first to the second back",
     ),
     verb("release n1 n2", "lets held messages go, in order"),
+    verb("drop m12", "loses one message that is under way"),
+    verb("delay m12 50ms", "lets one message arrive so much later"),
     verb(
         "link n1 n2 delay=50ms loss=10%",
         "changes one link, both ways; delay also 1ms..5ms, exp:1ms..5ms, tail:1ms..1s",
@@ -255,6 +257,10 @@ pub const VERBS: &[Verb] = &[
     )
     .options(&["timeout"])
     .links(VIA),
+    verb(
+        "at 4ms heal",
+        "plans a fault or a request for that time of the cluster",
+    ),
     verb("run 10s", "lets virtual time pass"),
     verb("settle", "runs until no request is in flight"),
     verb(

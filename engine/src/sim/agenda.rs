@@ -142,6 +142,18 @@ impl<T> Agenda<T> {
         }
     }
 
+    /// Takes out what is to come and is `wanted`, each with its time, in the order in which it would have happened.
+    pub(super) fn take_out(&mut self, wanted: impl Fn(&T) -> bool) -> Vec<(Mono, T)> {
+        let mut taken = Vec::new();
+        for Reverse((at, number, slot)) in &self.entries {
+            let due = self.dues[slot.0 as usize].take_if(|due| wanted(due));
+            taken.extend(due.map(|due| (*at, *number, due)));
+        }
+        self.called_off += taken.len();
+        taken.sort_by_key(|(at, number, _)| (*at, *number));
+        taken.into_iter().map(|(at, _, due)| (at, due)).collect()
+    }
+
     fn rebuild(&mut self) {
         let Self {
             entries,

@@ -1,14 +1,17 @@
 //! Messages under way, and what waits for a paused node.
 
+use core::time::Duration;
+
 use super::agenda::{Arrival, SimEvent};
+use super::camera;
 use super::counts::FaultKind;
 use super::network::HeldMessage;
 use super::trace::{EventKind, MessageId, MessagePurpose};
 use super::world::World;
-use crate::NodeId;
 use crate::base::limits::{PAUSED_INPUTS_MAX, WORLD_QUEUE_MAX};
 use crate::base::time::Mono;
 use crate::node::{Input, Message};
+use crate::{Error, NodeId, Result};
 
 impl World {
     /// Lets something happen now. What comes for a paused node waits.
@@ -54,6 +57,9 @@ impl World {
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, epoch: u64, body: Message) {
         let message = MessageId(self.message_next);
         self.message_next += 1;
+        if self.trace.film().is_some() {
+            camera::send(self, message, from, &body);
+        }
         let purpose = if body.is_upkeep() {
             MessagePurpose::Upkeep
         } else {
@@ -89,6 +95,43 @@ impl World {
             arrival = self.send_copy(arrival, copy_ns);
         }
         self.let_fly(flight.takes_ns, arrival);
+    }
+
+    /// Loses a message that is under way, and its copy.
+    ///
+    /// # Errors
+    /// [`Error::InvalidArgument`] when it is not under way.
+    pub fn drop_message(&mut self, message: MessageId) -> Result<()> {
+        for (_, due) in self.intercept(message)? {
+            if let SimEvent::Arrive(arrival) = due {
+                self.lose(&arrival, FaultKind::Loss);
+            }
+        }
+        Ok(())
+    }
+
+    /// Lets a message that is under way arrive so much later.
+    ///
+    /// # Errors
+    /// As [`World::drop_message`].
+    pub fn delay_message(&mut self, message: MessageId, by: Duration) -> Result<()> {
+        for (at, due) in self.intercept(message)? {
+            self.counts.one(FaultKind::Hold);
+            self.agenda.push(at.after(by), due);
+        }
+        Ok(())
+    }
+
+    fn intercept(&mut self, message: MessageId) -> Result<Vec<(Mono, SimEvent)>> {
+        let is_it = |due: &SimEvent| matches!(due, SimEvent::Arrive(it) if it.message == message);
+        let taken = self.agenda.take_out(is_it);
+        if taken.is_empty() {
+            return Err(Error::invalid(format!(
+                "m{} is not under way; the player names the messages that are",
+                message.0
+            )));
+        }
+        Ok(taken)
     }
 
     fn send_copy(&mut self, arrival: Arrival, takes_ns: u64) -> Arrival {

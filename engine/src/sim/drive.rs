@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::agenda::SimEvent;
+use super::camera;
 use super::host::{Applied, DiskEffect, DiskWork, Host, Life};
 use super::parts::{DetectorStart, WholeStart};
 use super::timers::Timers;
@@ -242,6 +243,21 @@ impl World {
             self.notice_epoch(id);
         }
         self.out = out;
+        if self.trace.film().is_some() {
+            camera::look_at(self, id);
+        }
+    }
+
+    /// Films what follows, and follows the keys of its requests until there are `keys_max`.
+    pub(crate) fn begin_take(&mut self, number: usize, keys_max: usize) {
+        self.trace
+            .start_film()
+            .begin_take(self.now, number, keys_max);
+    }
+
+    pub(crate) fn end_take(&mut self) {
+        self.trace.start_film().end_take(self.now);
+        camera::look_at_all(self);
     }
 
     fn carry_out(&mut self, from: NodeId, out: &mut Outbox) {
@@ -343,6 +359,11 @@ impl World {
             && let Some(error) = host.upkeep(changes, &mut self.counts)
         {
             self.note(&format!("{id}: upkeep of its disk: {error}"));
+        }
+        if changes > 0
+            && let Some(film) = self.trace.film_mut()
+        {
+            film.note_change(id);
         }
         for Applied { op, result, disk } in batch.drain(..) {
             let result = match (&synced, disk) {

@@ -8,6 +8,7 @@
 //! | fault | calls | seen in |
 //! |---|---|---|
 //! | messages lost, doubled, late, out of order | [`World::network`], [`World::link`] | [`NetworkConfig`], [`LinkConfig`], [`Delay`] |
+//! | one message lost, or late | [`World::drop_message`], [`World::delay_message`] | |
 //! | links held | [`World::hold`], [`World::release`] | |
 //! | nodes cut off | [`World::partition`], [`World::oneway`], [`World::isolate`], [`World::bridge`], [`World::heal`] | |
 //! | nodes stopped | [`World::kill`], [`World::restart`], [`World::pause`], [`World::wipe`] | |
@@ -19,6 +20,7 @@
 //! Nodes that are not the engine's, such as a learner's own, talk over a [`Post`]: the same network alone.
 
 mod agenda;
+mod camera;
 mod clock;
 mod counts;
 mod cuts;

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::agenda::{Agenda, SimEvent};
+use super::camera;
 use super::counts::FaultCounts;
 use super::drive::{asked_digest, told_digest};
 use super::epochs::Epochs;
@@ -273,6 +274,7 @@ impl World {
             render,
         };
         self.outstanding.insert(id, outstanding);
+        camera::call(self, id, &request);
         let text = match self.trace.keeps() {
             true => text(&request),
             false => String::new(),
@@ -313,6 +315,15 @@ impl World {
         self.now = at;
         self.happen(due);
         Ok(true)
+    }
+
+    /// When the next thing happens.
+    pub(crate) fn next_at(&mut self) -> Option<Mono> {
+        self.agenda.next_at()
+    }
+
+    pub(crate) fn is_settled(&self) -> bool {
+        self.unsettled == 0 && self.outstanding.is_empty()
     }
 
     /// Whether there is virtual time left up to `until`.
@@ -356,7 +367,7 @@ impl World {
     /// [`Error::Closed`] when the world was stopped on the way.
     pub fn settle(&mut self) -> Result<()> {
         let until = self.now.after(SETTLE_MAX);
-        while self.unsettled > 0 || !self.outstanding.is_empty() {
+        while !self.is_settled() {
             if self.now > until || !self.step()? {
                 return Err(Error::Overloaded {
                     detail: format!("not settled after {SETTLE_MAX:?}"),

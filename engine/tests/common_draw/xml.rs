@@ -22,7 +22,7 @@ pub fn assert_clean(svg: &str) {
         };
         let (name, attributes) = tag.split_once(' ').unwrap_or((tag, ""));
         let allowed = [
-            "svg", "title", "desc", "style", "line", "rect", "circle", "path", "text",
+            "svg", "title", "desc", "style", "g", "line", "rect", "circle", "path", "text",
         ];
         assert!(allowed.contains(&name), "<{name}> in a picture");
         assert_attributes(attributes);

@@ -48,8 +48,8 @@ impl SpacetimePainter<'_> {
             Some((index, FlightEnd::Arrived)) => (1.0, heights[index]),
             Some((index, FlightEnd::Lost(why))) => {
                 let part = match why {
-                    Lost::Down | Lost::Full => 0.9,
-                    Lost::Network => 0.5,
+                    Lost::Down | Lost::Full => self.last_gap(flight).max(0.9),
+                    Lost::Network => self.last_gap(flight),
                     Lost::Partition => self.wall(flight, index),
                 };
                 (part, heights[index].max(tail_y + FALL_LOST))
@@ -80,7 +80,15 @@ impl SpacetimePainter<'_> {
             (x - tail) / (target - tail)
         });
         let on_the_way = parts.filter(|part| (0.0..1.0).contains(part));
-        on_the_way.min_by(f64::total_cmp).unwrap_or(0.5)
+        on_the_way
+            .min_by(f64::total_cmp)
+            .unwrap_or_else(|| self.last_gap(flight))
+    }
+
+    /// Between the receiver's line and the one before it: half of the way may be the line of a third node.
+    fn last_gap(&self, flight: &MessageFlight<'_>) -> f64 {
+        let distance = (self.layout.x(flight.to) - self.layout.x(flight.from)).abs();
+        1.0 - 0.5 / (distance / self.layout.column_step).max(1.0)
     }
 
     fn arrow(&mut self, flight: &MessageFlight<'_>, way: &MessageWay) {

@@ -323,11 +323,20 @@ impl SpacetimePainter<'_> {
         self.svg
             .text("kv-small kv-soft", at(x, 46.0), Anchor::End, "time");
         let mut shown = None;
+        let is_answer =
+            |index: &usize| matches!(self.story.events[*index].what, EventKind::Answer { .. });
+        let answers = (0..self.story.events.len()).filter(is_answer);
+        let answers: Vec<f64> = answers
+            .map(|index| self.layout.heights[index] + 4.0)
+            .collect();
         for (index, event) in self.story.events.iter().enumerate() {
             let caption = self.layout.captions.contains_key(&index);
             let note = matches!(event.what, EventKind::Note { .. });
             let y = self.layout.heights[index] + if caption { 14.0 } else { 4.0 };
-            if note || y < free || shown == Some(event.at) {
+            // When a client was answered matters most: what would take its room gives way.
+            let crowds = |answer: &f64| y < *answer && *answer < y + TIME_STEP;
+            let gives_way = !is_answer(&index) && answers.iter().any(crowds);
+            if note || gives_way || y < free || shown == Some(event.at) {
                 continue;
             }
             self.svg.text(

@@ -62,7 +62,7 @@ impl<'a> Story<'a> {
         let end = options.to.unwrap_or(Mono(u64::MAX));
         let mut drawn = Drawn::default();
         for (index, event) in trace.events().iter().enumerate() {
-            if said_again(event, trace.events().get(index + 1)) {
+            if needs_no_caption(event, trace.events().get(index + 1)) {
                 continue;
             }
             if event.at < start {
@@ -236,11 +236,14 @@ fn shown(purpose: MessagePurpose, options: &SpacetimeOptions) -> bool {
     options.upkeep || purpose == MessagePurpose::Request
 }
 
-/// True for a scenario's line that the event right after it says by itself: a caption is enough.
-fn said_again(event: &TraceEvent, next: Option<&TraceEvent>) -> bool {
+/// True for a scenario's line that the event right after it says by itself, and for a check that held.
+fn needs_no_caption(event: &TraceEvent, next: Option<&TraceEvent>) -> bool {
     let EventKind::Note { text } = &event.what else {
         return false;
     };
+    if text.starts_with("expect ") {
+        return true;
+    }
     let verb = match next.map(|next| &next.what) {
         Some(EventKind::Partition { .. }) => "partition",
         Some(EventKind::Oneway { .. }) => "oneway",

@@ -16,6 +16,17 @@ pub struct Ballot {
     pub life: u32,
 }
 
+/// `3.n1`: the round, and whose it is; in a later life of that node `3.n1.2`.
+impl core::fmt::Display for Ballot {
+    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+        match (self.is_none(), self.life) {
+            (true, _) => f.write_str("nothing"),
+            (false, 1) => write!(f, "{}.{}", self.round, self.proposer()),
+            (false, life) => write!(f, "{}.{}.{life}", self.round, self.proposer()),
+        }
+    }
+}
+
 impl Ballot {
     /// Before every proposal.
     pub const NONE: Self = Self {

@@ -4,6 +4,7 @@ use super::super::values::{duration, name, share, span_range};
 use super::words::{LineWords, Parsed, one_of};
 use super::{ClusterAct, done};
 use crate::blocking::Cluster;
+use crate::sim::trace::MessageId;
 use crate::sim::{ClockFault, Delay, DiskFault, LinkConfig};
 use crate::{NodeId, Result};
 
@@ -35,6 +36,17 @@ pub(super) fn fault(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
         "heal" => done(Cluster::heal),
         "hold" => between(words, Cluster::hold)?,
         "release" => between(words, Cluster::release)?,
+        "drop" => {
+            let message = words.read("a message", message)?;
+            done(move |cluster| cluster.world_mut().drop_message(message))
+        }
+        "delay" => {
+            let (message, by) = (
+                words.read("a message", message)?,
+                words.read("a time", duration)?,
+            );
+            done(move |cluster| cluster.world_mut().delay_message(message, by))
+        }
         "link" => {
             let ((from, to), config) = (words.link()?, link(words)?);
             done(move |cluster| {
@@ -78,6 +90,16 @@ fn between(
 ) -> Parsed<ClusterAct> {
     let (from, to) = words.link()?;
     Ok(done(move |cluster| strike(cluster, from, to)))
+}
+
+/// `m12`.
+fn message(text: &str) -> core::result::Result<MessageId, String> {
+    let number = text
+        .strip_prefix('m')
+        .and_then(|number| number.parse().ok());
+    number
+        .map(MessageId)
+        .ok_or_else(|| format!("'{text}' is no message: write it like m12"))
 }
 
 fn link(words: &LineWords<'_>) -> Parsed<LinkConfig> {

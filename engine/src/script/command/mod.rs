@@ -1,5 +1,6 @@
 //! From a line to what it does: each verb's words and settings, checked before anything runs.
 
+mod at;
 mod cluster;
 mod condition;
 mod expect;
@@ -61,7 +62,8 @@ pub(super) fn command(place: SourcePlace<'_>, line: &ScriptLine) -> Parsed<Instr
     let Some(verb) = verbs::find(&name) else {
         return Err(place.error(line.verb.column, unknown("verb", &name, &verbs::names())));
     };
-    for setting in &line.settings {
+    // Those of `at` belong to what it plans.
+    for setting in line.settings.iter().filter(|_| name != "at") {
         if !verb.options.contains(&setting.name.as_str()) {
             let message = if verb.options.is_empty() {
                 format!("'{name}' takes no settings; write: {}", verb.usage)
@@ -122,6 +124,7 @@ fn parse(words: &mut LineWords<'_>) -> Parsed<Instruction> {
 
 fn act(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     Ok(match words.verb.name {
+        "at" => at::at(words)?,
         "table" => cluster::table(words)?,
         "plan" => members::plan(words)?,
         "settle" => done(Cluster::settle),

@@ -119,8 +119,8 @@ fn register(cluster: &Cluster, key: &[u8], table: Option<&str>) -> Result<String
         rows.push(format!(
             "{:<4} promised {:<8} accepted {:<8} {:<6} version {:<4} {}",
             node.to_string(),
-            ballot(acceptor.promised),
-            ballot(acceptor.accepted),
+            acceptor.promised.to_string(),
+            acceptor.accepted.to_string(),
             match is_chosen(acceptor.accepted) {
                 true => "chosen",
                 false => "",
@@ -130,15 +130,6 @@ fn register(cluster: &Cluster, key: &[u8], table: Option<&str>) -> Result<String
         ));
     }
     Ok(rows.join("\n"))
-}
-
-/// `3.n1`: the round, and whose it is; in a later life of that node `3.n1.2`.
-fn ballot(ballot: Ballot) -> String {
-    match (ballot.is_none(), ballot.life) {
-        (true, _) => "nothing".to_owned(),
-        (false, 1) => format!("{}.{}", ballot.round, ballot.proposer()),
-        (false, life) => format!("{}.{}.{life}", ballot.round, ballot.proposer()),
-    }
 }
 
 fn balance(cluster: &Cluster, keys: u64) -> Result<String> {

@@ -82,6 +82,9 @@ const WORK: &[&str] = &[
     "bridge n3 n1 n2 | n4 n5 -> ok",
     "partition n1 | n2 n3 n4 n5\nheal\nput k v via n1 write=all -> ok\nheal -> ok",
     "hold n1 n2 -> ok",
+    "cluster detector=off\nstart r: get k\ndrop m0 -> ok",
+    "cluster detector=off\nstart r: get k\ndelay m0 1s -> ok",
+    "at 1ms partition n1 | n2\nat 1ms put k v write=1 -> ok",
     "hold n1 n2\nrelease n1 n2 -> ok",
     "link n1 n2 delay=50ms loss=10% duplicate=1% reorder=5% -> ok",
     "link n1 n2 delay=exp:1ms..5ms -> ok",
@@ -145,6 +148,11 @@ get k read=any !! read=any: a hint answers no read; take one
 get k ttl=1s !! no setting of 'get' 'ttl'
 delete k v !! 'v' has no place here; write: delete K
 cluster conflict=orset; incr k !! kind orset takes insert and remove, not add
+drop m99 !! m99 is not under way
+delay 3 1s !! '3' is no message: write it like m12
+at 1ms run 1s !! only a fault, or a request for one key
+run 1s; at 1ms heal !! has passed
+at 1ms restart n1; run 1s !! n1 is up already
 join n2 !! n2 is a member already
 leave n9 !! n9 is no member
 cluster nodes=3; leave n2 !! 2 members cannot keep 3 copies

@@ -6,6 +6,7 @@
 //! into being where it is looked at.
 
 mod encode;
+mod film;
 mod text;
 mod what;
 
@@ -14,6 +15,7 @@ use crate::base::id::NodeId;
 use crate::base::limits::TRACE_EVENTS_MAX;
 use crate::base::time::{Mono, clock};
 
+pub use film::{Cargo, Film, FilmFrame, NodeSight, ShownVersion};
 pub use what::{EventKind, Lost, MessageId, MessagePurpose, TraceEvent};
 
 /// Whether a trace keeps its events. Its hash and its count are the same either way.
@@ -35,6 +37,7 @@ pub struct Trace {
     count: u64,
     hash: u64,
     bytes: Vec<u8>,
+    film: Option<Box<Film>>,
 }
 
 impl Trace {
@@ -48,6 +51,7 @@ impl Trace {
             count: 0,
             hash: 0,
             bytes: Vec::new(),
+            film: None,
         }
     }
 
@@ -80,6 +84,24 @@ impl Trace {
     /// Whether the next event will be kept: a text that only pictures show need not be made otherwise.
     #[must_use]
     pub fn keeps(&self) -> bool {
+        self.has_room() || self.film.is_some()
+    }
+
+    /// What was filmed, where a take was begun.
+    #[must_use]
+    pub fn film(&self) -> Option<&Film> {
+        self.film.as_deref()
+    }
+
+    pub(super) fn film_mut(&mut self) -> Option<&mut Film> {
+        self.film.as_deref_mut()
+    }
+
+    pub(super) fn start_film(&mut self) -> &mut Film {
+        self.film.get_or_insert_default()
+    }
+
+    fn has_room(&self) -> bool {
         self.keep == TraceKeep::All && self.events.len() < TRACE_EVENTS_MAX
     }
 
@@ -137,7 +159,10 @@ impl Trace {
         encode::event(at, &what, &mut self.bytes);
         self.hash = hash64_with(self.hash, &self.bytes);
         self.count += 1;
-        if self.keeps() {
+        if let Some(film) = &mut self.film {
+            film.event(at, &what);
+        }
+        if self.has_room() {
             self.events.push(TraceEvent { at, what });
         }
     }

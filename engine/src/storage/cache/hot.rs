@@ -24,7 +24,8 @@ use std::sync::{Arc, Weak};
 
 use arc_swap::{ArcSwapOption, Guard};
 
-/// What each block of an open table takes, whether it is cached or not.
+/// What each block of an open table takes, whether it is cached or not. A machine of 32 bits counts as much, so
+/// that its cache holds the same.
 pub(crate) const HOT_SLOT_BYTES: usize = 16;
 
 #[derive(Debug)]
@@ -43,7 +44,7 @@ pub(crate) struct HotSlots<B> {
 impl<B> HotSlots<B> {
     /// For blocks 0 to `count - 1`, none of them hot.
     pub(crate) fn new(count: usize) -> Self {
-        const { assert!(size_of::<HotSlot<B>>() == HOT_SLOT_BYTES) };
+        const { assert!(size_of::<HotSlot<B>>() <= HOT_SLOT_BYTES) };
         let empty = || HotSlot {
             block: ArcSwapOption::empty(),
             touched: AtomicBool::new(false),

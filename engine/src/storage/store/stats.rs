@@ -2,6 +2,7 @@
 
 use super::Store;
 use crate::storage::cache::BlockCacheStats;
+use crate::storage::describe::TableMeta;
 use crate::storage::entry::Sequence;
 use crate::storage::levels::{Describe, Levels};
 use crate::storage::options::Options;
@@ -275,6 +276,19 @@ impl Store {
             torn_bytes: counters.torn_bytes.get(),
             poisoned: self.is_poisoned(),
         }
+    }
+
+    /// The tables as they lie: by level, and in each by run.
+    #[must_use]
+    pub fn table_layout(&self) -> Vec<Vec<Vec<TableMeta>>> {
+        let levels = &self.views.load_full().levels;
+        let runs = |level| {
+            let runs = levels.level(level).iter();
+            runs.map(|run| run.tables().iter().map(Describe::meta).cloned().collect())
+        };
+        (0..=levels.deepest().unwrap_or(0))
+            .map(|level| runs(level).collect())
+            .collect()
     }
 
     /// The levels and their runs as text.

@@ -1,0 +1,76 @@
+//! What is to befall a cluster at a set time, whatever is under way then.
+//!
+//! It strikes when the clock is about to move past that time: after all else that happens at it.
+
+use core::fmt;
+use std::collections::VecDeque;
+
+use super::cluster::Cluster;
+use crate::base::limits::PLANNED_MAX;
+use crate::base::time::{Mono, clock};
+use crate::{Error, Result};
+
+type PlannedAct = Box<dyn FnOnce(&mut Cluster) -> Result<()> + Send + Sync>;
+
+/// What is planned, the next thing first.
+#[derive(Default)]
+pub(super) struct PlannedActs(VecDeque<(Mono, PlannedAct)>);
+
+impl fmt::Debug for PlannedActs {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_list()
+            .entries(self.0.iter().map(|(at, _)| at))
+            .finish()
+    }
+}
+
+impl PlannedActs {
+    pub(super) fn add(&mut self, at: Mono, act: PlannedAct) -> Result<()> {
+        if self.0.len() == PLANNED_MAX {
+            return Err(Error::invalid(format!(
+                "{PLANNED_MAX} things are planned already; let time run first"
+            )));
+        }
+        let place = self.0.partition_point(|(other, _)| *other <= at);
+        self.0.insert(place, (at, act));
+        Ok(())
+    }
+
+    fn take_before(&mut self, until: Mono) -> Option<(Mono, PlannedAct)> {
+        self.0.pop_front_if(|(at, _)| *at < until)
+    }
+}
+
+fn strike(cluster: &mut Cluster, (at, act): (Mono, PlannedAct)) -> Result<()> {
+    cluster.world.run_until(at)?;
+    // The line that planned it stands in the journal.
+    cluster.journal.begin_unnoted();
+    let struck = act(cluster);
+    cluster.journal.end_line();
+    struck.map_err(|error| Error::invalid(format!("what was planned for {}: {error}", clock(at))))
+}
+
+/// Lets everything happen up to `until`.
+pub(super) fn run_until(cluster: &mut Cluster, until: Mono) -> Result<()> {
+    while let Some(due) = cluster.planned.take_before(until) {
+        strike(cluster, due)?;
+    }
+    cluster.world.run_until(until)
+}
+
+/// Lets the next thing happen; false when nothing will.
+pub(super) fn step(cluster: &mut Cluster) -> Result<bool> {
+    if !cluster.planned.0.is_empty()
+        && let Some(next) = cluster.world.next_at()
+        && let Some(due) = cluster.planned.take_before(next)
+    {
+        return strike(cluster, due).map(|()| true);
+    }
+    cluster.world.step()
+}
+
+/// Runs until no request is in flight.
+pub(super) fn settle(cluster: &mut Cluster) -> Result<()> {
+    while !cluster.planned.0.is_empty() && !cluster.world.is_settled() && step(cluster)? {}
+    cluster.world.settle()
+}

@@ -1,0 +1,67 @@
+//! `at 4ms kill n2`: a fault or a request in the middle of what later lines do.
+
+use super::super::send::send;
+use super::super::syntax::{ScriptLine, SourcePlace};
+use super::super::values::duration;
+use super::super::variables::Variables;
+use super::words::{LineWords, Parsed};
+use super::{ClusterAct, Instruction, command, done};
+use crate::base::time::Mono;
+use crate::{Code, Error};
+
+/// They let time pass, or are there for what they print.
+const UNPLANNED: [&str; 3] = ["at", "settle", "plan"];
+
+pub(super) fn at(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+    let at = Mono(0).after(words.read("a time", duration)?);
+    let line = ScriptLine {
+        verb: words.word("what happens then")?.clone(),
+        arguments: core::iter::from_fn(|| words.next()).cloned().collect(),
+        start: None,
+        ..words.line.clone()
+    };
+    drop(planned(words.place, &line)?);
+    let number = words.place.line;
+    Ok(done(move |cluster| {
+        cluster.plan_at(at, move |cluster| {
+            // Read once more: a line can go to another thread with its cluster, and what it does cannot.
+            let place = SourcePlace {
+                file: "",
+                line: number,
+            };
+            let act = planned(place, &line).map_err(|wrong| Error::invalid(wrong.message))?;
+            act(cluster).map(drop)
+        })
+    }))
+}
+
+fn planned(place: SourcePlace<'_>, line: &ScriptLine) -> Parsed<ClusterAct> {
+    let refusal = || {
+        let message = "only a fault, or a request for one key without variables, can be planned; write: at 4ms kill n2";
+        place.error(line.verb.column, message)
+    };
+    if UNPLANNED.contains(&line.verb.text().as_str()) {
+        return Err(refusal());
+    }
+    match command(place, line)? {
+        Instruction::Act(act) => Ok(act),
+        Instruction::Request(request)
+            if request.can_start()
+                && request.bind.is_none()
+                && request.variables().next().is_none() =>
+        {
+            Ok(done(move |cluster| {
+                match send(cluster, &Variables::default(), *request) {
+                    Ok(sent) => cluster.give_up(sent.ticket),
+                    // Its node is down: that is an answer, and no fault of the script.
+                    Err(error) if error.code() == Code::Unavailable => {
+                        cluster.note(&error.to_string())
+                    }
+                    Err(error) => return Err(error),
+                }
+                Ok(())
+            }))
+        }
+        _ => Err(refusal()),
+    }
+}
