@@ -4,6 +4,7 @@ use std::io;
 
 use crate::bank::BankError;
 use crate::grade::GradeError;
+#[cfg(feature = "record")]
 use crate::record::RecordError;
 
 /// An error of the quiz. Every answer given before it is in the record.
@@ -15,6 +16,7 @@ pub enum QuizError {
     Bank(#[from] BankError),
     /// The record failed: the answer at hand is not kept, the earlier ones are.
     #[error(transparent)]
+    #[cfg(feature = "record")]
     Record(#[from] RecordError),
     /// An answer could not be judged, and is not kept.
     #[error(transparent)]

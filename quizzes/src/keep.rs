@@ -4,11 +4,12 @@
 use serde::Serialize;
 
 use crate::answer::AnswerInput;
+use crate::attempt::{Attempt, AttemptKind};
+use crate::challenge::Challenge;
 use crate::drawn::DrawnQuestion;
 use crate::error::QuizError;
 use crate::grade::AnswerVerdict;
-use crate::learner::ability::Challenge;
-use crate::record::{Attempt, AttemptKind, Record};
+use crate::ledger::Ledger;
 
 /// How an answer came about.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -55,14 +56,14 @@ pub struct RecordedVerdict {
 /// [`QuizError::Grade`] for an answer that the question cannot judge, [`QuizError::Record`] when it cannot
 /// be kept. Either way this answer is not in the record.
 pub fn answer(
-    record: &Record,
+    record: &dyn Ledger,
     asked: &DrawnQuestion<'_>,
     input: &AnswerInput,
     circumstances: &Circumstances,
 ) -> Result<RecordedVerdict, QuizError> {
     let verdict = asked.grade(input)?;
     let question = asked.question();
-    let attempt = record.append(&Attempt {
+    let attempt = record.keep(&Attempt {
         revision: question.revision.clone(),
         seed: asked.seed(),
         answer: verdict.answer.clone(),
@@ -80,15 +81,15 @@ pub fn answer(
 /// [`QuizError::Grade`] for points that the question does not have, [`QuizError::NoAnswer`] for an answer that
 /// is not in the record or not to this question; any other when it cannot be kept.
 pub fn mark(
-    record: &Record,
+    record: &dyn Ledger,
     asked: &DrawnQuestion<'_>,
     attempt: i64,
     had: &[usize],
 ) -> Result<AnswerVerdict, QuizError> {
     let verdict = asked.mark(had)?;
-    let kept = record.attempt(attempt)?;
+    let kept = record.kept(attempt)?;
     let kept = kept.filter(|kept| kept.item == asked.question().id.to_string());
-    record.append(&Attempt {
+    record.keep(&Attempt {
         answer: verdict.answer.clone(),
         right: verdict.right,
         misconceptions: ids(&verdict),
@@ -101,10 +102,10 @@ pub fn mark(
 ///
 /// # Errors
 /// [`QuizError::NoAnswer`] for an answer that is not in the record; any other when it cannot be kept.
-pub fn had_that(record: &Record, attempt: i64) -> Result<(), QuizError> {
-    let kept = record.attempt(attempt)?.ok_or(QuizError::NoAnswer)?;
+pub fn had_that(record: &dyn Ledger, attempt: i64) -> Result<(), QuizError> {
+    let kept = record.kept(attempt)?.ok_or(QuizError::NoAnswer)?;
     if !kept.right {
-        record.append(&Attempt {
+        record.keep(&Attempt {
             right: true,
             misconceptions: Vec::new(),
             ..kept

@@ -60,34 +60,56 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+// Without the record much of the bank is read by nobody.
+#![cfg_attr(not(feature = "record"), allow(dead_code, unused_imports))]
+
 pub mod bank;
+#[cfg(feature = "record")]
 pub mod choose;
+#[cfg(feature = "record")]
 pub mod interview;
+#[cfg(feature = "record")]
 pub mod learner;
+#[cfg(feature = "record")]
 pub mod lint;
+#[cfg(feature = "record")]
 pub mod plan;
+#[cfg(feature = "record")]
 pub mod record;
+#[cfg(feature = "record")]
 pub mod simulate;
+#[cfg(feature = "record")]
 pub mod speak;
 pub mod typed;
 
 mod answer;
+mod attempt;
+mod challenge;
+#[cfg(feature = "record")]
 mod clock;
 mod drawn;
 mod error;
 mod formula;
 mod grade;
 mod keep;
+mod ledger;
 mod lesson;
+#[cfg(feature = "record")]
 mod progress;
+#[cfg(feature = "record")]
 mod runner;
+#[cfg(feature = "record")]
 mod screen_text;
 mod template;
 mod view;
 mod vote;
 
 pub use answer::AnswerInput;
-pub use bank::{Bank, BankError, BankFile, Misconception, Poll, Prompt, Question};
+pub use attempt::{Attempt, AttemptKind};
+#[cfg(feature = "record")]
+pub use bank::Prompt;
+pub use bank::{Bank, BankError, BankFile, Misconception, Poll, Question};
+#[cfg(feature = "record")]
 pub use clock::Clock;
 pub use drawn::DrawnQuestion;
 pub use error::QuizError;
@@ -95,15 +117,20 @@ pub use formula::FormulaError;
 pub use grade::phrase;
 pub use grade::{AnswerVerdict, GradeError, Note, Partial, TOLERANCE, agrees, number_in};
 pub use keep::{Circumstances, RecordedVerdict, answer, had_that, mark};
+#[cfg(feature = "record")]
 pub use kvorum::live::SystemClock;
+pub use ledger::{Ledger, ListLedger};
 pub use lesson::{LESSON_COUNT, LESSON_TITLES, lesson_title};
+#[cfg(feature = "record")]
 pub use progress::{
     LessonProgress, NextStep, Progress, Raise, Readiness, Trend, WeakMisconception, render_progress,
 };
-pub use record::{Attempt, AttemptFilter, AttemptKind, Record, RecordError, default_path};
+#[cfg(feature = "record")]
+pub use record::{AttemptFilter, Record, RecordError, default_path};
+#[cfg(feature = "record")]
 pub use runner::{
     Ending, LessonResult, Line, Lines, Mode, SessionOptions, Summary, Terminal, run_session,
     run_speaking, speaking_sheet,
 };
 pub use view::QuestionView;
-pub use vote::{PollRound, Predicted, predict, vote, voted};
+pub use vote::{LabLine, PollRound, Predicted, predict, vote, voted};

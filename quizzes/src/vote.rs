@@ -2,12 +2,13 @@
 
 use serde::Serialize;
 
+use crate::attempt::{Attempt, AttemptKind, StoredAttempt};
 use crate::bank::revision::of_text;
 use crate::bank::{Poll, PollSide, Vote};
 use crate::error::QuizError;
 use crate::grade::agrees;
 use crate::keep::Circumstances;
-use crate::record::{Attempt, AttemptFilter, AttemptKind, Record};
+use crate::ledger::Ledger;
 
 /// Which of a poll's two votes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -51,13 +52,13 @@ impl PollRound {
 ///
 /// # Errors
 /// [`QuizError::Record`] when the record cannot be read.
-pub fn voted(record: &Record, poll: &Poll, when: PollRound) -> Result<Option<PollSide>, QuizError> {
-    let kept = record.attempts(&AttemptFilter {
-        kind: Some(AttemptKind::Poll),
-        item: Some(item(poll, when)),
-        ..AttemptFilter::default()
-    })?;
-    Ok(kept.into_iter().next_back().map(|kept| PollSide {
+pub fn voted(
+    record: &dyn Ledger,
+    poll: &Poll,
+    when: PollRound,
+) -> Result<Option<PollSide>, QuizError> {
+    let kept = record.latest(AttemptKind::Poll, &item(poll, when))?;
+    Ok(kept.map(|kept| PollSide {
         text: kept.attempt.answer,
         holds: kept.attempt.right,
     }))
@@ -68,7 +69,7 @@ pub fn voted(record: &Record, poll: &Poll, when: PollRound) -> Result<Option<Pol
 /// # Errors
 /// [`QuizError::Record`] when it cannot be kept; [`QuizError::NoSide`] for a third side.
 pub fn vote(
-    record: &Record,
+    record: &dyn Ledger,
     poll: &Poll,
     when: PollRound,
     chosen: usize,
@@ -78,7 +79,7 @@ pub fn vote(
     let side = asked.options.get(chosen).ok_or(QuizError::NoSide)?;
     let [one, two] = &asked.options;
     let text = [asked.stem.as_str(), &one.text, &two.text].join("\n");
-    record.append(&Attempt {
+    record.keep(&Attempt {
         revision: of_text(&text),
         answer: side.text.clone(),
         right: side.holds,
@@ -101,7 +102,7 @@ pub struct Predicted {
 /// # Errors
 /// [`QuizError::Record`] when it cannot be kept.
 pub fn predict(
-    record: &Record,
+    record: &dyn Ledger,
     lesson: u8,
     lab: &str,
     step: &str,
@@ -109,15 +110,64 @@ pub fn predict(
     printed: &str,
     circumstances: &Circumstances,
 ) -> Result<Predicted, QuizError> {
-    let right = agrees(printed, prediction);
-    let item = format!("lab/{lab}#{step}");
-    let attempt = record.append(&Attempt {
-        revision: of_text(printed),
-        answer: prediction.to_owned(),
-        right,
-        ..circumstances.attempt(AttemptKind::Poll, item, lesson)
-    })?;
-    Ok(Predicted { attempt, right })
+    LabLine {
+        lesson,
+        lab,
+        step,
+        printed,
+    }
+    .predict(record, prediction, None, circumstances)
+}
+
+/// A line of a lab that is predicted.
+#[derive(Clone, Copy, Debug)]
+pub struct LabLine<'a> {
+    /// The lesson, from 1.
+    pub lesson: u8,
+    /// The lab's path.
+    pub lab: &'a str,
+    /// The line's label.
+    pub step: &'a str,
+    /// What it prints.
+    pub printed: &'a str,
+}
+
+impl LabLine<'_> {
+    /// As [`predict()`], with the misconception that the prediction shows where it is wrong.
+    ///
+    /// # Errors
+    /// As [`predict()`].
+    pub fn predict(
+        &self,
+        record: &dyn Ledger,
+        prediction: &str,
+        misconception: Option<&str>,
+        circumstances: &Circumstances,
+    ) -> Result<Predicted, QuizError> {
+        let right = agrees(self.printed, prediction);
+        let shown = misconception.filter(|_| !right).map(str::to_owned);
+        let attempt = record.keep(&Attempt {
+            revision: of_text(self.printed),
+            answer: prediction.to_owned(),
+            right,
+            misconceptions: shown.into_iter().collect(),
+            ..circumstances.attempt(AttemptKind::Poll, self.item(), self.lesson)
+        })?;
+        Ok(Predicted { attempt, right })
+    }
+
+    /// The last prediction, unless the line printed something else then.
+    ///
+    /// # Errors
+    /// [`QuizError::Record`] when the record cannot be read.
+    pub fn predicted(&self, record: &dyn Ledger) -> Result<Option<StoredAttempt>, QuizError> {
+        let kept = record.latest(AttemptKind::Poll, &self.item())?;
+        Ok(kept.filter(|kept| kept.attempt.revision == of_text(self.printed)))
+    }
+
+    fn item(&self) -> String {
+        format!("lab/{}#{}", self.lab, self.step)
+    }
 }
 
 fn item(poll: &Poll, when: PollRound) -> String {

@@ -8,9 +8,11 @@ mod check;
 mod embedded;
 mod entry;
 mod error;
+#[cfg(feature = "record")]
 mod folder;
 mod misconception;
 mod poll;
+#[cfg(feature = "record")]
 mod prompt;
 mod question;
 pub(crate) mod revision;
@@ -25,6 +27,7 @@ use uuid::Uuid;
 pub use error::BankError;
 pub use misconception::Misconception;
 pub use poll::{Poll, PollSide, Vote};
+#[cfg(feature = "record")]
 pub use prompt::Prompt;
 pub(crate) use question::TextUse;
 pub use question::{
@@ -67,6 +70,20 @@ impl Bank {
         )
     }
 
+    /// What [`Bank::embedded`] is read from: questions, misconceptions and polls.
+    #[must_use]
+    pub fn embedded_files() -> (
+        &'static [BankFile<'static>],
+        BankFile<'static>,
+        BankFile<'static>,
+    ) {
+        (
+            &embedded::QUESTIONS,
+            embedded::MISCONCEPTIONS,
+            embedded::POLLS,
+        )
+    }
+
     /// A bank from files: questions in the order of the files. Every draw of every question is checked.
     ///
     /// # Errors
@@ -86,12 +103,16 @@ impl Bank {
     ///
     /// # Errors
     /// [`BankError`] for a file that is missing or cannot be read; and as [`Bank::read`].
+    #[cfg(feature = "record")]
     pub fn from_folder(path: &Path) -> Result<Self, BankError> {
         folder::read(path)
     }
 
     /// As [`Bank::read`], without [`Bank::check_draws`].
-    pub(crate) fn load(
+    ///
+    /// # Errors
+    /// As [`Bank::read`].
+    pub fn load(
         files: &[BankFile<'_>],
         misconceptions: &BankFile<'_>,
         polls: &BankFile<'_>,

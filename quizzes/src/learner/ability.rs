@@ -6,7 +6,7 @@
 //! its uncertainty function; the step is the gradient of the answer's log likelihood, so that a right answer
 //! that could be guessed counts less.
 
-use serde::{Deserialize, Serialize};
+pub use crate::challenge::Challenge;
 
 /// The abilities of one learner, in logits: 0 knows a question of difficulty 3 with chance one half.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -15,15 +15,6 @@ pub struct Rating {
     pub logits: f64,
     /// First answers that it rests on.
     pub answers: u32,
-}
-
-/// What an answer is judged against.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Challenge {
-    /// The author's difficulty, 1 to 5.
-    pub difficulty: u8,
-    /// The chance of a right answer by guessing, 0 to 1.
-    pub guess: f64,
 }
 
 /// Logits between one step of difficulty and the next.

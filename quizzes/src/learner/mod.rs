@@ -4,13 +4,12 @@
 //! Everything is computed from the answers alone, so the record can be folded again and gives the same.
 
 pub mod ability;
-mod challenge;
 mod fsrs;
 pub mod memory;
 
 use std::collections::BTreeMap;
 
-pub use challenge::usual_ms;
+pub use crate::challenge::usual_ms;
 
 use ability::{Challenge, Rating};
 use memory::{Grade, Memory, RETENTION};

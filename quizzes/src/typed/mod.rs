@@ -4,10 +4,12 @@
 //! A form with two meanings is refused, and the error names both. Scripts have stricter values of their own,
 //! which the engine reads.
 
+#[cfg(feature = "record")]
 mod day;
 mod number;
 mod quantity;
 
+#[cfg(feature = "record")]
 pub use day::{day, today};
 pub use quantity::{Size, count, in_unit, rate, seconds, share, size};
 

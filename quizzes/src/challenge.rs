@@ -1,12 +1,22 @@
 //! How hard a question is to know, how easy to guess, and how long it takes.
 
-use super::ability::Challenge;
+use serde::{Deserialize, Serialize};
+
 use crate::bank::{Body, PrintReading, Question};
 
 /// The chance of hitting a number within its tolerance, or words that make the points, by luck.
 const GUESS_FREE: f64 = 0.03;
 /// The chance of hitting a print: few are plausible.
 const GUESS_PRINT: f64 = 0.25;
+
+/// What an answer is judged against.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Challenge {
+    /// The author's difficulty, 1 to 5.
+    pub difficulty: u8,
+    /// The chance of a right answer by guessing, 0 to 1.
+    pub guess: f64,
+}
 
 impl Challenge {
     /// What a question asks of a learner.
