@@ -43,8 +43,167 @@ interface Parts {
   below: HTMLElement[];
 }
 
-interface Kvorum {
+/** What `book/stage/src/run.rs` and `scene.rs` answer. Times are nanoseconds. */
+interface Ran {
+  passed: boolean;
+  trace_hash: string;
+  html: string;
+  steps: Step[];
+  scenes: Scene[];
+}
+
+interface Step {
+  line: number;
+  label: string | null;
+  source: string;
+  printed: string;
+  expected: string | null;
+  detail: string | null;
+  ok: boolean;
+}
+
+interface Scene {
+  nodes: number[];
+  keys: Key[];
+  frames: Frame[];
+  end: number;
+  is_cut: boolean;
+  settings: { nodes: string; replication: string; [name: string]: string };
+}
+
+interface Key {
+  name: string;
+  table: string | null;
+  is_register: boolean;
+  owners: number[];
+}
+
+interface Version {
+  value: string | null;
+  name: string;
+  deadline: number | null;
+}
+
+/** Its kind says which of the other fields it has. */
+interface Frame {
+  kind: string;
+  at: number;
+  id: number;
+  node: number;
+  to: number;
+  text: string;
+  label: string;
+  line: number;
+  count: number;
+  key: number | null;
+  span?: number;
+  groups?: number[][];
+  versions: Version[];
+  is_routine: boolean;
+  repairs: boolean;
+  holds: Version[][];
+  hints: [number, number][];
+  doubts: [number, string][];
+  // What `film.js` adds.
+  place: number;
+  step: Step;
+  start: Frame;
+  end?: Frame;
+  mark?: string;
+}
+
+type Fault = Frame & { until: number };
+type Chosen = { node?: number; message?: Frame; mark?: Frame };
+type Change = { at: number; line: string };
+type ChangePast = (lines: string[], at?: number) => void;
+
+interface Film {
+  scene: Scene;
+  frames: Frame[];
+  faults: Fault[];
+  length: number;
+  placeOf(at: number): number;
+  momentAt(place: number): Moment;
+}
+
+interface Moment {
+  place: number;
+  at: number;
+  past: Frame[];
+  sights: Map<number, Frame>;
+  faults: Fault[];
+  flights: Frame[];
+  calls: Frame[];
+}
+
+interface View {
+  box: HTMLElement;
+  show(moment: Moment, key: number, chosen?: Chosen): void;
+}
+
+interface PlayerParts {
+  film(scene: Scene, steps: Step[], hasRoutine: boolean): Film;
+  words: {
+    time(ns: number): string;
+    values(held: Version[] | undefined, at: number): string;
+    versions(held: Version[] | undefined, at: number): string;
+    beliefs(sight: Frame): string[];
+    says(frame: Frame, key: number): string;
+    key(key: Key): string;
+  };
+  stage(film: Film, choose: (chosen: Chosen) => void): View;
+  track(film: Film, seek: (place: number) => void, choose: (chosen: Chosen) => void): View;
+  diagram: PlayerParts["track"];
+  inspect(chosen: Chosen | undefined, film: Film, moment: Moment, key: number, change: ChangePast): Children;
+  fork: {
+    rounded(scene: Scene, at: number): number;
+    unstated(script: string, steps: Step[]): string;
+    run(
+      script: string,
+      was: Ran,
+      scene: number,
+      changes: Change[],
+    ): Promise<{ script: string; ran: Ran; changes: Change[]; table: HTMLElement }>;
+  };
+  screen(
+    film: Film,
+    before: Film | undefined,
+    change: ChangePast,
+  ): { box: HTMLElement; seek(place: number): void; choose(chosen: Chosen): void; place(): number; start(): void };
+  player(): { box: HTMLElement; open(script: string, ran: Ran, link?: URLSearchParams): Promise<void> };
+  knobs(turned: (script: string) => void): { box: HTMLElement; show(script: string, ran: Ran, isNew: boolean): void };
+  bench(
+    script: string,
+    isLab: boolean,
+  ): {
+    box: HTMLElement;
+    output: HTMLElement;
+    knobs: HTMLElement;
+    open(script: string, link?: URLSearchParams): Promise<void>;
+  };
+}
+
+interface Kvorum extends PlayerParts {
   live: boolean;
+  plain: boolean;
+  hasEngine: boolean;
+  files: Record<string, unknown>;
+  ask(call: "run", sent: object): Promise<Ran>;
+  ask(call: string, sent: object): Promise<any>;
+  examine(call: string, sent: object): Promise<any>;
+  coalesced(work: () => Promise<void>): () => Promise<void>;
+  ledger: { read(): { item: string }[]; add(attempts: object[]): void; kept(): string };
+  fit(part: ParentNode): void;
+  wheel(
+    grab: () => void,
+    move: (node: number, index: number | undefined, by: number) => void,
+  ): { box: SVGElement; show(told: any, moved: string): void };
+  drawn(name: keyof SVGElementTagNameMap, attributes: object, ...children: Children): SVGElement;
+  button(text: string, onclick: () => unknown, properties?: Partial<HTMLButtonElement>): HTMLButtonElement;
+  slider(label: string): {
+    box: HTMLElement;
+    set<Value>(values: Value[], value: Value, turned: (value: Value) => void): void;
+  };
   element<Name extends keyof HTMLElementTagNameMap>(
     name: Name,
     properties?: Partial<HTMLElementTagNameMap[Name]>,

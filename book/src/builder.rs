@@ -1,12 +1,14 @@
 //! Builds the book in this process, through mdBook as a library.
 
 mod place;
+mod plain;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use kvorum_stage::AskedLine;
 use mdbook_driver::MDBook;
 
 use crate::preprocess::{Face, KvorumPreprocessor, Tally};
@@ -37,16 +39,17 @@ type Files = BTreeMap<String, Vec<u8>>;
 pub fn build(source: &BookSource, out_dir: &Path) -> Result<BuildReport, BookError> {
     let out_dir = std::path::absolute(out_dir).map_err(|wrong| BookError::file(out_dir, wrong))?;
     let before = place::written(&out_dir)?;
-    let (files, report) = render(source, &out_dir, Face::Static)?;
+    let (mut files, asked, report) = render(source, &out_dir, Face::Plain)?;
+    plain::complete(&mut files, &asked);
     for step in place::steps(&files, before, &out_dir)? {
         step.take(&out_dir)?;
     }
     Ok(report)
 }
 
-/// The built files of the live book, all in memory.
-pub(crate) fn site(source: &BookSource) -> Result<Files, BookError> {
-    render(source, Path::new(""), Face::Live).map(|(files, _)| files)
+/// The built files of the live book, all in memory, and the lines that its labs ask for.
+pub(crate) fn site(source: &BookSource) -> Result<(Files, Vec<AskedLine>), BookError> {
+    render(source, Path::new(""), Face::Live).map(|(files, asked, _)| (files, asked))
 }
 
 /// Builds in a folder of its own, because mdBook empties the one that it builds into.
@@ -54,7 +57,7 @@ fn render(
     source: &BookSource,
     out_dir: &Path,
     face: Face,
-) -> Result<(Files, BuildReport), BookError> {
+) -> Result<(Files, Vec<AskedLine>, BuildReport), BookError> {
     let folder = tempfile::Builder::new()
         .prefix("kvorum-site-")
         .tempdir()
@@ -74,14 +77,18 @@ fn render(
         let inside = format!("{}/", inside.display());
         files.retain(|path, _| !path.starts_with(&inside));
     }
-    let Tally { labs, expectations } = *tally.borrow();
+    let Tally {
+        labs,
+        expectations,
+        asked,
+    } = tally.take();
     let report = BuildReport {
         pages: book.book.chapters().count(),
         labs,
         expectations,
         out_dir: out_dir.to_owned(),
     };
-    Ok((files, report))
+    Ok((files, asked, report))
 }
 
 #[expect(

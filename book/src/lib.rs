@@ -6,13 +6,14 @@
 
 mod builder;
 mod error;
-mod html;
+mod player;
 mod preprocess;
 mod serve;
 mod source;
 
 pub use builder::{BuildReport, build};
 pub use error::BookError;
+pub use player::player_page;
 pub use preprocess::{Arguments, Directive, directive_on, run_as_preprocessor, source_lines};
 pub use serve::{PORT_DEFAULT, ServeOptions, serve};
 pub use source::BookSource;

@@ -21,6 +21,7 @@ macro_rules! embedded {
 /// The files of `book/` that make pages.
 const FILES: &[(&str, &str)] = embedded![
     "book.toml",
+    "predictions.toml",
     "text/01-cheatsheet.md",
     "text/01-single-node.md",
     "text/02-cheatsheet.md",
@@ -54,22 +55,60 @@ const FILES: &[(&str, &str)] = embedded![
     "text/language.md",
     "text/latency.md",
     "text/next.md",
+    "text/play.md",
     "text/quiz.md",
+    "text/ring.md",
+    "text/tree.md",
     "theme/draft.js",
+    "theme/engine.js",
     "theme/exercises.css",
     "theme/exercises.js",
+    "theme/fit.js",
+    "theme/install.js",
     "theme/interview.css",
     "theme/interview.js",
     "theme/kvorum.css",
     "theme/labs.js",
+    "theme/ledger.js",
     "theme/page.js",
+    "theme/player/bench.js",
+    "theme/player/diagram.js",
+    "theme/player/film.js",
+    "theme/player/fork.js",
+    "theme/player/inspector.js",
+    "theme/player/knobs.js",
+    "theme/player/player.css",
+    "theme/player/player.js",
+    "theme/player/sandbox.js",
+    "theme/player/screen.js",
+    "theme/player/stage.js",
+    "theme/player/track.js",
+    "theme/player/words.js",
     "theme/playground.js",
     "theme/polls.js",
     "theme/predictions.js",
     "theme/questions.js",
     "theme/sheet.js",
+    "theme/shell.js",
+    "theme/site/alone.css",
+    "theme/site/icon.svg",
+    "theme/site/manifest.json",
+    "theme/site/offline.js",
     "theme/tabs.js",
+    "theme/toys/curve.js",
+    "theme/toys/ring.js",
+    "theme/toys/toys.css",
+    "theme/toys/tree.js",
+    "theme/toys/wheel.js",
 ];
+
+/// A file of `book/theme`.
+pub(crate) fn theme_file(name: &str) -> &'static str {
+    let found = FILES
+        .iter()
+        .find(|(path, _)| path.strip_prefix("theme/") == Some(name));
+    found.expect("every file of the theme is embedded").1
+}
 
 /// A folder that holds `book/` and `lessons/` for as long as this value lives.
 #[derive(Debug)]
@@ -140,11 +179,15 @@ mod tests {
     #[test]
     fn every_file_of_the_book_is_embedded() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-        let mut on_disk = BTreeSet::from(["book.toml".to_owned()]);
-        for folder in ["text", "theme"] {
-            for entry in std::fs::read_dir(root.join(folder)).unwrap() {
-                let name = entry.unwrap().file_name().into_string().unwrap();
-                on_disk.insert(format!("{folder}/{name}"));
+        let mut on_disk = BTreeSet::new();
+        let mut left =
+            Vec::from(["book.toml", "predictions.toml", "text", "theme"].map(str::to_owned));
+        while let Some(path) = left.pop() {
+            match std::fs::read_dir(root.join(&path)) {
+                Ok(entries) => left.extend(
+                    entries.map(|it| format!("{path}/{}", it.unwrap().file_name().display())),
+                ),
+                Err(_) => drop(on_disk.insert(path)),
             }
         }
         let embedded: BTreeSet<String> = FILES.iter().map(|(path, _)| (*path).to_owned()).collect();

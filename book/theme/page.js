@@ -4,11 +4,37 @@
 window.kvorum = (() => {
   // Whether `kvorum learn` serves the page, and answers.
   const live = document.getElementById("kvorum-live") !== null;
+  // Whether the engine lies among the page's files. The stock mdbook gives neither.
+  const plain = document.getElementById("kvorum-plain") !== null;
 
   const element = (name, properties, ...children) => {
     const made = Object.assign(document.createElement(name), properties);
     made.append(...children);
     return made;
+  };
+
+  const drawn = (name, attributes, ...children) => {
+    const made = document.createElementNS("http://www.w3.org/2000/svg", name);
+    for (const [attribute, value] of Object.entries(attributes)) made.setAttribute(attribute, value);
+    made.append(...children);
+    return made;
+  };
+
+  const button = (text, onclick, properties) =>
+    element("button", { type: "button", className: "plain", onclick, ...properties }, text);
+
+  // A knob over a few values.
+  const slider = (label) => {
+    const [input, shown] = [element("input", { type: "range", ariaLabel: label }), element("b", {})];
+    const set = (values, value, turned) => {
+      Object.assign(input, { max: values.length - 1, value: values.indexOf(value), ariaValueText: value });
+      shown.textContent = value;
+      input.oninput = () => {
+        set(values, values[input.value], turned);
+        turned(values[input.value]);
+      };
+    };
+    return { box: element("label", { className: "knob" }, `${label}: `, shown, input), set };
   };
 
   // `signal` ends the request, and with it what the server does for it.
@@ -39,17 +65,16 @@ window.kvorum = (() => {
 
   // A mark that the reader corrects; the record keeps both.
   const hadThat = (attempt) => {
-    const button = element("button", { type: "button", className: "plain", textContent: "I had that" });
-    button.addEventListener("click", async () => {
-      button.disabled = true;
+    const correct = button("I had that", async () => {
+      correct.disabled = true;
       try {
-        await post("/api/mark", { attempt });
-        button.replaceWith(" It counts as right now; your record keeps both marks.");
+        await window.kvorum.examine("mark", { attempt });
+        correct.replaceWith(" It counts as right now; both marks are kept.");
       } catch (refused) {
-        button.replaceWith(` Not kept: ${refused.message}`);
+        correct.replaceWith(` Not kept: ${refused.message}`);
       }
     });
-    return button;
+    return correct;
   };
 
   // What scrolls sideways is reached by the keyboard, too.
@@ -57,10 +82,20 @@ window.kvorum = (() => {
     part.querySelectorAll("pre, pre > code, .table-wrapper, .picture").forEach((box) => {
       if (box.scrollWidth > box.clientWidth) box.tabIndex = 0;
     });
-  makeReachable(document);
-  // mdBook's menu switch is a label without a role.
-  document.getElementById("mdbook-sidebar-toggle")?.setAttribute("role", "button");
 
   // The scripts that follow add the rest.
-  return /** @type {Kvorum} */ ({ live, element, post, prose, hadThat, makeReachable });
+  return /** @type {Kvorum} */ ({
+    live,
+    plain,
+    hasEngine: live || plain,
+    files: {},
+    drawn,
+    button,
+    slider,
+    element,
+    post,
+    prose,
+    hadThat,
+    makeReachable,
+  });
 })();

@@ -1,7 +1,7 @@
 // Polls: the side that is unfolded first counts.
 "use strict";
 
-(({ live, element, post }) => {
+(({ hasEngine, element, examine, ledger }) => {
   const makePoll = (poll) => {
     const { lesson, vote } = poll.dataset;
     const shownAt = performance.now();
@@ -14,15 +14,15 @@
         note.setAttribute("aria-live", "polite");
         side.append(note);
         try {
-          const answer = await post("/api/vote", {
+          const answer = await examine("vote", {
             lesson: Number(lesson),
             vote,
             side: index + 1,
             elapsed_ms: Math.round(performance.now() - shownAt),
           });
           note.textContent = answer.opening
-            ? `Before the lesson you chose “${answer.opening.text}”, which ${answer.opening.holds ? "holds" : "does not hold"}. Kept in your record.`
-            : "Kept in your record.";
+            ? `Before the lesson you chose “${answer.opening.text}”, which ${answer.opening.holds ? "holds" : "does not hold"}. ${ledger.kept()}.`
+            : `${ledger.kept()}.`;
         } catch (refused) {
           note.textContent = `Not kept: ${refused.message}`;
         }
@@ -30,5 +30,5 @@
     });
   };
 
-  if (live) document.querySelectorAll(".poll[data-vote]").forEach(makePoll);
+  if (hasEngine) document.querySelectorAll(".poll[data-vote]").forEach(makePoll);
 })(window.kvorum);

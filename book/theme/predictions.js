@@ -1,70 +1,112 @@
-// Predictions that are committed before the run is unfolded. In the plain book they stay in the page.
+// Predictions, picked or typed before the run is unfolded. They are there again when the reader comes back.
 "use strict";
 
-(({ live, element, post, hadThat }) => {
+(({ live, hasEngine, element, button, prose, examine, ledger, hadThat }) => {
+  const byNumbers = (one, other) => one.match(/[\d.]+|$/)[0] - other.match(/[\d.]+|$/)[0];
+  const quoted = (text) => element("q", { textContent: text });
+
+  const feedbackOf = ({ feedback, misconception }) => {
+    if (!feedback) return [];
+    const told = element("p", { className: "feedback" }, ...prose(feedback));
+    if (!misconception) return [told];
+    const href = misconception.where.replace(/#|$/, ".html$&");
+    const idea = element(
+      "p",
+      { className: "feedback" },
+      "The idea behind it: ",
+      element("a", { href }, "“", ...prose(misconception.name), "”"),
+      " ",
+      ...prose(misconception.truth),
+    );
+    return [told, idea];
+  };
+
   const makePrediction = (lab, number) => {
     const run = lab.querySelector(".lab-run");
-    const { path, ask, printed } = lab.dataset;
+    const { path, ask, printed, offered = "[]" } = lab.dataset;
     const shownAt = performance.now();
-    const field = element("input", { type: "text", id: `predict-${number}`, autocomplete: "off" });
+    const picks = JSON.parse(offered)
+      .sort(byNumbers)
+      .map((answer) => button(answer, () => commit(answer)));
+    const field = element("input", {
+      type: "text",
+      id: `predict-${number}`,
+      autocomplete: "off",
+      placeholder: picks.length > 0 ? "or in your words" : "",
+    });
     const label = element(
       "label",
       { htmlFor: field.id },
       "What does the line ",
-      element("code", { textContent: `${ask}:` }),
+      element("code", {}, `${ask}:`),
       " print?",
     );
-    const commit = element("button", { type: "submit", textContent: "Commit" });
-    const outcome = element("p", { className: "outcome" });
-    outcome.setAttribute("aria-live", "polite");
-    const form = element(
-      "form",
-      { className: "prediction" },
-      label,
-      element("div", { className: "question-bar" }, field, commit),
-      outcome,
+    const bar = element(
+      "fieldset",
+      { className: "question-bar" },
+      ...picks,
+      field,
+      element("button", { type: "submit" }, "Commit"),
     );
-    field.addEventListener("keydown", (event) => event.stopPropagation());
-    form.addEventListener("submit", async (event) => {
-      event.preventDefault();
-      const told = field.value.trim();
-      if (told === "") {
-        outcome.textContent = "Write down what you expect first.";
-        return;
-      }
-      commit.disabled = true;
-      // Only the server judges: without it the reader compares.
-      let verdict = "Compare.";
-      const after = [];
-      if (live && path) {
-        try {
-          const answer = await post("/api/predict", {
-            lab: path,
-            step: ask,
-            prediction: told,
-            elapsed_ms: Math.round(performance.now() - shownAt),
-          });
-          verdict = answer.right ? "✓ As it went." : "✗ It went otherwise.";
-          after.push(" Kept in your record.", answer.tolerance ? ` ${answer.tolerance}` : "");
-          if (!answer.right) after.push(" ", hadThat(answer.attempt));
-        } catch (refused) {
-          after.push(` Not kept: ${refused.message}`);
-        }
-      }
-      field.disabled = true;
-      outcome.replaceChildren(
-        element("strong", { textContent: verdict }),
+    const outcome = element("div", { className: "outcome", ariaLive: "polite", tabIndex: -1 });
+    const form = element("form", { className: "prediction" }, label, bar, outcome);
+
+    const again = () => {
+      [bar.hidden, bar.disabled, run.open, field.value] = [false, false, false, ""];
+      outcome.replaceChildren();
+      field.focus();
+    };
+    const compare = (verdict, told, ...after) => {
+      bar.hidden = true;
+      const said = element(
+        "p",
+        {},
+        element("strong", {}, verdict),
         " You said ",
-        element("q", { textContent: told }),
+        quoted(told),
         "; the engine printed ",
-        element("q", { textContent: printed }),
+        quoted(printed),
         ".",
-        ...after,
       );
+      outcome.replaceChildren(said, ...after, " ", button("Predict again", again));
+    };
+    const tell = (answer) =>
+      compare(
+        answer.right ? "✓ As it went." : "✗ It went otherwise.",
+        answer.prediction,
+        ...feedbackOf(answer),
+        element("p", { className: "kv-aside" }, `${ledger.kept()}. ${answer.tolerance ?? ""}`),
+        answer.right ? "" : hadThat(answer.attempt),
+      );
+    const commit = async (prediction) => {
+      bar.disabled = true;
+      const sent = { lab: path, step: ask, prediction, elapsed_ms: Math.round(performance.now() - shownAt) };
+      // Only the engine judges: without it the reader compares.
+      if (hasEngine)
+        await examine("predict", sent).then(tell, (refused) =>
+          compare("Compare.", prediction, `Not kept: ${refused.message}`),
+        );
+      else compare("Compare.", prediction);
+      outcome.focus({ preventScroll: true });
       run.open = true;
-    });
+    };
+    form.onsubmit = (event) => {
+      event.preventDefault();
+      if (field.value.trim() === "") outcome.textContent = "Write down what you expect first.";
+      else commit(field.value.trim());
+    };
     run.before(form);
+    return { path, restore: (answer) => bar.disabled || tell(answer) };
   };
 
-  document.querySelectorAll(".lab[data-ask]").forEach(makePrediction);
+  const restore = async (labs) => {
+    // The bank is not loaded for nothing.
+    const isKept = ({ path }) => live || ledger.read().some(({ item }) => item.startsWith(`lab/${path}#`));
+    if (!hasEngine || !labs.some(isKept)) return;
+    const kept = await examine("recall", { labs: labs.map((lab) => lab.path) });
+    for (const lab of labs) if (kept[lab.path]) lab.restore(kept[lab.path]);
+  };
+
+  // Where that fails the lab asks again, and says then what is wrong.
+  restore([...document.querySelectorAll(".lab[data-ask]")].map(makePrediction)).catch(() => {});
 })(window.kvorum);

@@ -1,7 +1,7 @@
-// Questions that the server grades and records.
+// Questions that the engine grades, as in the terminal.
 "use strict";
 
-(({ live, element, post, prose, hadThat }) => {
+(({ hasEngine, element, examine, ledger, prose, hadThat }) => {
   const paragraph = (className, text) => element("p", { className }, ...prose(text));
 
   // The points of a short answer: keywords propose which it made, and the reader decides.
@@ -24,7 +24,7 @@
       keep.disabled = true;
       const had = boxes.flatMap((box, index) => (box.checked ? [index + 1] : []));
       try {
-        decided(await post("/api/mark", { attempt: verdict.attempt, id, had }));
+        decided(await examine("mark", { attempt: verdict.attempt, id, had }));
       } catch (refused) {
         refusal.textContent = refused.message;
         keep.disabled = false;
@@ -90,7 +90,6 @@
       return { fields: [], read, missing: kind === "single" ? "choose one" : "choose at least one" };
     }
     const field = kind === "short" ? element("textarea", { rows: 3 }) : element("input", { type: "text" });
-    field.addEventListener("keydown", (event) => event.stopPropagation());
     const label = element("label", {}, element("span", { textContent: accepts }), field);
     return { fields: [label], read: () => field.value, missing: accepts };
   };
@@ -124,7 +123,7 @@
       }
       check.disabled = true;
       try {
-        const verdict = await post("/api/answer", {
+        const verdict = await examine("answer", {
           id: question.dataset.id,
           answer: line,
           hints,
@@ -134,7 +133,7 @@
         if (verdict.is_proposed) outcome.replaceChildren(pointsOf(verdict, question.dataset.id, tell));
         else tell(verdict);
         hint.remove();
-        check.textContent = "Kept in your record";
+        check.textContent = ledger.kept();
       } catch (refused) {
         outcome.replaceChildren(paragraph("refused", refused.message));
         check.disabled = false;
@@ -143,5 +142,5 @@
     question.append(form);
   };
 
-  if (live) document.querySelectorAll(".question").forEach(makeQuestion);
+  if (hasEngine) document.querySelectorAll(".question").forEach(makeQuestion);
 })(window.kvorum);

@@ -65,9 +65,7 @@
           End: last,
         }[event.key];
         if (target === undefined) return;
-        // Otherwise mdBook turns the page on an arrow key.
         event.preventDefault();
-        event.stopPropagation();
         chooseAll(target);
       });
     });

@@ -35,6 +35,7 @@ pub mod name;
 pub mod numbers;
 pub mod pager;
 pub mod plan;
+mod play;
 pub mod progress;
 pub mod quiz;
 pub mod read;

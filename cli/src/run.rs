@@ -41,10 +41,19 @@ pub fn run(args: &RunArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     if let Some(path) = &args.svg {
         write_file(path, &report.svg())?;
     }
+    let player = crate::play::play(args, &text, &report.steps)?;
     if args.json {
         show_json(terminal, &as_json(&file, args.seed, &report))?;
     } else {
         show(args, &file, &report, terminal)?;
+        if let Some(player) = player {
+            writeln!(terminal, "player  {player}")?;
+        } else if !report.passed() && terminal.is_watched() {
+            writeln!(
+                terminal,
+                "Add --play to watch it, from the line that failed."
+            )?;
+        }
     }
     Ok(Exit::of_check(report.passed()))
 }

@@ -1,13 +1,14 @@
-// `kvorum learn` and a browser, for one file of tests. KVORUM and CHROMIUM name the two programs; tests/run sets them.
+// `kvorum learn` and a browser, for one file of tests.
 import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before } from "node:test";
-import { chromium } from "playwright-core";
+import { KVORUM, launch } from "./programs.js";
 
-export const { KVORUM = "kvorum", CHROMIUM = "chromium" } = process.env;
+export { KVORUM };
+
 const WAIT_MS = 20_000;
 export const folder = mkdtempSync(join(tmpdir(), "kvorum-browser-"));
 export const record = join(folder, "record.sqlite");
@@ -28,17 +29,7 @@ before(async () => {
   // The learner's exercises lie where it is started.
   server = spawn(KVORUM, ["learn", "--no-open", "--port", "0", "--db", record], { cwd: folder });
   home = await started(server);
-  browser = await chromium.launch({
-    executablePath: CHROMIUM,
-    args: [
-      "--no-sandbox",
-      "--disable-gpu",
-      "--disable-quic",
-      "--disable-background-networking",
-      "--disable-component-update",
-      "--disable-sync",
-    ],
-  });
+  browser = await launch();
 });
 
 after(async () => {
@@ -46,6 +37,12 @@ after(async () => {
   server?.kill("SIGINT");
   rmSync(folder, { recursive: true, force: true });
 });
+
+// What the native engine answers.
+export const served = async (call, sent) => {
+  const headers = { "Content-Type": "application/json" };
+  return (await fetch(`${home}api/${call}`, { method: "POST", headers, body: JSON.stringify(sent) })).json();
+};
 
 // A page of the book on which nothing may go wrong behind the reader's back.
 export const open = async (name, settings = {}) => {
@@ -57,9 +54,9 @@ export const open = async (name, settings = {}) => {
   page.on("pageerror", (error) => wrong.push(String(error)));
   page.on("request", (request) => {
     const { protocol, origin } = new URL(request.url());
-    if (protocol.startsWith("http") && `${origin}/` !== home) wrong.push(`asked ${request.url()}`);
+    if (protocol.startsWith("http") && origin !== new URL(name, home).origin) wrong.push(`asked ${request.url()}`);
   });
-  await page.goto(home + name);
+  await page.goto(new URL(name, home).href);
   return { page, wrong, close: () => context.close() };
 };
 
@@ -68,7 +65,10 @@ const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.mi
 export const violations = async (page) => {
   await page.evaluate(axe);
   const { violations } = await page.evaluate(() =>
-    /** @type {any} */ (window).axe.run(document, { runOnly: ["wcag2a", "wcag2aa"] }),
+    /** @type {any} */ (window).axe.run(document, {
+      runOnly: ["wcag2a", "wcag2aa"],
+      preload: location.protocol !== "file:",
+    }),
   );
   return violations.map(({ id, nodes }) => `${id} at ${nodes.map((node) => node.target.join(" ")).join(", ")}`);
 };

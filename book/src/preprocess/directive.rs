@@ -132,6 +132,19 @@ impl<'a> Fence<'a> {
         (length >= 3 && !(mark == '`' && info.contains('`'))).then_some(Self { mark, length, info })
     }
 
+    /// Its words and settings. Commas divide them too, as in `rust,ignore`, but not between quotes.
+    pub(crate) fn arguments(&self) -> Result<Arguments, String> {
+        let parts = self
+            .info
+            .split('"')
+            .enumerate()
+            .map(|(at, part)| match at % 2 {
+                0 => part.replace(',', " "),
+                _ => part.to_owned(),
+            });
+        Arguments::parse(&parts.collect::<Vec<_>>().join("\""))
+    }
+
     /// Whether this line closes it.
     pub(crate) fn closed_by(&self, line: &str) -> bool {
         let text = line.trim();

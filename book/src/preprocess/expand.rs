@@ -1,14 +1,16 @@
 //! Walks a page line by line, leaves code fences alone, and replaces what is Kvorum's.
 
+use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
 
 use kvorum::live::read_text;
+use kvorum_stage::guesses::LabGuesses;
 
 use super::directive::{Arguments, Directive, Fence, on_line};
 use super::lab::{self, Lab, Pictures};
 use super::measured::Measured;
 use super::tabs::Tab;
-use super::{Tally, exercises, figures, poll, quiz, source, tabs};
+use super::{Tally, exercises, figures, poll, quiz, source, tabs, toy};
 use crate::BookError;
 
 /// Directives that mdBook itself knows.
@@ -21,10 +23,12 @@ const MDBOOK_DIRECTIVES: [&str; 5] = [
 ];
 
 /// The directives of a line.
-const DIRECTIVES: [&str; 10] = [
+const DIRECTIVES: [&str; 12] = [
     "#lesson",
     "#lab",
     "#ring",
+    "#toy",
+    "#curve",
     "#quiz",
     "#poll",
     "#exercises",
@@ -60,6 +64,8 @@ struct LabText<'a> {
 pub(crate) struct Expansion {
     lessons: PathBuf,
     tally: Tally,
+    /// By the paths of their labs.
+    guesses: BTreeMap<String, LabGuesses>,
     figures: Measured,
     depth: usize,
 }
@@ -86,12 +92,24 @@ impl Expansion {
         Self {
             lessons,
             tally: Tally::default(),
+            guesses: BTreeMap::new(),
             figures: Measured::default(),
             depth: 0,
         }
     }
 
-    pub(crate) fn tally(&self) -> Tally {
+    /// Takes the predictions that labs offer, where the book has such a file.
+    pub(crate) fn read_guesses(&mut self, file: &Path) -> Result<(), BookError> {
+        if file.exists() {
+            let text = read_text(file, LESSON_BYTES_MAX).map_err(|wrong| wrong.to_string());
+            self.guesses = text
+                .and_then(|text| LabGuesses::read(&text))
+                .map_err(|wrong| BookError::Render(format!("{}: {wrong}", file.display())))?;
+        }
+        Ok(())
+    }
+
+    pub(crate) fn tally(self) -> Tally {
         self.tally
     }
 
@@ -166,6 +184,8 @@ impl Expansion {
                 let script = arguments.ring_script();
                 lab::ring(place, &script, title.as_deref())
             }
+            "toy" => toy::toy(place, &arguments.words),
+            "curve" => toy::curve(place, &arguments),
             "poll" => poll::of_bank(place, &arguments.words),
             "exercises" => exercises::of_lesson(place, &arguments.words),
             "misconceptions" => quiz::misconceptions(place, &arguments.words),
@@ -215,7 +235,7 @@ impl Expansion {
             return Err(place.error("this code fence is not closed"));
         };
         let body = lines[start + 1..end].join("\n");
-        let arguments = Arguments::parse(&fence.info.replace(',', " ")).unwrap_or_default();
+        let arguments = fence.arguments().unwrap_or_default();
         let language = arguments.words.first().map_or("", String::as_str);
         if let Some(tab) = Tab::of(&arguments, &body) {
             return self.tab_group(lines, end + 1, tab, out);
@@ -259,7 +279,7 @@ impl Expansion {
             let found = next.and_then(|at| {
                 let fence = Fence::open(lines[at])?;
                 let end = (at + 1..lines.len()).find(|line| fence.closed_by(lines[*line]))?;
-                let arguments = Arguments::parse(&fence.info.replace(',', " ")).ok()?;
+                let arguments = fence.arguments().ok()?;
                 let tab = Tab::of(&arguments, &lines[at + 1..end].join("\n"))?;
                 Some((tab, end + 1))
             });
@@ -298,9 +318,11 @@ impl Expansion {
             pictures,
             path: text.path,
             ask: arguments.setting("ask"),
+            guesses: self.guesses.get(text.path),
         };
         let ran = lab.run()?;
         self.tally.labs += 1;
+        self.tally.asked.extend(ran.asked_line());
         self.tally.expectations += ran.expectations();
         Ok(ran.html())
     }

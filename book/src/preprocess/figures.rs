@@ -3,11 +3,11 @@
 use kvorum_quiz::Bank;
 use kvorum_quiz::lint::figures;
 use kvorum_quiz::simulate::SimulationReport;
+use kvorum_stage::html::escape;
+use kvorum_stage::steps::figure;
 
 use super::expand::Place;
-use super::lab;
 use crate::BookError;
-use crate::html::escape;
 
 /// The command whose figures the book tells.
 const SIMULATE: &str = "kvorum quiz simulate";
@@ -40,7 +40,7 @@ pub(crate) fn simulation() -> String {
     let caption = format!(
         "{SIMULATE}: mean chance of recall on the day over all questions, guesses left out, with intervals of 95%"
     );
-    let mut html = lab::figure(&report.svg(), &caption);
+    let mut html = figure(&report.svg(), &caption);
     html.push('\n');
     html.push_str(
         "<details><summary>The same as numbers</summary>\n<div class=\"table-wrapper\"><table>\n<thead><tr><th>forgetting</th>\

@@ -2,10 +2,13 @@
 //! expectations, so that a reader can predict, and folds away what really happened.
 
 use kvorum::script::{self, Report, RunOptions, Step};
+use kvorum_stage::AskedLine;
+use kvorum_stage::guesses::LabGuesses;
+use kvorum_stage::html::escape;
+use kvorum_stage::steps::{figure, highlighted, steps_html};
 
 use super::expand::Place;
 use crate::BookError;
-use crate::html::{embed_svg, escape};
 
 /// How a line begins that only states what must hold.
 const EXPECT: &str = "expect ";
@@ -33,6 +36,8 @@ pub(crate) struct Lab<'a> {
     pub(crate) path: &'a str,
     /// The label of the line that the reader predicts.
     pub(crate) ask: Option<&'a str>,
+    /// The predictions to pick from.
+    pub(crate) guesses: Option<&'a LabGuesses>,
 }
 
 /// A lab that ran and whose expectations hold.
@@ -111,20 +116,37 @@ pub(crate) fn labelled<'s>(steps: &'s [Step], label: &str) -> Option<&'s Step> {
 }
 
 impl LabRan<'_> {
-    /// What the page's script needs to ask for a prediction: the lab, the label, and what came of its line.
+    /// The line that the reader predicts, and what came of it.
+    pub(crate) fn asked_line(&self) -> Option<AskedLine> {
+        let ask = self.lab.ask?;
+        Some(AskedLine {
+            lab: self.lab.path.to_owned(),
+            step: ask.to_owned(),
+            printed: labelled(&self.report.steps, ask)?.printed.trim().to_owned(),
+            wrong: self
+                .lab
+                .guesses
+                .map(|it| it.wrong.clone())
+                .unwrap_or_default(),
+        })
+    }
+
+    /// What the page's script needs to ask for a prediction.
     fn asked(&self) -> String {
-        let Some(step) = self
-            .lab
-            .ask
-            .and_then(|ask| labelled(&self.report.steps, ask))
-        else {
+        let Some(line) = self.asked_line() else {
             return String::new();
         };
+        let offered = self
+            .lab
+            .guesses
+            .map(LabGuesses::offered)
+            .unwrap_or_default();
         format!(
-            " data-path=\"{}\" data-ask=\"{}\" data-printed=\"{}\"",
-            escape(self.lab.path),
-            escape(self.lab.ask.unwrap_or_default()),
-            escape(step.printed.trim())
+            " data-path=\"{}\" data-ask=\"{}\" data-printed=\"{}\" data-offered=\"{}\"",
+            escape(&line.lab),
+            escape(&line.step),
+            escape(&line.printed),
+            escape(&serde_json::json!(offered).to_string()),
         )
     }
 
@@ -179,60 +201,6 @@ pub(crate) fn ring(
     Ok(figure(&picture.svg, title.unwrap_or(&picture.title)))
 }
 
-/// A picture with its caption.
-pub(super) fn figure(svg: &str, caption: &str) -> String {
-    format!(
-        "<figure class=\"picture\">\n{}\n<figcaption>{}</figcaption></figure>",
-        embed_svg(svg),
-        crate::html::prose(caption)
-    )
-}
-
-/// What each line did: a list with the lines' output and pictures. No blank line stands in it.
-pub(crate) fn steps_html(steps: &[Step]) -> String {
-    let mut html = String::from("<ol class=\"steps\">\n");
-    for step in steps {
-        let (class, verdict) = match (step.ok, step.expected.is_some()) {
-            (false, _) => ("step wrong", "does not hold"),
-            (true, true) => ("step held", "as stated"),
-            (true, false) => ("step", ""),
-        };
-        html.push_str(&format!(
-            "<li class=\"{class}\" value=\"{}\"><code class=\"nohighlight\">{}</code>",
-            step.line,
-            highlighted(&step.source),
-        ));
-        let printed = step.printed.trim_end();
-        if printed.contains('\n') && step.picture.is_some() {
-            // The text is the picture once more, for a terminal.
-        } else if printed.contains('\n') {
-            html.push_str(&format!("<pre class=\"printed\">{}</pre>", escape(printed)));
-        } else if !printed.is_empty() {
-            html.push_str(&format!(
-                " <span class=\"arrow\" aria-hidden=\"true\">→</span> <samp>{}</samp>",
-                escape(printed)
-            ));
-        }
-        if !step.ok
-            && let Some(expected) = &step.expected
-        {
-            html.push_str(&format!(
-                " <span class=\"expected\">stated: <samp>{}</samp></span>",
-                escape(expected)
-            ));
-        }
-        if !verdict.is_empty() {
-            html.push_str(&format!(" <span class=\"verdict\">{verdict}</span>"));
-        }
-        if let Some(picture) = &step.picture {
-            html.push_str(&figure(&picture.svg, &picture.title));
-        }
-        html.push_str("</li>\n");
-    }
-    html.push_str("</ol>");
-    html
-}
-
 /// The script as a reader sees it before predicting: lines lose the result that they state, and those that
 /// do nothing but state one are left out.
 fn without_expectations(script: &str, steps: &[Step]) -> String {
@@ -262,52 +230,6 @@ fn without_result(line: &str, expected: &str) -> String {
     format!("{}{comment}", line[..cut].trim_end())
 }
 
-/// A script with its parts in spans: comment, verb, setting, node.
-pub(crate) fn highlighted(script: &str) -> String {
-    let lines: Vec<String> = script.lines().map(highlighted_line).collect();
-    lines.join("&#10;")
-}
-
-fn highlighted_line(line: &str) -> String {
-    let comment_at = if line.trim_start().starts_with('#') {
-        Some(0)
-    } else {
-        line.find(" #")
-    };
-    let (command, comment) = line.split_at(comment_at.unwrap_or(line.len()));
-    let mut html = String::new();
-    let mut verb_seen = false;
-    for token in command.split_inclusive(' ') {
-        let word = token.trim_end();
-        let space = &token[word.len()..];
-        let class = match word {
-            "" => None,
-            label if !verb_seen && label.ends_with(':') => Some("kv-label"),
-            _ if !verb_seen => {
-                verb_seen = true;
-                Some("kv-verb")
-            }
-            "via" | "->" | "|" => Some("kv-verb"),
-            setting if setting.contains('=') => Some("kv-setting"),
-            _ => None,
-        };
-        match class {
-            Some(class) => {
-                html.push_str(&format!("<span class=\"{class}\">{}</span>", escape(word)))
-            }
-            None => html.push_str(&escape(word)),
-        }
-        html.push_str(space);
-    }
-    if !comment.is_empty() {
-        html.push_str(&format!(
-            "<span class=\"kv-comment\">{}</span>",
-            escape(comment)
-        ));
-    }
-    html
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -335,6 +257,7 @@ mod tests {
             pictures: Pictures::Shown,
             path: "a.kv",
             ask: None,
+            guesses: None,
         }
     }
 

@@ -5,12 +5,12 @@ use std::path::Path;
 
 use kvorum::script::{self, RunOptions, Step};
 use kvorum_quiz::number_in;
+use kvorum_stage::html::escape;
 
 use super::directive::Arguments;
 use super::expand::{Place, lesson_text};
 use super::lab::labelled;
 use crate::BookError;
-use crate::html::escape;
 
 /// The labs that figures were taken from, each run once.
 #[derive(Debug, Default)]

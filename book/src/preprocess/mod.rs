@@ -6,6 +6,8 @@
 //! | `{{#lesson 02-x/lesson.md}}` | the text of that file in `lessons/`, itself expanded |
 //! | `{{#lab 02-x/move.kv}}`, or a fence `kv lab=NAME` | script, a fold with what really happened, pictures |
 //! | `{{#ring nodes=5 tokens=1}}` | the ring of such a cluster, drawn by the engine |
+//! | `{{#toy ring}}`, `{{#toy tree}}` | a toy to play with |
+//! | `{{#curve latency title="..."}}` | a curve that is measured in the page: `staleness`, `latency`, `hits` |
 //! | `{{#poll 3 opening}}` | one of the two votes of a lesson's poll |
 //! | `{{#exercises 3}}` | the lesson's exercises, and how to begin |
 //! | `{{#misconceptions id id}}` | what people get wrong, as the bank tells it |
@@ -24,15 +26,15 @@ mod directive;
 mod exercises;
 mod expand;
 mod figures;
-pub(crate) mod lab;
+mod lab;
 mod measured;
 mod poll;
 mod quiz;
 mod source;
 mod tabs;
+mod toy;
 
 pub use directive::{Arguments, Directive, on_line as directive_on};
-pub(crate) use quiz::PAGE_SEED;
 pub use source::source_lines;
 
 use std::cell::RefCell;
@@ -40,6 +42,7 @@ use std::io::{Read, Write};
 use std::path::PathBuf;
 use std::rc::Rc;
 
+use kvorum_stage::AskedLine;
 use mdbook_preprocessor::book::{Book, Chapter};
 use mdbook_preprocessor::errors::Result as MdResult;
 use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
@@ -50,15 +53,18 @@ use expand::Expansion;
 /// Who will show the pages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Face {
-    /// Files on a disk or any web server: pages grade themselves.
-    Static,
-    /// `kvorum learn`: labs can be edited and answers go to the record.
+    /// The stock `mdbook`, which brings no engine: pictures stand still.
+    Still,
+    /// Files on a disk or any web server: the engine runs in the page, and answers stay in the browser.
+    Plain,
+    /// `kvorum learn`: the command answers, and answers go to the record.
     Live,
 }
 
 /// What the labs of a build amounted to.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Debug, Default)]
 pub(crate) struct Tally {
+    pub(crate) asked: Vec<AskedLine>,
     pub(crate) labs: usize,
     pub(crate) expectations: usize,
 }
@@ -88,9 +94,11 @@ impl KvorumPreprocessor {
         };
         let file = source.to_string_lossy().replace('\\', "/");
         let mut text = expansion.expand(&file, &chapter.content)?;
-        if self.face == Face::Live {
-            text.push_str("\n\n<div id=\"kvorum-live\" hidden></div>\n");
-        }
+        text.push_str(match self.face {
+            Face::Still => "",
+            Face::Plain => "\n\n<div id=\"kvorum-plain\" hidden></div>\n",
+            Face::Live => "\n\n<div id=\"kvorum-live\" hidden></div>\n",
+        });
         chapter.content = text;
         Ok(())
     }
@@ -111,6 +119,7 @@ impl Preprocessor for KvorumPreprocessor {
             .root
             .join(lessons.unwrap_or_else(|| "../lessons".into()));
         let mut expansion = Expansion::new(lessons);
+        expansion.read_guesses(&context.root.join("predictions.toml"))?;
         let mut outcome = Ok(());
         book.for_each_chapter_mut(|chapter| {
             if outcome.is_ok() {
@@ -134,7 +143,7 @@ pub fn run_as_preprocessor(
     mut stdout: impl Write,
     args: &[String],
 ) -> Result<u8, BookError> {
-    let preprocessor = KvorumPreprocessor::new(Face::Static, Rc::default());
+    let preprocessor = KvorumPreprocessor::new(Face::Still, Rc::default());
     match args {
         [] => {
             let (context, book) = mdbook_preprocessor::parse_input(stdin)

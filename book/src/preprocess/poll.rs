@@ -8,10 +8,10 @@
 //! ```
 
 use kvorum_quiz::{Bank, PollRound};
+use kvorum_stage::html::{escape, prose};
 
 use super::expand::Place;
 use crate::BookError;
-use crate::html::{escape, prose};
 
 /// What is said to both sides before the lesson.
 const BEFORE: &str = "Keep it in mind. The lesson tells which side holds.";

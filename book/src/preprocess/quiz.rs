@@ -1,15 +1,13 @@
-//! The questions of a lesson in its page. Any reader can unfold the answer; under `kvorum learn` the page's
-//! script turns each into a form, and the server grades and records what is sent.
+//! The questions of a lesson in its page. Any reader can unfold the answer; the page's
+//! script turns each into a form, and the examiner grades and records what is sent.
 
 use kvorum_quiz::{AnswerVerdict, Bank, DrawnQuestion, QuestionView};
+use kvorum_stage::PAGE_SEED;
+use kvorum_stage::html::{escape, prose};
+use kvorum_stage::steps::highlighted;
 
 use super::expand::Place;
-use super::lab::highlighted;
 use crate::BookError;
-use crate::html::{escape, prose};
-
-/// What the parameters and the order of options in a page are drawn from: a page asks the same each time.
-pub(crate) const PAGE_SEED: u64 = 0;
 
 /// The questions that the page of this lesson asks.
 pub(crate) fn questions(place: Place<'_>, lesson: &str) -> Result<String, BookError> {

@@ -1,9 +1,10 @@
 //! Lines of the engine's own files, taken from the files themselves.
 
+use kvorum_stage::html::escape;
+
 use super::directive::Arguments;
 use super::expand::Place;
 use crate::BookError;
-use crate::html::escape;
 
 /// Lines of one excerpt at most: those that matter, not the file.
 const LINES_MAX: usize = 16;

@@ -51,8 +51,8 @@ pub(crate) fn render(group: &[Tab]) -> String {
         let fence = fence_for(&tab.body);
         out.push_str(&format!(
             "<div class=\"tab\" data-language=\"{0}\">\n<p class=\"tab-name\">{1}</p>\n\n{fence}{0}\n{2}\n{fence}\n\n</div>\n",
-            crate::html::escape(&tab.language),
-            crate::html::escape(title(&tab.language)),
+            kvorum_stage::html::escape(&tab.language),
+            kvorum_stage::html::escape(title(&tab.language)),
             tab.body,
         ));
     }

@@ -140,3 +140,45 @@ fn what_mdbook_sends_comes_back_as_a_book() {
     let page = book.chapters().next().unwrap();
     assert!(page.content.contains("class=\"poll\""));
 }
+
+#[test]
+fn the_title_of_a_fenced_lab_keeps_its_commas() {
+    let html = expand("```kv,lab=a.kv title=\"One, then two\"\nput a b\n```\n").unwrap();
+    assert!(html.contains("</span> One, then two</p>"), "{html}");
+}
+
+#[test]
+fn every_asking_lab_offers_one_prediction_that_is_right_and_others_with_their_own_feedback() {
+    use kvorum_quiz::agrees;
+
+    let (_, asked) = crate::builder::site(&crate::BookSource::Embedded).unwrap();
+    let guesses =
+        kvorum_stage::guesses::LabGuesses::read(include_str!("../../predictions.toml")).unwrap();
+    let bank = kvorum_quiz::Bank::embedded().unwrap();
+    assert_eq!(asked.len(), guesses.len());
+    for AskedLine {
+        lab,
+        printed,
+        wrong,
+        ..
+    } in &asked
+    {
+        assert!(
+            agrees(printed, &guesses[lab].right) && !wrong.is_empty(),
+            "{lab}"
+        );
+        for (place, guess) in wrong.iter().enumerate() {
+            let found = wrong
+                .iter()
+                .position(|it| agrees(&it.answer, &guess.answer));
+            let is_known = guess
+                .misconception
+                .iter()
+                .all(|id| bank.misconception(id).is_some());
+            assert!(
+                !agrees(printed, &guess.answer) && found == Some(place) && is_known,
+                "{lab}: {guess:?}"
+            );
+        }
+    }
+}

@@ -1,33 +1,24 @@
-//! `POST /api/run`: runs the script that a reader wrote under a lab.
+//! `POST /api/run` and the other calls of labs and toys: a few at a time, and none for long.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use axum::Router;
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use axum::routing::post;
 use kvorum::base::stop::Stop;
-use kvorum::script::{self, Report, RunOptions, ScriptError, Session};
+use kvorum_stage::{Declined, PERFORMED, perform};
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
-
-use crate::preprocess::lab::steps_html;
-
-/// A live lab's script, bytes; a lab of the book is a few hundred.
-const LIVE_SCRIPT_BYTES_MAX: usize = 1 << 16;
 
 /// Live labs that run at the same time.
 const LIVE_RUNS_MAX: usize = 4;
 
 /// How long a live lab may run before it is stopped; the labs of the book take milliseconds.
 const LIVE_WAIT: Duration = Duration::from_secs(20);
-
-/// What a live lab may print and draw, bytes, and the longest body of its answer. A ring is some 30,000.
-const LIVE_ANSWER_BYTES_MAX: usize = 8 << 20;
-
-/// The name of a live script in messages.
-const LIVE_FILE: &str = "lab.kv";
 
 /// Room for live labs.
 #[derive(Debug)]
@@ -47,12 +38,8 @@ impl LiveRuns {
 
 /// JSON as an answer.
 pub(crate) fn reply(status: StatusCode, value: &Value) -> Response {
-    reply_text(status, value.to_string())
-}
-
-fn reply_text(status: StatusCode, json: String) -> Response {
     let kind = [(header::CONTENT_TYPE, "application/json")];
-    (status, kind, json).into_response()
+    (status, kind, value.to_string()).into_response()
 }
 
 /// What was wrong with a request, and what to do.
@@ -65,6 +52,15 @@ pub(crate) struct Refusal {
 impl IntoResponse for Refusal {
     fn into_response(self) -> Response {
         reply(self.status, &json!({ "error": self.message }))
+    }
+}
+
+impl From<Declined> for Refusal {
+    fn from(Declined { status, message }: Declined) -> Self {
+        refuse(
+            StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR),
+            message,
+        )
     }
 }
 
@@ -113,28 +109,22 @@ pub(crate) async fn off_thread<S: Send + Sync + 'static, T: Send + 'static>(
     })
 }
 
-/// Runs the script off the server's own thread, and answers with what each line did.
-pub(crate) async fn run(
+pub(crate) fn routes<S: Clone + Send + Sync + 'static>() -> Router<S> {
+    let routes = PERFORMED.into_iter().fold(Router::new(), |routes, call| {
+        let answer = move |runs, headers, bytes| run(call, runs, headers, bytes);
+        routes.route(&format!("/api/{call}"), post(answer))
+    });
+    routes.with_state(Arc::new(LiveRuns::new()))
+}
+
+/// Answers a call off the server's own thread.
+async fn run(
+    call: &'static str,
     State(runs): State<Arc<LiveRuns>>,
     headers: HeaderMap,
     bytes: Bytes,
 ) -> Result<Response, Refusal> {
     let body = body(&headers, &bytes)?;
-    let Some(script) = body.get("script").and_then(Value::as_str) else {
-        return Err(refuse(
-            StatusCode::BAD_REQUEST,
-            "send {\"script\": \"...\"}",
-        ));
-    };
-    if script.len() > LIVE_SCRIPT_BYTES_MAX {
-        return Err(refuse(
-            StatusCode::PAYLOAD_TOO_LARGE,
-            format!(
-                "a script here has at most {LIVE_SCRIPT_BYTES_MAX} bytes; kvorum run takes longer ones"
-            ),
-        ));
-    }
-    let script = script.to_owned();
     let Ok(permit) = Arc::clone(&runs.room).try_acquire_owned() else {
         return Err(refuse(
             StatusCode::TOO_MANY_REQUESTS,
@@ -143,17 +133,14 @@ pub(crate) async fn run(
     };
     // Dropped with this request when the reader leaves, and with it the run stops.
     let stop = StopOnDrop(Stop::default());
-    let options = RunOptions {
-        stop: stop.0.clone(),
-        ..RunOptions::default()
-    };
+    let stopped = stop.0.clone();
     let ran = tokio::task::spawn_blocking(move || {
-        let outcome = outcome(&script, &options);
+        let outcome = perform(call, &body, &stopped).map(|told| reply(StatusCode::OK, &told));
         drop(permit);
         outcome
     });
     match tokio::time::timeout(runs.wait, ran).await {
-        Ok(Ok(outcome)) => outcome,
+        Ok(Ok(outcome)) => Ok(outcome?),
         Ok(Err(_)) => Err(refuse(
             StatusCode::INTERNAL_SERVER_ERROR,
             "the engine stopped on a broken invariant: please report this script",
@@ -172,73 +159,6 @@ impl Drop for StopOnDrop {
     fn drop(&mut self) {
         self.0.stop();
     }
-}
-
-fn outcome(script: &str, options: &RunOptions) -> Result<Response, Refusal> {
-    let report = report(script, options)?;
-    let steps: Vec<Value> = report
-        .steps
-        .iter()
-        .map(|step| {
-            json!({
-                "line": step.line,
-                "source": step.source,
-                "printed": step.printed,
-                "expected": step.expected,
-                "ok": step.ok,
-                "detail": step.detail,
-            })
-        })
-        .collect();
-    let ran = json!({
-        "passed": report.passed(),
-        "steps": steps,
-        "html": steps_html(&report.steps),
-        "trace_svg": report.svg(),
-        "trace_hash": report.trace_hash(),
-    });
-    let body = ran.to_string();
-    if body.len() > LIVE_ANSWER_BYTES_MAX {
-        return Err(too_much());
-    }
-    Ok(reply_text(StatusCode::OK, body))
-}
-
-/// Runs the script line by line, because what its lines print and draw must end before it fills the memory.
-fn report(script: &str, options: &RunOptions) -> Result<Report, Refusal> {
-    let script = script::check(LIVE_FILE, script).map_err(misread)?;
-    let mut session = Session::new(options);
-    let mut steps = Vec::new();
-    let mut shown_bytes = 0;
-    for (number, line) in (1..).zip(script.lines()) {
-        let Some(step) = session.execute(LIVE_FILE, number, line).map_err(misread)? else {
-            continue;
-        };
-        let picture_bytes = step.picture.as_ref().map_or(0, |picture| picture.svg.len());
-        shown_bytes += step.printed.len() + picture_bytes;
-        if shown_bytes > LIVE_ANSWER_BYTES_MAX {
-            return Err(too_much());
-        }
-        steps.push(step);
-    }
-    let cluster = session
-        .into_cluster()
-        .map_err(|wrong| refuse(StatusCode::UNPROCESSABLE_ENTITY, wrong.to_string()))?;
-    Ok(Report { steps, cluster })
-}
-
-fn misread(wrong: ScriptError) -> Refusal {
-    refuse(StatusCode::UNPROCESSABLE_ENTITY, wrong.to_string())
-}
-
-fn too_much() -> Refusal {
-    refuse(
-        StatusCode::UNPROCESSABLE_ENTITY,
-        format!(
-            "this shows too much for a page, which takes {} MiB; show less, or give it to kvorum run",
-            LIVE_ANSWER_BYTES_MAX >> 20
-        ),
-    )
 }
 
 #[cfg(test)]
@@ -262,7 +182,14 @@ mod tests {
             header::CONTENT_TYPE,
             axum::http::HeaderValue::from_static("application/json"),
         );
-        let send = || run(State(Arc::clone(&runs)), headers.clone(), body.clone());
+        let send = || {
+            run(
+                "run",
+                State(Arc::clone(&runs)),
+                headers.clone(),
+                body.clone(),
+            )
+        };
         runtime.block_on(async {
             let (late, crowded) = tokio::join!(send(), send());
             assert_eq!(late.unwrap_err().status, StatusCode::SERVICE_UNAVAILABLE);

@@ -14,7 +14,6 @@ mod peer;
 mod site;
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
 use std::future::Future;
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
@@ -25,16 +24,13 @@ use std::time::Duration;
 use axum::Router;
 use axum::extract::DefaultBodyLimit;
 use axum::middleware;
-use axum::routing::post;
 
-use crate::html::unescape;
 use crate::{BookError, BookSource};
 use answer::Answers;
 use exercise::Exercises;
 use guard::Guard;
 use interview::Interviews;
 use kvorum_quiz::default_path;
-use live::LiveRuns;
 use site::Site;
 
 /// The port of `kvorum learn` when none is asked for.
@@ -100,12 +96,12 @@ impl Server {
             })?;
         listener.set_nonblocking(true).map_err(BookError::Server)?;
         let port = listener.local_addr().map_err(BookError::Server)?.port();
-        let mut files = crate::builder::site(&options.source)?;
+        let (mut files, asked) = crate::builder::site(&options.source)?;
         let record = match &options.record {
             Some(path) => path.clone(),
             None => default_path().map_err(|wrong| BookError::Record(wrong.to_string()))?,
         };
-        let answers = Arc::new(Answers::open(&record, asked_lines(&files))?);
+        let answers = Arc::new(Answers::open(&record, asked)?);
         if let Some(typed) = options.typed {
             let pages = files.iter_mut().filter(|(name, _)| name.ends_with(".html"));
             for (_, page) in pages {
@@ -150,7 +146,7 @@ impl Server {
                 self.site,
                 self.exercises,
                 interviews,
-                self.answers,
+                &self.answers,
                 self.port,
             );
             let service = router.into_make_service_with_connect_info::<SocketAddr>();
@@ -174,53 +170,16 @@ impl Server {
     }
 }
 
-/// What the asked lines of all labs printed, from the pages that were just built: by lab and label.
-fn asked_lines(files: &BTreeMap<String, Vec<u8>>) -> BTreeMap<(String, String), String> {
-    let mut lines = BTreeMap::new();
-    for (_, page) in files.iter().filter(|(name, _)| name.ends_with(".html")) {
-        let page = String::from_utf8_lossy(page);
-        for lab in page.split("<div class=\"lab\"").skip(1) {
-            let tag = lab.split('>').next().unwrap_or_default();
-            let value = |name: &str| {
-                let (_, rest) = tag.split_once(&format!(" {name}=\""))?;
-                Some(unescape(rest.split('"').next()?))
-            };
-            if let (Some(path), Some(ask), Some(printed)) =
-                (value("data-path"), value("data-ask"), value("data-printed"))
-            {
-                lines.insert((path, ask), printed);
-            }
-        }
-    }
-    lines
-}
-
 fn router(
     site: Site,
     exercises: Exercises,
     interviews: Router<Arc<Site>>,
-    answers: Arc<Answers>,
+    answers: &Arc<Answers>,
     port: u16,
 ) -> Router {
     let exercises = exercise::routes(&Arc::new(exercises));
-    Router::new()
-        .route(
-            "/api/run",
-            post(live::run).with_state(Arc::new(LiveRuns::new())),
-        )
-        .route(
-            "/api/answer",
-            post(answer::answer).with_state(Arc::clone(&answers)),
-        )
-        .route(
-            "/api/vote",
-            post(answer::vote).with_state(Arc::clone(&answers)),
-        )
-        .route(
-            "/api/mark",
-            post(answer::mark).with_state(Arc::clone(&answers)),
-        )
-        .route("/api/predict", post(answer::predict).with_state(answers))
+    live::routes()
+        .merge(answer::routes(answers))
         .merge(interviews)
         .merge(exercises.layer(middleware::from_fn_with_state(port, peer::check)))
         .fallback(site::file)

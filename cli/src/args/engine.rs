@@ -46,6 +46,12 @@ pub struct RunArgs {
     /// Write the run's space-time diagram to this file
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     pub svg: Option<PathBuf>,
+    /// Watch the run in your browser, and change its past
+    #[arg(long)]
+    pub play: bool,
+    /// Write the player to this file, which needs no other and no network
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    pub html: Option<PathBuf>,
     /// Replace the seed of the script's `cluster` line
     #[arg(long)]
     pub seed: Option<u64>,

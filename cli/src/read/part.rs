@@ -100,6 +100,9 @@ impl Reader<'_> {
         let told = match name {
             "lab" => return self.lab(arguments),
             "ring" => return self.ring(arguments),
+            "toy" | "curve" => Some(format!(
+                "Here `kvorum learn` has a {name} with knobs to turn."
+            )),
             "poll" => self.poll(arguments),
             "misconceptions" => self.misconceptions(arguments),
             "exercises" => overview(lesson),

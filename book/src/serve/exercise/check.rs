@@ -14,11 +14,11 @@ use axum::routing::{self, MethodRouter};
 use kvorum::base::stop::Stop;
 use kvorum_lessons::exercise::{Checked, ExerciseError, Harness, Language, Sheet, check as run};
 use kvorum_quiz::{Clock as _, SystemClock};
+use kvorum_stage::html::embed_svg;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
 use super::{Exercises, Wanted, unusable};
-use crate::html::embed_svg;
 use crate::serve::live::{Refusal, StopOnDrop, body, refuse, reply};
 
 /// How long a request waits for the one before it, which may have been stopped a moment ago.

@@ -3,7 +3,7 @@
 
 /// Text as HTML text or attribute value. Line breaks become references, because a blank line would end
 /// the HTML block in Markdown.
-pub(crate) fn escape(text: &str) -> String {
+pub fn escape(text: &str) -> String {
     let mut html = String::with_capacity(text.len());
     for character in text.chars() {
         match character {
@@ -20,18 +20,8 @@ pub(crate) fn escape(text: &str) -> String {
     html
 }
 
-/// What [`escape`] was given, but for its carriage returns.
-pub(crate) fn unescape(html: &str) -> String {
-    html.replace("&#10;", "\n")
-        .replace("&#39;", "'")
-        .replace("&quot;", "\"")
-        .replace("&gt;", ">")
-        .replace("&lt;", "<")
-        .replace("&amp;", "&")
-}
-
 /// Author's prose with `code` in backticks, as HTML.
-pub(crate) fn prose(text: &str) -> String {
+pub fn prose(text: &str) -> String {
     let mut html = String::new();
     for (index, part) in text.split('`').enumerate() {
         if index % 2 == 1 {
@@ -47,7 +37,7 @@ pub(crate) fn prose(text: &str) -> String {
 
 /// A standalone SVG document made fit for a page: no prolog, and no blank line. The engine's pictures use
 /// no ids, so any number of them can stand in one page.
-pub(crate) fn embed_svg(svg: &str) -> String {
+pub fn embed_svg(svg: &str) -> String {
     let start = svg.find("<svg").unwrap_or(0);
     svg[start..]
         .lines()
@@ -67,13 +57,6 @@ mod tests {
             escape("<b a=\"x\">&'\n\n</b>"),
             "&lt;b a=&quot;x&quot;&gt;&amp;&#39;&#10;&#10;&lt;/b&gt;"
         );
-    }
-
-    #[test]
-    fn what_was_escaped_comes_back() {
-        for text in ["n1 -> n2 \"milk\" & 'eggs'", "a\nb", "&amp; &#10;", ""] {
-            assert_eq!(unescape(&escape(text)), text);
-        }
     }
 
     #[test]

@@ -1,0 +1,39 @@
+//! What makes plain files whole without a server: the engine, the bank, and a worker that keeps all for offline.
+
+use kvorum::base::hash::hash64_with;
+use kvorum_quiz::Bank;
+use kvorum_stage::AskedLine;
+use serde_json::json;
+
+use super::Files;
+use crate::player::engine_script;
+use crate::source::theme_file;
+
+/// The whole book once more, and what some hosts do not hand out.
+const NOT_KEPT: [&str; 3] = ["print.html", "404.html", ".nojekyll"];
+
+pub(super) fn complete(files: &mut Files, asked: &[AskedLine]) {
+    let (questions, misconceptions, polls) = Bank::embedded_files();
+    let bank = json!({
+        "questions": questions.iter().map(|file| file.text).collect::<Vec<_>>(),
+        "misconceptions": misconceptions.text,
+        "polls": polls.text,
+        "asked": asked,
+    });
+    files.insert(
+        "bank.js".into(),
+        format!("kvorum.files.bank = {bank};\n").into(),
+    );
+    files.insert("engine.js".into(), engine_script().into());
+    for name in ["manifest.json", "icon.svg"] {
+        files.insert(name.into(), theme_file(&format!("site/{name}")).into());
+    }
+    let version = files.values().fold(0, |hash, file| hash64_with(hash, file));
+    let kept: Vec<_> = files
+        .keys()
+        .filter(|name| !NOT_KEPT.contains(&name.as_str()))
+        .collect();
+    let site = json!({ "version": format!("{version:016x}"), "files": kept });
+    let worker = format!("self.site = {site};\n{}", theme_file("site/offline.js"));
+    files.insert("offline.js".into(), worker.into());
+}

@@ -1,0 +1,73 @@
+//! `{{#toy ring}}`, `{{#toy tree}}` and `{{#curve latency}}`: a still picture, which the page's scripts bring to life.
+
+use kvorum::base::stop::Stop;
+use kvorum_stage::html::escape;
+use serde_json::{Value, json};
+
+use super::directive::Arguments;
+use super::expand::Place;
+use super::lab;
+use crate::BookError;
+
+/// Steps after which the tree has several levels to show.
+const TREE_STEPS: usize = 129;
+
+pub(super) fn toy(place: Place<'_>, words: &[String]) -> Result<String, BookError> {
+    match words.join(" ").as_str() {
+        "ring" => {
+            let picture = lab::ring(place, "cluster nodes=4 tokens=1 seed=7\nshow ring", None)?;
+            Ok(framed(
+                "ring",
+                "",
+                "<span>Toy</span> The ring: drag a node, or a token",
+                &picture,
+            ))
+        }
+        "tree" => {
+            let deeds = vec![json!({ "pour": [10, 0] }); TREE_STEPS];
+            let asked = json!({ "policy": "leveled", "bits": 10, "deeds": deeds });
+            let data = format!(" data-asked=\"{}\"", escape(&asked.to_string()));
+            let title =
+                "<span>Toy</span> The tree: each bar is a table, over the keys that it spans";
+            Ok(framed(
+                "tree",
+                &data,
+                title,
+                &performed(place, "tree", &asked)?.0,
+            ))
+        }
+        other => Err(place.error(format!("no toy '{other}'; there is ring and tree"))),
+    }
+}
+
+pub(super) fn curve(place: Place<'_>, arguments: &Arguments) -> Result<String, BookError> {
+    arguments
+        .only(&["title"])
+        .map_err(|wrong| place.error(wrong))?;
+    let name = arguments.words.join(" ");
+    let (picture, told) = performed(place, "curve", &json!({ "name": name }))?;
+    let data = format!(
+        " data-name=\"{name}\" data-knob=\"{}\"",
+        escape(&told["knob"].to_string())
+    );
+    let title = escape(arguments.setting("title").unwrap_or(&name));
+    Ok(framed(
+        "curve",
+        &data,
+        &format!("<span>Curve</span> {title}"),
+        &picture,
+    ))
+}
+
+/// The picture, and the whole answer.
+fn performed(place: Place<'_>, call: &str, asked: &Value) -> Result<(String, Value), BookError> {
+    let told = kvorum_stage::perform(call, asked, &Stop::default());
+    let told = told.map_err(|declined| place.error(declined.message))?;
+    Ok((told["html"].as_str().unwrap_or_default().to_owned(), told))
+}
+
+fn framed(kind: &str, data: &str, title: &str, picture: &str) -> String {
+    format!(
+        "<div class=\"toy toy-{kind}\"{data}>\n<p class=\"lab-title\">{title}</p>\n<div class=\"toy-picture\">{picture}</div>\n</div>"
+    )
+}

@@ -1,0 +1,173 @@
+//! `curve`: figures that are measured when they are asked for, each with one knob.
+
+use kvorum::NodeId;
+use kvorum::base::rng::Rng;
+use kvorum::blocking::{Cluster, GetOptions, PutOptions};
+use kvorum::expiry::policy::{EvictionPolicy, Fifo, Lru, S3Fifo};
+use kvorum::expiry::trace::{Replay, Zipf};
+use kvorum::script::{self, RunOptions};
+use kvorum::sim::trace::TraceKeep;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::chart::Chart;
+use crate::{Declined, within};
+
+/// Requests for each point of a cluster's curve.
+const TRIALS: usize = 200;
+const CACHE_KEYS: u32 = 2_000;
+const CACHE_READS: usize = 10_000;
+
+#[derive(Deserialize)]
+pub(crate) struct CurveAsked {
+    name: String,
+    knob: Option<usize>,
+}
+
+type Measure = fn(usize) -> Result<Chart, Declined>;
+
+/// Its name; its knob, with the least, the usual and the most; how it is measured.
+const CURVES: [(&str, &str, [usize; 3], Measure); 3] = [
+    ("staleness", "N, copies", [2, 3, 5], staleness),
+    ("latency", "N, copies", [2, 5, 7], latency),
+    ("hits", "skew, in tenths", [0, 9, 14], hits),
+];
+
+pub(crate) fn curve(asked: &CurveAsked) -> Result<Value, Declined> {
+    let found = CURVES.iter().find(|curve| curve.0 == asked.name);
+    let Some(&(_, label, [least, usual, most], measure)) = found else {
+        let names = CURVES.map(|curve| curve.0).join(", ");
+        return Err(Declined::impossible(format!(
+            "no curve '{}'; there is {names}",
+            asked.name
+        )));
+    };
+    let value = asked.knob.unwrap_or(usual);
+    within(label, value, least, most)?;
+    let chart = measure(value)?;
+    Ok(json!({
+        "html": chart.html(),
+        "lines": chart.lines,
+        "knob": { "label": label, "least": least, "most": most, "value": value },
+    }))
+}
+
+/// Every node holds every key, and nothing mends what a write has not reached yet.
+fn cluster(copies: usize, read: usize, write: usize) -> Result<Cluster, Declined> {
+    let script = format!(
+        "cluster nodes={copies} replication={copies} read={read} write={write} seed=3 \
+         detector=off repair=off readrepair=off hedge=off\nnetwork delay=exp:1ms..10ms"
+    );
+    let options = RunOptions {
+        keep: TraceKeep::Nothing,
+        ..RunOptions::default()
+    };
+    Ok(script::run("curve", &script, &options)
+        .map_err(Declined::impossible)?
+        .cluster)
+}
+
+fn one_to(last: usize) -> Vec<String> {
+    (1..=last).map(|step| step.to_string()).collect()
+}
+
+fn staleness(copies: usize) -> Result<Chart, Declined> {
+    let stale_percent = |read, write| -> Result<f64, Declined> {
+        let (mut cluster, mut rng) = (cluster(copies, read, write)?, Rng::from_seed(3));
+        let mut any = || Some(NodeId(1 + rng.index(copies) as u32));
+        let mut stale = 0;
+        for key in (0..TRIALS).map(|trial| trial.to_string().into_bytes()) {
+            cluster.put(
+                &key,
+                b"new",
+                &PutOptions {
+                    via: any(),
+                    ..PutOptions::default()
+                },
+            )?;
+            let read = cluster.get(
+                &key,
+                &GetOptions {
+                    via: any(),
+                    ..GetOptions::default()
+                },
+            )?;
+            stale += u32::from(read.values.is_empty());
+        }
+        Ok(100.0 * f64::from(stale) / TRIALS as f64)
+    };
+    let mut lines = Vec::new();
+    for write in 1..=copies.min(3) {
+        let line = (1..=copies).map(|read| stale_percent(read, write));
+        lines.push((format!("W = {write}"), line.collect::<Result<_, _>>()?));
+    }
+    Ok(Chart {
+        upward: "Reads that miss the last write, %",
+        across: "R",
+        steps: one_to(copies),
+        lines,
+        method: format!(
+            "N = {copies}. Each point is {TRIALS} puts, each read as soon as it is acknowledged, both through random \
+             owners. Delays are exponential, from 1 ms, 10 ms on average."
+        ),
+    })
+}
+
+fn latency(copies: usize) -> Result<Chart, Declined> {
+    let mut sorted = Vec::new();
+    for write in 1..=copies {
+        let (mut cluster, mut took) = (cluster(copies, 1, write)?, Vec::new());
+        for trial in 0..TRIALS {
+            cluster.put(trial.to_string().as_bytes(), b"new", &PutOptions::default())?;
+            took.extend(cluster.took());
+        }
+        took.sort_unstable();
+        sorted.push(took);
+    }
+    let line = |rank: usize| {
+        let line = sorted
+            .iter()
+            .map(|took| took[TRIALS * rank / 100 - 1].as_secs_f64() * 1e3);
+        (format!("p{rank}"), line.collect())
+    };
+    Ok(Chart {
+        upward: "Time of a put, ms",
+        across: "W",
+        steps: one_to(copies),
+        lines: [50, 90, 99].map(line).into(),
+        method: format!(
+            "N = {copies}. A put takes as long as its W-th fastest copy, and the first is the coordinator's own. Each \
+             point is {TRIALS} puts. Delays are exponential, from 1 ms, 10 ms on average."
+        ),
+    })
+}
+
+fn hits(tenths: usize) -> Result<Chart, Declined> {
+    const PERCENTS: [u32; 6] = [1, 2, 5, 10, 20, 50];
+    let skew = tenths as f64 / 10.0;
+    let (zipf, mut rng) = (Zipf::new(CACHE_KEYS, skew), Rng::from_seed(9));
+    let reads: Vec<u64> = (0..2 * CACHE_READS).map(|_| zipf.draw(&mut rng)).collect();
+    let (warming, counted) = reads.split_at(CACHE_READS);
+    let line = |name: &str, policy: fn(u32) -> Box<dyn EvictionPolicy>| {
+        let line = PERCENTS.map(|percent| {
+            let capacity = CACHE_KEYS * percent / 100;
+            let mut cache = Replay::new(capacity, policy(capacity));
+            cache.hit_ratio(warming.iter().copied(), 0);
+            100.0 * cache.hit_ratio(counted.iter().copied(), CACHE_READS as u64)
+        });
+        (name.to_owned(), line.into())
+    };
+    Ok(Chart {
+        upward: "Hits, %",
+        across: "size, % of all keys",
+        steps: PERCENTS.map(|percent| percent.to_string()).into(),
+        lines: vec![
+            line("FIFO", |_| Box::new(Fifo::default())),
+            line("LRU", |_| Box::new(Lru::default())),
+            line("S3-FIFO", |capacity| Box::new(S3Fifo::new(capacity.into()))),
+        ],
+        method: format!(
+            "Each point is {CACHE_READS} reads of a warm cache, over {CACHE_KEYS} keys with a Zipf exponent of {skew}."
+        ),
+    })
+}

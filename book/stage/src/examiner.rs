@@ -1,0 +1,239 @@
+//! What a page was told, judged and kept. The page's scripts judge nothing, so that the terminal and the book agree.
+
+use kvorum_quiz::{
+    Bank, Circumstances, DrawnQuestion, LESSON_COUNT, LabLine, Ledger, PollRound, QuizError,
+    TOLERANCE, agrees,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::guesses::WrongGuess;
+use crate::{Declined, read};
+
+/// What the parameters and the order of options in a page are drawn from: a page asks the same each time.
+pub const PAGE_SEED: u64 = 0;
+
+/// The longest time that an answer is taken to have needed, milliseconds (a day): a page may stay open.
+const ELAPSED_MS_MAX: u64 = 86_400_000;
+
+/// More hints than any question has.
+const HINTS_MAX: u64 = 100;
+
+/// The lesson that predictions beside all lessons are kept under: a number that none has.
+const BESIDE_LESSONS: u8 = 99;
+
+/// A line of a lab that readers predict.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub struct AskedLine {
+    /// The lab's path.
+    pub lab: String,
+    /// The line's label.
+    pub step: String,
+    /// What it printed.
+    pub printed: String,
+    /// What readers expect instead.
+    pub wrong: Vec<WrongGuess>,
+}
+
+impl AskedLine {
+    fn line(&self) -> LabLine<'_> {
+        let number = self.lab.get(..2).and_then(|number| number.parse().ok());
+        let lesson = number.filter(|number| (1..=LESSON_COUNT).contains(number));
+        LabLine {
+            lesson: lesson.unwrap_or(BESIDE_LESSONS),
+            lab: &self.lab,
+            step: &self.step,
+            printed: &self.printed,
+        }
+    }
+
+    fn guess(&self, prediction: &str) -> Option<&WrongGuess> {
+        self.wrong
+            .iter()
+            .find(|wrong| agrees(&wrong.answer, prediction))
+    }
+}
+
+/// Who knows the questions, and what the labs' asked lines printed.
+#[derive(Debug)]
+pub struct Examiner {
+    bank: Bank,
+    asked: Vec<AskedLine>,
+}
+
+impl Examiner {
+    /// The calls that it answers.
+    pub const CALLS: [&str; 5] = ["answer", "mark", "vote", "predict", "recall"];
+
+    /// One for this bank and these labs.
+    #[must_use]
+    pub fn new(bank: Bank, asked: Vec<AskedLine>) -> Self {
+        Self { bank, asked }
+    }
+
+    /// Answers a call, once what it tells is in the ledger.
+    ///
+    /// # Errors
+    /// [`Declined`] for what is no answer, or cannot be kept.
+    pub fn examine(
+        &self,
+        call: &str,
+        sent: &Value,
+        ledger: &dyn Ledger,
+        at_ms: i64,
+    ) -> Result<Value, Declined> {
+        // As far as a page can be believed.
+        let number = |name: &str, most: u64| sent[name].as_u64().unwrap_or(0).min(most);
+        let how = Circumstances {
+            at_ms,
+            elapsed_ms: number("elapsed_ms", ELAPSED_MS_MAX),
+            hints: number("hints", HINTS_MAX) as u32,
+            ..Circumstances::default()
+        };
+        match call {
+            "answer" => self.answer(sent, ledger, &how),
+            "mark" => self.mark(sent, ledger),
+            "vote" => self.vote(sent, ledger, &how),
+            "predict" => self.predict(sent, ledger, &how),
+            "recall" => self.recall(&read::<Vec<String>>(&sent["labs"])?, ledger),
+            _ => Err(unknown(format!("no call {call}"))),
+        }
+    }
+
+    /// Keeps a side of a poll, and says where the idea stands by now.
+    fn vote(
+        &self,
+        sent: &Value,
+        ledger: &dyn Ledger,
+        how: &Circumstances,
+    ) -> Result<Value, Declined> {
+        let when = sent["vote"].as_str().and_then(PollRound::of);
+        let (Some(lesson), Some(when), Some(side)) =
+            (sent["lesson"].as_u64(), when, sent["side"].as_u64())
+        else {
+            return Err(send(r#"{"lesson": 3, "vote": "opening", "side": 1}"#));
+        };
+        let poll = u8::try_from(lesson)
+            .ok()
+            .and_then(|lesson| self.bank.poll(lesson));
+        let poll = poll.ok_or_else(|| unknown(format!("no poll of lesson {lesson}")))?;
+        if !(1..=2).contains(&side) {
+            return Err(Declined::impossible("a side is 1 or 2"));
+        }
+        let chosen = kvorum_quiz::vote(ledger, poll, when, side as usize - 1, how)?;
+        let opening = kvorum_quiz::voted(ledger, poll, PollRound::Opening)?;
+        Ok(
+            json!({ "chosen": chosen.text, "opening": opening.filter(|_| when == PollRound::Closing) }),
+        )
+    }
+
+    fn predict(
+        &self,
+        sent: &Value,
+        ledger: &dyn Ledger,
+        how: &Circumstances,
+    ) -> Result<Value, Declined> {
+        let [Some(lab), Some(step), Some(told)] =
+            ["lab", "step", "prediction"].map(|name| sent[name].as_str())
+        else {
+            return Err(send(
+                r#"{"lab": "...", "step": "...", "prediction": "..."}"#,
+            ));
+        };
+        let asked = self
+            .asked
+            .iter()
+            .find(|asked| asked.lab == lab && asked.step == step);
+        let asked = asked.ok_or_else(|| unknown(format!("no line {step} in a lab {lab}")))?;
+        let shown = asked
+            .guess(told)
+            .and_then(|guess| guess.misconception.as_deref());
+        let predicted = asked.line().predict(ledger, told, shown, how)?;
+        Ok(self.judged(asked, told, predicted.attempt, predicted.right))
+    }
+
+    /// The last prediction of each of these labs, as it was judged.
+    fn recall(&self, labs: &[String], ledger: &dyn Ledger) -> Result<Value, Declined> {
+        let mut told = json!({});
+        for asked in self.asked.iter().filter(|asked| labs.contains(&asked.lab)) {
+            if let Some(kept) = asked.line().predicted(ledger)? {
+                told[&asked.lab] =
+                    self.judged(asked, &kept.attempt.answer, kept.id, kept.attempt.right);
+            }
+        }
+        Ok(told)
+    }
+
+    fn judged(&self, asked: &AskedLine, prediction: &str, attempt: i64, right: bool) -> Value {
+        let guess = asked.guess(prediction).filter(|_| !right);
+        let has_number = asked.printed.contains(|c: char| c.is_ascii_digit());
+        json!({
+            "prediction": prediction,
+            "right": right,
+            "attempt": attempt,
+            "printed": asked.printed,
+            "tolerance": has_number.then_some(TOLERANCE),
+            "feedback": guess.map(|guess| &guess.feedback),
+            "misconception": guess.and_then(|guess| self.bank.misconception(guess.misconception.as_ref()?)),
+        })
+    }
+
+    fn answer(
+        &self,
+        sent: &Value,
+        ledger: &dyn Ledger,
+        how: &Circumstances,
+    ) -> Result<Value, Declined> {
+        let (Some(id), Some(line)) = (sent["id"].as_str(), sent["answer"].as_str()) else {
+            return Err(send(r#"{"id": "...", "answer": "..."}"#));
+        };
+        let asked = self.question(id)?;
+        let input = asked.parse(line).map_err(Declined::impossible)?;
+        Ok(json!(kvorum_quiz::answer(ledger, &asked, &input, how)?))
+    }
+
+    /// Keeps the learner's own mark: the points that a short answer made, or that an answer was right.
+    fn mark(&self, sent: &Value, ledger: &dyn Ledger) -> Result<Value, Declined> {
+        let Some(attempt) = sent["attempt"].as_i64() else {
+            return Err(send(
+                r#"{"attempt": 12} or {"attempt": 12, "id": "...", "had": [1, 3]}"#,
+            ));
+        };
+        let (Some(id), Some(had)) = (sent["id"].as_str(), sent["had"].as_array()) else {
+            kvorum_quiz::had_that(ledger, attempt)?;
+            return Ok(Value::Null);
+        };
+        // What is no place is place 0, which no question has.
+        let had: Vec<usize> = had.iter().map(|place| read(place).unwrap_or(0)).collect();
+        Ok(json!(kvorum_quiz::mark(
+            ledger,
+            &self.question(id)?,
+            attempt,
+            &had
+        )?))
+    }
+
+    fn question(&self, id: &str) -> Result<DrawnQuestion<'_>, Declined> {
+        let question = id.parse().ok().and_then(|id| self.bank.question(id));
+        let question = question.ok_or_else(|| unknown(format!("no question {id}")))?;
+        Ok(DrawnQuestion::new(question, PAGE_SEED))
+    }
+}
+
+fn send(wanted: &str) -> Declined {
+    Declined::new(Declined::MALFORMED, format!("send {wanted}"))
+}
+
+fn unknown(message: String) -> Declined {
+    Declined::new(Declined::UNKNOWN, message)
+}
+
+impl From<QuizError> for Declined {
+    fn from(wrong: QuizError) -> Self {
+        match wrong {
+            QuizError::Grade(_) => Self::impossible(wrong),
+            QuizError::NoAnswer => unknown(wrong.to_string()),
+            _ => Self::new(Self::BROKEN, format!("the answer was not kept: {wrong}")),
+        }
+    }
+}

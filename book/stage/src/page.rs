@@ -1,0 +1,105 @@
+//! The way in and out of WebAssembly: the page asks for room, writes its call there, and finds the answer in its place.
+#![expect(unsafe_code, reason = "a page finds functions by their names")]
+
+use std::cell::RefCell;
+
+use kvorum::base::stop::Stop;
+use kvorum_quiz::{Attempt, Bank, BankFile, ListLedger};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::{AskedLine, Declined, Examiner, PERFORMED, perform, read};
+
+thread_local! {
+    static BYTES: RefCell<Vec<u8>> = RefCell::default();
+    static EXAMINER: RefCell<Option<Examiner>> = RefCell::default();
+}
+
+/// What a page hands in before its first answer: so the bank may change, and this program stay.
+#[derive(Deserialize)]
+struct BankTexts {
+    questions: Vec<String>,
+    misconceptions: String,
+    polls: String,
+    asked: Vec<AskedLine>,
+}
+
+/// Where so many bytes stand; those that are there stay.
+#[unsafe(no_mangle)]
+extern "C" fn stage_room(bytes: usize) -> *mut u8 {
+    BYTES.with_borrow_mut(|room| {
+        room.resize(bytes, 0);
+        room.as_mut_ptr()
+    })
+}
+
+/// Answers the call that stands in the room, and returns the answer's length.
+#[unsafe(no_mangle)]
+extern "C" fn stage_call() -> usize {
+    let asked = serde_json::from_slice(&BYTES.take()).map_err(Declined::impossible);
+    let answer = asked.and_then(|asked| answer(&asked));
+    let answer = answer.unwrap_or_else(|declined| json!({ "error": declined.message }));
+    BYTES.set(answer.to_string().into_bytes());
+    BYTES.with_borrow(Vec::len)
+}
+
+fn answer(asked: &Value) -> Result<Value, Declined> {
+    let (call, sent) = (asked["call"].as_str().unwrap_or_default(), &asked["sent"]);
+    if PERFORMED.contains(&call) {
+        return Ok(json!({ "told": perform(call, sent, &Stop::default())? }));
+    }
+    if call == "bank" {
+        EXAMINER.set(Some(examiner(read(sent)?)?));
+        return Ok(json!({}));
+    }
+    let kept: Vec<Attempt> = read(&asked["kept"])?;
+    let before = kept.len();
+    let ledger = ListLedger(kept.into());
+    let told = EXAMINER.with_borrow(|examiner| {
+        let examiner = examiner
+            .as_ref()
+            .ok_or_else(|| Declined::impossible("send the bank first"))?;
+        examiner.examine(call, sent, &ledger, read(&asked["now_ms"])?)
+    })?;
+    Ok(json!({ "told": told, "added": ledger.0.take()[before..] }))
+}
+
+fn examiner(texts: BankTexts) -> Result<Examiner, Declined> {
+    let file = |text| BankFile {
+        name: "bank.js",
+        text,
+    };
+    let questions: Vec<_> = texts.questions.iter().map(|text| file(text)).collect();
+    let bank = Bank::load(
+        &questions,
+        &file(&texts.misconceptions),
+        &file(&texts.polls),
+    );
+    Ok(Examiner::new(
+        bank.map_err(Declined::impossible)?,
+        texts.asked,
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_no_call_is_answered_with_an_error() {
+        let early = r#"{"call": "vote", "kept": []}"#;
+        for asked in [
+            "",
+            "[",
+            "{}",
+            r#"{"call": "ring"}"#,
+            r#"{"call": "bank"}"#,
+            early,
+        ] {
+            BYTES.set(asked.into());
+            stage_room(stage_call());
+            let told: Value = serde_json::from_slice(&BYTES.take()).unwrap();
+            assert!(told["error"].is_string(), "{asked}: {told}");
+        }
+    }
+}

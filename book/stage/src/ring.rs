@@ -1,0 +1,158 @@
+//! `ring`: a ring whose tokens the reader has put, what its last change moved, and what that would move elsewhere.
+
+use std::sync::Arc;
+
+use kvorum::blocking::{ClusterConfig, PlacementKind, sample_keys};
+use kvorum::ring::{Allocation, Member, Placement, Ring, Token, balance, movement};
+use kvorum::{NodeId, Zone};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::{Declined, within};
+
+/// As many as there are colours.
+const NODES_MAX: usize = 8;
+/// For each unit of weight.
+const TOKENS_MAX: usize = 64;
+const WEIGHT_MAX: usize = 4;
+const KEYS_DRAWN: u64 = 120;
+const KEYS_COUNTED: u64 = 10_000;
+const SEED: u64 = 7;
+const RIVALS: [PlacementKind; 4] = [
+    PlacementKind::Modulo,
+    PlacementKind::Jump,
+    PlacementKind::Rendezvous,
+    PlacementKind::Slots,
+];
+
+#[derive(Deserialize)]
+pub(crate) struct RingAsked {
+    before: ToyRing,
+    after: ToyRing,
+    copies: usize,
+}
+
+#[derive(Deserialize, Serialize)]
+struct ToyRing {
+    /// Tokens for each unit of weight.
+    each: u32,
+    members: Vec<ToyMember>,
+}
+
+#[derive(Deserialize, Serialize)]
+struct ToyMember {
+    node: u32,
+    zone: u32,
+    weight: u32,
+    /// Fractions of a turn.
+    tokens: Vec<f64>,
+}
+
+impl ToyRing {
+    /// Draws the tokens that a member lacks, and takes away those that it has too many.
+    fn complete(&mut self) -> Result<Ring, Declined> {
+        within("nodes", self.members.len(), 1, NODES_MAX)?;
+        within("tokens", self.each as usize, 1, TOKENS_MAX)?;
+        let (mut members, mut tokens) = (Vec::new(), Vec::new());
+        for member in &mut self.members {
+            within("weight", member.weight as usize, 1, WEIGHT_MAX)?;
+            let (node, due) = (NodeId(member.node), self.each * member.weight);
+            member.tokens.truncate(due as usize);
+            let missing = member.tokens.len() as u32..due;
+            member
+                .tokens
+                .extend(missing.map(|index| Token::of_node(SEED, node, index).turn()));
+            for turn in &member.tokens {
+                // Two that are dragged onto one spot differ in their lowest bits.
+                let position = (turn.rem_euclid(1.0) * f64::from(u32::MAX)) as u64;
+                tokens.push((Token(position << 32 | tokens.len() as u64), node));
+            }
+            members.push(Member {
+                node,
+                zone: Zone(member.zone),
+                weight: member.weight,
+            });
+        }
+        Ok(Ring::with_tokens(
+            members,
+            tokens,
+            self.each,
+            Allocation::Random,
+            SEED,
+        )?)
+    }
+}
+
+pub(crate) fn ring(mut asked: RingAsked) -> Result<Value, Declined> {
+    within("copies", asked.copies, 1, NODES_MAX)?;
+    let (before, after, copies) = (
+        asked.before.complete()?,
+        asked.after.complete()?,
+        asked.copies,
+    );
+    let keys = sample_keys(KEYS_DRAWN).map(|key| {
+        let owners = after.owners(&key, copies);
+        json!({
+            "name": String::from_utf8_lossy(&key),
+            "turn": Token::of_key(&key).turn(),
+            "owners": owners.iter().map(|node| node.0).collect::<Value>(),
+            "has_moved": before.owners(&key, 1).first() != owners.first(),
+        })
+    });
+    let shares = after.copy_shares(copies);
+    let shares = shares
+        .iter()
+        .map(|(node, share)| (node.0.to_string(), json!([after.share(*node), share])));
+    let mut figures = vec![compared(&before, &after, copies)];
+    // Only a ring has tokens to move.
+    if before.members() != after.members() {
+        for kind in RIVALS {
+            figures.push(rival(kind, before.members(), after.members(), copies)?);
+        }
+    }
+    Ok(json!({
+        "ring": asked.after,
+        "keys": keys.collect::<Value>(),
+        "shares": shares.collect::<Value>(),
+        "figures": figures,
+        "counted": KEYS_COUNTED,
+    }))
+}
+
+fn compared(before: &dyn Placement, after: &dyn Placement, copies: usize) -> Value {
+    let moved = movement(before, after, copies, sample_keys(KEYS_COUNTED));
+    json!({
+        "name": after.name(),
+        "moved": moved.share(),
+        "copies_moved": moved.replica_share(),
+        "fullest": balance(after, sample_keys(KEYS_COUNTED)).max_over_mean,
+    })
+}
+
+fn rival(
+    kind: PlacementKind,
+    old: &[Member],
+    new: &[Member],
+    copies: usize,
+) -> kvorum::Result<Value> {
+    let config = ClusterConfig {
+        replication: copies,
+        ..ClusterConfig::default()
+    };
+    let before = config.place(kind, old.to_vec())?;
+    if !before.goes_by_past() || !old.iter().any(|member| new.contains(member)) {
+        return Ok(compared(
+            &*before,
+            &*config.place(kind, new.to_vec())?,
+            copies,
+        ));
+    }
+    let mut after = Arc::clone(&before);
+    for gone in old.iter().filter(|member| !new.contains(member)) {
+        after = after.without(gone.node)?.into();
+    }
+    for come in new.iter().filter(|member| !old.contains(member)) {
+        after = after.with(*come)?.into();
+    }
+    Ok(compared(&*before, &*after, copies))
+}

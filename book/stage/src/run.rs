@@ -1,0 +1,95 @@
+//! `run`: a script, filmed.
+
+use kvorum::base::stop::Stop;
+use kvorum::script::{self, Report, RunOptions, Session, Step};
+use serde_json::{Value, json};
+
+use crate::Declined;
+use crate::scene::scene;
+use crate::steps::steps_html;
+
+/// A script in a page, bytes; a lab of the book is a few hundred.
+pub const PAGE_SCRIPT_BYTES_MAX: usize = 1 << 16;
+
+/// What a script may print, draw and film, bytes. A ring is some 30,000.
+const SHOWN_BYTES_MAX: usize = 8 << 20;
+
+/// The name of a page's script in messages.
+const FILE: &str = "lab.kv";
+
+/// With `"edited": true` nothing is held against a line: what it states was written for another script.
+pub(crate) fn run(sent: &Value, stop: &Stop) -> Result<Value, Declined> {
+    let Some(script) = sent["script"].as_str() else {
+        return Err(Declined::new(
+            Declined::MALFORMED,
+            "send {\"script\": \"...\"}",
+        ));
+    };
+    if script.len() > PAGE_SCRIPT_BYTES_MAX {
+        let message = format!(
+            "a script here has at most {PAGE_SCRIPT_BYTES_MAX} bytes; kvorum run takes longer ones"
+        );
+        return Err(Declined::new(Declined::TOO_LARGE, message));
+    }
+    let (mut report, scenes) = filmed(script, stop)?;
+    if sent["edited"] == true {
+        for step in &mut report.steps {
+            (step.ok, step.expected) = (true, None);
+        }
+    }
+    Ok(json!({
+        "passed": report.passed(),
+        "steps": report.steps.iter().map(told).collect::<Value>(),
+        "html": steps_html(&report.steps),
+        "trace_svg": (sent["still"] != false).then(|| report.svg()),
+        "trace_hash": report.trace_hash(),
+        "scenes": scenes,
+    }))
+}
+
+/// Runs the script line by line, because what its lines print and draw must end before it fills the memory.
+fn filmed(script: &str, stop: &Stop) -> Result<(Report, Vec<Value>), Declined> {
+    let script = script::check(FILE, script).map_err(Declined::impossible)?;
+    let mut session = Session::filmed(&RunOptions {
+        stop: stop.clone(),
+        ..RunOptions::default()
+    });
+    let (mut steps, mut scenes) = (Vec::new(), Vec::new());
+    let mut shown_bytes = 0;
+    for (number, line) in (1..).zip(script.lines()) {
+        let Some(step) = session
+            .execute(FILE, number, line)
+            .map_err(Declined::impossible)?
+        else {
+            continue;
+        };
+        if let Some(ended) = session.take_replaced().as_ref().and_then(scene) {
+            shown_bytes += ended.to_string().len();
+            scenes.push(ended);
+        }
+        shown_bytes +=
+            step.printed.len() + step.picture.as_ref().map_or(0, |picture| picture.svg.len());
+        if shown_bytes > SHOWN_BYTES_MAX {
+            return Err(Declined::impossible(format!(
+                "this shows too much for a page, which takes {} MiB; show less, or give it to kvorum run",
+                SHOWN_BYTES_MAX >> 20
+            )));
+        }
+        steps.push(step);
+    }
+    let cluster = session.into_cluster()?;
+    scenes.extend(scene(&cluster));
+    Ok((Report { steps, cluster }, scenes))
+}
+
+fn told(step: &Step) -> Value {
+    json!({
+        "line": step.line,
+        "label": step.label,
+        "source": step.source,
+        "printed": step.printed,
+        "expected": step.expected,
+        "ok": step.ok,
+        "detail": step.detail,
+    })
+}

@@ -1,0 +1,165 @@
+//! The film of one cluster as the player reads it: `Scene` and `Frame` in `book/theme.d.ts`. Times are nanoseconds.
+
+use kvorum::NodeId;
+use kvorum::blocking::{Cluster, SETTINGS};
+use kvorum::node::client_key;
+use kvorum::ring::Token;
+use kvorum::sim::trace::{EventKind, Film, FilmFrame, Lost, NodeSight, ShownVersion};
+use serde_json::{Value, json};
+
+/// None where no line was run on it.
+pub(crate) fn scene(cluster: &Cluster) -> Option<Value> {
+    let film = cluster.trace().film()?;
+    let nodes = around_the_ring(cluster, film);
+    let frames = film.frames().iter().map(|(at, frame)| {
+        let mut told = match frame {
+            FilmFrame::Take(line) => json!({ "kind": "line", "line": line }),
+            FilmFrame::Folded(count) => json!({ "kind": "folded", "count": count }),
+            FilmFrame::Sight(node, seen) => sight(*node, seen),
+            FilmFrame::Event(what) => event(film, &nodes, what),
+        };
+        told["at"] = at.0.into();
+        told
+    });
+    let mut config = cluster.config().clone();
+    let settings = SETTINGS
+        .iter()
+        .map(|it| (it.name, (it.value)(&mut config).to_string()));
+    Some(json!({
+        "nodes": numbers(&nodes),
+        "keys": film.keys().iter().map(|full| key(cluster, full)).collect::<Value>(),
+        "frames": frames.collect::<Value>(),
+        "end": cluster.now().0,
+        "is_cut": film.is_full(),
+        "settings": settings.collect::<Value>(),
+    }))
+}
+
+/// The nodes as a walk from the first key meets them, so that its owners stand together.
+fn around_the_ring(cluster: &Cluster, film: &Film) -> Vec<NodeId> {
+    let mut nodes = cluster.nodes();
+    if let (Some(ring), Some(key)) = (cluster.placement().as_ring(), film.keys().first()) {
+        let start = Token::of_key(client_key(key));
+        nodes.sort_by_cached_key(|node| ring.walk(start).position(|(_, met)| met == *node));
+    }
+    nodes
+}
+
+fn numbers(nodes: &[NodeId]) -> Value {
+    nodes.iter().map(|node| node.0).collect()
+}
+
+fn key(cluster: &Cluster, full: &[u8]) -> Value {
+    let place = full.first().and_then(|table| table.checked_sub(1));
+    let table = place.and_then(|place| cluster.tables().get(usize::from(place)).copied());
+    json!({
+        "name": String::from_utf8_lossy(client_key(full)),
+        "table": table,
+        "is_register": cluster.holds_registers(table).unwrap_or_default(),
+        "owners": numbers(&cluster.owners_in(client_key(full), table).unwrap_or_default()),
+    })
+}
+
+fn versions(versions: &[ShownVersion]) -> Value {
+    let told = |it: &ShownVersion| json!({ "value": it.value, "name": it.name, "deadline": it.deadline.map(|at| at.0) });
+    versions.iter().map(told).collect()
+}
+
+fn sight(node: NodeId, seen: &NodeSight) -> Value {
+    let hints = seen.hints.iter().map(|(to, count)| json!([to.0, count]));
+    let doubts = seen
+        .doubts
+        .iter()
+        .map(|(of, how)| json!([of.0, how.name()]));
+    json!({
+        "kind": "sight",
+        "node": node.0,
+        "holds": seen.holds.iter().map(|held| versions(held)).collect::<Value>(),
+        "hints": hints.collect::<Value>(),
+        "doubts": doubts.collect::<Value>(),
+    })
+}
+
+fn event(film: &Film, nodes: &[NodeId], what: &EventKind) -> Value {
+    let of_node = |kind: &str, node: &NodeId| json!({ "kind": kind, "node": node.0, "text": what.to_string() });
+    // Nothing gets from a group to a later one; nor back, unless it is `oneway` or `hold`.
+    let between = |kind: &str, groups: &[&[NodeId]]| {
+        let groups: Value = groups.iter().map(|group| numbers(group)).collect();
+        json!({ "kind": kind, "groups": groups, "text": what.to_string() })
+    };
+    match what {
+        EventKind::Call {
+            request,
+            node,
+            text,
+            ..
+        } => {
+            let key = film
+                .keys()
+                .iter()
+                .position(|key| Some(key) == film.key_of(*request));
+            json!({ "kind": "call", "id": request.0, "node": node.0, "text": text, "key": key })
+        }
+        EventKind::Answer {
+            request,
+            node,
+            text,
+            ..
+        } => {
+            json!({ "kind": "answer", "id": request.0, "node": node.0, "text": text })
+        }
+        EventKind::Send {
+            message,
+            from,
+            to,
+            label,
+            ..
+        } => {
+            let cargo = film.cargo(*message).cloned().unwrap_or_default();
+            json!({
+                "kind": "send", "id": message.0, "node": from.0, "to": to.0, "label": label,
+                "text": cargo.text, "versions": versions(&cargo.versions),
+                "is_routine": cargo.is_routine, "repairs": cargo.repairs,
+            })
+        }
+        EventKind::Deliver { message, .. } => json!({ "kind": "arrive", "id": message.0 }),
+        EventKind::Drop {
+            message, why, to, ..
+        } => {
+            let why = match why {
+                Lost::Partition => "the link is cut".to_owned(),
+                Lost::Network => "the network dropped it".to_owned(),
+                Lost::Down => format!("{to} is down"),
+                Lost::Full => "a queue is full".to_owned(),
+            };
+            json!({ "kind": "lose", "id": message.0, "text": why })
+        }
+        EventKind::Stored { node, text } => {
+            json!({ "kind": "stored", "node": node.0, "text": text })
+        }
+        EventKind::Kill { node } => of_node("kill", node),
+        EventKind::Restart { node } => of_node("restart", node),
+        EventKind::Wipe { node } => of_node("wipe", node),
+        EventKind::Disk { node, .. } => of_node("disk", node),
+        EventKind::Clock { node, .. } => of_node("clock", node),
+        EventKind::Pause { node, span } => {
+            let mut told = of_node("pause", node);
+            told["span"] = kvorum::base::time::nanos(*span).into();
+            told
+        }
+        EventKind::Partition { groups } => between(
+            "partition",
+            &groups.iter().map(Vec::as_slice).collect::<Vec<_>>(),
+        ),
+        EventKind::Isolate { node } => {
+            let others: Vec<NodeId> = nodes.iter().copied().filter(|it| it != node).collect();
+            between("cut", &[&[*node], &others])
+        }
+        EventKind::Bridge { left, right, .. } => between("cut", &[left, right]),
+        EventKind::Oneway { from, to } => between("oneway", &[&[*from], &[*to]]),
+        EventKind::Hold { from, to } => between("hold", &[&[*from], &[*to]]),
+        EventKind::Release { from, to } => between("release", &[&[*from], &[*to]]),
+        EventKind::Heal => json!({ "kind": "heal", "text": "every link works again" }),
+        EventKind::Note { text } => json!({ "kind": "note", "text": text }),
+    }
+}

@@ -1,0 +1,108 @@
+//! A script, and what its lines did, as HTML.
+
+use kvorum::script::Step;
+
+use crate::html::{embed_svg, escape, prose};
+
+/// A picture with its caption.
+pub fn figure(svg: &str, caption: &str) -> String {
+    format!(
+        "<figure class=\"picture\">\n{}\n<figcaption>{}</figcaption></figure>",
+        embed_svg(svg),
+        prose(caption)
+    )
+}
+
+/// What each line did: a list with the lines' output and pictures. No blank line stands in it.
+pub fn steps_html(steps: &[Step]) -> String {
+    let mut html = String::from("<ol class=\"steps\">\n");
+    for step in steps {
+        let (class, verdict) = match (step.ok, step.expected.is_some()) {
+            (false, _) => ("step wrong", "does not hold"),
+            (true, true) => ("step held", "as stated"),
+            (true, false) => ("step", ""),
+        };
+        html.push_str(&format!(
+            "<li class=\"{class}\" value=\"{}\"><code class=\"nohighlight\">{}</code>",
+            step.line,
+            highlighted(&match &step.label {
+                Some(label) => format!("{label}: {}", step.source),
+                None => step.source.clone(),
+            }),
+        ));
+        let printed = step.printed.trim_end();
+        if printed.contains('\n') && step.picture.is_some() {
+            // The text is the picture once more, for a terminal.
+        } else if printed.contains('\n') {
+            html.push_str(&format!("<pre class=\"printed\">{}</pre>", escape(printed)));
+        } else if !printed.is_empty() {
+            html.push_str(&format!(
+                " <span class=\"arrow\" aria-hidden=\"true\">→</span> <samp>{}</samp>",
+                escape(printed)
+            ));
+        }
+        if !step.ok
+            && let Some(expected) = &step.expected
+        {
+            html.push_str(&format!(
+                " <span class=\"expected\">stated: <samp>{}</samp></span>",
+                escape(expected)
+            ));
+        }
+        if !verdict.is_empty() {
+            html.push_str(&format!(" <span class=\"verdict\">{verdict}</span>"));
+        }
+        if let Some(picture) = &step.picture {
+            html.push_str(&figure(&picture.svg, &picture.title));
+        }
+        html.push_str("</li>\n");
+    }
+    html.push_str("</ol>");
+    html
+}
+
+/// A script with its parts in spans: comment, verb, setting, node.
+pub fn highlighted(script: &str) -> String {
+    let lines: Vec<String> = script.lines().map(highlighted_line).collect();
+    lines.join("&#10;")
+}
+
+fn highlighted_line(line: &str) -> String {
+    let comment_at = if line.trim_start().starts_with('#') {
+        Some(0)
+    } else {
+        line.find(" #")
+    };
+    let (command, comment) = line.split_at(comment_at.unwrap_or(line.len()));
+    let mut html = String::new();
+    let mut verb_seen = false;
+    for token in command.split_inclusive(' ') {
+        let word = token.trim_end();
+        let space = &token[word.len()..];
+        let class = match word {
+            "" => None,
+            label if !verb_seen && label.ends_with(':') => Some("kv-label"),
+            _ if !verb_seen => {
+                verb_seen = true;
+                Some("kv-verb")
+            }
+            "via" | "->" | "|" => Some("kv-verb"),
+            setting if setting.contains('=') => Some("kv-setting"),
+            _ => None,
+        };
+        match class {
+            Some(class) => {
+                html.push_str(&format!("<span class=\"{class}\">{}</span>", escape(word)))
+            }
+            None => html.push_str(&escape(word)),
+        }
+        html.push_str(space);
+    }
+    if !comment.is_empty() {
+        html.push_str(&format!(
+            "<span class=\"kv-comment\">{}</span>",
+            escape(comment)
+        ));
+    }
+    html
+}

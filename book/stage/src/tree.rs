@@ -1,0 +1,273 @@
+//! `tree`: the engine's store, very small, on a disk in memory. Each call does all that the reader did, from the start.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use kvorum::Result;
+use kvorum::base::rng::Rng;
+use kvorum::base::time::Wall;
+use kvorum::expiry::NEVER_MS;
+use kvorum::storage::compact::{LazyLeveledOptions, LeveledOptions, SizeTieredOptions};
+use kvorum::storage::{
+    Clock as _, Compaction, Durability, FilterBits, ManualClock, Options, Step, Store, WriteBatch,
+};
+use kvorum::vfs::MemoryDisk;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::tree_picture::{KEYS, key_name, picture};
+use crate::{Declined, within};
+
+const DEEDS_MAX: usize = 1_000;
+const MEMTABLE_BYTES: u64 = 8 << 10;
+const VALUE_WORDS: usize = 25;
+const WRITES_A_POUR: usize = 12;
+/// A merge takes several steps, so that it can be killed in the middle.
+const STEP_BYTES: u64 = 2 * MEMTABLE_BYTES;
+/// Each deed takes a second.
+const DEED_MS: u64 = 1_000;
+const TTL_MS: u64 = 20_000;
+
+#[derive(Deserialize)]
+pub(crate) struct TreeAsked {
+    policy: TreePolicy,
+    /// Of a filter, for each key; 0 is none.
+    bits: u8,
+    deeds: Vec<TreeDeed>,
+}
+
+#[derive(Clone, Copy, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum TreePolicy {
+    Leveled,
+    Tiered,
+    Lazy,
+}
+
+#[derive(Clone, Copy, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum TreeDeed {
+    /// Upkeep where some is due; else writes, of which so many in a hundred are deletes, and so many expire.
+    Pour(u8, u8),
+    Put(u16),
+    Delete(u16),
+    Get(u16),
+    Compact,
+    Kill,
+}
+
+struct ToyTree {
+    disk: MemoryDisk,
+    clock: Arc<ManualClock>,
+    store: Store,
+    rng: Rng,
+    /// What was acknowledged: by key, the value and its deadline.
+    promised: BTreeMap<u16, (Vec<u8>, u64)>,
+    /// Of the store's earlier lives: bytes given to it, and bytes that it wrote.
+    past: (u64, u64),
+}
+
+pub(crate) fn tree(asked: &TreeAsked) -> core::result::Result<Value, Declined> {
+    if asked.deeds.len() > DEEDS_MAX {
+        return Err(Declined::impossible(format!(
+            "This tree has had its {DEEDS_MAX} steps: begin anew."
+        )));
+    }
+    let mut tree = ToyTree::new(asked)?;
+    let mut told = "An empty store.".to_owned();
+    let mut newest_before = 0;
+    for deed in &asked.deeds {
+        if let TreeDeed::Put(key) | TreeDeed::Delete(key) | TreeDeed::Get(key) = deed {
+            within("the key", usize::from(*key), 0, usize::from(KEYS - 1))?;
+        }
+        let tables = tree.store.table_layout().into_iter().flatten().flatten();
+        newest_before = tables.map(|table| table.id).max().unwrap_or(0);
+        told = tree.take(*deed)?;
+    }
+    let sought = match asked.deeds.last() {
+        Some(TreeDeed::Get(key)) => Some(*key),
+        _ => None,
+    };
+    let (given, written) = tree.bytes();
+    let live = (0..KEYS).filter_map(|key| Some(key_name(key).len() + tree.due(key)?.len()));
+    let ratio = |part: u64, whole: u64| (whole > 0).then(|| part as f64 / whole as f64);
+    let amplification = [
+        ratio(written, given),
+        ratio(tree.disk.bytes(), live.sum::<usize>() as u64),
+    ];
+    Ok(json!({ "told": told, "html": picture(&tree.store, newest_before, sought, amplification) }))
+}
+
+impl TreePolicy {
+    fn compaction(self) -> Compaction {
+        let (level_base_bytes, table_bytes) = (2 * MEMTABLE_BYTES, 2 * MEMTABLE_BYTES);
+        match self {
+            Self::Leveled => Compaction::Leveled(LeveledOptions {
+                level_base_bytes: 2 * level_base_bytes,
+                table_bytes,
+                ratio: 3,
+                ..LeveledOptions::default()
+            }),
+            Self::Tiered => Compaction::SizeTiered(SizeTieredOptions::default()),
+            Self::Lazy => Compaction::LazyLeveled(LazyLeveledOptions {
+                level_base_bytes,
+                table_bytes,
+                ratio: 3,
+                ..LazyLeveledOptions::default()
+            }),
+        }
+    }
+}
+
+impl ToyTree {
+    fn new(asked: &TreeAsked) -> Result<Self> {
+        let (disk, clock) = (MemoryDisk::new(), Arc::new(ManualClock::default()));
+        let options = Options {
+            memtable_bytes: MEMTABLE_BYTES as usize,
+            block_bytes: 1 << 10,
+            compaction: asked.policy.compaction(),
+            filter_bits: match asked.bits {
+                0 => FilterBits::None,
+                bits => FilterBits::Uniform(f64::from(bits)),
+            },
+            clock: clock.clone(),
+            ..Options::small()
+        };
+        let store = Store::open(Arc::new(disk.clone()), options)?;
+        Ok(Self {
+            disk,
+            clock,
+            store,
+            rng: Rng::from_seed(5),
+            promised: BTreeMap::new(),
+            past: (0, 0),
+        })
+    }
+
+    /// Does it, and says what came of it.
+    fn take(&mut self, deed: TreeDeed) -> Result<String> {
+        self.clock.set(Wall(self.clock.now().0 + DEED_MS));
+        Ok(match deed {
+            TreeDeed::Pour(deletes, expiring) => match self.upkeep()? {
+                Some(told) => told,
+                None => self.pour(deletes.into(), expiring.into())?,
+            },
+            TreeDeed::Put(key) => {
+                self.put(key, NEVER_MS)?;
+                format!(
+                    "{} goes into the log, then into the memtable. No table is touched.",
+                    key_name(key)
+                )
+            }
+            TreeDeed::Delete(key) => {
+                self.delete(key)?;
+                format!(
+                    "A tombstone for {} goes into the memtable. Older values stay where they are.",
+                    key_name(key)
+                )
+            }
+            TreeDeed::Get(key) => self.get(key)?,
+            TreeDeed::Compact => {
+                self.store.flush()?;
+                self.store.compact(&[], None)?;
+                "All tables are merged: what was overwritten, deleted or expired is gone."
+                    .to_owned()
+            }
+            TreeDeed::Kill => self.kill()?,
+        })
+    }
+
+    fn upkeep(&self) -> Result<Option<String>> {
+        let before = self.store.stats();
+        if !matches!(self.store.step(STEP_BYTES)?, Step::Worked { .. }) {
+            return Ok(None);
+        }
+        let after = self.store.stats();
+        let told = if after.flushes > before.flushes {
+            "Flush: the full memtable is a sorted table now, and its log can go."
+        } else if after.tables_moved > before.tables_moved {
+            "A table overlaps nothing below it: it moves down without being written again."
+        } else if after.levels != before.levels {
+            "Compaction is done: the new tables take the place of those that were merged."
+        } else {
+            "A merge is under way. Until it is done, reads use the old tables."
+        };
+        Ok(Some(told.to_owned()))
+    }
+
+    fn pour(&mut self, deletes: u64, expiring: u64) -> Result<String> {
+        for _ in 0..WRITES_A_POUR {
+            let key = self.rng.below(KEYS.into()) as u16;
+            match self.rng.below(100) {
+                drawn if drawn < deletes => self.delete(key)?,
+                drawn if drawn < deletes + expiring => {
+                    self.put(key, self.clock.now().0 + TTL_MS)?
+                }
+                _ => self.put(key, NEVER_MS)?,
+            }
+        }
+        Ok(format!(
+            "{WRITES_A_POUR} writes of random keys go into the log and the memtable."
+        ))
+    }
+
+    fn put(&mut self, key: u16, deadline_ms: u64) -> Result<()> {
+        let value: Vec<u8> = (0..VALUE_WORDS)
+            .flat_map(|_| self.rng.next_u64().to_le_bytes())
+            .collect();
+        let mut batch = WriteBatch::new();
+        self.store.write(
+            batch.put_until(key_name(key), &value, deadline_ms),
+            Durability::Fsync,
+        )?;
+        self.promised.insert(key, (value, deadline_ms));
+        Ok(())
+    }
+
+    fn delete(&mut self, key: u16) -> Result<()> {
+        self.promised.remove(&key);
+        self.store.delete(key_name(key).as_bytes()).map(drop)
+    }
+
+    fn get(&self, key: u16) -> Result<String> {
+        let (name, before) = (key_name(key), self.store.stats().reads);
+        let found = self
+            .store
+            .get(name.as_bytes())?
+            .map_or("not there", |_| "found");
+        let after = self.store.stats().reads;
+        Ok(format!(
+            "{name} is {found}. Tables that a filter spared: {}. Tables searched: {}. Filters that said perhaps, wrongly: {}.",
+            after.filter_negatives - before.filter_negatives,
+            after.searches - before.searches,
+            after.filter_false_positives - before.filter_false_positives,
+        ))
+    }
+
+    fn kill(&mut self) -> Result<String> {
+        self.past = self.bytes();
+        self.disk.crash(&mut self.rng);
+        self.store = Store::open(Arc::new(self.disk.clone()), self.store.options().clone())?;
+        let mut right = 0;
+        for key in 0..KEYS {
+            let found = self.store.get(key_name(key).as_bytes())?;
+            right += usize::from(found.as_deref() == self.due(key));
+        }
+        let replayed = self.store.stats().recovered_frames;
+        Ok(format!(
+            "Power cut, and a new start. Writes replayed from the log: {replayed}. {right} of {KEYS} keys read as acknowledged."
+        ))
+    }
+
+    /// What a read must find.
+    fn due(&self, key: u16) -> Option<&[u8]> {
+        let (value, deadline_ms) = self.promised.get(&key)?;
+        (*deadline_ms > self.clock.now().0).then_some(value)
+    }
+
+    fn bytes(&self) -> (u64, u64) {
+        let stats = self.store.stats();
+        let written = stats.log_bytes + stats.flush_bytes + stats.compaction_write_bytes;
+        (self.past.0 + stats.user_bytes, self.past.1 + written)
+    }
+}

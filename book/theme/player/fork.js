@@ -1,0 +1,85 @@
+// A changed past: the script that has it, and how its end differs.
+"use strict";
+
+(({ element, ask, film, words }) => {
+  /** The roundest time from `at` on before anything else happens. @param {Scene} scene */
+  const rounded = (scene, at) => {
+    const next = scene.frames.find((frame) => frame.at > at)?.at ?? (at < scene.end ? scene.end : Infinity);
+    return [1e5, 1e4, 1e3].map((unit) => Math.ceil(at / unit) * unit).find((it) => it < next) ?? Math.floor(at);
+  };
+
+  /** @param {Scene} scene @param {Change[]} changes */
+  const scriptOf = (script, scene, changes) => {
+    const numbers = scene.frames.filter((frame) => frame.kind === "line").map((frame) => frame.line);
+    const [first, last] = [numbers[0], numbers[numbers.length - 1]];
+    const lines = script.split("\n");
+    const added = changes.map((_, at) => first + at);
+    // What is done at the very end needs time to show.
+    const lateMs = (Math.max(...changes.map((change) => change.at)) - scene.end) / 1e6;
+    if (lateMs >= 0) {
+      lines.splice(last, 0, `run ${Math.ceil(lateMs / 1000) + 1}s`);
+      added.push(last + changes.length + 1);
+    }
+    lines.splice(first - 1, 0, ...changes.map(({ at, line }) => `at ${at / 1e6}ms ${line}`));
+    return { script: lines.join("\n"), added };
+  };
+
+  /** What stands at the end of a scene, by name. @param {Ran} ran */
+  const outcome = (ran, number, added) => {
+    const whole = film(ran.scenes[number], ran.steps, false);
+    const { sights, at } = whole.momentAt(whole.length);
+    const facts = new Map();
+    for (const [index, step] of ran.steps.filter((it) => !added.includes(it.line)).entries()) {
+      const answers = whole.frames.filter((it) => it.kind === "answer" && it.start.step === step);
+      const own = answers.find((it) => step.source.startsWith(it.start.text));
+      const took = own ? `, after ${words.time(own.at - own.start.at)}` : "";
+      const why = step.printed === "error invalid-argument" ? `: ${step.detail}` : "";
+      if (!step.printed.includes("\n")) facts.set(index, [step.source, step.printed + took + why]);
+    }
+    for (const [node, sight] of sights) {
+      for (const [key, held] of sight.holds.entries()) {
+        const name = `${words.key(whole.scene.keys[key])} on n${node}`;
+        facts.set(name, [name, words.values(held, at)]);
+      }
+      facts.set(`n${node}`, [`n${node}`, words.beliefs(sight).join(", ") || "nothing"]);
+    }
+    return facts;
+  };
+
+  const differences = (was, is) => {
+    const row = (cell, texts) => element("tr", {}, ...texts.map((text) => element(cell, {}, text)));
+    const rows = [...new Map([...was, ...is])]
+      .map(([id, [name]]) => [name, ...[was, is].map((facts) => facts.get(id)?.[1] ?? "nothing")])
+      .filter(([, before, after]) => before !== after);
+    if (rows.length === 0)
+      return element(
+        "p",
+        { className: "differences" },
+        "Both end alike: the same answers, and the same on every node.",
+      );
+    const head = element("thead", {}, row("th", ["What differs", "As it was", "Changed"]));
+    return element(
+      "table",
+      { className: "differences" },
+      head,
+      element("tbody", {}, ...rows.map((texts) => row("td", texts))),
+    );
+  };
+
+  /** A script without the results that it states: they are those of another run. @param {Step[]} steps */
+  const unstated = (script, steps) => {
+    const lines = script.split("\n");
+    for (const { line, label, source } of steps) {
+      if (lines[line - 1].includes("->")) lines[line - 1] = label ? `${label}: ${source}` : source;
+    }
+    return lines.join("\n");
+  };
+
+  const run = async (original, was, number, changes) => {
+    const { script, added } = scriptOf(unstated(original, was.steps), was.scenes[number], changes);
+    const ran = await ask("run", { script, edited: true, still: false });
+    return { script, ran, changes, table: differences(outcome(was, number, []), outcome(ran, number, added)) };
+  };
+
+  window.kvorum.fork = { rounded, unstated, run };
+})(window.kvorum);

@@ -1,0 +1,90 @@
+// What the reader has clicked on, looked into; and what can be done to it at this moment.
+"use strict";
+
+(({ element, button, words }) => {
+  const HELD_FOR = "100ms";
+  const bar = (...children) => element("div", { className: "kv-controls kv-bar" }, ...children);
+  const list = (lines) => element("ul", {}, ...lines.map((line) => element("li", {}, line)));
+  const title = (text) => element("strong", {}, text);
+  const word = (text) => (/^[\w:.]+$/.test(text) ? text : JSON.stringify(text));
+
+  /** @param {Key | undefined} key */
+  const putForm = (node, key, change) => {
+    const field = element("input", { type: "text", value: "jam", size: 6, ariaLabel: "The value to put" });
+    const terms = `${key?.table ? ` table=${word(key.table)}` : ""}${key?.is_register ? " if=any" : ""}`;
+    const put = () => change([`put ${word(key?.name ?? "cart")} ${word(field.value)}${terms} via n${node}`]);
+    return element("span", {}, button("Put", put), " ", field);
+  };
+
+  /** @param {Film} film @param {Moment} moment */
+  const ofNode = (node, film, moment, key, change) => {
+    const { scene } = film;
+    const sight = moment.sights.get(node);
+    const faults = moment.faults.filter((fault) => fault.node === node);
+    const isDown = faults.some((fault) => fault.kind === "kill");
+    const facts = [
+      ...faults.map((fault) => `${fault.text}, at ${words.time(fault.at)}`),
+      ...(sight?.holds.map((held, at) => `${words.key(scene.keys[at])}: ${words.versions(held, moment.at)}`) ?? []),
+      ...(sight ? words.beliefs(sight) : []),
+    ];
+    const others = scene.nodes.filter((other) => other !== node).sort((a, b) => a - b);
+    const peer = element(
+      "select",
+      { ariaLabel: "The other end of the link" },
+      new Option("all"),
+      ...others.map((it) => new Option(`n${it}`)),
+    );
+    const cut = () =>
+      change(
+        peer.value === "all"
+          ? [`isolate n${node}`]
+          : [`oneway n${node} ${peer.value}`, `oneway ${peer.value} n${node}`],
+      );
+    const deeds = isDown
+      ? [button("Restart", () => change([`restart n${node}`]))]
+      : [button("Kill", () => change([`kill n${node}`])), putForm(node, scene.keys[key], change)];
+    if (others.length > 0) deeds.push(element("span", {}, button("Cut link to", cut), " ", peer));
+    if (moment.faults.some((fault) => fault.groups)) deeds.push(button("Heal all links", () => change(["heal"])));
+    return [
+      title(`n${node} at ${words.time(moment.at)}${isDown ? ", as it was seen last" : ""}`),
+      list(facts),
+      bar(...deeds),
+    ];
+  };
+
+  /** @param {Frame} message */
+  const ofMessage = ({ id, label, node, to, text, versions, at, end }, change) => {
+    const after = end && `after ${words.time(end.at - at)}`;
+    const fate = end
+      ? { arrive: `arrives ${after}`, lose: `is lost ${after}: ${end.text}` }[end.kind]
+      : "has not arrived when the script ends";
+    return [
+      title(`m${id}: “${label}” from n${node} to n${to}`),
+      list([
+        versions.length > 0 ? `${text}: ${words.versions(versions, at)}` : text,
+        `sent at ${words.time(at)}; it ${fate}`,
+      ]),
+      // As it leaves: later it may wait on a held link, or before a paused node.
+      bar(
+        button("Drop it", () => change([`drop m${id}`], at)),
+        button(`Hold it for ${HELD_FOR}`, () => change([`delay m${id} ${HELD_FOR}`], at)),
+      ),
+    ];
+  };
+
+  /** @param {Frame} mark */
+  const ofMark = (mark) => {
+    const { line, source, printed, expected, ok, detail } = (mark.start ?? mark).step;
+    const facts = [`it gives ${printed}`, !ok && expected && `stated: ${expected}`, detail];
+    return [title(`Line ${line}: `), element("code", {}, source), list(facts.filter(Boolean))];
+  };
+
+  window.kvorum.inspect = (chosen, film, moment, key, change) => {
+    if (chosen?.node) return ofNode(chosen.node, film, moment, key, change);
+    if (chosen?.message) return ofMessage(chosen.message, change);
+    if (chosen?.mark) return ofMark(chosen.mark);
+    return [
+      element("span", { className: "kv-aside" }, "Click a node or a message to look inside, and to change the past."),
+    ];
+  };
+})(window.kvorum);

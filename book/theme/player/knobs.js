@@ -1,0 +1,107 @@
+// The knobs of a script: N, R and W, the switches and times that it names itself, and the network. Each rewrites the script.
+"use strict";
+
+(({ element, slider }) => {
+  // The others are folded away.
+  const OPEN_MAX = 4;
+  const TIMES = "1ms 2ms 5ms 10ms 20ms 50ms 100ms 200ms 500ms 1s 2s 5s 10s 20s 30s 1m 5m 10m 1h".split(" ");
+  const MS = { us: 0.001, ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5 };
+  const CLUSTER = /^(\S+: +)?cluster\b/;
+  const upTo = (last) => Array.from({ length: Number(last) }, (_, at) => `${at + 1}`);
+  const size = (text) => Number.parseFloat(text) * (MS[text.match(/[a-z]+$/)?.[0]] ?? 1) || 0;
+  const among = (values, own) => (values.includes(own) ? values : [...values, own].sort((a, b) => size(a) - size(b)));
+
+  // A setting, its label, its values, and whether it is offered where the script does not name it.
+  const offered = ({ nodes, replication }, asks) => {
+    const isNetwork = asks && nodes > 1;
+    return [
+      ["replication", "N", upTo(Math.min(nodes, 7)), isNetwork],
+      ["read", "R", upTo(replication), isNetwork],
+      ["write", "W", upTo(replication), isNetwork],
+      ["nodes", "nodes", asks ? [] : upTo(12).slice(replication - 1), true],
+      ["tokens", "tokens", "1 2 4 8 16 32 64 128 256".split(" "), false],
+      ["placement", "placement", ["ring", "allocated", "modulo", "jump", "rendezvous", "slots"], !asks],
+      ["sloppy", "sloppy", ["off", "on"], false],
+      ["hints", "hints", ["off", "on"], false],
+      ["readrepair", "read repair", ["off", "async", "blocking"], false],
+      ["loss", "loss", ["0%", "1%", "5%", "10%", "20%", "50%"], isNetwork],
+      ["delay", "delay", TIMES.slice(0, 8), isNetwork],
+      ["seed", "seed", upTo(20), true],
+    ];
+  };
+
+  const withSetting = (line, name, value) => {
+    const named = new RegExp(` ${name}=\\S+`);
+    return line.replace(named.test(line) ? named : /(?= +#| *$)/, ` ${name}=${value}`);
+  };
+
+  /** @param {Ran} ran */
+  const ofSettings = (ran, lines) => {
+    const [{ settings }, clusters] = [ran.scenes[0], lines.filter((line) => CLUSTER.test(line))];
+    const asks = ran.scenes.some((scene) => scene.end > 0);
+    // What differs between two clusters of a lab is what it compares.
+    const isShared = (name) => ran.scenes.every((scene) => scene.settings[name] === settings[name]);
+    // R and W turn nothing where every request has a level of its own.
+    const REQUESTS = {
+      read: /\b(m?get|scan|load) (?!.*read=)/,
+      write: /\b(m?put|delete|incr|add|remove|set|load) (?!.*write=)/,
+    };
+    const matters = (name) => ran.steps.some((step) => REQUESTS[name]?.test(step.source) ?? true);
+    return offered(settings, asks)
+      .filter(([name]) => matters(name))
+      .filter(([name, , , isUsual]) => isShared(name) && clusters.some((line) => isUsual || line.includes(` ${name}=`)))
+      .map(([name, label, values]) => {
+        const set = (line, value) => {
+          const tooHigh =
+            name === "replication" ? ["read", "write"].filter((level) => Number(settings[level]) > value) : [];
+          return [name, ...tooHigh].reduce((line, name) => withSetting(line, name, value), line);
+        };
+        const turn = (value) => lines.map((line) => (CLUSTER.test(line) ? set(line, value) : line));
+        return { id: name, label, values, value: settings[name], turn };
+      });
+  };
+
+  /** Times, and levels that a line has of its own. @param {Ran} ran */
+  const ofLines = (ran, lines) =>
+    ran.steps.flatMap(({ line, source }) => {
+      if (/^(cluster|expect) /.test(source)) return [];
+      const time = source.match(/^(at |run |pause \S+ |clock \S+ [+-]|.* (?:delay|slow|ttl)=)([\d.]+[a-z]+)(?= |$)/);
+      const [whole, lead, value] = time ?? source.match(/( (?:read|write)=)(\d+)/) ?? [];
+      if (!whole) return [];
+      const values = time ? TIMES : upTo(ran.scenes[0].settings.replication);
+      const turn = (to) =>
+        lines.with(
+          line - 1,
+          lines[line - 1].replace(whole, () => lead + to),
+        );
+      const name = lead.match(/(\w+)=$/)?.[1] ?? lead.split(" ")[0];
+      return [{ id: `${line}`, label: `${name}, line ${line}`, values, value, turn }];
+    });
+
+  window.kvorum.knobs = (turned) => {
+    const [first, rest] = [0, 1].map(() => element("div", { className: "knobs" }));
+    const more = element("details", { hidden: true }, element("summary", {}, "More knobs"), rest);
+    // A knob stays while it is turned, and keeps the value that it began with among its own.
+    const made = new Map();
+    const show = (script, ran, isNew) => {
+      const lines = script.split("\n");
+      const settings = ran.scenes.length > 0 ? ofSettings(ran, lines) : [];
+      const isLate = (knob) => ["loss", "delay", "seed"].includes(knob.id);
+      const all = [...settings.filter((it) => !isLate(it)), ...ofLines(ran, lines), ...settings.filter(isLate)];
+      if (isNew) {
+        for (const room of [first, rest]) room.replaceChildren();
+        made.clear();
+      }
+      for (const { id, label, values, value, turn } of all.filter((it) => it.values.length > 1 || made.has(it.id))) {
+        if (!made.has(id)) {
+          made.set(id, { ...slider(label), usual: value });
+          (made.size > OPEN_MAX ? rest : first).append(made.get(id).box);
+        }
+        const { set, usual } = made.get(id);
+        set(among(values, ["read", "write"].includes(id) ? value : usual), value, (to) => turned(turn(to).join("\n")));
+      }
+      more.hidden = made.size <= OPEN_MAX;
+    };
+    return { box: element("div", {}, first, more), show };
+  };
+})(window.kvorum);

@@ -1,0 +1,122 @@
+// The player of a run: which of its clusters is shown, what was changed of its past, and the link to all that.
+"use strict";
+
+(({ element, button, film, screen, fork }) => {
+  window.kvorum.player = () => {
+    let script, ran, forked, shown, showing;
+    const scenes = element("select", { ariaLabel: "The cluster that is shown", onchange: () => unfork() });
+    const routine = element("input", { type: "checkbox" });
+    const [room, ends, given] = [
+      element("div"),
+      element("div"),
+      element("div", { className: "given", ariaLive: "polite" }),
+    ];
+
+    const mount = () => {
+      const filmOf = (of) => film(of.scenes[scenes.selectedIndex], of.steps, routine.checked);
+      shown = filmOf(forked?.ran ?? ran);
+      showing = screen(shown, forked && filmOf(ran), change);
+      room.replaceChildren(showing.box);
+      ends.replaceChildren(
+        ...(forked
+          ? [element("pre", {}, forked.changes.map((it) => `at ${it.at / 1e6}ms ${it.line}`).join("\n")), forked.table]
+          : []),
+      );
+      showing.box.querySelector(".deck").append(ends);
+      given.replaceChildren(shown.scene.is_cut ? "This run is longer than a film: its end is not shown." : "");
+      undo.hidden = !forked;
+      showing.seek(0);
+    };
+    routine.onchange = () => {
+      const { at } = shown.momentAt(showing.place());
+      mount();
+      showing.seek(shown.placeOf(at));
+    };
+
+    const apply = async (changes) => {
+      try {
+        forked = changes.length > 0 ? await fork.run(script, ran, scenes.selectedIndex, changes) : undefined;
+        mount();
+      } catch (refused) {
+        given.replaceChildren(element("p", { className: "refused" }, refused.message));
+      }
+    };
+    const change = async (lines, moment) => {
+      const at = fork.rounded(shown.scene, moment);
+      // What was changed later was changed of a future that will not come.
+      const earlier = forked?.changes.filter((it) => it.at <= at) ?? [];
+      await apply([...earlier, ...lines.map((line) => ({ at, line }))]);
+      showing.seek(shown.placeOf(moment));
+      showing.start();
+      showing.box.querySelector(".play").focus({ preventScroll: true });
+    };
+    const unfork = () => apply([]);
+
+    const give = async (ariaLabel, value) => {
+      const field = element("textarea", {
+        ariaLabel,
+        value,
+        readOnly: true,
+        rows: Math.max(3, value.split("\n").length),
+      });
+      given.replaceChildren(field);
+      field.select();
+      await navigator.clipboard?.writeText(value).then(
+        () => given.append("Copied."),
+        () => {},
+      );
+    };
+    const share = () => {
+      const link = new URL(document.querySelector(".sandbox") ? "" : "play.html", location.href);
+      showing.seek(showing.place());
+      const told = new URLSearchParams({ script, scene: `${scenes.selectedIndex}`, place: showing.place() });
+      if (routine.checked) told.set("heartbeats", "on");
+      for (const { at, line } of forked?.changes ?? []) told.append("change", `${at} ${line}`);
+      link.hash = `${told}`;
+      give("The link", link.href);
+    };
+
+    const undo = button("Undo changes", unfork);
+    const bar = element(
+      "div",
+      { className: "kv-controls kv-bar" },
+      undo,
+      button("As a script", () => give("The script", forked?.script ?? script)),
+      // A notebook's frame has no address.
+      button("Share", share, { hidden: location.protocol === "about:" }),
+      element("label", {}, routine, " heartbeats"),
+    );
+    const box = element(
+      "div",
+      { className: "player", hidden: true },
+      element("div", { className: "kv-controls" }, scenes),
+      room,
+      bar,
+      given,
+    );
+
+    /** @param {URLSearchParams} [link] */
+    const open = async (text, run, link) => {
+      [script, ran, forked] = [text, run, undefined];
+      const failed = ran.steps.find((step) => !step.ok);
+      const holding = (line) => ran.scenes.findIndex((it) => it.frames.some((frame) => frame.line === line));
+      // A script that only counts keys has nothing to play.
+      box.hidden = !ran.scenes.some((it) => it.end > 0 || it.frames.some((frame) => frame.node));
+      if (box.hidden) return;
+      const wanted = link ? Number(link.get("scene")) : failed ? holding(failed.line) : scenes.selectedIndex;
+      scenes.replaceChildren(...ran.scenes.map((_, at) => new Option(`Cluster ${at + 1} of ${ran.scenes.length}`)));
+      [scenes.selectedIndex, scenes.hidden] = [wanted in ran.scenes ? wanted : 0, ran.scenes.length < 2];
+      if (link) routine.checked = link.has("heartbeats");
+      mount();
+      const mark = shown.frames.find((frame) => frame.mark === "failed");
+      if (link) {
+        await apply(link.getAll("change").map((it) => ({ at: Number.parseFloat(it), line: it.replace(/^\S* /, "") })));
+        showing.seek(Number(link.get("place")) || 0);
+      } else if (mark) {
+        showing.seek(mark.place);
+        showing.choose({ mark });
+      } else showing.start();
+    };
+    return { box, open };
+  };
+})(window.kvorum);

@@ -1,0 +1,115 @@
+// A film in motion: its views, its buttons and its clock. Beside it may run the film that it was forked from.
+"use strict";
+
+(({ element, button, stage, track, diagram, inspect, words }) => {
+  // At the usual speed: units of places a second, and the longest that a film takes.
+  const [PACE, SECONDS_MAX] = [1.4, 40];
+  const calm = matchMedia("(prefers-reduced-motion: reduce)");
+  const titled = (title, box) => element("div", {}, element("p", { className: "side" }, title), box);
+  // One film of a page runs at a time.
+  let pauseRunning = () => {};
+
+  window.kvorum.screen = (film, before, change) => {
+    const { keys } = film.scene;
+    let [place, frame] = [0, 0];
+    let chosen;
+
+    const seek = (to) => {
+      pause();
+      place = Math.max(0, Math.min(to, film.length));
+      show();
+    };
+    const choose = (what) => {
+      chosen = what;
+      seek(place);
+    };
+    const stops = film.frames.filter((it) => it.kind === "line" || words.says(it, 0)).map((it) => it.place);
+    const forth = () => seek(stops.find((stop) => stop > place) ?? film.length);
+    const back = () => seek(stops.findLast((stop) => stop < place) ?? 0);
+
+    const pause = () => {
+      cancelAnimationFrame(frame);
+      [frame, toggle.textContent, caption.ariaLive] = [0, "Play", "polite"];
+    };
+    const play = () => {
+      pauseRunning();
+      pauseRunning = pause;
+      [chosen, toggle.textContent, caption.ariaLive] = [undefined, "Pause", "off"];
+      let [reached, last] = [place < film.length ? place : 0, 0];
+      const tick = (now) => {
+        const seconds = last ? Math.min(now - last, 200) / 1000 : 0;
+        reached += seconds * Math.max(PACE, film.length / SECONDS_MAX) * Number(speed.value);
+        last = now;
+        if (reached >= film.length || !box.isConnected || box.closest("details:not([open])")) return seek(reached);
+        place = calm.matches ? (stops.findLast((stop) => stop <= reached) ?? 0) : reached;
+        show();
+        frame = requestAnimationFrame(tick);
+      };
+      frame = requestAnimationFrame(tick);
+    };
+
+    const show = () => {
+      const moment = film.momentAt(place);
+      const key = followed.value
+        ? Number(followed.value)
+        : (moment.past.findLast((it) => Number.isInteger(it.key))?.key ?? 0);
+      for (const view of [own, slider, still]) view.show(moment, key, chosen);
+      if (before) {
+        const same = before.scene.keys.findIndex((it) => keys[key] && words.key(it) === words.key(keys[key]));
+        other?.show(before.momentAt(place < film.length ? before.placeOf(moment.at) : before.length), same);
+      }
+      const last = moment.past.at(-1);
+      const told = moment.past
+        .filter((it) => it.place === last?.place)
+        .map((it) => words.says(it, key))
+        .filter(Boolean);
+      line.textContent = last?.step ? `${last.step.line}  ${last.step.source}` : "";
+      said.textContent = told
+        .slice(0, 3)
+        .map((it) => `${it}.`)
+        .join(" ");
+      clock.textContent = words.time(moment.at);
+      legend.textContent = keys[key] ? `Nodes show ${words.key(keys[key])}; its owners have a full border.` : "";
+      inside.replaceChildren(...inspect(chosen, film, moment, key, (lines, at = moment.at) => change(lines, at)));
+    };
+
+    const toggle = button("Play", () => (frame ? pause() : play()), { className: "play" });
+    const speeds = [0.25, 0.5, 1, 2, 4, 16].map((it) => new Option(`${it}×`, `${it}`, it === 1, it === 1));
+    const speed = element("select", { ariaLabel: "Speed" }, ...speeds);
+    const followed = element(
+      "select",
+      { ariaLabel: "The key that nodes show", hidden: keys.length < 2, onchange: show },
+      new Option("last key asked", ""),
+      ...keys.map((key, at) => new Option(words.key(key), `${at}`)),
+    );
+    const [line, said, legend] = [element("code"), element("span"), element("span")];
+    const caption = element("p", { className: "caption" }, line, said);
+    const [clock, inside] = [element("span", { className: "clock" }), element("div", { className: "inspector" })];
+    const [own, slider, still] = [stage(film, choose), track(film, seek, choose), diagram(film, seek, choose)];
+    const other = before && stage(before, () => {});
+    for (const card of other?.box.querySelectorAll("button") ?? []) card.disabled = true;
+    slider.box.onkeydown = (event) => {
+      const step = { ArrowRight: forth, ArrowLeft: back }[event.key];
+      if (step) event.preventDefault();
+      step?.();
+    };
+
+    const steps = [button("‹", back, { ariaLabel: "Step back" }), button("›", forth, { ariaLabel: "Step" })];
+    const box = element(
+      "div",
+      { className: other ? "screen forked" : "screen" },
+      ...(other ? [titled("As it was", other.box), titled("Changed", own.box)] : [own.box]),
+      element(
+        "div",
+        { className: "deck" },
+        caption,
+        slider.box,
+        element("div", { className: "kv-controls kv-bar" }, toggle, ...steps, speed, clock),
+        inside,
+        element("p", { className: "kv-aside kv-controls" }, legend, " ", followed),
+      ),
+      still.box,
+    );
+    return { box, seek, choose, place: () => place, start: () => (calm.matches ? seek(film.length) : play()) };
+  };
+})(window.kvorum);

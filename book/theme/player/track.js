@@ -1,0 +1,59 @@
+// The slider over a film, with marks above it and faults as bands below.
+"use strict";
+
+(({ element, words }) => {
+  const SIGNS = { acknowledged: "✓", refused: "!", lost: "×", repaired: "+", failed: "≠" };
+  // Of marks in one such part of the track the gravest stands.
+  const SLOTS = 16;
+  const GRAVITY = ["lost", "acknowledged", "repaired", "refused", "failed"];
+  const LANES_MAX = 4;
+
+  window.kvorum.track = (film, seek, choose) => {
+    const percent = (place) => `${(100 * Math.min(place, film.length)) / film.length}%`;
+    const slider = element("input", { type: "range", max: `${film.length}`, step: "any", ariaLabel: "Time" });
+    slider.oninput = () => seek(slider.valueAsNumber);
+
+    const marked = film.frames.filter((frame) => frame.mark);
+    marked.sort((a, b) => GRAVITY.indexOf(b.mark ?? "") - GRAVITY.indexOf(a.mark ?? ""));
+    const standing = [];
+    for (const frame of marked) {
+      if (standing.every((it) => Math.abs(it.place - frame.place) > film.length / SLOTS)) standing.push(frame);
+    }
+    const marks = standing
+      .sort((a, b) => a.place - b.place)
+      .map((frame) => {
+        const title = `${frame.mark}: ${words.says(frame, 0)}`;
+        const mark = element(
+          "button",
+          { type: "button", className: `mark ${frame.mark}`, title, ariaLabel: title },
+          SIGNS[frame.mark],
+        );
+        mark.style.left = percent(frame.place);
+        mark.onclick = () => {
+          seek(frame.place);
+          choose({ mark: frame });
+        };
+        return mark;
+      });
+
+    const lanes = [];
+    for (const { place, until, text } of film.faults) {
+      const band = element("span", { title: text }, text);
+      Object.assign(band.style, { left: percent(place), right: `calc(100% - ${percent(until)})` });
+      if (lanes.every((lane) => lane.until > place))
+        lanes.push({ box: element("div", { className: "bands" }), until: 0 });
+      const lane = lanes.find((lane) => lane.until <= place);
+      lane.box.append(band);
+      lane.until = until;
+    }
+
+    const bands = lanes.slice(0, LANES_MAX).map((lane) => lane.box);
+    return {
+      box: element("div", { className: "track" }, element("div", { className: "marks" }, ...marks), slider, ...bands),
+      show({ place, at }) {
+        slider.valueAsNumber = place;
+        slider.ariaValueText = words.time(at);
+      },
+    };
+  };
+})(window.kvorum);

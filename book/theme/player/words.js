@@ -1,0 +1,70 @@
+// Times, versions and frames in words: for captions, and for who does not see the picture.
+"use strict";
+
+(() => {
+  /** @type {[string, number][]} */
+  const UNITS = [
+    ["h", 36e11],
+    ["min", 6e10],
+    ["s", 1e9],
+  ];
+  const time = (ns) => {
+    const [unit, size] = UNITS.find(([, size]) => ns >= 2 * size) ?? ["ms", 1e6];
+    return `${Number((ns / size).toFixed(unit === "ms" && ns >= size ? 1 : 3))} ${unit}`;
+  };
+
+  /** @param {Version} version */
+  const value = ({ value, deadline }, at) => {
+    if (value === null) return "tombstone";
+    return deadline !== null && deadline <= at ? `${value} (expired)` : value;
+  };
+  const values = (versions, at) => versions?.map((it) => value(it, at)).join(", ") || "nothing";
+
+  /** @param {Version} version */
+  const version = (version, at) => {
+    const left = (version.deadline ?? 0) - at;
+    return `${value(version, at)}, version ${version.name}${left > 0 ? `, expires in ${time(left)}` : ""}`;
+  };
+  const versions = (held, at) => held?.map((it) => version(it, at)).join("; ") || "nothing";
+
+  /** @param {Frame} sight */
+  const beliefs = ({ hints, doubts }) => [
+    ...hints.map(([node, count]) => `keeps ${count} hint${count === 1 ? "" : "s"} for n${node}`),
+    ...doubts.map(([node, how]) => (how === "dead" ? `takes n${node} for dead` : `suspects n${node}`)),
+  ];
+
+  /** @param {Frame} frame */
+  const says = (frame, key) => {
+    const { node, text, start, at, step } = frame;
+    switch (frame.kind) {
+      case "line":
+        return step.ok ? "" : `This does not hold: it gives ${step.printed}`;
+      case "call":
+        return `A client asks n${node}: ${text}`;
+      case "answer":
+        return `n${node} answers: ${text}, after ${time(at - start.at)}`;
+      case "send":
+        return `n${node} sends “${frame.label}” to n${frame.to}`;
+      case "arrive":
+        return `“${start.label}” from n${start.node} reaches n${start.to}`;
+      case "lose":
+        return `“${start.label}” from n${start.node} to n${start.to} is lost: ${text}`;
+      case "stored":
+        return `n${node} has synced a ${text}`;
+      case "sight": {
+        const held = frame.holds[key]?.length ? [`holds ${values(frame.holds[key], at)}`] : [];
+        const all = [...held, ...beliefs(frame)];
+        return all.length > 0 ? `n${node} ${all.join(", ")}` : "";
+      }
+      case "folded":
+        return `${frame.count.toLocaleString("en")} more events of this line are folded`;
+      default:
+        return text;
+    }
+  };
+
+  /** @param {Key} key */
+  const key = ({ name, table }) => (table ? `${name} (${table})` : name);
+
+  window.kvorum.words = { time, values, versions, beliefs, says, key };
+})();

@@ -1,0 +1,114 @@
+// The ring: members and tokens to change, and what each change moves, here and under other placements.
+"use strict";
+
+(({ hasEngine, element, button, slider, wheel, ask, coalesced }) => {
+  const NODES = [1, 2, 3, 4, 5, 6, 7, 8];
+  const percent = (share) => `${(100 * share).toFixed(1)}%`;
+  const row = (cell, contents) => element("tr", {}, ...contents.map((it) => element(cell, {}, it)));
+  const table = (heads, body) => element("table", {}, element("thead", {}, row("th", heads)), body);
+  const newcomer = (node) => ({ node, zone: 1, weight: 1, tokens: /** @type {number[]} */ ([]) });
+
+  const makeRing = (toy) => {
+    const ring = {
+      each: 1,
+      members: [0.04, 0.22, 0.38, 0.8].map((turn, at) => ({ ...newcomer(at + 1), tokens: [turn] })),
+    };
+    let [before, copies] = [structuredClone(ring), 3];
+    const [members, figures] = [element("tbody"), element("tbody", { className: "compared" })];
+    const method = element("p", { className: "kv-aside" });
+
+    const show = coalesced(async () => {
+      try {
+        const told = await ask("ring", { before, after: ring, copies });
+        for (const [at, { node, tokens }] of ring.members.entries()) {
+          // The engine draws the tokens that are missing.
+          tokens.push(...(told.ring.members.find((it) => it.node === node)?.tokens.slice(tokens.length) ?? []));
+          for (const [cell, share] of (told.shares[node] ?? []).entries())
+            members.rows[at].cells[3 + cell].textContent = percent(share);
+        }
+        picture.show(told, percent(told.figures[0].moved));
+        figures.replaceChildren(
+          ...told.figures.map((it) =>
+            row("td", [it.name, percent(it.moved), percent(it.copies_moved), it.fullest.toFixed(2)]),
+          ),
+        );
+        const rivals =
+          told.figures.length > 1 ? "" : " Add or remove a node to compare with modulo, jump, rendezvous and slots.";
+        method.textContent = `Of the last change, counted over ${told.counted.toLocaleString("en")} keys.${rivals}`;
+      } catch (refused) {
+        method.textContent = refused.message;
+      }
+    });
+    const grab = () => {
+      before = structuredClone(ring);
+    };
+    const change = (owner, changed) => {
+      grab();
+      Object.assign(owner, changed);
+      if (changed.members) list();
+      show();
+    };
+    const picture = wheel(grab, (node, index, by) => {
+      const tokens = ring.members.find((it) => it.node === node)?.tokens ?? [];
+      for (const at of index === undefined ? tokens.keys() : [index]) tokens[at] = (tokens[at] + by + 2) % 1;
+      show();
+    });
+
+    const choice = (member, name, most) => {
+      const select = element(
+        "select",
+        { ariaLabel: `${name} of n${member.node}` },
+        ...NODES.slice(0, most).map((it) => new Option(`${it}`)),
+      );
+      select.value = member[name];
+      select.onchange = () => change(member, { [name]: Number(select.value) });
+      return select;
+    };
+    const list = () => {
+      const rows = ring.members.map((member) => {
+        const name = `n${member.node}`;
+        const leave = () => change(ring, { members: ring.members.filter((it) => it !== member) });
+        const remove = button("×", leave, { ariaLabel: `Remove ${name}`, disabled: ring.members.length === 1 });
+        return row("td", [
+          element("b", { className: `tint-${member.node}` }, name),
+          choice(member, "weight", 4),
+          choice(member, "zone", 3),
+          "",
+          "",
+          remove,
+        ]);
+      });
+      members.replaceChildren(...rows);
+      add.disabled = ring.members.length === NODES.length;
+    };
+    const free = () => NODES.find((node) => ring.members.every((it) => it.node !== node));
+    const add = button("Add a node", () => change(ring, { members: [...ring.members, newcomer(free())] }), {
+      className: "",
+    });
+
+    const [each, replication] = [slider("tokens a node"), slider("N, copies")];
+    each.set([1, 2, 4, 8, 16, 32, 64], ring.each, (each) => change(ring, { each }));
+    replication.set([1, 2, 3, 4, 5], copies, (turned) => {
+      copies = turned;
+      show();
+    });
+    const beside = element(
+      "div",
+      { className: "kv-controls" },
+      table(["node", "weight", "zone", "keys", "copies", ""], members),
+      add,
+    );
+    toy
+      .querySelector(".toy-picture")
+      .replaceChildren(
+        element("div", { className: "knobs" }, each.box, replication.box),
+        element("div", { className: "toy-halves" }, picture.box, beside),
+        table(["placement", "keys moved", "copies moved", "fullest / mean"], figures),
+        method,
+      );
+    list();
+    show();
+  };
+
+  if (hasEngine) document.querySelectorAll(".toy-ring").forEach(makeRing);
+})(window.kvorum);

@@ -1,0 +1,71 @@
+//! `kvorum run FILE --play` and `--html`: the run in the player.
+
+use std::path::PathBuf;
+
+use kvorum::base::text::plain;
+use kvorum::script::Step;
+
+use crate::args::RunArgs;
+use crate::browser::{self, Opened};
+use crate::exit::Stop;
+use crate::files::write_file;
+
+/// Writes the page where one is asked for, and returns what is to be said of it.
+///
+/// # Errors
+/// [`Stop::Usage`] for a script that is too long for a page; [`Stop::Environment`] when it cannot be written.
+pub fn play(args: &RunArgs, script: &str, steps: &[Step]) -> Result<Option<String>, Stop> {
+    if !args.play && args.html.is_none() {
+        return Ok(None);
+    }
+    let name = args.file.file_name().filter(|name| *name != "-");
+    let title = name.map_or("A cluster's run".into(), |name| name.to_string_lossy());
+    let script = args
+        .seed
+        .map_or_else(|| script.to_owned(), |seed| seeded(script, steps, seed));
+    let page = kvorum_book::player_page(&title, &script)
+        .map_err(|wrong| Stop::Usage(wrong.to_string()))?;
+    let path = args.html.clone().map_or_else(passing_file, Ok)?;
+    write_file(&path, &page)?;
+    let path = std::path::absolute(&path)
+        .unwrap_or(path)
+        .display()
+        .to_string();
+    Ok(Some(
+        match args.play && browser::open(&path) == Opened::Started {
+            true => path,
+            false => format!("{path} (open it in a browser)"),
+        },
+    ))
+}
+
+/// It outlives the command, since the browser reads it later.
+fn passing_file() -> Result<PathBuf, Stop> {
+    let file = tempfile::Builder::new()
+        .prefix("kvorum-")
+        .suffix(".html")
+        .disable_cleanup(true)
+        .tempfile();
+    file.map(|file| file.path().to_owned()).map_err(|wrong| {
+        Stop::Environment(format!(
+            "no file for the player: {wrong}; name one with --html"
+        ))
+    })
+}
+
+/// The script with this seed for each of its clusters.
+fn seeded(script: &str, steps: &[Step], seed: u64) -> String {
+    let builds = |step: &Step| step.source.split_whitespace().next() == Some("cluster");
+    let mut lines: Vec<String> = plain(script).lines().map(str::to_owned).collect();
+    for step in steps.iter().filter(|step| builds(step)) {
+        let others = step
+            .source
+            .split_whitespace()
+            .filter(|word| !word.starts_with("seed="));
+        lines[step.line - 1] = format!("{} seed={seed}", others.collect::<Vec<_>>().join(" "));
+    }
+    if !steps.first().is_some_and(builds) {
+        lines.insert(0, format!("cluster seed={seed}"));
+    }
+    lines.join("\n")
+}

@@ -1,0 +1,300 @@
+// The book as a folder of plain files, with the network off: the engine runs in the page.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { host, KVORUM, kvorum, pagesOf } from "./programs.js";
+import { folder, open, served, violations } from "./served.js";
+
+const site = join(folder, "site");
+const built = kvorum("book", "build", "--out", site);
+const STALE = "differs from the native engine; after a change of that, run book/stage/build";
+const LESSON = "03-replication.html";
+const address = (name) => new URL(name, pathToFileURL(`${site}/`)).href;
+
+// A test on one page, on which nothing may go wrong.
+const onPage = (title, name, body, settings = {}) =>
+  test(title, async () => {
+    const { page, wrong, close } = await open(address(name), { offline: true, ...settings });
+    try {
+      await body(page);
+      assert.deepEqual(wrong, []);
+    } finally {
+      await close();
+    }
+  });
+
+const press = (part, name) => part.getByRole("button", { name, exact: true }).click();
+const shows = (part, selector, hasText) => part.locator(selector, { hasText }).first().waitFor();
+const unfold = async (page, name) => {
+  const lab = page.locator(`.lab[data-name="${name}"]`);
+  await lab.locator("summary").first().click();
+  await shows(lab, ".note", "trace");
+  return lab;
+};
+const natively = (script, ...flags) =>
+  JSON.parse(
+    spawnSync(KVORUM, ["run", "-", "--json", ...flags], { input: script, encoding: "utf8", maxBuffer: 1 << 26 }).stdout,
+  );
+const inPage = (page, call, sent, way = "ask") =>
+  page.evaluate(([way, call, sent]) => window.kvorum[way](call, sent), [way, call, sent]);
+const inAllPages = (page, selector) =>
+  page.evaluate(
+    ([pages, selector]) =>
+      pages.flatMap((html) =>
+        [...new DOMParser().parseFromString(html, "text/html").querySelectorAll(selector)].map((it) => ({
+          ...it.dataset,
+        })),
+      ),
+    [pagesOf(site).map((name) => readFileSync(join(site, name), "utf8")), selector],
+  );
+
+onPage(
+  "every lab has the native trace hash in the page, the native film, and can be played",
+  "play.html",
+  async (page) => {
+    const labs = await inAllPages(page, ".lab");
+    assert.match(built, new RegExp(` ${labs.length} labs ran`));
+    const shared = new URL("../conformance/", import.meta.url);
+    const vectors = readdirSync(shared).filter((name) => name.endsWith(".kv"));
+    for (const { name, script } of [
+      ...labs,
+      ...vectors.map((name) => ({ name, script: readFileSync(new URL(name, shared), "utf8") })),
+    ]) {
+      const json = await page.evaluate(async (script) => {
+        const { ask, film, screen, knobs } = window.kvorum;
+        const ran = await ask("run", { script, still: false });
+        knobs(() => {}).show(script, ran, true);
+        for (const scene of ran.scenes) {
+          const whole = film(scene, ran.steps, true);
+          const { seek, choose } = screen(whole, undefined, () => {});
+          choose({ node: 1 });
+          for (let tenth = 0; tenth <= 10; tenth += 1) seek((whole.length * tenth) / 10);
+        }
+        return JSON.stringify(ran);
+      }, script);
+      const ran = JSON.parse(json);
+      assert.equal(ran.trace_hash, natively(script).trace_hash, `${name} ${STALE}`);
+      assert.deepEqual(ran, await served("run", { script, still: false }), `${name} ${STALE}`);
+    }
+    console.log(`${labs.length} labs and ${vectors.length} shared scripts are the same in the page`);
+  },
+);
+
+onPage("toys, curves and every question of the pages answer as the native engine does", "play.html", async (page) => {
+  const ring = (nodes) => ({ each: 4, members: nodes.map((node) => ({ node, zone: node, weight: 1, tokens: [] })) });
+  const deeds = [...Array(90).fill({ pour: [10, 10] }), "kill", { get: 7 }];
+  for (const [call, sent] of [
+    ["ring", { before: ring([1, 2, 3]), after: ring([1, 3]), copies: 2 }],
+    ...["leveled", "tiered", "lazy"].map((policy) => ["tree", { policy, bits: 4, deeds }]),
+    ...["staleness", "latency", "hits"].map((name) => ["curve", { name }]),
+  ]) {
+    assert.deepEqual(await inPage(page, call, sent), await served(call, sent), `${call} ${STALE}`);
+  }
+  let judged = 0;
+  for (const { id } of await inAllPages(page, '.question:not([data-kind="ordering"])')) {
+    const sent = { id, answer: "2" };
+    assert.deepEqual(await inPage(page, "answer", sent, "examine"), await served("answer", sent), `${id} ${STALE}`);
+    judged += 1;
+  }
+  assert.ok(judged > 30, `${judged}`);
+});
+
+onPage("a lab is played, forked, shared, and opened again from its link", LESSON, async (page) => {
+  const lab = await unfold(page, "second-ack.kv");
+  await lab.getByLabel("Speed").selectOption("4");
+  await shows(lab, ".play", "Play");
+  assert.deepEqual(await lab.locator(".node span").allInnerTexts(), ["milk", "milk", "milk"]);
+  await lab.locator(".mark.acknowledged").click();
+  await shows(lab, ".inspector", "Line 5: put cart:alice milk via n1");
+  await press(lab, "n2, nothing");
+  await shows(lab, ".inspector", "cart:alice: nothing");
+
+  // Without the fast owner's answer the put waits for the slow one's.
+  await press(lab, "Step back");
+  await press(lab, "Step back");
+  await press(lab, "ack, n3 to n1");
+  await shows(lab, ".inspector", "arrives after 4.5 ms");
+  await press(lab, "Drop it");
+  await shows(lab, ".differences", /ok, after 9\.\d ms\s*ok, after 40\.\d ms/);
+  assert.equal(await lab.locator(".stage").count(), 2);
+  await lab.locator(".mark.lost").click();
+  await lab.locator(".stage").last().getByRole("button", { name: /^n2/ }).click();
+  await press(lab, "Kill");
+  await shows(lab, ".differences", "error ambiguous");
+  await press(lab, "As a script");
+  const { steps } = natively(await lab.getByLabel("The script").inputValue());
+  assert.equal(steps.find((step) => step.source.startsWith("put")).printed, "error ambiguous");
+
+  await lab.locator(".mark.refused").click();
+  await press(lab, "Share");
+  assert.deepEqual(await violations(page), []);
+  const seen = (part) => part.locator(".clock, .caption, .differences, .node").allTextContents();
+  const other = await open(await lab.getByLabel("The link", { exact: true }).inputValue(), { offline: true });
+  await shows(other.page, ".note", "trace");
+  assert.deepEqual([await seen(other.page), other.wrong], [await seen(lab), []]);
+  await other.close();
+});
+
+onPage(
+  "nothing moves for who wants no motion, and a value put at the very end still arrives",
+  LESSON,
+  async (page) => {
+    const lab = await unfold(page, "second-ack.kv");
+    assert.equal(await lab.locator(".play").innerText(), "Play");
+    await press(lab, "n2, milk");
+    await lab.getByLabel("The value to put").fill("<b> tea");
+    await press(lab, "Put");
+    await shows(lab, ".differences", /cart:alice on n3.*<b> tea/);
+    await press(lab, "Undo changes");
+    await lab.locator(".differences").waitFor({ state: "detached" });
+  },
+  { reducedMotion: "reduce" },
+);
+
+onPage("a knob rewrites the script, its result is no failure, and arrows stay in the lab", LESSON, async (page) => {
+  const lab = await unfold(page, "second-ack.kv");
+  await lab.getByRole("button", { name: "Run", exact: true }).press("ArrowRight");
+  await lab.getByRole("slider", { name: "W", exact: true }).press("ArrowRight");
+  await shows(lab, ".result", "ok after 40");
+  assert.match(await lab.locator(".try textarea").inputValue(), /^cluster .* write=3 /m);
+  assert.equal(await lab.locator(".wrong").count(), 0);
+  await lab.getByRole("slider", { name: "N", exact: true }).press("Home");
+  await shows(lab, ".steps", /write=1 .*replication=1 read=1/);
+  assert.equal(page.url(), address(LESSON));
+});
+
+onPage("the ring is dragged, and a join is compared", "ring.html", async (page) => {
+  const token = page.getByRole("slider", { name: "token 1 of n1" });
+  const turn = Number(await token.getAttribute("aria-valuenow")) / 100 + 0.5;
+  await token.hover();
+  const { x, y, width } = await page.locator(".wheel").boundingBox();
+  assert.equal(await page.locator(".moved").count(), 0);
+  await page.mouse.down();
+  await page.mouse.move(
+    x + width * (0.5 + Math.sin(2 * Math.PI * turn) / 3),
+    y + width * (0.5 - Math.cos(2 * Math.PI * turn) / 3),
+  );
+  await page.mouse.up();
+  await page.locator(".moved").first().waitFor();
+  assert.ok(Math.abs(Number(await token.getAttribute("aria-valuenow")) / 100 - (turn % 1)) < 0.02);
+  await press(page, "Add a node");
+  await shows(page, ".compared tr", /^modulo(79|80)\./);
+  assert.deepEqual(await violations(page), []);
+});
+
+onPage("the tree compacts, and lives through a kill", "tree.html", async (page) => {
+  const runs = () => page.locator(".figures b").nth(1).innerText();
+  assert.ok(Number(await runs()) > 1);
+  await press(page, "Pour");
+  await page.waitForFunction(() => document.querySelector(".caption")?.textContent.includes("Compaction is done"));
+  await press(page, "Kill");
+  await shows(page, ".caption", "1000 of 1000 keys");
+  await press(page, "Compact all");
+  await shows(page, ".caption", "All tables are merged");
+  assert.equal(await runs(), "1");
+  assert.deepEqual(await violations(page), []);
+});
+
+onPage("a prediction gets its feedback, is there after a reload, and goes into the record", LESSON, async (page) => {
+  const prediction = page.locator('.lab[data-name="window.kv"] .prediction');
+  await press(prediction, "eggs");
+  await shows(prediction, ".feedback", "The idea behind it");
+  const told = await prediction.innerText();
+  await page.reload();
+  await shows(prediction, ".outcome", "It went otherwise");
+  assert.equal(await prediction.innerText(), told);
+  await press(prediction, "Predict again");
+  await prediction.locator("input").fill("Milk");
+  await press(prediction, "Commit");
+  await shows(prediction, ".outcome", "As it went");
+  await page.locator(".poll[data-vote] summary").first().click();
+  await shows(page, ".kept", "Kept in this browser");
+  const question = page.locator('.question[data-kind="single"]').first();
+  await question.locator("input").first().check();
+  await press(question, "Check");
+  await shows(question, ".key", "The answer");
+
+  const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Export my answers")]);
+  const record = ["--db", join(folder, "imported.sqlite")];
+  kvorum("progress", "import", await download.path(), ...record);
+  const kept = kvorum("progress", "export", ...record)
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line).attempt);
+  assert.deepEqual(
+    kept.map((it) => it.kind),
+    ["poll", "poll", "poll", "quiz"],
+  );
+  assert.deepEqual([kept[0].answer, kept[0].misconceptions.length, kept[1].right], ["eggs", 1, true]);
+});
+
+onPage("one file plays a run with its seed, from the check that failed", "latency.html", async (page) => {
+  const file = join(folder, "alone.html");
+  const script = '\ncluster nodes=3 seed=1 # </script>\r\nput cart "</pre>"\nget cart -> eggs\nrun 1s';
+  natively(script, "--html", file, "--seed", "9");
+  await page.goto(pathToFileURL(file).href);
+  await shows(page, ".inspector", /Line 4: get cart.*stated: eggs/);
+  assert.equal(
+    natively(await page.locator(".try textarea").inputValue()).trace_hash,
+    natively(script, "--seed", "9").trace_hash,
+  );
+  // As a notebook shows it.
+  writeFileSync(
+    file,
+    `<iframe srcdoc="${readFileSync(file, "utf8").replaceAll("&", "&amp;").replaceAll('"', "&quot;")}"></iframe>`,
+  );
+  await page.reload();
+  await shows(page.frameLocator("iframe"), ".inspector", "stated: eggs");
+});
+
+onPage("the search finds the section that explains a word first", "latency.html?search=tombstone", async (page) => {
+  const found = page.locator("#mdbook-searchresults a");
+  assert.match(await found.first().innerText(), /tombstone[^»]*$/i);
+  assert.doesNotMatch((await found.allInnerTexts()).join(), /Read next/);
+});
+
+onPage(
+  "at 360 px no page scrolls sideways, and no label is smaller than 11 px",
+  "play.html",
+  async (page) => {
+    const wrong = [];
+    for (const name of pagesOf(site)) {
+      await page.goto(address(name));
+      const [lab] = await page.locator(".lab").all();
+      if (lab) await unfold(page, await lab.getAttribute("data-name"));
+      const [width, smallest] = await page.evaluate(() => {
+        const labels = [...document.querySelectorAll("text")].filter((it) => it.getBoundingClientRect().width > 0);
+        const scale = (matrix) => Math.hypot(matrix.a, matrix.b);
+        const sizes = labels.map((it) => Number.parseFloat(getComputedStyle(it).fontSize) * scale(it.getScreenCTM()));
+        const boxes = [document.documentElement, ...document.querySelectorAll(".content, .toy, .bench")];
+        return [Math.max(...boxes.map((box) => box.scrollWidth)), Math.min(...sizes)];
+      });
+      if (width > 360 || smallest < 10.99) wrong.push(`${name}: ${width} px wide, labels of ${smallest} px`);
+    }
+    assert.deepEqual(wrong, []);
+  },
+  { viewport: { width: 360, height: 740 }, reducedMotion: "reduce" },
+);
+
+onPage(
+  "without scripts a dark page has dark pictures",
+  "ring.html",
+  async (page) => {
+    assert.equal(await page.locator(".kv-card").evaluate((card) => getComputedStyle(card).fill), "rgb(23, 28, 34)");
+  },
+  { javaScriptEnabled: false, colorScheme: "dark" },
+);
+
+test("after one visit of a host the whole book is there without it", async (context) => {
+  const server = await host(site);
+  context.after(server.close);
+  const { page, close } = await open(`${server.home}latency.html`);
+  await page.waitForFunction(() => navigator.serviceWorker.controller);
+  server.close();
+  await page.goto(server.home + LESSON);
+  await unfold(page, "window.kv");
+  await close();
+});

@@ -1,0 +1,43 @@
+// The command, the browser, and the book as plain files. KVORUM and CHROMIUM name the two programs; tests/run sets them.
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { extname, join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { chromium } from "playwright-core";
+
+export const { KVORUM = "kvorum", CHROMIUM = "chromium" } = process.env;
+
+export const kvorum = (...words) => execFileSync(KVORUM, words, { encoding: "utf8" });
+
+export const launch = () =>
+  chromium.launch({
+    executablePath: CHROMIUM,
+    args: [
+      "--disable-gpu",
+      "--disable-quic",
+      "--disable-background-networking",
+      "--disable-component-update",
+      "--disable-sync",
+    ],
+  });
+
+export const pagesOf = (site) => readdirSync(site).filter((name) => /^(?!(print|toc|404|index)\.).*\.html$/.test(name));
+
+// Any web server: it hands out the files of a folder, compressed, below a path of its own.
+export const host = async (site) => {
+  const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
+  const names = readdirSync(site, { recursive: true, encoding: "utf8" }).filter(extname);
+  const files = new Map(names.map((name) => [`/book/${name}`, gzipSync(readFileSync(join(site, name)))]));
+  const sent = new Map();
+  const server = createServer(({ url = "" }, response) => {
+    if (!files.has(url)) return response.writeHead(404).end();
+    sent.set(url, files.get(url)?.length);
+    response
+      .writeHead(200, { "Content-Type": TYPES[extname(url)] ?? "text/plain", "Content-Encoding": "gzip" })
+      .end(files.get(url));
+  });
+  await new Promise((listening) => server.listen(0, "127.0.0.1", () => listening(undefined)));
+  const { port } = /** @type {any} */ (server.address());
+  return { home: `http://127.0.0.1:${port}/book/`, sent, close: () => server.close().closeAllConnections() };
+};
