@@ -23,6 +23,7 @@ mod lease;
 mod options;
 mod parts;
 mod pieces;
+mod player;
 mod read;
 mod ring;
 mod script;
@@ -49,6 +50,8 @@ mod _native {
         PyBloomFilter, PyCache, PyCounter, PyHybridClock, PyMerkleTree, PyOrSet, PyPhiDetector,
         PyScan, PyStore, StoreSnapshot, Vector, hash64,
     };
+    #[pymodule_export]
+    use crate::player::Player;
     #[pymodule_export]
     use crate::read::{_read, Context, Read};
     #[pymodule_export]

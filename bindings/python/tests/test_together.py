@@ -1,7 +1,9 @@
 """Requests under way together, lines of a script on a running cluster, and what a failure tells."""
 
 import copy
+import html
 import pickle
+from pathlib import Path
 
 import kvorum
 import pytest
@@ -212,3 +214,16 @@ def test_version_vectors_by_themselves() -> None:
     assert both.see(("n3.1", 2)).beyond == [("n3.1", 2)]
     with pytest.raises(kvorum.InvalidArgument, match="no actor"):
         kvorum.VersionVector({"x": 1})
+
+
+def test_a_run_is_played_in_a_notebook_or_from_a_file(tmp_path: Path) -> None:
+    with kvorum.Cluster(seed=3) as cluster:
+        cluster.put("cart", "</script>")
+    player = cluster.play()
+    assert cluster.to_script() in html.unescape(player.html)
+    assert player.html.count("</script>") == 1
+    assert html.unescape(player._repr_html_().split('srcdoc="')[1].split('"')[0]) == player.html
+    player.save(tmp_path / "run.html")
+    assert (tmp_path / "run.html").read_text(encoding="utf-8") == player.html
+    with pytest.raises(FileNotFoundError):
+        player.save(tmp_path / "none" / "run.html")

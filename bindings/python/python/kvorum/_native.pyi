@@ -18,6 +18,7 @@ __all__ = [
     "OrSet",
     "Pending",
     "PhiDetector",
+    "Player",
     "Read",
     "Report",
     "Ring",
@@ -225,6 +226,19 @@ class Read:
     def __bool__(self) -> bool: ...
     def __int__(self) -> int: ...
     def __reduce__(self) -> tuple[Any, tuple[list[bytes], Context, int, bool]]: ...
+
+@final
+class Player:
+    """A run to watch, and to change the past of: a notebook shows it, and ``save`` writes it for a browser."""
+
+    @property
+    def html(self) -> str:
+        """The page, which needs no other file and no network."""
+
+    def save(self, path: str | PathLike[str]) -> None:
+        """Writes the page to a file."""
+
+    def _repr_html_(self) -> str: ...
 
 @final
 class Trace:
@@ -708,6 +722,9 @@ class Cluster:
         """Runs a line of a scenario script on this cluster, whatever it does: ``script("clock n2 +30s")``. Returns the step,
         which is false where what stands after ``->`` or ``expect`` did not come true.
         """
+    def play(self) -> Player:
+        """The run in the player, as ``to_script()`` has it; also once the cluster is closed."""
+
     def to_script(self) -> str:
         """A scenario script that asks the same of a new cluster, so that the same happens; also once this one is closed. Parts
         of yours stand in no script.

@@ -366,6 +366,11 @@ impl Cluster {
         })
     }
 
+    /// The run in the player, as ``to_script()`` has it; also once the cluster is closed.
+    fn play(&self, py: Python<'_>) -> PyResult<crate::player::Player> {
+        crate::player::Player::of(&self.to_script(py)?)
+    }
+
     /// What has happened so far; also once the cluster is closed.
     #[getter]
     fn trace(&self, py: Python<'_>) -> PyResult<PyTrace> {

@@ -3,8 +3,10 @@ package dev.kvorum;
 import dev.kvorum.internal.Handle;
 import dev.kvorum.internal.Native;
 import dev.kvorum.internal.Op;
+import dev.kvorum.internal.PlayerPage;
 import dev.kvorum.internal.Request;
 import dev.kvorum.internal.Response;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -609,6 +611,16 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
      */
     public String toScript() {
         return call(Op.TO_SCRIPT).text();
+    }
+
+    /**
+     * Writes the run, as {@link #toScript()} has it, into a page that plays it and needs no other file and no network.
+     *
+     * @param page the file, to be opened in a browser
+     * @throws java.io.UncheckedIOException when it cannot be written, or the run is too long for a page
+     */
+    public void play(Path page) {
+        PlayerPage.write(toScript(), page);
     }
 
     /** Closes the cluster; what happened can still be looked at. A second time does nothing. */

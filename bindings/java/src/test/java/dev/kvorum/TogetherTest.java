@@ -8,16 +8,31 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.parts.Dot;
 import dev.kvorum.parts.Stamp;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Requests under way together, lines of a script on a running cluster, what a failure tells, and pieces by themselves. */
 class TogetherTest {
+
+    @Test
+    void aRunIsWrittenAsAPageThatPlaysIt(@TempDir Path folder) throws IOException {
+        try (Cluster cluster = Cluster.start(ClusterConfig.defaults().withSeed(3))) {
+            cluster.put("basket", "quince");
+            cluster.play(folder.resolve("run.html"));
+            assertTrue(Files.readString(folder.resolve("run.html")).contains("put basket quince"));
+            assertThrows(UncheckedIOException.class, () -> cluster.play(folder));
+        }
+    }
 
     @Test
     void twoClientsRaceForASeatAndOneGetsIt() {

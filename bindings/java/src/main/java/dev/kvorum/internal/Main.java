@@ -15,6 +15,9 @@ public final class Main {
     /** The command's own code for surroundings that refuse. */
     private static final int REFUSED = 3;
 
+    /** Its file in the JAR. */
+    static final String PROGRAM = NativeLoader.PLATFORM.startsWith("windows") ? "kvorum.exe" : "kvorum";
+
     private Main() {}
 
     /**
@@ -24,9 +27,8 @@ public final class Main {
      */
     public static void main(String[] arguments) {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        boolean isWindows = NativeLoader.PLATFORM.startsWith("windows");
         try {
-            NativeLoader.withFile(isWindows ? "kvorum.exe" : "kvorum", NativeLoader.PLATFORM, program -> {
+            NativeLoader.withFile(PROGRAM, NativeLoader.PLATFORM, program -> {
                 if (!NativeLoader.PLATFORM.startsWith("linux")) {
                     System.exit(runBeside(program, java, arguments));
                 }

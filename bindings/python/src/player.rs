@@ -1,0 +1,43 @@
+//! A run in the player.
+
+use std::path::PathBuf;
+
+use pyo3::prelude::*;
+
+use crate::errors::invalid;
+
+/// A run to watch, and to change the past of: a notebook shows it, and ``save`` writes it for a browser.
+#[pyclass(frozen, module = "kvorum")]
+pub struct Player {
+    /// The page, which needs no other file and no network.
+    #[pyo3(get)]
+    html: String,
+}
+
+impl Player {
+    pub fn of(script: &str) -> PyResult<Self> {
+        let page = kvorum_book::player_page("A cluster's run", script);
+        page.map(|html| Self { html })
+            .map_err(|wrong| invalid(wrong.to_string()))
+    }
+}
+
+#[pymethods]
+impl Player {
+    /// Writes the page to a file.
+    #[expect(clippy::disallowed_methods, reason = "the user has named a real file")]
+    fn save(&self, path: PathBuf) -> PyResult<()> {
+        Ok(std::fs::write(path, &self.html)?)
+    }
+
+    fn _repr_html_(&self) -> String {
+        let page = kvorum::draw::escape(&self.html);
+        format!(
+            "<iframe title=\"Kvorum's player\" style=\"width:100%;height:820px;border:0\" srcdoc=\"{page}\"></iframe>"
+        )
+    }
+
+    fn __repr__(&self) -> &'static str {
+        "<kvorum.Player: a notebook shows it; save('run.html') writes it for a browser>"
+    }
+}
