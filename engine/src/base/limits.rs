@@ -19,6 +19,8 @@ pub const ACTORS_MAX: usize = 1 << 10;
 pub const CONTEXT_BYTES_MAX: usize = 1 << 16;
 /// One record of the log, bytes: a whole cell of siblings fits.
 pub const RECORD_BYTES_MAX: usize = 1 << 27;
+/// Items of one list in a message between nodes.
+pub const MESSAGE_ITEMS_MAX: usize = 1 << 18;
 /// Nodes in one cluster.
 pub const NODES_MAX: u32 = 128;
 /// Tokens of one node at weight 1.

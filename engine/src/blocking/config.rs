@@ -203,7 +203,9 @@ impl ClusterConfig {
         })
     }
 
-    fn settings(&self) -> Settings {
+    /// What of it each node is told.
+    #[must_use]
+    pub fn settings(&self) -> Settings {
         Settings {
             tables: Arc::new(
                 Tables::new(self.conflict.table("", self.replication, self.ttl))

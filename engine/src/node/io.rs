@@ -152,6 +152,9 @@ pub enum AdminCommand {
     Purge,
     /// From now on there are these tables.
     Tables(Arc<Tables>),
+    /// New ballots begin behind this round, as if a refusal had told of it. A driver gives the time here: otherwise a
+    /// proposer that never rests is further on after each back-off of its rival, which starves. Any number is safe.
+    SkipToRound(u64),
 }
 
 /// What a node is told.

@@ -30,6 +30,7 @@
 //! | `clock` | what time it is, also where this node's clock is wrong; stamps |
 //! | `repair_epoch`, `intake` | what is taken in of a peer's cells |
 //! | `remove` | what a delete must learn first |
+//! | `wire` | messages as bytes |
 //! | [`table`], `settings`, `stats` | tables, settings, counters |
 //!
 //! A write, with the client at a node that owns the key:
@@ -82,6 +83,7 @@ pub mod table;
 mod tests;
 pub mod topology;
 mod whole;
+mod wire;
 mod write;
 
 pub use clock::TimeMessage;
@@ -106,4 +108,5 @@ pub use stats::{HotKeys, Stats};
 pub use table::{MergeValues, Policy, StampedBy, Table, TableId, Tables, client_key, full_key};
 pub use topology::{Shape, TopologyMessage};
 pub use whole::{Deed, OwnNode, WHOLE_TIMER};
+pub use wire::WIRE_VERSION;
 pub use write::{FORWARD_PATIENCE, StampedWrite, WriteChange, WriteMessage};

@@ -187,6 +187,7 @@ impl Node {
             AdminCommand::Repair => self.repair.start_with_everybody(&mut self.cx),
             AdminCommand::Purge => self.purge.start(&mut self.cx),
             AdminCommand::Tables(tables) => self.cx.tables = tables,
+            AdminCommand::SkipToRound(round) => self.registers.skip_to(round),
         }
     }
 
@@ -357,6 +358,12 @@ impl Node {
     #[must_use]
     pub fn epoch(&self) -> u64 {
         self.cx.epoch()
+    }
+
+    /// The time that it went by at its last input: that of the majority, where its own clock is wrong.
+    #[must_use]
+    pub fn now(&self) -> Now {
+        self.cx.now
     }
 
     /// The document of this node's epoch, and who owns what by it.

@@ -1,13 +1,15 @@
 //! Requests under way, by their ids. Once it has grown to what a node has under way at a time it takes no more
 //! memory, which a tree does for each of few requests.
 
+use std::collections::VecDeque;
+
 use crate::base::id::RequestId;
 
-/// A map by request. Ids mostly ascend, so that one more is put at the end.
+/// A map by request. Ids mostly ascend, so that one more is put at the end, and the one that ends is near the front.
 #[derive(Debug)]
 pub(super) struct RequestMap<T> {
     /// Ascending by id, with each one's slot.
-    ids: Vec<(RequestId, u32)>,
+    ids: VecDeque<(RequestId, u32)>,
     slots: Vec<Option<T>>,
     free: Vec<u32>,
 }
@@ -15,7 +17,7 @@ pub(super) struct RequestMap<T> {
 impl<T> Default for RequestMap<T> {
     fn default() -> Self {
         Self {
-            ids: Vec::new(),
+            ids: VecDeque::new(),
             slots: Vec::new(),
             free: Vec::new(),
         }
@@ -62,7 +64,7 @@ impl<T> RequestMap<T> {
 
     pub(super) fn remove(&mut self, id: &RequestId) -> Option<T> {
         let place = self.place_of(id).ok()?;
-        let (_, slot) = self.ids.remove(place);
+        let (_, slot) = self.ids.remove(place)?;
         self.free.push(slot);
         self.slots[slot as usize].take()
     }

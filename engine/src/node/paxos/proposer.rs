@@ -31,7 +31,7 @@ use super::state::RegisterState;
 use crate::NodeId;
 use crate::base::hash::hash64_with;
 use crate::base::id::{Nodes, RequestId, TimerId};
-use crate::base::limits::{REGISTER_BATCH_MAX, REGISTERS_PREPARED_MAX};
+use crate::base::limits::{BALLOT_ROUND_MAX, REGISTER_BATCH_MAX, REGISTERS_PREPARED_MAX};
 use crate::base::mutant::Mutant;
 use crate::base::time::nanos;
 use crate::node::context::NodeContext;
@@ -141,6 +141,11 @@ impl RegisterProposer {
         self.requests.len() + self.pages.len()
     }
 
+    /// New ballots begin behind this round, as far as that leaves room for later ones.
+    pub(in crate::node) fn skip_to(&mut self, round: u64) {
+        self.round = self.round.max(round.min(BALLOT_ROUND_MAX / 2));
+    }
+
     /// Whether there is work on a register.
     pub(super) fn has_work_on(&self, key: &Bytes) -> bool {
         self.numbers.contains_key(key)
@@ -162,7 +167,8 @@ impl RegisterProposer {
     /// Takes out the ballot that is at hand for a register. Its place in the order stays, and is used again.
     fn take_prepared(&mut self, key: &Bytes) -> Option<Prepared> {
         let prepared = self.prepared.remove(key)?;
-        if let Some(place) = self.prepared_order.iter().position(|other| other == key) {
+        // A busy register stands near the end.
+        if let Some(place) = self.prepared_order.iter().rposition(|other| other == key) {
             self.prepared_order.remove(place);
         }
         Some(prepared)

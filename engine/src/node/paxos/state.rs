@@ -187,7 +187,7 @@ impl RegisterState {
         })
     }
 
-    pub(super) fn encode(&self, out: &mut Vec<u8>) {
+    pub(in crate::node) fn encode(&self, out: &mut Vec<u8>) {
         put_varint(out, self.version);
         put_varint(
             out,
@@ -214,7 +214,7 @@ impl RegisterState {
         }
     }
 
-    pub(super) fn decode(reader: &mut Reader<'_>) -> Result<Self> {
+    pub(in crate::node) fn decode(reader: &mut Reader<'_>) -> Result<Self> {
         let version = reader.varint()?;
         let deadline = reader.varint()?.checked_sub(1).map(Wall);
         let value = match reader.byte()? {

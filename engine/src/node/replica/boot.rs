@@ -2,6 +2,7 @@
 
 use core::ops::Bound;
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 
 use bytes::Bytes;
 
@@ -45,7 +46,12 @@ impl Replica {
     ///
     /// # Errors
     /// [`Error::Corruption`](crate::Error::Corruption) when stored bytes make no sense.
-    pub fn open(store: Store, id: NodeId, keys: Keyspace) -> Result<(Self, Recovered)> {
+    pub fn open(
+        store: impl Into<Arc<Store>>,
+        id: NodeId,
+        keys: Keyspace,
+    ) -> Result<(Self, Recovered)> {
+        let store = store.into();
         let Survey {
             forest,
             hints,

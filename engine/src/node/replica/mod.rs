@@ -45,9 +45,10 @@ use crate::{NodeId, Result};
 
 pub use boot::Recovered;
 pub use cells::{read_cell, scan_cells};
+pub(super) use forest::LeafSet;
 pub use forest::{DiffRows, Forest, Leaves, MerkleTree, OwnerGroup, PlaceByPlace, TreeRow};
 #[cfg(test)]
-pub(super) use forest::{FANOUT, LeafSet, leaf_of};
+pub(super) use forest::{FANOUT, leaf_of};
 pub use hints::HintCount;
 pub use keyspace::Keyspace;
 pub(super) use keyspace::{REGISTERS, is_cell};
@@ -71,7 +72,8 @@ const UPKEEP_STEP_BYTES: u64 = 1 << 20;
 /// One node's disk, and what it must know of it all the time.
 #[derive(Debug)]
 pub struct Replica {
-    store: Store,
+    /// A live driver shares it with the threads of its upkeep.
+    store: Arc<Store>,
     keys: Keyspace,
     forest: Forest,
     /// What finds the leaves in which it differs from a peer.

@@ -130,6 +130,12 @@ impl Store {
         self.commits.sync_to(self, last)
     }
 
+    /// Says that a [`sync`](Self::sync) follows every few writes: the log's present segment is prepared for that, as it
+    /// is by a write at [`Durability::Fsync`].
+    pub fn expect_syncs(&self) {
+        lock(&self.writer).write_ahead(self);
+    }
+
     fn check_conditions(&self, conditions: &[Condition]) -> Result<()> {
         if conditions.is_empty() {
             return Ok(());

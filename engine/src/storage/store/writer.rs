@@ -62,6 +62,10 @@ impl StoreWriter {
         self.next_sequence - 1
     }
 
+    pub(super) fn write_ahead(&mut self, store: &Store) {
+        self.segment.write_ahead(store.env.options.log_ahead);
+    }
+
     pub(super) fn append(
         &mut self,
         store: &Store,
@@ -84,7 +88,7 @@ impl StoreWriter {
             Durability::Os | Durability::Fsync => AppendMode::WriteThrough,
         };
         if durability == Durability::Fsync {
-            self.segment.write_ahead(env.options.log_ahead);
+            self.write_ahead(store);
         }
         let before = self.segment.bytes();
         let synced = store.commits.synced();

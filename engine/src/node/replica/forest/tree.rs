@@ -70,7 +70,7 @@ impl Tree {
 
 /// Some of a tree's leaves.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct LeafSet([u32; FANOUT]);
+pub struct LeafSet(pub(in crate::node) [u32; FANOUT]);
 
 impl LeafSet {
     /// Adds a leaf; one past the last is no leaf and adds nothing.

@@ -153,7 +153,7 @@ proptest! {
                             std::sync::Arc::new(MemoryDisk::new()),
                             crate::storage::Options::small(),
                         )
-                        .unwrap(),
+                        .unwrap().into(),
                         keys, forest, diff, hints, metadata, batch, staged, scratch, tail, durable, shape_before,
                     };
                     check_boot(&before, &again, &found);
