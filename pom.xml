@@ -24,6 +24,7 @@
               <include>bindings/examples/*.java</include>
               <include>lessons/**/*.java</include>
               <include>tests/cross/*.java</include>
+              <include>tests/live/clients/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>2.103.0</version>

@@ -54,6 +54,7 @@ const FILES: &[(&str, &str)] = embedded![
     "text/introduction.md",
     "text/language.md",
     "text/latency.md",
+    "text/live.md",
     "text/next.md",
     "text/play.md",
     "text/quiz.md",

@@ -5,6 +5,7 @@ mod exercise;
 mod hunt;
 mod interview;
 mod learner;
+mod live;
 mod topology;
 
 use std::path::PathBuf;
@@ -25,6 +26,7 @@ pub use learner::{
     ProgressAction, ProgressArgs, QUESTIONS_MAX, QuizArgs, QuizCommand, ReadArgs, RecordAction,
     RecordArgs, SimulateArgs, SpeakArgs,
 };
+pub use live::{DataArgs, FaultArgs, ServeArgs, ServeNodeArgs, TopArgs};
 pub use topology::{Joiner, PlanTopologyArgs};
 pub(crate) use topology::{node, weight};
 
@@ -69,6 +71,12 @@ pub enum Command {
     PlanTopology(PlanTopologyArgs),
     /// Fill a store on your disk, and look after its folder
     Store(StoreArgs),
+    /// Run a cluster of real processes, for any Redis client
+    Serve(ServeArgs),
+    /// Show what each node of a live cluster does
+    Top(TopArgs),
+    /// Kill nodes of a live cluster, cut its links, set its clocks wrong
+    Fault(FaultArgs),
     /// Answer questions; predictions are checked by running them
     Quiz(QuizArgs),
     /// Answer an interviewer's questions aloud, in a minute each, and compare
@@ -104,6 +112,9 @@ pub enum Command {
     /// Serve mdBook as a preprocessor: the course's book calls this
     #[command(hide = true)]
     MdbookPreprocess(PreprocessArgs),
+    /// Be one node of a live cluster: `kvorum serve` calls this
+    #[command(hide = true)]
+    ServeNode(ServeNodeArgs),
 }
 /// `kvorum completions`
 #[derive(Clone, Debug, clap::Args)]

@@ -4,8 +4,8 @@ use crate::args::{Args, Command, QuizCommand};
 use crate::exit::{Exit, Stop};
 use crate::terminal::Terminal;
 use crate::{
-    cheatsheet, completions, estimate, exercise, hunt, interview, learn, man, plan, progress, quiz,
-    read, record, repl, ring, run, speak, store, topology, torture, tour, upkeep, welcome,
+    cheatsheet, completions, estimate, exercise, hunt, interview, learn, live, man, plan, progress,
+    quiz, read, record, repl, ring, run, speak, store, topology, torture, tour, upkeep, welcome,
 };
 
 /// Runs the command that was asked for; without one, says where the learner is.
@@ -24,6 +24,10 @@ pub fn dispatch(args: &Args, terminal: &mut Terminal) -> Result<Exit, Stop> {
         Some(Command::Ring(ring)) => ring::ring(ring, terminal),
         Some(Command::PlanTopology(plan)) => topology::plan(plan, terminal),
         Some(Command::Store(store)) => store::store(store, terminal),
+        Some(Command::Serve(args)) => live::serve::serve(args, terminal),
+        Some(Command::ServeNode(args)) => live::serve::node(args),
+        Some(Command::Top(args)) => live::top::top(args, terminal),
+        Some(Command::Fault(args)) => live::fault::fault(args, terminal),
         Some(Command::Quiz(quiz)) => match &quiz.command {
             Some(QuizCommand::Lint(lint)) => quiz::lint::lint(lint, terminal),
             Some(QuizCommand::Simulate(args)) => quiz::simulate::simulate(args, terminal),

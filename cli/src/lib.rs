@@ -29,6 +29,7 @@ pub mod interview;
 #[cfg(unix)]
 pub mod keyboard;
 pub mod learn;
+pub mod live;
 pub mod man;
 pub mod markdown;
 pub mod name;

@@ -1,0 +1,79 @@
+//! `kvorum fault`: strikes a live cluster, and returns once the fault holds.
+
+use core::time::Duration;
+use std::io::Write as _;
+use std::time::Instant;
+
+use kvorum::NodeId;
+use kvorum_server::cluster::{ClusterFolder, LiveFaults};
+use kvorum_server::resp::{Resp, RespClient};
+
+use super::{running, stop};
+use crate::args::FaultArgs;
+use crate::exit::{Exit, Stop};
+use crate::terminal::Terminal;
+
+/// For a node's answer.
+const PATIENCE: Duration = Duration::from_secs(5);
+/// For a node to end or to start.
+const PROCESS_PATIENCE: Duration = Duration::from_secs(60);
+const LOOK_EVERY: Duration = Duration::from_millis(10);
+
+/// Strikes, and shows the faults that hold.
+///
+/// # Errors
+/// For words that are no fault, and where no cluster runs that takes faults.
+pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    // A jump such as -30s is a word, and so whatever else follows the first one.
+    if let Some(option) = args.words.iter().find(|word| word.starts_with("--")) {
+        return Err(Stop::Usage(format!(
+            "{option}: options come first, as in `kvorum fault --data FOLDER heal`"
+        )));
+    }
+    let (folder, plan) = running(&args.folder)?;
+    if !plan.takes_faults {
+        let why = "this cluster takes no faults: start it with `kvorum serve --faults`";
+        return Err(Stop::Environment(why.to_owned()));
+    }
+    let before = folder.faults(&plan).map_err(stop)?;
+    let mut faults = before.clone();
+    if !args.words.is_empty() {
+        faults.strike(&args.words.join(" "), &plan).map_err(stop)?;
+        folder.set_faults(&faults).map_err(stop)?;
+        for node in faults.down.symmetric_difference(&before.down) {
+            await_supervisor(&folder, &faults, *node)?;
+        }
+        for node in plan.nodes() {
+            // Who does not listen reads the file when it starts.
+            if let Ok(mut client) = RespClient::connect(plan.address(node), PATIENCE)
+                && client.call(&["kvorum", "faults"]).ok() != Some(Resp::OK)
+            {
+                terminal.note(&format!(
+                    "{node} does not answer, and may not know of it yet"
+                ));
+            }
+        }
+    }
+    match faults == LiveFaults::default() {
+        true => writeln!(terminal, "No fault holds.")?,
+        false => terminal.prose(&format!(
+            "Now: {}.",
+            faults.to_string().trim_end().replace('\n', ", ")
+        ))?,
+    }
+    Ok(Exit::Done)
+}
+
+fn await_supervisor(folder: &ClusterFolder, faults: &LiveFaults, node: NodeId) -> Result<(), Stop> {
+    let until = Instant::now() + PROCESS_PATIENCE;
+    while folder.pid(node).is_some() == faults.down.contains(&node) {
+        if Instant::now() > until || !folder.is_served() {
+            return Err(Stop::Environment(format!(
+                "{node} does not follow; see {}",
+                folder.log(node).display()
+            )));
+        }
+        std::thread::sleep(LOOK_EVERY);
+    }
+    Ok(())
+}

@@ -1,0 +1,218 @@
+//! `kvorum serve`: the supervisor and what it says, and the hidden command that each of its nodes runs.
+
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::io::Write as _;
+use std::net::Ipv4Addr;
+use std::process::Command;
+use std::sync::OnceLock;
+
+use anstyle::Style;
+use kvorum::NodeId;
+use kvorum::base::time::Pretty;
+use kvorum::blocking::owners_needed;
+use kvorum_server::cluster::{ClusterFolder, LivePlan, SyncWhen};
+use kvorum_server::commands::GROUPS;
+use kvorum_server::process::run_node;
+use kvorum_server::supervisor::{ProcessNews, Supervisor};
+
+use super::stop;
+use crate::args::{ServeArgs, ServeNodeArgs};
+use crate::exit::{Exit, Stop};
+use crate::name::{list_commands, quoted};
+use crate::numbers::counted;
+use crate::terminal::Terminal;
+
+/// Columns of a group's name in the table of commands.
+const GROUP_COLUMNS: usize = 14;
+
+static PYTHON: OnceLock<OsString> = OnceLock::new();
+
+/// Says that this process is that Python, and no program `kvorum`: so nodes are started through it.
+pub fn runs_inside(python: OsString) {
+    PYTHON.get_or_init(|| python);
+}
+
+/// Runs a cluster until Ctrl-C.
+///
+/// # Errors
+/// For settings that make no sense, and when a folder or a port cannot be had.
+pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    if args.commands {
+        return print_commands(terminal);
+    }
+    if args.join.is_some() {
+        let why = "--join is not there: a live cluster runs on one machine, with the --nodes of its first start";
+        return Err(Stop::Usage(why.to_owned()));
+    }
+    let folder = ClusterFolder(args.folder.data.clone());
+    let supervisor =
+        Supervisor::claim(folder.clone(), settings(args), args.restart_after).map_err(stop)?;
+    let plan = supervisor.plan().clone();
+    let command = |node: NodeId| {
+        let mut command = own_command();
+        command
+            .args(["serve-node", &node.to_string(), "--"])
+            .arg(&folder.0)
+            .env("NO_COLOR", "1");
+        command
+    };
+    // The cluster serves on where nobody reads of it.
+    let mut tell = |news| drop(tell(&news, &folder, &plan, terminal));
+    supervisor.run(&command, &mut tell).map_err(stop)?;
+    terminal.prose(&format!(
+        "All nodes have ended. The data stays in {}.",
+        folder.0.display()
+    ))?;
+    Ok(Exit::Done)
+}
+
+/// Serves as one node.
+///
+/// # Errors
+/// When it cannot start, or its disk fails.
+pub fn node(args: &ServeNodeArgs) -> Result<Exit, Stop> {
+    run_node(&ClusterFolder(args.data.clone()), args.node).map_err(stop)?;
+    Ok(Exit::Done)
+}
+
+fn settings(args: &ServeArgs) -> BTreeMap<String, String> {
+    let options = [
+        ("nodes", args.nodes.map(|count| count.to_string())),
+        ("table", args.table.clone()),
+        ("port", Some(args.port.to_string())),
+        ("bind", Some(args.bind.to_string())),
+        ("sync", Some(args.sync.clone())),
+        ("faults", args.faults.then(|| "on".to_owned())),
+    ];
+    let given = options
+        .into_iter()
+        .filter_map(|(name, value)| Some((name.to_owned(), value?)));
+    given.chain(args.settings.clone()).collect()
+}
+
+fn own_command() -> Command {
+    if let Some(python) = PYTHON.get() {
+        let mut command = Command::new(python);
+        // With -P no file of the working folder is taken for the package.
+        command.args(["-P", "-m", "kvorum"]);
+        return command;
+    }
+    // What the JAR has unpacked on Linux has no file any more.
+    let file = std::env::current_exe().ok().filter(|file| file.exists());
+    Command::new(file.unwrap_or_else(|| "/proc/self/exe".into()))
+}
+
+fn tell(
+    news: &ProcessNews,
+    folder: &ClusterFolder,
+    plan: &LivePlan,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    match news {
+        ProcessNews::AllServe => {
+            describe(folder, plan, terminal)?;
+            suggest(folder, plan, terminal)?;
+        }
+        ProcessNews::Ended(node, why, Some(pause)) => {
+            terminal.prose(&format!(
+                "{node} has ended: {why}. It starts again in {}.",
+                Pretty(*pause)
+            ))?;
+        }
+        ProcessNews::Ended(node, _, None) => {
+            terminal.prose(&format!(
+                "{node} is killed, and stays down until `kvorum fault restart {node}`."
+            ))?;
+        }
+        ProcessNews::Back(node) => writeln!(terminal, "{node} is back{}.", process(folder, *node))?,
+    }
+    terminal.finish()
+}
+
+fn process(folder: &ClusterFolder, node: NodeId) -> String {
+    folder
+        .pid(node)
+        .map_or(String::new(), |pid| format!(" as process {pid}"))
+}
+
+fn describe(folder: &ClusterFolder, plan: &LivePlan, terminal: &mut Terminal) -> Result<(), Stop> {
+    let config = &plan.config;
+    let kept = match plan.sync {
+        SyncWhen::Always => "synced",
+        SyncWhen::EverySecond => "written, not yet synced,",
+    };
+    terminal.prose(&format!(
+        "A cluster of {} in {}, table {}. A write is acknowledged once it is {kept} on {} of its {}.",
+        counted(config.nodes, "node"),
+        folder.0.display(),
+        plan.table(),
+        owners_needed(config.write, config.replication),
+        counted(config.replication, "owner"),
+    ))?;
+    writeln!(terminal)?;
+    for node in plan.nodes() {
+        writeln!(
+            terminal,
+            "  {node} serves on {}{}",
+            plan.address(node),
+            process(folder, node)
+        )?;
+    }
+    Ok(())
+}
+
+fn suggest(folder: &ClusterFolder, plan: &LivePlan, terminal: &mut Terminal) -> Result<(), Stop> {
+    let (first, last) = (NodeId(1), NodeId(plan.config.nodes));
+    let client = |node| match plan.address(node) {
+        address if address.ip() == Ipv4Addr::LOCALHOST => {
+            format!("redis-cli -p {}", address.port())
+        }
+        address => format!("redis-cli -h {} -p {}", address.ip(), address.port()),
+    };
+    let data = match &*folder.0.to_string_lossy() {
+        "kvorum-data" => String::new(),
+        other => format!(" --data {}", quoted(other)),
+    };
+    let pid_file = folder.pid_file(first);
+    writeln!(terminal, "\nIn another terminal:")?;
+    list_commands(
+        &[
+            (
+                &format!("{} set cart milk", client(first)),
+                "any node takes any request",
+            ),
+            (
+                &format!("kill -9 $(cat {})", quoted(&pid_file.to_string_lossy())),
+                "it comes back by itself",
+            ),
+            (
+                &format!("{} get cart", client(last)),
+                "nothing acknowledged is lost",
+            ),
+            (&format!("kvorum top{data}"), "what each node does"),
+        ],
+        terminal,
+    )?;
+    writeln!(terminal, "\nReady. Ctrl-C ends all nodes.")?;
+    Ok(())
+}
+
+fn print_commands(terminal: &mut Terminal) -> Result<Exit, Stop> {
+    for (group, parts) in GROUPS {
+        let names: Vec<&str> = parts
+            .iter()
+            .copied()
+            .flatten()
+            .map(|command| command.name)
+            .collect();
+        let names = names.join(" ").to_uppercase();
+        terminal.item(
+            format_args!("{group:GROUP_COLUMNS$}"),
+            GROUP_COLUMNS,
+            Style::new(),
+            &names,
+        )?;
+    }
+    Ok(Exit::Done)
+}

@@ -1,0 +1,128 @@
+//! The faults that hold in a live cluster. The supervisor sees to who is down, and each node to the rest.
+
+use core::fmt;
+use core::time::Duration;
+use std::collections::{BTreeMap, BTreeSet};
+
+use kvorum::base::time::Pretty;
+use kvorum::script::values::{duration, name};
+use kvorum::{Error, NodeId, Result};
+
+use super::LivePlan;
+use crate::limits::TIMEOUT_MAX;
+
+/// What [`LiveFaults::strike`] takes.
+pub const FAULT_WORDS: &str = "Faults:
+  kill n2                  kill -9, and it stays down
+  restart n2               let it start again
+  cut n1 n2                no message passes between them
+  oneway n1 n2             none passes from the first to the second
+  isolate n3               none passes between it and any other node
+  partition n1 '|' n2 n3   none passes between the groups
+  slow n3 20ms             its messages to other nodes take so much longer
+  heal                     every link is whole and fast again
+  clock n2 +30s            its wall clock is off by so much; or -30s, or fine";
+
+/// See the module.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct LiveFaults {
+    /// Nodes that are kept down.
+    pub down: BTreeSet<NodeId>,
+    /// From whom to whom nothing passes.
+    pub(crate) cut: BTreeSet<(NodeId, NodeId)>,
+    pub(crate) slow: BTreeMap<NodeId, Duration>,
+    pub(crate) clock_ms: BTreeMap<NodeId, i64>,
+}
+
+impl LiveFaults {
+    /// Takes a line of [`FAULT_WORDS`] in.
+    ///
+    /// # Errors
+    /// [`Error::InvalidArgument`] for any other; nothing has changed.
+    pub fn strike(&mut self, line: &str, plan: &LivePlan) -> Result<()> {
+        let node = |word: &&str| match name(word).map_err(Error::invalid)? {
+            node if plan.has(node) => Ok(node),
+            node => Err(Error::invalid(format!(
+                "there is no {node}: the nodes are n1 to n{}",
+                plan.config.nodes
+            ))),
+        };
+        let nodes = |words: &[&str]| words.iter().map(node).collect::<Result<BTreeSet<_>>>();
+        match &line.split_whitespace().collect::<Vec<_>>()[..] {
+            ["kill", some @ ..] if !some.is_empty() => self.down.extend(nodes(some)?),
+            ["restart", some @ ..] if !some.is_empty() => self.down = &self.down - &nodes(some)?,
+            ["oneway", from, to] if from != to => self.cut.extend([(node(from)?, node(to)?)]),
+            ["cut", one, other] if one != other => self.part(&[nodes(&[one])?, nodes(&[other])?]),
+            ["isolate", one] => self.part(&[nodes(&[one])?, plan.nodes().collect()]),
+            ["partition", groups @ ..] if groups.contains(&"|") => {
+                let groups = groups.split(|word| *word == "|").map(nodes);
+                self.part(&groups.collect::<Result<Vec<_>>>()?);
+            }
+            ["slow", one, by] => self.slow.extend([(node(one)?, delay(by)?)]),
+            ["heal"] => (self.cut, self.slow) = Default::default(),
+            ["clock", one, "fine"] => drop(self.clock_ms.remove(&node(one)?)),
+            ["clock", one, jump] => self.clock_ms.extend([(node(one)?, jump_ms(jump)?)]),
+            _ => {
+                return Err(Error::invalid(format!(
+                    "'{line}' is no fault of a live cluster\n{FAULT_WORDS}"
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    fn part(&mut self, groups: &[BTreeSet<NodeId>]) {
+        for (place, group) in groups.iter().enumerate() {
+            for &other in groups[..place].iter().flatten() {
+                for &one in group.iter().filter(|one| **one != other) {
+                    self.cut.extend([(one, other), (other, one)]);
+                }
+            }
+        }
+    }
+}
+
+fn delay(text: &str) -> Result<Duration> {
+    match duration(text).map_err(Error::invalid)? {
+        span if span <= TIMEOUT_MAX => Ok(span),
+        _ => Err(Error::invalid(format!(
+            "the longest delay is {}",
+            Pretty(TIMEOUT_MAX)
+        ))),
+    }
+}
+
+fn jump_ms(text: &str) -> Result<i64> {
+    let (sign, span) = match text.split_at_checked(1) {
+        Some(("+", span)) => (1, span),
+        Some(("-", span)) => (-1, span),
+        _ => {
+            return Err(Error::invalid(format!(
+                "'{text}' is no jump: write +30s, -30s or fine"
+            )));
+        }
+    };
+    Ok(sign * duration(span).map_err(Error::invalid)?.as_millis() as i64)
+}
+
+/// The lines that bring them about.
+impl fmt::Display for LiveFaults {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for node in &self.down {
+            writeln!(f, "kill {node}")?;
+        }
+        for &(from, to) in &self.cut {
+            match self.cut.contains(&(to, from)) {
+                true if from > to => {}
+                true => writeln!(f, "cut {from} {to}")?,
+                false => writeln!(f, "oneway {from} {to}")?,
+            }
+        }
+        for (node, by) in &self.slow {
+            writeln!(f, "slow {node} {}ms", by.as_micros().div_ceil(1000))?;
+        }
+        self.clock_ms
+            .iter()
+            .try_for_each(|(node, ms)| writeln!(f, "clock {node} {ms:+}ms"))
+    }
+}

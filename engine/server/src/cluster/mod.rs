@@ -1,0 +1,9 @@
+//! What the processes of one cluster share: a folder, and in it their settings and their faults.
+
+mod faults;
+mod folder;
+mod plan;
+
+pub use faults::{FAULT_WORDS, LiveFaults};
+pub use folder::ClusterFolder;
+pub use plan::{LIVE_SETTINGS, LivePlan, SyncWhen};

@@ -1,0 +1,112 @@
+//! Hashes.
+
+use bytes::Bytes;
+
+use super::pattern::ScanWords;
+use super::words::{float, float_sum, integer, pairs, sum};
+use super::{RedisCommand, Replied, reads, writes};
+use crate::keys::{HashFields, KeyGroup};
+use crate::resp::Resp;
+
+#[rustfmt::skip]
+pub(super) const COMMANDS: &[RedisCommand] = &[
+    writes("hset", -4, "Gives fields their values", set),
+    writes("hmset", -4, "HSET, answered with OK", |keys, words| set(keys, words).map(|_| Resp::OK)),
+    writes("hsetnx", 4, "HSET where the field is not there", set_if_absent),
+    reads("hget", 3, "A field's value", |keys, words| Ok(field(keys, words)?.into())),
+    reads("hmget", -3, "The values of several fields", get_some),
+    reads("hgetall", 2, "All fields with their values", get_all),
+    writes("hdel", -3, "Removes fields", delete),
+    reads("hexists", 3, "Whether a field is there", |keys, words| Ok(field(keys, words)?.is_some().into())),
+    reads("hlen", 2, "Counts the fields", |keys, words| keys.view(&words[1], HashFields::len)),
+    reads("hstrlen", 3, "A value's length", |keys, words| Ok(field(keys, words)?.map_or(0, Bytes::len).into())),
+    reads("hkeys", 2, "All fields", |keys, words| keys.view(&words[1], |all: &HashFields| Resp::array(all.keys()))),
+    reads("hvals", 2, "All values", |keys, words| keys.view(&words[1], |all: &HashFields| Resp::array(all.values()))),
+    writes("hincrby", 4, "Adds a whole number to a field", add),
+    writes("hincrbyfloat", 4, "Adds any number to a field", add_float),
+    reads("hscan", -3, "The fields that match, in one page", scan),
+];
+
+fn field<'a>(keys: &'a KeyGroup, words: &[Bytes]) -> Result<Option<&'a Bytes>, Resp> {
+    Ok(keys
+        .get::<HashFields>(&words[1])?
+        .and_then(|all| all.get(&words[2])))
+}
+
+fn set(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let pairs = pairs(words, 2)?;
+    keys.edit(&words[1], |all: &mut HashFields| {
+        let before = all.len();
+        all.extend(pairs.iter().cloned().map(<(Bytes, Bytes)>::from));
+        (all.len() - before).into()
+    })
+}
+
+fn set_if_absent(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    match field(keys, words)? {
+        Some(_) => Ok(false.into()),
+        None => set(keys, words),
+    }
+}
+
+fn get_some(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    keys.view(&words[1], |all: &HashFields| {
+        Resp::array(words[2..].iter().map(|field| all.get(field)))
+    })
+}
+
+fn get_all(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    keys.view(&words[1], |all: &HashFields| {
+        Resp::Map(
+            all.iter()
+                .map(|(field, value)| [field.into(), value.into()])
+                .collect(),
+        )
+    })
+}
+
+fn delete(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    keys.edit(&words[1], |all: &mut HashFields| {
+        words[2..]
+            .iter()
+            .filter_map(|field| all.remove(field))
+            .count()
+            .into()
+    })
+}
+
+fn add(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let by = integer(&words[3])?;
+    let before = field(keys, words)?.map_or(Ok(0), |value| integer(value));
+    let sum = sum(
+        before.map_err(|_| Resp::err("hash value is not an integer"))?,
+        by,
+    )?;
+    keys.edit(&words[1], |all: &mut HashFields| {
+        all.insert(words[2].clone(), sum.to_string().into())
+    })?;
+    Ok(Resp::Integer(sum))
+}
+
+fn add_float(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let by = float(&words[3])?;
+    if by.is_infinite() {
+        return Err(Resp::err("value is NaN or Infinity"));
+    }
+    let before = field(keys, words)?.map_or(Ok(0.0), |value| float(value));
+    let sum = float_sum(
+        before.map_err(|_| Resp::err("hash value is not a float"))?,
+        by,
+    )?;
+    keys.edit(&words[1], |all: &mut HashFields| {
+        all.insert(words[2].clone(), sum.clone())
+    })?;
+    Ok(Resp::Bulk(sum))
+}
+
+fn scan(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let scan = ScanWords::read(&words[2..])?;
+    keys.view(&words[1], |all: &HashFields| {
+        scan.only_page(all.iter().map(|(field, value)| (field, Some(value.into()))))
+    })
+}

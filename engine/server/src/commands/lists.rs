@@ -1,0 +1,62 @@
+//! Lists.
+
+use bytes::Bytes;
+
+use super::words::{count, integer, optional, places, wrong_count};
+use super::{RedisCommand, Replied, reads, writes};
+use crate::keys::{KeyGroup, ListItems};
+use crate::resp::Resp;
+
+#[rustfmt::skip]
+pub(super) const COMMANDS: &[RedisCommand] = &[
+    writes("lpush", -3, "Adds items in front", |keys, words| push(keys, words, ListItems::push_front)),
+    writes("rpush", -3, "Adds items at the end", |keys, words| push(keys, words, ListItems::push_back)),
+    writes("lpop", -2, "Takes the first items out", |keys, words| pop(keys, words, ListItems::pop_front)),
+    writes("rpop", -2, "Takes the last items out", |keys, words| pop(keys, words, ListItems::pop_back)),
+    reads("llen", 2, "Counts the items", |keys, words| keys.view(&words[1], ListItems::len)),
+    reads("lindex", 3, "The item at a place", item),
+    reads("lrange", 4, "The items from one place to another", range),
+    writes("ltrim", 4, "Keeps the items from one place to another", trim),
+];
+
+fn push(keys: &mut KeyGroup, words: &[Bytes], put: fn(&mut ListItems, Bytes)) -> Replied {
+    keys.edit(&words[1], |all: &mut ListItems| {
+        words[2..].iter().for_each(|item| put(all, item.clone()));
+        all.len().into()
+    })
+}
+
+fn pop(keys: &mut KeyGroup, words: &[Bytes], take: fn(&mut ListItems) -> Option<Bytes>) -> Replied {
+    let asked = optional(words, 2).map_err(|_| wrong_count(&words[0]))?;
+    let asked = asked.map(|word| count(word)).transpose()?;
+    keys.edit(&words[1], |all: &mut ListItems| match asked {
+        None => take(all).map(Resp::Bulk).into(),
+        Some(_) if all.is_empty() => Resp::NilArray,
+        Some(count) => Resp::array((0..count).map_while(|_| take(all)).map(Resp::Bulk)),
+    })
+}
+
+fn item(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let Some(all) = keys.get::<ListItems>(&words[1])? else {
+        return Ok(Resp::Nil);
+    };
+    let place = integer(&words[2])?;
+    Ok(all.range(places(place, place, all.len())).next().into())
+}
+
+fn range(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let (first, last) = (integer(&words[2])?, integer(&words[3])?);
+    keys.view(&words[1], |all: &ListItems| {
+        Resp::array(all.range(places(first, last, all.len())))
+    })
+}
+
+fn trim(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let (first, last) = (integer(&words[2])?, integer(&words[3])?);
+    keys.edit(&words[1], |all: &mut ListItems| {
+        let kept = places(first, last, all.len());
+        all.truncate(kept.end);
+        all.drain(..kept.start);
+        Resp::OK
+    })
+}

@@ -1,0 +1,113 @@
+//! What `KEYS` and the scans choose by: patterns with `*`, `?`, `[a-z]`, `[^a]` and `\`.
+
+use bytes::Bytes;
+
+use super::words::{integer, option, syntax};
+use crate::limits::PATTERN_BYTES_MAX;
+use crate::resp::Resp;
+
+#[derive(Debug)]
+pub(crate) struct KeyPattern(Bytes);
+
+impl KeyPattern {
+    pub(crate) fn new(pattern: &Bytes) -> Result<Self, Resp> {
+        match pattern.len() <= PATTERN_BYTES_MAX {
+            true => Ok(Self(pattern.clone())),
+            false => Err(Resp::err(format_args!(
+                "a pattern has at most {PATTERN_BYTES_MAX} bytes"
+            ))),
+        }
+    }
+
+    pub(crate) fn matches(&self, mut text: &[u8]) -> bool {
+        let mut pattern = &self.0[..];
+        // Only the last star ever needs to take more, so no pattern takes exponential time.
+        let mut star: Option<(&[u8], &[u8])> = None;
+        while let [byte, behind @ ..] = text {
+            if let [b'*', rest @ ..] = pattern {
+                (pattern, star) = (rest, Some((rest, text)));
+            } else if let Some(rest) = behind_match(pattern, *byte) {
+                (pattern, text) = (rest, behind);
+            } else if let Some((rest, [_, later @ ..])) = star {
+                (pattern, text, star) = (rest, later, Some((rest, later)));
+            } else {
+                return false;
+            }
+        }
+        pattern.iter().all(|byte| *byte == b'*')
+    }
+}
+
+/// The rest of a pattern whose first part takes `byte`.
+fn behind_match(pattern: &[u8], byte: u8) -> Option<&[u8]> {
+    let (mut rest, wanted) = match pattern {
+        [] => return None,
+        [b'?', rest @ ..] => return Some(rest),
+        [b'[', b'^', rest @ ..] => (rest, false),
+        [b'[', rest @ ..] => (rest, true),
+        [b'\\', own, rest @ ..] | [own, rest @ ..] => return (*own == byte).then_some(rest),
+    };
+    let mut found = false;
+    loop {
+        let (one, other, behind) = match rest {
+            [b']', behind @ ..] | behind @ [] => return (found == wanted).then_some(behind),
+            [b'\\', own, behind @ ..] => (own, own, behind),
+            [one, b'-', other, behind @ ..] => (one, other, behind),
+            [own, behind @ ..] => (own, own, behind),
+        };
+        found |= (one.min(other)..=one.max(other)).contains(&&byte);
+        rest = behind;
+    }
+}
+
+/// `cursor [MATCH pattern] [COUNT count] [TYPE type]`
+#[derive(Debug)]
+pub(crate) struct ScanWords {
+    pub(crate) cursor: u64,
+    pub(crate) count: usize,
+    pub(crate) of_type: Option<String>,
+    pattern: Option<KeyPattern>,
+}
+
+impl ScanWords {
+    pub(crate) fn read(words: &[Bytes]) -> Result<Self, Resp> {
+        let cursor = option(&words[0])
+            .parse()
+            .map_err(|_| Resp::err("invalid cursor"))?;
+        let mut scan = Self {
+            cursor,
+            count: 10,
+            of_type: None,
+            pattern: None,
+        };
+        for pair in words[1..].chunks(2) {
+            match (&*option(&pair[0]), pair.get(1)) {
+                ("match", Some(pattern)) => scan.pattern = Some(KeyPattern::new(pattern)?),
+                ("count", Some(count)) if integer(count)? > 0 => {
+                    scan.count = integer(count)? as usize
+                }
+                ("type", Some(name)) => scan.of_type = Some(option(name)),
+                _ => return Err(syntax()),
+            }
+        }
+        Ok(scan)
+    }
+
+    pub(crate) fn wants(&self, name: &[u8]) -> bool {
+        self.pattern
+            .as_ref()
+            .is_none_or(|pattern| pattern.matches(name))
+    }
+
+    /// A collection is read whole anyway, so its scan has one page.
+    pub(super) fn only_page<'a>(
+        &self,
+        all: impl Iterator<Item = (&'a Bytes, Option<Resp>)>,
+    ) -> Resp {
+        let wanted = all.filter(|(name, _)| self.wants(name));
+        let flat = wanted
+            .flat_map(|(name, value)| [Some(name.into()), value])
+            .flatten();
+        Resp::array([Resp::text(0), Resp::array(flat)])
+    }
+}

@@ -1,0 +1,137 @@
+//! Sets.
+
+use bytes::Bytes;
+
+use super::AcrossRegisters::Gathered;
+use super::pattern::ScanWords;
+use super::words::{count, integer, optional};
+use super::{RedisCommand, Replied, reads, writes};
+use crate::keys::{KeyGroup, RedisValue, SetMembers};
+use crate::limits::DRAWS_MAX;
+use crate::resp::Resp;
+
+type SetOperation = fn(&SetMembers, &SetMembers) -> SetMembers;
+
+const BOTH: SetOperation = |one, other| one & other;
+const EITHER: SetOperation = |one, other| one | other;
+const FIRST: SetOperation = |one, other| one - other;
+
+#[rustfmt::skip]
+pub(super) const COMMANDS: &[RedisCommand] = &[
+    writes("sadd", -3, "Adds members", |keys, words| add(keys, &words[1], &words[2..])),
+    writes("srem", -3, "Removes members", |keys, words| remove(keys, &words[1], &words[2..])),
+    reads("smembers", 2, "All members", |keys, words| show(keys, words, EITHER)),
+    reads("sismember", 3, "Whether this is a member", has),
+    reads("smismember", -3, "SISMEMBER for several", has_each),
+    reads("scard", 2, "Counts the members", |keys, words| keys.view(&words[1], SetMembers::len)),
+    writes("spop", -2, "Takes members out at random", pop),
+    reads("srandmember", -2, "Shows members at random", sample),
+    writes("smove", 4, "Moves a member to another set", move_member).keys(2, 1, Gathered),
+    reads("sinter", -2, "What is in all sets", |keys, words| show(keys, words, BOTH)).keys(-1, 1, Gathered),
+    reads("sunion", -2, "What is in any set", |keys, words| show(keys, words, EITHER)).keys(-1, 1, Gathered),
+    reads("sdiff", -2, "What is in the first set alone", |keys, words| show(keys, words, FIRST)).keys(-1, 1, Gathered),
+    writes("sinterstore", -3, "SINTER into a key", |keys, words| store(keys, words, BOTH)).keys(-1, 1, Gathered),
+    writes("sunionstore", -3, "SUNION into a key", |keys, words| store(keys, words, EITHER)).keys(-1, 1, Gathered),
+    writes("sdiffstore", -3, "SDIFF into a key", |keys, words| store(keys, words, FIRST)).keys(-1, 1, Gathered),
+    reads("sscan", -3, "The members that match, in one page", scan),
+];
+
+fn add(keys: &mut KeyGroup, key: &Bytes, members: &[Bytes]) -> Replied {
+    keys.edit(key, |all: &mut SetMembers| {
+        members
+            .iter()
+            .filter(|&one| all.insert(one.clone()))
+            .count()
+            .into()
+    })
+}
+
+fn remove(keys: &mut KeyGroup, key: &Bytes, members: &[Bytes]) -> Replied {
+    keys.edit(key, |all: &mut SetMembers| {
+        members.iter().filter(|&one| all.remove(one)).count().into()
+    })
+}
+
+fn has(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    keys.view(&words[1], |all: &SetMembers| all.contains(&words[2]))
+}
+
+fn has_each(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    keys.view(&words[1], |all: &SetMembers| {
+        Resp::array(words[2..].iter().map(|one| all.contains(one)))
+    })
+}
+
+/// So many different members, as far as there are.
+fn draw(keys: &mut KeyGroup, key: &Bytes, count: usize) -> Result<Vec<Bytes>, Resp> {
+    let mut rng = keys.rng.fork();
+    let mut left: Vec<&Bytes> = keys.get::<SetMembers>(key)?.into_iter().flatten().collect();
+    Ok((0..count.min(left.len()))
+        .map(|_| left.swap_remove(rng.index(left.len())).clone())
+        .collect())
+}
+
+fn pop(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let asked = optional(words, 2)?.map(|word| count(word)).transpose()?;
+    let drawn = draw(keys, &words[1], asked.unwrap_or(1))?;
+    remove(keys, &words[1], &drawn)?;
+    Ok(match asked {
+        Some(_) => Resp::Set(drawn.into_iter().map(Resp::Bulk).collect()),
+        None => drawn.first().into(),
+    })
+}
+
+fn sample(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    match optional(words, 2)?.map(|word| integer(word)).transpose()? {
+        None => Ok(draw(keys, &words[1], 1)?.first().into()),
+        Some(count @ 0..) => Ok(Resp::array(&draw(keys, &words[1], count as usize)?)),
+        Some(repeats) if repeats.unsigned_abs() <= DRAWS_MAX => {
+            let all = draw(keys, &words[1], usize::MAX)?;
+            let any = |_| all.get(keys.rng.below(all.len() as u64) as usize);
+            Ok(Resp::array((repeats..0).filter_map(any)))
+        }
+        Some(_) => Err(Resp::err(format_args!(
+            "value is out of range, must be -{DRAWS_MAX} or more"
+        ))),
+    }
+}
+
+fn move_member(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let Some(source) = keys.get::<SetMembers>(&words[1])? else {
+        return Ok(false.into());
+    };
+    keys.get::<SetMembers>(&words[2])?;
+    let is_member = source.contains(&words[3]);
+    if is_member && words[1] != words[2] {
+        remove(keys, &words[1], &words[3..])?;
+        add(keys, &words[2], &words[3..])?;
+    }
+    Ok(is_member.into())
+}
+
+fn combined(keys: &KeyGroup, names: &[Bytes], operation: SetOperation) -> Result<SetMembers, Resp> {
+    let empty = SetMembers::new();
+    let first = keys.get(&names[0])?.unwrap_or(&empty).clone();
+    names[1..].iter().try_fold(first, |so_far, name| {
+        Ok(operation(&so_far, keys.get(name)?.unwrap_or(&empty)))
+    })
+}
+
+fn show(keys: &KeyGroup, words: &[Bytes], operation: SetOperation) -> Replied {
+    let members = combined(keys, &words[1..], operation)?;
+    Ok(Resp::Set(members.into_iter().map(Resp::Bulk).collect()))
+}
+
+fn store(keys: &mut KeyGroup, words: &[Bytes], operation: SetOperation) -> Replied {
+    let members = combined(keys, &words[2..], operation)?;
+    let count = members.len();
+    keys.set(&words[1], RedisValue::Set(members), None);
+    Ok(count.into())
+}
+
+fn scan(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let scan = ScanWords::read(&words[2..])?;
+    keys.view(&words[1], |all: &SetMembers| {
+        scan.only_page(all.iter().map(|one| (one, None)))
+    })
+}

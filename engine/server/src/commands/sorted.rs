@@ -1,0 +1,148 @@
+//! Sorted sets, member by member.
+
+use core::cmp::Ordering;
+
+use bytes::Bytes;
+
+use super::pattern::ScanWords;
+use super::words::{float, option, syntax};
+use super::{RedisCommand, Replied, reads, writes};
+use crate::keys::{KeyGroup, MemberScores};
+use crate::resp::Resp;
+
+#[rustfmt::skip]
+pub(super) const COMMANDS: &[RedisCommand] = &[
+    writes("zadd", -4, "Gives members their scores; NX, XX, GT, LT, CH, INCR", |keys, words| {
+        add(keys, words, ScoreOptions::default())
+    }),
+    writes("zincrby", 4, "Adds to a member's score", |keys, words| {
+        add(keys, words, ScoreOptions { incr: true, ..ScoreOptions::default() })
+    }),
+    writes("zrem", -3, "Removes members", |keys, words| remove(keys, &words[1], &words[2..])),
+    reads("zscore", 3, "A member's score", |keys, words| keys.view(&words[1], |all| score(all, &words[2]))),
+    reads("zmscore", -3, "ZSCORE for several", scores),
+    reads("zcard", 2, "Counts the members", |keys, words| keys.view(&words[1], MemberScores::len)),
+    reads("zrank", 3, "How many members come before this one", |keys, words| rank(keys, words, Ordering::Less)),
+    reads("zrevrank", 3, "How many come behind it", |keys, words| rank(keys, words, Ordering::Greater)),
+    reads("zscan", -3, "The members that match, in one page", scan),
+];
+
+/// The options of `ZADD`, by their names there.
+#[derive(Clone, Copy, Default)]
+struct ScoreOptions {
+    nx: bool,
+    xx: bool,
+    gt: bool,
+    lt: bool,
+    ch: bool,
+    incr: bool,
+}
+
+impl ScoreOptions {
+    /// Takes the options in, and returns the scores and members behind them.
+    fn read<'a>(&mut self, mut words: &'a [Bytes]) -> Result<Vec<(f64, &'a Bytes)>, Resp> {
+        while let [word, rest @ ..] = words {
+            match &*option(word) {
+                "nx" => self.nx = true,
+                "xx" => self.xx = true,
+                "gt" => self.gt = true,
+                "lt" => self.lt = true,
+                "ch" => self.ch = true,
+                "incr" => self.incr = true,
+                _ => break,
+            }
+            words = rest;
+        }
+        let (pairs @ [_, ..], []) = words.as_chunks() else {
+            return Err(syntax());
+        };
+        Err(Resp::err(if self.nx && self.xx {
+            "XX and NX options at the same time are not compatible"
+        } else if u8::from(self.nx) + u8::from(self.gt) + u8::from(self.lt) > 1 {
+            "GT, LT, and/or NX options at the same time are not compatible"
+        } else if self.incr && pairs.len() > 1 {
+            "INCR option supports a single increment-element pair"
+        } else {
+            return pairs
+                .iter()
+                .map(|[score, member]| Ok((float(score)?, member)))
+                .collect();
+        }))
+    }
+
+    /// A member's next score; none where it stays as it is.
+    fn next(self, old: Option<f64>, given: f64) -> Result<Option<f64>, Resp> {
+        let Some(old) = old else {
+            return Ok((!self.xx).then_some(given));
+        };
+        match if self.incr { old + given } else { given } {
+            new if self.nx || self.gt && new <= old || self.lt && new >= old => Ok(None),
+            new if new.is_nan() => Err(Resp::err("resulting score is not a number (NaN)")),
+            new => Ok(Some(new)),
+        }
+    }
+}
+
+fn add(keys: &mut KeyGroup, words: &[Bytes], mut options: ScoreOptions) -> Replied {
+    let given = options.read(&words[2..])?;
+    keys.edit(&words[1], |all: &mut MemberScores| {
+        let (mut counted, mut last) = (0, None);
+        for (score, member) in given {
+            last = options.next(all.get(member).copied(), score)?;
+            if let Some(new) = last {
+                let old = all.insert(member.clone(), new);
+                counted += usize::from(old.is_none_or(|old| options.ch && old != new));
+            }
+        }
+        Ok(if options.incr {
+            last.map(Resp::Double).into()
+        } else {
+            counted.into()
+        })
+    })?
+}
+
+pub(super) fn remove<'a>(
+    keys: &mut KeyGroup,
+    key: &Bytes,
+    members: impl IntoIterator<Item = &'a Bytes>,
+) -> Replied {
+    keys.edit(key, |all: &mut MemberScores| {
+        members
+            .into_iter()
+            .filter_map(|one| all.remove(one))
+            .count()
+            .into()
+    })
+}
+
+fn score(all: &MemberScores, member: &Bytes) -> Option<Resp> {
+    all.get(member).copied().map(Resp::Double)
+}
+
+fn scores(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    keys.view(&words[1], |all| {
+        Resp::array(words[2..].iter().map(|one| score(all, one)))
+    })
+}
+
+fn rank(keys: &KeyGroup, words: &[Bytes], side: Ordering) -> Replied {
+    keys.view(&words[1], |all: &MemberScores| {
+        let own = (all.get(&words[2])?, &words[2]);
+        Some(
+            all.iter()
+                .filter(|&(member, score)| (score, member).partial_cmp(&own) == Some(side))
+                .count(),
+        )
+    })
+}
+
+fn scan(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let scan = ScanWords::read(&words[2..])?;
+    keys.view(&words[1], |all: &MemberScores| {
+        scan.only_page(
+            all.iter()
+                .map(|(one, score)| (one, Some(Resp::text(score)))),
+        )
+    })
+}

@@ -1,0 +1,240 @@
+//! Strings, and the numbers in them.
+
+use bytes::Bytes;
+use kvorum::base::limits::VALUE_BYTES_MAX;
+
+use super::AcrossRegisters::{KeyByKey, Refused};
+use super::expiry::TimeUnit;
+use super::words::{float, float_sum, integer, option, pairs, places, sum, syntax};
+use super::{RedisCommand, Replied, reads, writes};
+use crate::keys::{KeyGroup, RedisValue};
+use crate::resp::Resp;
+
+#[rustfmt::skip]
+pub(super) const COMMANDS: &[RedisCommand] = &[
+    reads("get", 2, "A key's string", get),
+    writes("set", -3, "Gives a key a string; NX, XX, GET, EX, PX, EXAT, PXAT, KEEPTTL", set),
+    writes("setnx", 3, "SET where the key is not there", set_all_if_absent),
+    writes("setex", 4, "SET for so many seconds", |keys, words| set_for(keys, words, TimeUnit::Seconds)),
+    writes("psetex", 4, "SET for so many milliseconds", |keys, words| set_for(keys, words, TimeUnit::Ms)),
+    writes("getset", 3, "GET, then SET", get_and_set),
+    writes("getdel", 2, "GET, then DEL", get_and_delete),
+    writes("getex", -2, "GET, with a new deadline or none", get_and_expire),
+    reads("mget", -2, "The strings of several keys", get_all).keys(-1, 1, KeyByKey),
+    writes("mset", -3, "SET for several keys", set_all).keys(-1, 2, KeyByKey),
+    writes("msetnx", -3, "MSET where none of the keys is there", set_all_if_absent).keys(-1, 2, Refused),
+    writes("append", 3, "Adds bytes at the end", append),
+    reads("strlen", 2, "A string's length", |keys, words| keys.view(&words[1], Bytes::len)),
+    reads("getrange", 4, "The bytes from one place to another", get_range),
+    writes("setrange", 4, "Overwrites the bytes from a place on", set_range),
+    writes("incr", 2, "Adds 1", |keys, words| add(keys, &words[1], 1)),
+    writes("decr", 2, "Subtracts 1", |keys, words| add(keys, &words[1], -1)),
+    writes("incrby", 3, "Adds a whole number", |keys, words| add(keys, &words[1], integer(&words[2])?)),
+    writes("decrby", 3, "Subtracts a whole number", subtract),
+    writes("incrbyfloat", 3, "Adds any number", add_float),
+    reads("siblings", 2, "All strings that concurrent writers have left at a key", siblings),
+];
+
+fn get(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    Ok(keys.get::<Bytes>(&words[1])?.into())
+}
+
+/// The options of `SET` and `GETEX`.
+#[derive(Default)]
+struct StringOptions<'a> {
+    must_exist: Option<bool>,
+    gets: bool,
+    expires: Option<(TimeUnit, &'a Bytes)>,
+    /// `KEEPTTL` or `PERSIST`: the opposite of what the command does to a deadline unasked.
+    is_opposite: bool,
+}
+
+impl<'a> StringOptions<'a> {
+    fn read(words: &'a [Bytes], opposite: &str) -> Result<Self, Resp> {
+        let (mut options, mut words) = (Self::default(), words.iter());
+        while let Some(word) = words.next() {
+            match &*option(word) {
+                "nx" if options.must_exist != Some(true) => options.must_exist = Some(false),
+                "xx" if options.must_exist != Some(false) => options.must_exist = Some(true),
+                "get" => options.gets = true,
+                word if word == opposite && options.expires.is_none() => options.is_opposite = true,
+                word => {
+                    let unit = TimeUnit::of_option(word).ok_or_else(syntax)?;
+                    if options.is_opposite
+                        || options.expires.is_some_and(|(other, _)| other != unit)
+                    {
+                        return Err(syntax());
+                    }
+                    options.expires = Some((unit, words.next().ok_or_else(syntax)?));
+                }
+            }
+        }
+        Ok(options)
+    }
+
+    fn deadline_ms(&self, keys: &KeyGroup, command: &[u8]) -> Result<Option<i64>, Resp> {
+        self.expires
+            .map(|(unit, time)| unit.positive_deadline_ms(time, keys, command))
+            .transpose()
+    }
+}
+
+fn set(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let (key, options) = (&words[1], StringOptions::read(&words[3..], "keepttl")?);
+    let deadline_ms = match options.is_opposite {
+        true => keys.deadline_ms(key),
+        false => options.deadline_ms(keys, &words[0])?,
+    };
+    let before = options.gets.then(|| get(keys, words)).transpose()?;
+    if options.must_exist.is_some_and(|must| must != keys.has(key)) {
+        return Ok(before.unwrap_or(Resp::Nil));
+    }
+    keys.set(key, RedisValue::String(words[2].clone()), deadline_ms);
+    Ok(before.unwrap_or(Resp::OK))
+}
+
+fn set_for(keys: &mut KeyGroup, words: &[Bytes], unit: TimeUnit) -> Replied {
+    let deadline_ms = unit.positive_deadline_ms(&words[2], keys, &words[0])?;
+    keys.set(
+        &words[1],
+        RedisValue::String(words[3].clone()),
+        Some(deadline_ms),
+    );
+    Ok(Resp::OK)
+}
+
+fn get_and_set(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let before = get(keys, words)?;
+    set(keys, words).map(|_| before)
+}
+
+fn get_and_delete(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let before = get(keys, words)?;
+    keys.entries.remove(&words[1]);
+    Ok(before)
+}
+
+fn get_and_expire(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let options = StringOptions::read(&words[2..], "persist")?;
+    if options.gets || options.must_exist.is_some() {
+        return Err(syntax());
+    }
+    let value = get(keys, words)?;
+    if value != Resp::Nil && words.len() > 2 {
+        keys.set_deadline(&words[1], options.deadline_ms(keys, &words[0])?);
+    }
+    Ok(value)
+}
+
+fn get_all(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let string = |key| match keys.entries.get(key).map(|entry| &entry.value) {
+        Some(RedisValue::String(value)) => Ok(value.into()),
+        Some(siblings @ RedisValue::Siblings(_)) => Err(siblings.refusal()),
+        _ => Ok(Resp::Nil),
+    };
+    words[1..]
+        .iter()
+        .map(string)
+        .collect::<Result<_, _>>()
+        .map(Resp::Array)
+}
+
+fn set_all(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    for [key, value] in pairs(words, 1)? {
+        keys.set(key, RedisValue::String(value.clone()), None);
+    }
+    Ok(Resp::OK)
+}
+
+fn set_all_if_absent(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let are_absent = pairs(words, 1)?.iter().all(|[key, _]| !keys.has(key));
+    if are_absent {
+        set_all(keys, words)?;
+    }
+    Ok(are_absent.into())
+}
+
+/// A new string under the old deadline.
+fn replace(keys: &mut KeyGroup, key: &Bytes, value: impl Into<Bytes>) {
+    keys.set(key, RedisValue::String(value.into()), keys.deadline_ms(key));
+}
+
+fn overwrite(keys: &mut KeyGroup, key: &Bytes, from: usize, bytes: &[u8]) -> Replied {
+    let mut value = keys
+        .get::<Bytes>(key)?
+        .map_or(Vec::new(), |value| value.to_vec());
+    let end = from.saturating_add(bytes.len());
+    if end > VALUE_BYTES_MAX {
+        return Err(Resp::err(format_args!(
+            "string exceeds maximum allowed size ({VALUE_BYTES_MAX} bytes)"
+        )));
+    }
+    let length = value.len().max(end);
+    value.resize(length, 0);
+    value[from..end].copy_from_slice(bytes);
+    replace(keys, key, value);
+    Ok(length.into())
+}
+
+fn append(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let end = keys.get(&words[1])?.map_or(0, Bytes::len);
+    overwrite(keys, &words[1], end, &words[2])
+}
+
+fn set_range(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let from =
+        usize::try_from(integer(&words[2])?).map_err(|_| Resp::err("offset is out of range"))?;
+    match words[3].is_empty() {
+        true => keys.view(&words[1], Bytes::len),
+        false => overwrite(keys, &words[1], from, &words[3]),
+    }
+}
+
+fn get_range(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let (first, last) = (integer(&words[2])?, integer(&words[3])?);
+    keys.view(&words[1], |value: &Bytes| {
+        // Unlike that of a list, an end before the beginning means the first byte.
+        let is_backwards = first < 0 && last < first;
+        let last = if is_backwards {
+            last
+        } else {
+            last.max(-(value.len() as i64))
+        };
+        Resp::Bulk(value.slice(places(first, last, value.len())))
+    })
+}
+
+fn add(keys: &mut KeyGroup, key: &Bytes, by: i64) -> Replied {
+    let sum = sum(
+        keys.get::<Bytes>(key)?
+            .map_or(Ok(0), |value| integer(value))?,
+        by,
+    )?;
+    replace(keys, key, sum.to_string());
+    Ok(Resp::Integer(sum))
+}
+
+fn subtract(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let by = integer(&words[2])?.checked_neg();
+    add(
+        keys,
+        &words[1],
+        by.ok_or_else(|| Resp::err("decrement would overflow"))?,
+    )
+}
+
+fn add_float(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    let before = keys
+        .get::<Bytes>(&words[1])?
+        .map_or(Ok(0.0), |value| float(value))?;
+    let sum = float_sum(before, float(&words[2])?)?;
+    replace(keys, &words[1], sum.clone());
+    Ok(Resp::Bulk(sum))
+}
+
+fn siblings(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
+    match keys.entries.get(&words[1]).map(|entry| &entry.value) {
+        Some(RedisValue::Siblings(all)) => Ok(Resp::array(all)),
+        _ => Ok(Resp::array(keys.get::<Bytes>(&words[1])?)),
+    }
+}

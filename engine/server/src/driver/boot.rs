@@ -1,0 +1,105 @@
+//! From a folder to a node's next life.
+
+use std::sync::Arc;
+
+use kvorum::base::hash::hash64_with;
+use kvorum::base::time::Mono;
+use kvorum::blocking::PlacementKind;
+use kvorum::causal::Hlc;
+use kvorum::live::{Pool, PoolOptions, SystemClock};
+use kvorum::membership::{Swim, SwimSettings};
+use kvorum::node::{Boot, HintWindow, Keyspace, Parts, Recovered, Replica, Shape, read_topology};
+use kvorum::storage::{Options, Store};
+use kvorum::vfs::OsDisk;
+use kvorum::{Error, NodeId, Result};
+
+use crate::cluster::{ClusterFolder, LivePlan};
+
+/// Less than a store alone takes: several share the machine, and a restart reads as much of its log.
+const MEMTABLE_BYTES: usize = 32 << 20;
+const CACHE_BYTES: usize = 64 << 20;
+
+/// Opens a node's disk, and counts one more life.
+pub(super) fn open(
+    folder: &ClusterFolder,
+    plan: &LivePlan,
+    id: NodeId,
+) -> Result<(Boot, Replica, Pool)> {
+    let options = Options {
+        clock: Arc::new(SystemClock),
+        memtable_bytes: MEMTABLE_BYTES,
+        cache_bytes: CACHE_BYTES,
+        ..Options::default()
+    };
+    let store = Arc::new(Store::open(
+        Arc::new(OsDisk::open(folder.store(id))?),
+        options,
+    )?);
+    let pool = Pool::start(&store, PoolOptions::default())?;
+    let (config, settings) = (&plan.config, plan.config.settings());
+    let placement = config.place(PlacementKind::Ring, config.members())?;
+    let mut shape = Shape::founding(Arc::clone(&placement));
+    if let Some(topology) = read_topology(&store)? {
+        shape = shape.of(topology)?;
+    }
+    let keys = Keyspace::new(placement, Arc::clone(&settings.tables), None);
+    let (mut replica, mut recovered) = Replica::open(store, id, keys.shaped(shape.clone()))?;
+    let incarnation = next_life(folder, id, &mut replica, &mut recovered)?;
+    let parts = Parts {
+        clock: Box::new(Hlc::starting_after(recovered.stamp)),
+        detector: Box::new(detector(plan, id, incarnation)),
+        reads: None,
+        hints: Box::new(HintWindow(settings.hint_window)),
+        whole: None,
+    };
+    Ok((
+        Boot {
+            id,
+            incarnation,
+            settings,
+            parts,
+            recovered,
+            shape,
+        },
+        replica,
+        pool,
+    ))
+}
+
+fn next_life(
+    folder: &ClusterFolder,
+    id: NodeId,
+    replica: &mut Replica,
+    recovered: &mut Recovered,
+) -> Result<u32> {
+    let lived = folder.lives(id)?;
+    if recovered.life.is_some_and(|life| life < lived) {
+        return Err(Error::io(format!(
+            "{} is an old copy, which lacks what {id} has promised since; remove it, and the other nodes fill it again",
+            folder.store(id).display()
+        )));
+    }
+    if lived == 0 && recovered.content.is_none() {
+        recovered.content = Some(replica.format()?);
+    }
+    // The store first: a crash in between must not make it look like an old copy.
+    let life = lived.max(recovered.life.unwrap_or(0)).checked_add(1);
+    let life = life
+        .ok_or_else(|| Error::corruption(format!("{id} was started as often as can be counted")))?;
+    replica.begin_life(life)?;
+    folder.set_lives(id, life)?;
+    Ok(life)
+}
+
+fn detector(plan: &LivePlan, id: NodeId, life: u32) -> Swim {
+    let period = plan.config.gossip;
+    let settings = SwimSettings {
+        period,
+        probe_timeout: period / 2,
+        pause_min: period / 4,
+        ..SwimSettings::default()
+    };
+    let members: Vec<NodeId> = plan.nodes().collect();
+    let seed = hash64_with(plan.id, &[id.0.to_le_bytes(), life.to_le_bytes()].concat());
+    Swim::new(id, life, &members, settings, seed, Mono(0))
+}

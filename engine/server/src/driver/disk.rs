@@ -1,0 +1,77 @@
+//! A node's disk: all that waits is done together, with one sync.
+
+use core::time::Duration;
+use std::time::Instant;
+
+use kvorum::base::id::OpId;
+use kvorum::live::Pool;
+use kvorum::node::{Disk, Replica, StoreOp, StoreResult};
+use kvorum::{Error, Result};
+
+use crate::cluster::SyncWhen;
+
+const SYNC_EVERY: Duration = Duration::from_secs(1);
+
+#[derive(Debug)]
+pub(super) struct LiveDisk {
+    pool: Option<Pool>,
+    replica: Replica,
+    when: SyncWhen,
+    /// By when what is written has to be synced.
+    pub(super) sync_due: Option<Instant>,
+    /// The node keeps it within its limit of operations under way.
+    pub(super) queue: Vec<(OpId, StoreOp)>,
+    pub(super) syncs: u64,
+}
+
+impl LiveDisk {
+    pub(super) fn new(replica: Replica, pool: Pool, when: SyncWhen) -> Self {
+        Self {
+            pool: Some(pool),
+            replica,
+            when,
+            sync_due: None,
+            queue: Vec::new(),
+            syncs: 0,
+        }
+    }
+
+    /// Runs what waits, and puts into `done` what the node may now be told.
+    ///
+    /// # Errors
+    /// When the disk has failed. Nobody may be told anything then: only the next life finds out what it holds.
+    pub(super) fn work(&mut self, done: &mut Vec<(OpId, StoreResult)>) -> Result<()> {
+        let mut has_changed = false;
+        for (id, op) in self.queue.drain(..) {
+            let (result, disk) = self.replica.execute(op);
+            if let StoreResult::Failed(why) | StoreResult::Undurable(why) = &result
+                && self.replica.store().is_poisoned()
+            {
+                return Err(Error::clone(why));
+            }
+            has_changed |= disk == Disk::Dirty;
+            done.push((id, result));
+        }
+        let is_due = match (self.when, self.sync_due) {
+            (SyncWhen::Always, _) => {
+                self.replica.store().expect_syncs();
+                has_changed
+            }
+            (SyncWhen::EverySecond, Some(due)) => due <= Instant::now(),
+            (SyncWhen::EverySecond, None) => {
+                self.sync_due = has_changed.then(|| Instant::now() + SYNC_EVERY);
+                false
+            }
+        };
+        if is_due {
+            self.replica.sync()?;
+            (self.sync_due, self.syncs) = (None, self.syncs + 1);
+        }
+        Ok(())
+    }
+
+    pub(super) fn close(&mut self) -> Result<()> {
+        self.pool = None;
+        self.replica.store().close()
+    }
+}

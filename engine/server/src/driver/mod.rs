@@ -1,0 +1,267 @@
+//! Drives one [`Node`] in real time.
+//!
+//! Tasks hand it inputs as they come, and its outputs gather. Then comes a turn: messages go, the disk does all that
+//! waits with one sync, and the node is told. It acknowledges only what it was told is stored, so nothing precedes
+//! its sync; and since messages go first, the owners of a key sync at the same time.
+
+mod backlog;
+mod boot;
+mod disk;
+pub mod frame;
+mod link;
+mod peer;
+mod timers;
+
+use core::cell::{Cell, Ref, RefCell};
+use core::time::Duration;
+use std::collections::BTreeMap;
+use std::io::Write as _;
+use std::pin::pin;
+use std::rc::Rc;
+use std::time::{Instant, SystemTime};
+
+use kvorum::base::id::RequestId;
+use kvorum::base::time::{Mono, Now, Wall, nanos};
+use kvorum::node::{AdminCommand, Answer, Input, Node, Outbox, Output, Request};
+use kvorum::{Error, NodeId, Result};
+use tokio::sync::{Notify, oneshot};
+use tokio::task::{spawn_local, yield_now};
+
+use crate::cluster::{ClusterFolder, LivePlan};
+pub(crate) use backlog::SendBacklog;
+use disk::LiveDisk;
+use link::{LinkFault, PeerLink};
+pub(crate) use peer::hear_peer;
+use timers::TimerQueue;
+
+/// A request's number has its node's life above these bits: a peer's late answer to an earlier life finds nothing.
+const REQUEST_BITS: u32 = 44;
+/// What a sum of two times in whole milliseconds may lack.
+const ROUNDING_MS: u64 = 2;
+
+/// A node, and all that it is driven with. No borrow lasts across an `await`.
+#[derive(Debug)]
+pub(crate) struct LiveNode {
+    pub(crate) id: NodeId,
+    pub(crate) life: u32,
+    pub(crate) plan: LivePlan,
+    folder: ClusterFolder,
+    node: RefCell<Node>,
+    out: RefCell<Outbox>,
+    disk: RefCell<LiveDisk>,
+    timers: RefCell<TimerQueue>,
+    links: BTreeMap<NodeId, Rc<PeerLink>>,
+    asked: RefCell<BTreeMap<RequestId, oneshot::Sender<Result<Answer>>>>,
+    last_request: Cell<u64>,
+    started: Instant,
+    clock: Cell<Now>,
+    clock_off_ms: Cell<i64>,
+    wants_turn: Cell<bool>,
+    wake: Notify,
+}
+
+impl LiveNode {
+    /// Begins the node's next life.
+    pub(crate) fn boot(folder: &ClusterFolder, plan: LivePlan, id: NodeId) -> Result<Self> {
+        let (boot, replica, pool) = boot::open(folder, &plan, id)?;
+        let (life, mut out) = (boot.incarnation, Outbox::default());
+        let now = Now {
+            mono: Mono(0),
+            wall: Wall(since_1970().as_millis() as u64),
+        };
+        let peers = plan.nodes().filter(|peer| *peer != id);
+        let live = Self {
+            id,
+            life,
+            folder: folder.clone(),
+            started: Instant::now(),
+            node: Node::boot(boot, now, &mut out).into(),
+            out: out.into(),
+            disk: LiveDisk::new(replica, pool, plan.sync).into(),
+            timers: RefCell::default(),
+            links: peers.map(|peer| (peer, Rc::default())).collect(),
+            asked: RefCell::default(),
+            last_request: (u64::from(life as u16) << REQUEST_BITS).into(),
+            clock: now.into(),
+            clock_off_ms: Cell::default(),
+            wants_turn: Cell::default(),
+            wake: Notify::new(),
+            plan,
+        };
+        live.read_faults()?;
+        Ok(live)
+    }
+
+    /// Takes turns until the disk fails.
+    pub(crate) async fn drive(&self) -> Error {
+        for (&peer, link) in &self.links {
+            let (link, address) = (Rc::clone(link), self.plan.address(peer));
+            let greeting = frame::greeting(self.plan.id, self.id, peer);
+            spawn_local(async move { link.keep(address, &greeting).await });
+        }
+        let mut alarm = pin!(tokio::time::sleep(Duration::ZERO));
+        let mut done = Vec::new();
+        loop {
+            self.ring_timers();
+            self.links.values().for_each(|link| link.flush());
+            if let Err(why) = self.disk.borrow_mut().work(&mut done) {
+                return why;
+            }
+            self.read_clock();
+            for (op, result) in done.drain(..) {
+                self.input(Input::Stored(op, result));
+            }
+            self.links.values().for_each(|link| link.flush());
+            if self.disk.borrow().queue.is_empty() {
+                self.wants_turn.set(false);
+                let due = self.next_due().into();
+                if alarm.is_elapsed() || due < alarm.deadline() {
+                    alarm.as_mut().reset(due);
+                }
+                tokio::select! {
+                    biased;
+                    () = self.wake.notified() => {}
+                    () = &mut alarm => self.wants_turn.set(true),
+                }
+            }
+            // What waits in the sockets comes first, and shares the sync.
+            yield_now().await;
+        }
+    }
+
+    fn next_due(&self) -> Instant {
+        let timer = self
+            .timers
+            .borrow()
+            .next_due()
+            .map(|due| self.started + due);
+        let due = timer.into_iter().chain(self.disk.borrow().sync_due).min();
+        due.unwrap_or_else(|| Instant::now() + self.plan.config.gossip)
+    }
+
+    fn ring_timers(&self) {
+        let now = self.read_clock().mono;
+        let take_due = || self.timers.borrow_mut().take_due(now);
+        for timer in core::iter::from_fn(take_due).flatten() {
+            self.input(Input::Timer(timer));
+        }
+    }
+
+    /// Looks at the clocks, once for many inputs.
+    pub(crate) fn read_clock(&self) -> Now {
+        let off_us = self.clock_off_ms.get().saturating_mul(1000);
+        let wall_us = (since_1970().as_micros() as u64).saturating_add_signed(off_us);
+        let mono = Mono(nanos(self.started.elapsed()));
+        self.clock.set(Now {
+            mono,
+            wall: Wall(wall_us / 1000),
+        });
+        // A clock that the node does not go by would put all ballots ahead of the time, where that orders them no more.
+        let last = self.now();
+        let trusted_ms = last.wall.0 + mono.since(last.mono).as_millis() as u64;
+        let round = wall_us.min((trusted_ms + ROUNDING_MS) * 1000);
+        self.input(Input::Admin(AdminCommand::SkipToRound(round)));
+        self.now()
+    }
+
+    /// The time that the node goes by, as of the last look.
+    pub(crate) fn now(&self) -> Now {
+        self.node.borrow().now()
+    }
+
+    fn input(&self, input: Input) {
+        let (mut node, mut out) = (self.node.borrow_mut(), self.out.borrow_mut());
+        node.handle(self.clock.get(), input, &mut out);
+        for output in out.drain() {
+            self.carry_out(output, node.epoch());
+        }
+    }
+
+    fn carry_out(&self, output: Output, epoch: u64) {
+        match output {
+            Output::Reply(id, result) => {
+                if let Some(asker) = self.asked.borrow_mut().remove(&id) {
+                    // It may have gone.
+                    drop(asker.send(result));
+                }
+                return;
+            }
+            Output::Cancel(_) => return,
+            Output::Event(text) => return log(text),
+            Output::Send(to, message) => {
+                if let Some(link) = self.links.get(&to) {
+                    link.push(epoch, &message);
+                }
+            }
+            Output::Store(id, op) => self.disk.borrow_mut().queue.push((id, op)),
+            Output::Arm(timer, at) => self.timers.borrow_mut().arm(timer, at),
+        }
+        if !self.wants_turn.replace(true) {
+            self.wake.notify_one();
+        }
+    }
+
+    /// Begins a client's request at once; the node answers within the request's timeout.
+    pub(crate) fn ask(&self, request: Request) -> impl Future<Output = Result<Answer>> + use<> {
+        self.last_request.update(|last| last + 1);
+        let (id, (asker, answer)) = (RequestId(self.last_request.get()), oneshot::channel());
+        self.asked.borrow_mut().insert(id, asker);
+        self.input(Input::Client(id, request));
+        async { answer.await.unwrap_or(Err(Error::Closed)) }
+    }
+
+    /// Goes by what `kvorum fault` has written into the folder.
+    pub(crate) fn read_faults(&self) -> Result<()> {
+        let faults = self.folder.faults(&self.plan)?;
+        for (&peer, link) in &self.links {
+            link.fault.set(match faults.slow.get(&self.id) {
+                _ if faults.cut.contains(&(self.id, peer)) => LinkFault::Cut,
+                Some(by) => LinkFault::Slow(*by),
+                None => LinkFault::Whole,
+            });
+        }
+        self.clock_off_ms
+            .set(faults.clock_ms.get(&self.id).copied().unwrap_or(0));
+        Ok(())
+    }
+
+    /// The node itself, to look at.
+    pub(crate) fn core(&self) -> Ref<'_, Node> {
+        self.node.borrow()
+    }
+
+    /// Whether there is a connection to a member, or it is this one.
+    pub(crate) fn reaches(&self, node: NodeId) -> bool {
+        self.links.get(&node).is_none_or(|link| link.is_connected())
+    }
+
+    /// What the driver has counted.
+    pub(crate) fn counters(&self) -> [(&'static str, u64); 2] {
+        let dropped = self.links.values().map(|link| link.dropped.get()).sum();
+        [
+            ("syncs", self.disk.borrow().syncs),
+            ("messages_dropped", dropped),
+        ]
+    }
+
+    /// What waits for all peers.
+    pub(crate) fn queued_bytes(&self) -> usize {
+        self.links.values().map(|link| link.queued_bytes()).sum()
+    }
+
+    /// Makes every write durable, and ends the log.
+    pub(crate) fn close(&self) -> Result<()> {
+        self.disk.borrow_mut().close()
+    }
+}
+
+fn since_1970() -> Duration {
+    SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default()
+}
+
+/// A line for the node's log, behind the Unix time.
+pub(crate) fn log(text: impl core::fmt::Display) {
+    let line = format!("{:.3} {text}\n", since_1970().as_secs_f64());
+    // A log without room must not end the node.
+    drop(std::io::stderr().write_all(line.as_bytes()));
+}

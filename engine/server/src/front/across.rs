@@ -1,0 +1,124 @@
+//! Commands whose keys lie in several registers. Each register changes in one step; all together do not.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use bytes::Bytes;
+use kvorum::Error;
+use kvorum::base::time::Mono;
+
+use super::queue::{AtomicStep, LaterReply, submit};
+use super::{FrontEnd, table};
+use crate::commands::words::wrong_count;
+use crate::commands::{AcrossRegisters, CommandCall, Replied};
+use crate::driver::LiveNode;
+use crate::keys::KeyGroup;
+use crate::limits::{PIPELINE_COMMANDS_MAX, REGISTERS_GATHERED_MAX, REPLY_BYTES_MAX};
+use crate::resp::Resp;
+
+pub(super) async fn carry_out(front: &Rc<FrontEnd>, call: &CommandCall) -> Replied {
+    if !(call.words.len() - 1).is_multiple_of(call.command.key_step) {
+        return Err(wrong_count(&call.words[0]));
+    }
+    match call.command.across {
+        AcrossRegisters::KeyByKey => key_by_key(front, call).await,
+        AcrossRegisters::Gathered => gathered(&front.node, call).await,
+        AcrossRegisters::Refused => Err(table::cross_slot()),
+    }
+}
+
+fn partly_done(why: impl core::fmt::Display) -> Resp {
+    Resp::Error(format!(
+        "AMBIGUOUS some of the keys may have changed, and one failed: {why}"
+    ))
+}
+
+async fn key_by_key(front: &Rc<FrontEnd>, call: &CommandCall) -> Replied {
+    let command = call.command;
+    let begin = |part: &[Bytes]| {
+        let name = part[0].slice_ref(table::register_of(&front.node, &part[0]));
+        let words = [&call.words[..1], part].concat();
+        submit(front, name, AtomicStep::One(CommandCall { command, words }))
+    };
+    let (mut joined, mut bytes) = (Resp::Nil, 0);
+    for window in call.words[1..].chunks(PIPELINE_COMMANDS_MAX * command.key_step) {
+        let begun: Vec<LaterReply> = window.chunks(command.key_step).map(begin).collect();
+        for later in begun {
+            let reply = later.wait().await;
+            bytes += reply.bytes();
+            match (&mut joined, reply) {
+                (Resp::Error(_), _) => {}
+                (Resp::Integer(sum), Resp::Integer(more)) => *sum += more,
+                (Resp::Array(all), Resp::Array(more)) => all.extend(more),
+                (_, reply) => joined = reply,
+            }
+        }
+        match joined {
+            Resp::Error(why) if command.writes => return Err(partly_done(why)),
+            Resp::Error(_) => return Err(joined),
+            _ if bytes > REPLY_BYTES_MAX => return Err(Resp::too_long()),
+            _ => {}
+        }
+    }
+    Ok(joined)
+}
+
+async fn gathered(node: &LiveNode, call: &CommandCall) -> Replied {
+    let (mut known, until) = (BTreeSet::new(), table::deadline(node));
+    let names = call
+        .keys()
+        .map(|key| key.slice_ref(table::register_of(node, key)));
+    let mut names: Vec<Bytes> = names.filter(|name| known.insert(name.clone())).collect();
+    if names.len() > REGISTERS_GATHERED_MAX {
+        return Err(Resp::err(format_args!(
+            "this command takes at most {REGISTERS_GATHERED_MAX} keys"
+        )));
+    }
+    // Who moves something names its source first. That is written last: a failure leaves two copies, and never none.
+    names.reverse();
+    loop {
+        if let Some(reply) = try_gathered(node, call, &names, until).await? {
+            return Ok(reply);
+        }
+    }
+}
+
+/// None where another writer was faster, and nothing was changed.
+async fn try_gathered(
+    node: &LiveNode,
+    call: &CommandCall,
+    names: &[Bytes],
+    until: Mono,
+) -> Result<Option<Resp>, Resp> {
+    let reads: Vec<_> = names
+        .iter()
+        .map(|name| table::read(node, name, until))
+        .collect();
+    let (now, mut read) = (node.now(), Vec::new());
+    let mut all = KeyGroup::empty(now);
+    for (name, seen) in names.iter().zip(reads) {
+        let seen = seen.await?;
+        let before = KeyGroup::decode(name, &seen.values, now)?.entries;
+        all.entries.extend(before.clone());
+        read.push((name, seen, before));
+    }
+    let (reply, mut has_written) = (call.run(&mut all), false);
+    for (name, seen, before) in read {
+        let mut after = KeyGroup::empty(now);
+        after.entries.extend(
+            all.entries
+                .extract_if(.., |key, _| table::register_of(node, key) == name),
+        );
+        if after.entries == before {
+            continue;
+        }
+        let change = table::change(node, Some(&seen), after.encode(name));
+        match table::ask(node, name, change, after.ttl(), until).await {
+            Ok(_) => has_written = true,
+            Err(why) if has_written => return Err(partly_done(why.code().name())),
+            Err(Error::Conflict { .. }) => return Ok(None),
+            Err(why) => return Err(why.into()),
+        }
+    }
+    Ok(Some(reply))
+}

@@ -1,0 +1,149 @@
+//! Commands on all keys: range scans of the cluster, page by page.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use bytes::Bytes;
+use kvorum::base::limits::SCAN_KEYS_MAX;
+use kvorum::base::rng::Rng;
+use kvorum::node::{RequestKind, client_key};
+
+use super::{FrontEnd, across, table};
+use crate::commands::pattern::{KeyPattern, ScanWords};
+use crate::commands::words::{option, syntax};
+use crate::commands::{CommandCall, Replied};
+use crate::driver::LiveNode;
+use crate::keys::KeyGroup;
+use crate::limits::{CURSORS_MAX, REPLY_BYTES_MAX};
+use crate::resp::Resp;
+
+/// Clients take a cursor for a number, and a scan goes on from a key: so the node remembers which is which.
+#[derive(Debug)]
+pub(super) struct ScanCursors {
+    last: u64,
+    from: BTreeMap<u64, Vec<u8>>,
+}
+
+impl ScanCursors {
+    /// Those of another node, or another life, mean nothing here. All fit into JavaScript's 53 bits.
+    pub(super) fn of(node: &LiveNode) -> Self {
+        Self {
+            last: u64::from(node.id.0) << 47 | u64::from(node.life % (1 << 11)) << 36,
+            from: BTreeMap::new(),
+        }
+    }
+
+    fn keep(&mut self, from: Vec<u8>) -> u64 {
+        if self.from.len() >= CURSORS_MAX {
+            self.from.pop_first();
+        }
+        self.last += 1;
+        self.from.insert(self.last, from);
+        self.last
+    }
+}
+
+/// A way through all registers; where it goes on, unless it is at their end.
+struct RegisterWalk(Option<Vec<u8>>);
+
+impl RegisterWalk {
+    const FROM_START: Self = Self(Some(Vec::new()));
+
+    /// The keys of the next `limit` registers, with their types.
+    async fn page(
+        &mut self,
+        node: &LiveNode,
+        limit: usize,
+    ) -> Result<Option<Vec<(Bytes, &'static str)>>, Resp> {
+        let Some(from) = &self.0 else {
+            return Ok(None);
+        };
+        let scan = RequestKind::Scan { to: None, limit };
+        let page = table::ask(node, from, scan, None, table::deadline(node))
+            .await?
+            .page
+            .unwrap_or_default();
+        self.0 = page.after.map(|last| [client_key(&last), &[0]].concat());
+        let mut found = Vec::new();
+        for (full, values) in &page.rows {
+            let keys = KeyGroup::decode(&full.slice_ref(client_key(full)), values, node.now())?;
+            // A copy, so that a key does not keep its register's value in memory.
+            found.extend(
+                keys.entries
+                    .iter()
+                    .map(|(key, entry)| (Bytes::copy_from_slice(key), entry.value.type_name())),
+            );
+        }
+        Ok(Some(found))
+    }
+}
+
+pub(super) async fn scan(front: &FrontEnd, words: &[Bytes]) -> Replied {
+    let scan = ScanWords::read(&words[1..])?;
+    let mut walk = match scan.cursor {
+        0 => RegisterWalk::FROM_START,
+        cursor => RegisterWalk(front.cursors.borrow().from.get(&cursor).cloned()),
+    };
+    let page = walk.page(&front.node, scan.count).await?;
+    let mut found = page.ok_or_else(|| {
+        Resp::err("invalid cursor: it is old, or another node's; begin again at 0")
+    })?;
+    found.retain(|(key, kind)| {
+        scan.wants(key) && scan.of_type.as_ref().is_none_or(|wanted| wanted == kind)
+    });
+    let cursor = walk
+        .0
+        .map_or(0, |from| front.cursors.borrow_mut().keep(from));
+    Ok(Resp::array([
+        Resp::text(cursor),
+        Resp::array(found.iter().map(|(key, _)| key)),
+    ]))
+}
+
+pub(super) async fn keys(node: &LiveNode, pattern: &Bytes) -> Replied {
+    let (pattern, mut walk) = (KeyPattern::new(pattern)?, RegisterWalk::FROM_START);
+    let (mut found, mut bytes) = (Vec::new(), 0);
+    while let Some(page) = walk.page(node, SCAN_KEYS_MAX).await? {
+        let matching = page.into_iter().filter(|(key, _)| pattern.matches(key));
+        found.extend(
+            matching
+                .map(|(key, _)| Resp::Bulk(key))
+                .inspect(|key| bytes += key.bytes()),
+        );
+        if bytes > REPLY_BYTES_MAX {
+            return Err(Resp::too_long());
+        }
+    }
+    Ok(Resp::Array(found))
+}
+
+/// How many keys there are, and one of them, each as likely.
+pub(super) async fn count_and_draw(node: &LiveNode) -> Result<(usize, Resp), Resp> {
+    let (mut rng, mut walk) = (Rng::from_seed(node.now().mono.0), RegisterWalk::FROM_START);
+    let (mut count, mut drawn) = (0, Resp::Nil);
+    while let Some(page) = walk.page(node, SCAN_KEYS_MAX).await? {
+        count += page.len();
+        if let Some((key, _)) = page.get(rng.below(count as u64) as usize) {
+            drawn = key.into();
+        }
+    }
+    Ok((count, drawn))
+}
+
+pub(super) async fn flush(front: &Rc<FrontEnd>, words: &[Bytes]) -> Replied {
+    match words {
+        [_] => {}
+        [_, mode] if matches!(&*option(mode), "sync" | "async") => {}
+        _ => return Err(syntax()),
+    }
+    let mut walk = RegisterWalk::FROM_START;
+    while let Some(page) = walk.page(&front.node, SCAN_KEYS_MAX).await? {
+        if !page.is_empty() {
+            let words = [Bytes::from("del")]
+                .into_iter()
+                .chain(page.into_iter().map(|(key, _)| key));
+            across::carry_out(front, &CommandCall::new(words.collect())?).await?;
+        }
+    }
+    Ok(Resp::OK)
+}

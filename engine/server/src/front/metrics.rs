@@ -1,0 +1,169 @@
+//! What a node has counted, for `INFO` and for Prometheus.
+
+use core::fmt::Display;
+use core::time::Duration;
+
+use bytes::Bytes;
+
+use super::FrontEnd;
+use super::about::REDIS_VERSION;
+use super::shard::members_up;
+use crate::commands::words::option;
+use crate::resp::Resp;
+
+/// Where the buckets of latency end, microseconds; one more takes the rest.
+const BUCKETS_US: [u64; 18] = [
+    20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000,
+    1_000_000, 2_000_000, 10_000_000, 60_000_000,
+];
+
+#[derive(Debug, Default)]
+pub(super) struct ClientCounts {
+    pub(super) clients: usize,
+    connections: u64,
+    errors: u64,
+    buckets: [u64; BUCKETS_US.len() + 1],
+    took: Duration,
+}
+
+impl ClientCounts {
+    /// Counts a client, and gives it its number.
+    pub(super) fn connect(&mut self) -> u64 {
+        self.clients += 1;
+        self.connections += 1;
+        self.connections
+    }
+
+    pub(super) fn answer(&mut self, reply: &Resp, took: Duration) {
+        self.errors += u64::from(matches!(reply, Resp::Error(_)));
+        self.buckets[BUCKETS_US.partition_point(|end| u128::from(*end) < took.as_micros())] += 1;
+        self.took += took;
+    }
+
+    fn commands(&self) -> u64 {
+        self.buckets.iter().sum()
+    }
+
+    /// Each bucket's end, and the commands that took no longer.
+    fn within(&self) -> impl Iterator<Item = (u64, u64)> {
+        BUCKETS_US
+            .into_iter()
+            .zip(self.buckets)
+            .scan(0, |sum, (end_us, count)| {
+                *sum += count;
+                Some((end_us, *sum))
+            })
+    }
+}
+
+fn counters(front: &FrontEnd) -> Vec<(&'static str, u64)> {
+    let (counts, stats) = (front.counts.borrow(), front.node.core().stats());
+    let own = [
+        ("commands", counts.commands()),
+        ("errors", counts.errors),
+        ("connections", counts.connections),
+    ];
+    own.into_iter()
+        .chain(front.node.counters())
+        .chain(stats.named())
+        .collect()
+}
+
+fn gauges(front: &FrontEnd) -> [(&'static str, u64); 7] {
+    let (node, core) = (&front.node, front.node.core());
+    [
+        ("life", node.life.into()),
+        ("epoch", core.epoch()),
+        ("clients", front.counts.borrow().clients as u64),
+        ("members_up", members_up(node).len() as u64),
+        ("hints", core.hint_counts().map(|(_, count)| count).sum()),
+        ("rebuilding", core.is_rebuilding().into()),
+        ("peer_queue_bytes", node.queued_bytes() as u64),
+    ]
+}
+
+fn field(name: impl Display, value: impl Display) -> String {
+    format!("{name}:{value}\r\n")
+}
+
+pub(super) fn info(front: &FrontEnd, asked: &[Bytes]) -> Resp {
+    let (node, counts) = (&front.node, front.counts.borrow());
+    let server = [
+        field("redis_version", REDIS_VERSION),
+        field("kvorum_version", env!("CARGO_PKG_VERSION")),
+        field("redis_mode", "cluster"),
+        field("process_id", std::process::id()),
+        field("tcp_port", node.plan.address(node.id).port()),
+        field(
+            "uptime_in_seconds",
+            Duration::from_nanos(node.now().mono.0).as_secs(),
+        ),
+        field("node", node.id),
+        field("table", node.plan.table()),
+    ];
+    let figures = gauges(front).into_iter().chain(counters(front));
+    let bucket = |(end_us, count)| field(format_args!("within_us_{end_us}"), count);
+    let sections = [
+        ("Server", server.concat()),
+        ("Clients", field("connected_clients", counts.clients)),
+        ("Persistence", field("loading", 0)),
+        (
+            "Stats",
+            field("total_commands_processed", counts.commands()),
+        ),
+        ("Replication", field("role", "master")),
+        ("Cluster", field("cluster_enabled", 1)),
+        (
+            "Kvorum",
+            figures.map(|(name, value)| field(name, value)).collect(),
+        ),
+        ("Latency", counts.within().map(bucket).collect()),
+    ];
+    let is_asked = |title: &str| {
+        let names = ["all", "default", "everything", &title.to_lowercase()];
+        asked.is_empty() || asked.iter().any(|word| names.contains(&&*option(word)))
+    };
+    let shown = sections.iter().filter(|(title, _)| is_asked(title));
+    let shown: Vec<String> = shown
+        .map(|(title, fields)| format!("# {title}\r\n{fields}"))
+        .collect();
+    Resp::text(shown.join("\r\n"))
+}
+
+/// The whole response to a request in HTTP.
+pub(super) fn http(front: &FrontEnd, method: &[u8], path: &[u8]) -> String {
+    let (status, body) = match (method, path) {
+        (b"GET", b"/metrics") => ("200 OK", prometheus(front)),
+        _ => (
+            "404 Not Found",
+            "This port speaks Redis' protocol, and answers GET /metrics.\n".to_owned(),
+        ),
+    };
+    format!(
+        "HTTP/1.1 {status}\r\nContent-Type: text/plain; version=0.0.4\r\nContent-Length: {}\r\n\
+         Connection: close\r\n\r\n{body}",
+        body.len()
+    )
+}
+
+fn prometheus(front: &FrontEnd) -> String {
+    const LATENCY: &str = "kvorum_command_seconds";
+    let (mut text, counts) = (String::new(), front.counts.borrow());
+    for (name, value) in gauges(front) {
+        text += &format!("# TYPE kvorum_{name} gauge\nkvorum_{name} {value}\n");
+    }
+    for (name, value) in counters(front) {
+        text += &format!("# TYPE kvorum_{name}_total counter\nkvorum_{name}_total {value}\n");
+    }
+    text += &format!("# TYPE {LATENCY} histogram\n");
+    for (end_us, count) in counts.within() {
+        text += &format!(
+            "{LATENCY}_bucket{{le=\"{}\"}} {count}\n",
+            end_us as f64 / 1e6
+        );
+    }
+    let (all, seconds) = (counts.commands(), counts.took.as_secs_f64());
+    text + &format!(
+        "{LATENCY}_bucket{{le=\"+Inf\"}} {all}\n{LATENCY}_sum {seconds}\n{LATENCY}_count {all}\n"
+    )
+}

@@ -1,0 +1,197 @@
+//! Commands on one register, in the order in which they came.
+//!
+//! ```text
+//!  all that wait --> read --> run them, one after the other --> set, if the version is the one read --> replies
+//!                     ^---------------------- another node was faster ---------------'
+//! ```
+//!
+//! They take effect together, at the compare-and-set or, where they change nothing, at the read: each had come before
+//! that and is answered after it, so they are linearizable. And a hot key costs one round for all its clients.
+
+use core::cell::RefCell;
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::rc::Rc;
+
+use bytes::Bytes;
+use kvorum::base::time::Mono;
+use kvorum::blocking::Conflict;
+use kvorum::{Error, Result};
+use tokio::sync::{Semaphore, oneshot};
+
+use super::{FrontEnd, table};
+use crate::commands::CommandCall;
+use crate::driver::LiveNode;
+use crate::keys::{KeyGroup, braced_tag};
+use crate::limits::{REGISTERS_AT_WORK_MAX, REPLY_BYTES_MAX};
+use crate::resp::Resp;
+
+/// What takes effect in one step.
+#[derive(Debug)]
+pub(super) enum AtomicStep {
+    One(CommandCall),
+    /// A transaction, and the version at which its register was watched.
+    All(Vec<CommandCall>, Option<u64>),
+}
+
+impl AtomicStep {
+    fn writes(&self) -> bool {
+        match self {
+            Self::One(call) => call.command.writes,
+            Self::All(calls, _) => calls.iter().any(|call| call.command.writes),
+        }
+    }
+
+    /// `version` is the register's, unless a step before this one may have changed it.
+    fn run(&self, keys: &mut KeyGroup, version: Option<u64>) -> Resp {
+        match self {
+            Self::One(call) => call.run(keys),
+            Self::All(_, watched @ Some(_)) if *watched != version => Resp::NilArray,
+            Self::All(calls, _) => {
+                let mut bytes = 0;
+                Resp::array(calls.iter().map(|call| {
+                    let reply = call.run(keys);
+                    bytes += reply.bytes();
+                    if bytes > REPLY_BYTES_MAX {
+                        Resp::too_long()
+                    } else {
+                        reply
+                    }
+                }))
+            }
+        }
+    }
+}
+
+#[derive(Debug)]
+struct WaitingStep {
+    step: AtomicStep,
+    until: Mono,
+    client: oneshot::Sender<Resp>,
+}
+
+/// What waits is bounded by the clients, and by what each may have under way.
+#[derive(Debug)]
+pub(super) struct RegisterQueues {
+    /// A register stands here for as long as a task works on it.
+    waiting: RefCell<BTreeMap<Bytes, Vec<WaitingStep>>>,
+    room: Semaphore,
+}
+
+impl RegisterQueues {
+    pub(super) fn new() -> Self {
+        Self {
+            waiting: RefCell::default(),
+            room: Semaphore::new(REGISTERS_AT_WORK_MAX),
+        }
+    }
+
+    /// What waits for a register; where nothing does, the work on it is over.
+    fn take(&self, name: &Bytes) -> Option<Vec<WaitingStep>> {
+        match self.waiting.borrow_mut().entry(name.clone()) {
+            Entry::Occupied(queue) if !queue.get().is_empty() => {
+                return Some(core::mem::take(queue.into_mut()));
+            }
+            Entry::Occupied(queue) => drop(queue.remove()),
+            Entry::Vacant(_) => {}
+        }
+        None
+    }
+}
+
+/// A reply to come.
+#[derive(Debug)]
+pub(super) struct LaterReply(oneshot::Receiver<Resp>);
+
+impl LaterReply {
+    pub(super) async fn wait(self) -> Resp {
+        self.0.await.unwrap_or_else(|_| Error::Closed.into())
+    }
+}
+
+/// Puts a step behind those that wait for its register.
+pub(super) fn submit(front: &Rc<FrontEnd>, name: Bytes, step: AtomicStep) -> LaterReply {
+    let ((client, reply), until) = (oneshot::channel(), table::deadline(&front.node));
+    let step = WaitingStep {
+        step,
+        until,
+        client,
+    };
+    match front.queues.waiting.borrow_mut().entry(name) {
+        Entry::Occupied(queue) => queue.into_mut().push(step),
+        Entry::Vacant(place) => {
+            tokio::task::spawn_local(work(Rc::clone(front), place.key().clone()));
+            place.insert(vec![step]);
+        }
+    }
+    LaterReply(reply)
+}
+
+async fn work(front: Rc<FrontEnd>, name: Bytes) {
+    while let Some(batch) = front.queues.take(&name) {
+        let _place = front.queues.room.acquire().await;
+        match carry_out(&front.node, &name, &batch).await {
+            // Only the one that fills the register is refused.
+            Err(Error::TooLarge { .. }) if batch.len() > 1 => {
+                for step in batch {
+                    let alone = vec![step];
+                    let result = carry_out(&front.node, &name, &alone).await;
+                    answer(alone, result);
+                }
+            }
+            result => answer(batch, result),
+        }
+    }
+}
+
+fn answer(batch: Vec<WaitingStep>, result: Result<Vec<Resp>>) {
+    let replies = result.unwrap_or_else(|error| vec![error.into(); batch.len()]);
+    for (step, reply) in batch.into_iter().zip(replies) {
+        // The client may have gone.
+        drop(step.client.send(reply));
+    }
+}
+
+async fn carry_out(node: &LiveNode, name: &Bytes, batch: &[WaitingStep]) -> Result<Vec<Resp>> {
+    let until = batch[0].until;
+    let is_blind =
+        |waiting: &WaitingStep| matches!(&waiting.step, AtomicStep::One(call) if call.is_blind());
+    let must_read = match node.plan.config.conflict {
+        // A write without a context would become one more sibling.
+        Conflict::Siblings => true,
+        Conflict::Cas if braced_tag(name).is_some() => true,
+        _ => !batch.iter().all(is_blind),
+    };
+    loop {
+        let seen = match must_read {
+            true => Some(table::read(node, name, until).await?),
+            false => None,
+        };
+        let before = seen.as_ref().map_or(&[][..], |seen| &seen.values);
+        let mut keys = KeyGroup::decode(name, before, node.now())?;
+        let replies = run(batch, &mut keys, seen.as_ref().map(|seen| seen.version));
+        if !batch.iter().any(|waiting| waiting.step.writes()) {
+            return Ok(replies);
+        }
+        let after = keys.encode(name);
+        if !keys.was_set && after.as_slice() == before {
+            return Ok(replies);
+        }
+        let change = table::change(node, seen.as_ref(), after);
+        match table::ask(node, name, change, keys.ttl(), until).await {
+            Err(Error::Conflict { .. }) if node.plan.has_registers() => {}
+            written => return written.map(|_| replies),
+        }
+    }
+}
+
+fn run(batch: &[WaitingStep], keys: &mut KeyGroup, mut version: Option<u64>) -> Vec<Resp> {
+    let run = |waiting: &WaitingStep| {
+        let reply = waiting.step.run(keys, version);
+        if waiting.step.writes() && reply != Resp::NilArray {
+            version = None;
+        }
+        reply
+    };
+    batch.iter().map(run).collect()
+}

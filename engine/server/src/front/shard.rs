@@ -1,0 +1,125 @@
+//! The cluster as a client of Redis Cluster is told it: one shard with all slots.
+//!
+//! Any node takes any request and sees all keys. Were each called a master, such a client would ask each for `SCAN` or
+//! `DBSIZE`, and count every key several times. So the first node that is up is called master, and the others replicas.
+
+use bytes::Bytes;
+use kvorum::NodeId;
+use kvorum::membership::Liveness;
+use kvorum::ring::{SLOTS, slot};
+
+use super::about::unknown_subcommand;
+use crate::commands::Replied;
+use crate::commands::words::option;
+use crate::driver::LiveNode;
+use crate::resp::Resp;
+
+/// The members that this node takes for up, itself among them.
+pub(super) fn members_up(node: &LiveNode) -> Vec<NodeId> {
+    let is_up = |other: NodeId| {
+        node.reaches(other) && node.core().detector().liveness(other) != Liveness::Dead
+    };
+    node.plan
+        .nodes()
+        .filter(|other| *other == node.id || is_up(*other))
+        .collect()
+}
+
+pub(super) fn cluster(node: &LiveNode, words: &[Bytes]) -> Replied {
+    let up = members_up(node);
+    let all_slots = [0, SLOTS - 1].map(Resp::from);
+    Ok(match (&*option(&words[1]), &words[2..]) {
+        ("keyslot", [key]) => slot(key).into(),
+        ("myid", []) => Resp::text(name(node, node.id)),
+        ("info", []) => Resp::text(info(node, &up)),
+        ("nodes", []) => Resp::text(
+            node.plan
+                .nodes()
+                .map(|member| line(node, member, &up))
+                .collect::<String>(),
+        ),
+        ("slots", []) => {
+            let members = up.iter().map(|&member| {
+                let address = node.plan.address(member);
+                let port = Resp::Integer(address.port().into());
+                Resp::array([
+                    Resp::text(address.ip()),
+                    port,
+                    Resp::text(name(node, member)),
+                ])
+            });
+            Resp::array([Resp::array(all_slots.into_iter().chain(members))])
+        }
+        ("shards", []) => {
+            let members = Resp::array(node.plan.nodes().map(|member| described(node, member, &up)));
+            Resp::array([Resp::fields([
+                ("slots", Resp::array(all_slots)),
+                ("nodes", members),
+            ])])
+        }
+        _ => return Err(unknown_subcommand(words)),
+    })
+}
+
+fn name(node: &LiveNode, member: NodeId) -> String {
+    format!("{:016x}{:024x}", node.plan.id, member.0)
+}
+
+fn info(node: &LiveNode, up: &[NodeId]) -> String {
+    let config = &node.plan.config;
+    let needed = kvorum::blocking::owners_needed(config.write, config.replication);
+    let every_key_has_a_quorum = config.nodes as usize - up.len() <= config.replication - needed;
+    let (state, served) = if every_key_has_a_quorum {
+        ("ok", SLOTS)
+    } else {
+        ("fail", 0)
+    };
+    format!(
+        "cluster_state:{state}\r\ncluster_slots_assigned:{SLOTS}\r\ncluster_slots_ok:{served}\r\n\
+         cluster_known_nodes:{}\r\ncluster_size:1\r\ncluster_current_epoch:{}\r\n",
+        config.nodes,
+        node.core().epoch(),
+    )
+}
+
+fn line(node: &LiveNode, member: NodeId, up: &[NodeId]) -> String {
+    let (own, address, epoch) = (
+        name(node, member),
+        node.plan.address(member),
+        node.core().epoch(),
+    );
+    let myself = if member == node.id { "myself," } else { "" };
+    let state = match up.iter().position(|other| *other == member) {
+        Some(0) => format!("master - 0 0 {epoch} connected 0-{}", SLOTS - 1),
+        Some(_) => format!("slave {} 0 0 {epoch} connected", name(node, up[0])),
+        None => format!("slave,fail {} 0 0 {epoch} disconnected", name(node, up[0])),
+    };
+    format!(
+        "{own} {}:{port}@{port} {myself}{state}\n",
+        address.ip(),
+        port = address.port()
+    )
+}
+
+fn described(node: &LiveNode, member: NodeId, up: &[NodeId]) -> Resp {
+    let address = node.plan.address(member);
+    Resp::fields([
+        ("id", Resp::text(name(node, member))),
+        ("port", Resp::Integer(address.port().into())),
+        ("ip", Resp::text(address.ip())),
+        ("endpoint", Resp::text(address.ip())),
+        (
+            "role",
+            Resp::text(if member == up[0] { "master" } else { "replica" }),
+        ),
+        ("replication-offset", Resp::Integer(0)),
+        (
+            "health",
+            Resp::text(if up.contains(&member) {
+                "online"
+            } else {
+                "failed"
+            }),
+        ),
+    ])
+}

@@ -1,0 +1,103 @@
+//! `MULTI` to `EXEC`: commands on one register, as one change of it.
+
+use std::rc::Rc;
+
+use bytes::Bytes;
+
+use super::queue::{AtomicStep, submit};
+use super::{FrontEnd, table};
+use crate::commands::{CommandCall, Replied};
+use crate::driver::LiveNode;
+use crate::limits::{REQUEST_BYTES_MAX, TRANSACTION_COMMANDS_MAX};
+use crate::resp::Resp;
+
+#[derive(Debug, Default)]
+pub(super) struct RedisTransaction {
+    /// That of the first key that was watched or queued.
+    register: Option<Bytes>,
+    watched_version: Option<u64>,
+    /// From `MULTI` on.
+    queued: Option<Vec<CommandCall>>,
+    queued_bytes: usize,
+    is_spoilt: bool,
+}
+
+impl RedisTransaction {
+    pub(super) fn is_open(&self) -> bool {
+        self.queued.is_some()
+    }
+
+    /// A command was refused: without it the others must not run.
+    pub(super) fn spoil(&mut self) {
+        self.is_spoilt |= self.is_open();
+    }
+
+    pub(super) fn open(&mut self) -> Replied {
+        if self.is_open() {
+            return Err(Resp::err("MULTI calls can not be nested"));
+        }
+        self.queued = Some(Vec::new());
+        Ok(Resp::OK)
+    }
+
+    fn same_register(&self, node: &LiveNode, call: &CommandCall) -> Result<Bytes, Resp> {
+        let is_same = |name: &Bytes| self.register.as_ref().is_none_or(|own| own == name);
+        table::only_register(node, call)
+            .filter(is_same)
+            .ok_or_else(table::cross_slot)
+    }
+
+    pub(super) async fn watch(&mut self, node: &LiveNode, call: &CommandCall) -> Replied {
+        if self.is_open() {
+            return Err(Resp::err("WATCH inside MULTI is not allowed"));
+        }
+        if !node.plan.has_registers() {
+            return Err(Resp::err(
+                "WATCH needs owners that agree: serve with --table cas",
+            ));
+        }
+        let name = self.same_register(node, call)?;
+        if self.watched_version.is_none() {
+            self.watched_version = Some(
+                table::read(node, &name, table::deadline(node))
+                    .await?
+                    .version,
+            );
+            self.register = Some(name);
+        }
+        Ok(Resp::OK)
+    }
+
+    pub(super) fn queue(&mut self, node: &LiveNode, call: CommandCall) -> Replied {
+        if call.command.on_keys.is_none() {
+            return Err(Resp::err(
+                "Command not allowed inside a transaction: it takes commands on keys",
+            ));
+        }
+        self.register = Some(self.same_register(node, &call)?);
+        self.queued_bytes += call
+            .words
+            .iter()
+            .map(|word| size_of::<Bytes>() + word.len())
+            .sum::<usize>();
+        let queued = self.queued.get_or_insert_default();
+        if queued.len() >= TRANSACTION_COMMANDS_MAX || self.queued_bytes > REQUEST_BYTES_MAX {
+            return Err(Resp::err(format_args!(
+                "a transaction has at most {TRANSACTION_COMMANDS_MAX} commands and {REQUEST_BYTES_MAX} bytes"
+            )));
+        }
+        queued.push(call);
+        Ok(Resp::status("QUEUED"))
+    }
+
+    pub(super) async fn execute(self, front: &Rc<FrontEnd>) -> Resp {
+        let step = AtomicStep::All(self.queued.unwrap_or_default(), self.watched_version);
+        match self.register {
+            _ if self.is_spoilt => Resp::Error(
+                "EXECABORT Transaction discarded because of previous errors.".to_owned(),
+            ),
+            Some(name) => submit(front, name, step).wait().await,
+            None => Resp::Array(Vec::new()),
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! Redis' keys as the value of a register: one key, or all that have one hash tag.
+//!
+//! ```text
+//! register = { key, empty where it is the register's name   deadline in Unix ms, or 0   type   count   elements }
+//! ```
+
+mod value;
+
+use core::time::Duration;
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+
+use bytes::Bytes;
+use kvorum::base::codec::{Reader, put_slice, put_varint};
+use kvorum::base::limits::{KEY_BYTES_MAX, TTL_MS_MAX};
+use kvorum::base::rng::Rng;
+use kvorum::base::time::Now;
+
+use crate::resp::Resp;
+pub(crate) use value::{HashFields, ListItems, MemberScores, RedisValue, SetMembers, ValueType};
+
+/// Room that most registers fit into, bytes.
+const ENCODED_BYTES_USUAL: usize = 128;
+
+/// A key's hash tag with its braces, by the rule of Redis Cluster.
+pub(crate) fn braced_tag(key: &[u8]) -> Option<&[u8]> {
+    let from = &key[key.iter().position(|byte| *byte == b'{')?..];
+    let close = from.iter().position(|byte| *byte == b'}')?;
+    (close > 1).then(|| &from[..=close])
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct KeyEntry {
+    pub(crate) value: RedisValue,
+    pub(crate) deadline_ms: Option<i64>,
+}
+
+/// The keys that a command can see, at one instant. None of them has expired, and none is empty.
+#[derive(Debug)]
+pub(crate) struct KeyGroup {
+    pub(crate) entries: BTreeMap<Bytes, KeyEntry>,
+    pub(crate) now_ms: i64,
+    pub(crate) rng: Rng,
+    /// Whether a key was set. That is a write also where it has the value that it had.
+    pub(crate) was_set: bool,
+}
+
+impl KeyGroup {
+    pub(crate) fn empty(now: Now) -> Self {
+        Self {
+            entries: BTreeMap::new(),
+            now_ms: now.wall.0 as i64,
+            rng: Rng::from_seed(now.mono.0),
+            was_set: false,
+        }
+    }
+
+    /// What the register `name` holds: one value, or its siblings.
+    pub(crate) fn decode(name: &Bytes, values: &[Bytes], now: Now) -> kvorum::Result<Self> {
+        let mut group = Self::empty(now);
+        for stored in values {
+            let mut input = Reader::new(stored);
+            while !input.rest().is_empty() {
+                let key = match input.slice(KEY_BYTES_MAX)? {
+                    [] => name.clone(),
+                    key => stored.slice_ref(key),
+                };
+                let deadline_ms = Some(input.varint()? as i64).filter(|ms| *ms != 0);
+                let value = RedisValue::decode(&mut input, stored)?;
+                if deadline_ms.is_none_or(|ms| ms > group.now_ms) {
+                    group.join(key, KeyEntry { value, deadline_ms });
+                }
+            }
+        }
+        Ok(group)
+    }
+
+    fn join(&mut self, key: Bytes, other: KeyEntry) {
+        match self.entries.entry(key) {
+            Entry::Vacant(place) => _ = place.insert(other),
+            Entry::Occupied(place) => {
+                let own = place.into_mut();
+                own.value.join(other.value);
+                own.deadline_ms = own
+                    .deadline_ms
+                    .zip(other.deadline_ms)
+                    .map(|(own, other)| own.max(other));
+            }
+        }
+    }
+
+    /// The value of the register `name`; none without a key.
+    pub(crate) fn encode(&self, name: &[u8]) -> Option<Bytes> {
+        let mut out = Vec::with_capacity(ENCODED_BYTES_USUAL);
+        for (key, entry) in &self.entries {
+            put_slice(&mut out, if key == name { &[] } else { key });
+            put_varint(&mut out, entry.deadline_ms.unwrap_or(0) as u64);
+            entry.value.encode(&mut out);
+        }
+        (!out.is_empty()).then(|| out.into())
+    }
+
+    /// When the last key will have expired, so that the engine can free the register.
+    pub(crate) fn ttl(&self) -> Option<Duration> {
+        let later = |last: i64, entry: &KeyEntry| Some(last.max(entry.deadline_ms?));
+        let left_ms = (self.entries.values().try_fold(self.now_ms, later)? - self.now_ms) as u64;
+        (1..=TTL_MS_MAX)
+            .contains(&left_ms)
+            .then(|| Duration::from_millis(left_ms))
+    }
+
+    pub(crate) fn has(&self, key: &Bytes) -> bool {
+        self.entries.contains_key(key)
+    }
+
+    pub(crate) fn deadline_ms(&self, key: &Bytes) -> Option<i64> {
+        self.entries.get(key)?.deadline_ms
+    }
+
+    pub(crate) fn get<T: ValueType>(&self, key: &Bytes) -> Result<Option<&T>, Resp> {
+        let value = self.entries.get(key).map(|entry| &entry.value);
+        value
+            .map(|value| T::within(value).ok_or_else(|| value.refusal()))
+            .transpose()
+    }
+
+    /// Looks at a value; a key that is not there has an empty one.
+    pub(crate) fn view<T: ValueType, R: Into<Resp>>(
+        &self,
+        key: &Bytes,
+        look: impl FnOnce(&T) -> R,
+    ) -> Result<Resp, Resp> {
+        Ok(look(self.get(key)?.unwrap_or(&T::default())).into())
+    }
+
+    /// Changes a collection, which is there for as long as it has an element.
+    pub(crate) fn edit<T: ValueType, R>(
+        &mut self,
+        key: &Bytes,
+        change: impl FnOnce(&mut T) -> R,
+    ) -> Result<R, Resp> {
+        let fresh = || KeyEntry {
+            value: T::default().into_value(),
+            deadline_ms: None,
+        };
+        let value = &mut self.entries.entry(key.clone()).or_insert_with(fresh).value;
+        let done = T::within_mut(value)
+            .map(change)
+            .ok_or_else(|| value.refusal());
+        if value.elements() == 0 {
+            self.entries.remove(key);
+        }
+        done
+    }
+
+    /// Replaces whatever the key has.
+    pub(crate) fn set(&mut self, key: &Bytes, value: RedisValue, deadline_ms: Option<i64>) {
+        self.was_set = true;
+        match value.elements() > 0 && deadline_ms.is_none_or(|ms| ms > self.now_ms) {
+            true => self
+                .entries
+                .insert(key.clone(), KeyEntry { value, deadline_ms }),
+            false => self.entries.remove(key),
+        };
+    }
+
+    pub(crate) fn set_deadline(&mut self, key: &Bytes, deadline_ms: Option<i64>) {
+        if let Some(entry) = self.entries.remove(key) {
+            self.set(key, entry.value, deadline_ms);
+        }
+    }
+}

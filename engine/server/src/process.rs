@@ -1,0 +1,120 @@
+//! One node's process: one port, on which the first byte tells a peer from a client.
+
+use core::time::Duration;
+use std::io;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use kvorum::{Error, NodeId, Result};
+use tokio::io::AsyncWriteExt as _;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::runtime::Runtime;
+use tokio::sync::{Semaphore, oneshot};
+use tokio::task::{LocalSet, spawn_local};
+use tokio::time::{sleep, timeout};
+
+use crate::cluster::ClusterFolder;
+use crate::driver::frame::MAGIC;
+use crate::driver::{LiveNode, hear_peer, log};
+use crate::front::{FrontEnd, TOO_MANY_CLIENTS, serve_client};
+use crate::limits::{CONNECTIONS_MAX, SILENCE_MAX};
+
+/// After the system has refused a connection, as for want of file descriptors.
+const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
+
+/// Serves as a node until standard input ends: so no node outlives its supervisor, however that ends.
+///
+/// # Errors
+/// When the node cannot start, or its disk fails.
+pub fn run_node(folder: &ClusterFolder, id: NodeId) -> Result<()> {
+    let plan = folder.plan()?;
+    if !plan.has(id) {
+        return Err(Error::invalid(format!("this cluster has no {id}")));
+    }
+    crash_on_panic();
+    let input_ended = input_ended()?;
+    LocalSet::new().block_on(&runtime()?, async {
+        let address = plan.address(id);
+        let listener = TcpListener::bind(address).await.map_err(|why| {
+            Error::io(format!("cannot listen on {address}: {why}; choose other ports with --port"))
+        })?;
+        let front = Rc::new(FrontEnd::new(LiveNode::boot(folder, plan, id)?));
+        folder.set_pid(id)?;
+        log(format_args!("{id} serves on {address}, in its life {}", front.node.life));
+        spawn_local(accept(listener, Rc::clone(&front)));
+        let driven = Rc::clone(&front);
+        let ended = tokio::select! {
+            failed = spawn_local(async move { driven.node.drive().await }) => Err(failed.unwrap_or(Error::Closed)),
+            _ = input_ended => front.node.close(),
+        };
+        folder.forget_pid(id);
+        ended
+    })
+}
+
+pub(crate) fn runtime() -> Result<Runtime> {
+    let built = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build();
+    built.map_err(|why| Error::io(format!("cannot wait for sockets: {why}")))
+}
+
+/// A cluster bears a node that crashes, and none that goes on behind a broken invariant, as tokio would let it.
+fn crash_on_panic() {
+    let report = std::panic::take_hook();
+    std::panic::set_hook(Box::new(move |panic| {
+        report(panic);
+        std::process::abort();
+    }));
+}
+
+fn input_ended() -> Result<oneshot::Receiver<io::Result<u64>>> {
+    let (tell, ended) = oneshot::channel();
+    let watch = move || drop(tell.send(io::copy(&mut io::stdin(), &mut io::sink())));
+    match std::thread::Builder::new().spawn(watch) {
+        Ok(_) => Ok(ended),
+        Err(why) => Err(Error::io(format!("cannot start a thread: {why}"))),
+    }
+}
+
+async fn accept(listener: TcpListener, front: Rc<FrontEnd>) {
+    let room = Arc::new(Semaphore::new(CONNECTIONS_MAX));
+    loop {
+        match (
+            listener.accept().await,
+            Arc::clone(&room).try_acquire_owned(),
+        ) {
+            (Ok((stream, from)), Ok(place)) => {
+                let front = Rc::clone(&front);
+                spawn_local(async move {
+                    if let Err(why) = serve(&front, stream).await {
+                        log(format_args!("closed the connection of {from}: {why}"));
+                    }
+                    drop(place);
+                });
+            }
+            (Ok((mut stream, _)), Err(_)) => drop(stream.write_all(TOO_MANY_CLIENTS).await),
+            (Err(why), _) => {
+                log(format_args!("cannot accept a connection: {why}"));
+                sleep(ACCEPT_PAUSE).await;
+            }
+        }
+    }
+}
+
+async fn serve(front: &Rc<FrontEnd>, mut stream: TcpStream) -> io::Result<()> {
+    stream.set_nodelay(true)?;
+    let mut first = [0];
+    let Ok(peeked) = timeout(SILENCE_MAX, stream.peek(&mut first)).await else {
+        let why = format!(
+            "-ERR no command within {} seconds\r\n",
+            SILENCE_MAX.as_secs()
+        );
+        return stream.write_all(why.as_bytes()).await;
+    };
+    match peeked? {
+        0 => Ok(()),
+        _ if first[0] == MAGIC[0] => hear_peer(&front.node, stream).await,
+        _ => serve_client(front, stream).await,
+    }
+}

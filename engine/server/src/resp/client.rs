@@ -1,0 +1,90 @@
+//! A client that waits for each reply: for `kvorum top`, `kvorum fault` and tests.
+
+use core::time::Duration;
+use std::collections::BTreeMap;
+use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
+use std::net::{SocketAddr, TcpStream};
+
+use super::{Protocol, Resp};
+use crate::limits::{LINE_BYTES_MAX, REPLY_BYTES_MAX, REPLY_DEPTH_MAX};
+
+/// One connection, in RESP2.
+#[derive(Debug)]
+pub struct RespClient(BufReader<TcpStream>);
+
+impl RespClient {
+    /// Connects; this and each later call waits for `patience` at most.
+    ///
+    /// # Errors
+    /// What the system reports.
+    pub fn connect(address: SocketAddr, patience: Duration) -> io::Result<Self> {
+        let stream = TcpStream::connect_timeout(&address, patience)?;
+        stream.set_nodelay(true)?;
+        stream.set_read_timeout(Some(patience))?;
+        stream.set_write_timeout(Some(patience))?;
+        Ok(Self(BufReader::new(stream)))
+    }
+
+    /// Sends a command, and returns its reply.
+    ///
+    /// # Errors
+    /// When no reply comes. The command may have run, and the connection is of no more use.
+    pub fn call(&mut self, words: &[&str]) -> io::Result<Resp> {
+        let mut request = Vec::new();
+        Resp::array(words.iter().map(Resp::text)).encode(Protocol::Resp2, &mut request);
+        self.0.get_mut().write_all(&request)?;
+        self.reply(REPLY_DEPTH_MAX)
+    }
+
+    /// The fields of `INFO`.
+    ///
+    /// # Errors
+    /// As [`call`](Self::call).
+    pub fn info(&mut self) -> io::Result<BTreeMap<String, String>> {
+        let Resp::Bulk(text) = self.call(&["info"])? else {
+            return Err(no_reply());
+        };
+        let text = String::from_utf8_lossy(&text);
+        let fields = text.lines().filter_map(|line| line.split_once(':'));
+        Ok(fields
+            .map(|(name, value)| (name.into(), value.into()))
+            .collect())
+    }
+
+    fn reply(&mut self, depth_left: usize) -> io::Result<Resp> {
+        let mut line = String::new();
+        (&mut self.0)
+            .take(LINE_BYTES_MAX as u64)
+            .read_line(&mut line)?;
+        let whole = line
+            .strip_suffix("\r\n")
+            .and_then(|line| line.split_at_checked(1));
+        let (mark, text) = whole.ok_or_else(no_reply)?;
+        let length = text
+            .parse()
+            .ok()
+            .filter(|length| *length <= REPLY_BYTES_MAX);
+        Ok(match (mark, length) {
+            ("+", _) => Resp::Status(text.to_owned().into()),
+            ("-", _) => Resp::Error(text.to_owned()),
+            (":", _) => Resp::Integer(text.parse().map_err(|_| no_reply())?),
+            ("$", _) if text == "-1" => Resp::Nil,
+            ("*", _) if text == "-1" => Resp::NilArray,
+            ("$", Some(length)) => {
+                let mut bytes = vec![0; length + 2];
+                self.0.read_exact(&mut bytes)?;
+                bytes.truncate(length);
+                Resp::Bulk(bytes.into())
+            }
+            ("*", Some(length)) if depth_left > 0 => {
+                let items = (0..length).map(|_| self.reply(depth_left - 1));
+                Resp::Array(items.collect::<io::Result<_>>()?)
+            }
+            _ => return Err(no_reply()),
+        })
+    }
+}
+
+fn no_reply() -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, "no reply of a node came")
+}

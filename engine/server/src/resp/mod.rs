@@ -1,0 +1,18 @@
+//! Redis' serialization protocol, versions 2 and 3.
+
+mod client;
+mod reply;
+mod request;
+
+pub use client::RespClient;
+pub use reply::{Protocol, Resp};
+pub use request::RequestParser;
+
+/// A whole number as Redis writes it: no plus, no blank, no zero in front.
+pub(crate) fn whole_number(text: &[u8]) -> Option<i64> {
+    match text {
+        b"0" => Some(0),
+        [b'1'..=b'9', ..] | [b'-', b'1'..=b'9', ..] => str::from_utf8(text).ok()?.parse().ok(),
+        _ => None,
+    }
+}

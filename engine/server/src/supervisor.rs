@@ -1,0 +1,275 @@
+//! Starts a process for each node, and again whenever one ends.
+//!
+//! ```text
+//!  Down --its time has come--> Starting --its pid file is there--> Serving
+//!    ^----------------------------'---------- it has ended -----------'
+//! ```
+
+use core::time::Duration;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::io;
+use std::pin::pin;
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::time::Instant;
+
+use kvorum::{Error, NodeId, Result};
+
+use crate::cluster::{ClusterFolder, LivePlan};
+use crate::limits::LOG_BYTES_MAX;
+use crate::process::runtime;
+
+const LOOK_EVERY: Duration = Duration::from_millis(25);
+/// The first pause after a start that failed; it doubles with each further one.
+const RETRY_MIN: Duration = Duration::from_secs(1);
+const RETRY_MAX: Duration = Duration::from_secs(30);
+/// How long nodes have to end by themselves.
+const END_WITHIN: Duration = Duration::from_secs(5);
+
+/// What a supervisor tells of.
+#[derive(Debug)]
+pub enum ProcessNews {
+    /// All nodes serve, for the first time.
+    AllServe,
+    /// A node has ended for this reason, and starts again after this time; none while a fault keeps it down.
+    Ended(NodeId, String, Option<Duration>),
+    /// It serves again.
+    Back(NodeId),
+}
+
+#[derive(Debug)]
+enum ProcessPhase {
+    Down { until: Instant },
+    Starting(Child),
+    Serving(Child),
+}
+
+#[derive(Debug)]
+struct NodeProcess {
+    id: NodeId,
+    phase: ProcessPhase,
+    retry_after: Duration,
+}
+
+/// The processes of a cluster. Dropping it ends them.
+#[derive(Debug)]
+pub struct Supervisor {
+    folder: ClusterFolder,
+    plan: LivePlan,
+    restart_after: Duration,
+    processes: Vec<NodeProcess>,
+    _lock: File,
+}
+
+impl Supervisor {
+    /// Takes the folder, and founds a cluster in it where there is none.
+    ///
+    /// # Errors
+    /// [`Error::InvalidArgument`] for settings that make no sense, [`Error::Io`] for a folder that cannot be had.
+    pub fn claim(
+        folder: ClusterFolder,
+        settings: BTreeMap<String, String>,
+        restart_after: Duration,
+    ) -> Result<Self> {
+        let (plan, lock) = folder.claim(settings)?;
+        let process = |id| NodeProcess {
+            id,
+            phase: ProcessPhase::Down {
+                until: Instant::now(),
+            },
+            retry_after: RETRY_MIN,
+        };
+        Ok(Self {
+            processes: plan.nodes().map(process).collect(),
+            folder,
+            plan,
+            restart_after,
+            _lock: lock,
+        })
+    }
+
+    /// What the cluster goes by.
+    #[must_use]
+    pub fn plan(&self) -> &LivePlan {
+        &self.plan
+    }
+
+    /// Keeps the nodes running until Ctrl-C or SIGTERM. `command` is what runs [`run_node`](crate::process::run_node).
+    ///
+    /// # Errors
+    /// [`Error::Io`] when a node fails its first start.
+    pub fn run(
+        mut self,
+        command: &dyn Fn(NodeId) -> Command,
+        tell: &mut dyn FnMut(ProcessNews),
+    ) -> Result<()> {
+        runtime()?.block_on(async {
+            let mut asked_to_end = pin!(asked_to_end());
+            let (mut has_served, mut kept_down) = (false, BTreeSet::new());
+            loop {
+                tokio::select! {
+                    biased;
+                    asked = &mut asked_to_end => {
+                        return asked.map_err(|why| Error::io(format!("cannot listen for signals: {why}")));
+                    }
+                    () = tokio::time::sleep(LOOK_EVERY) => {}
+                }
+                if let Ok(faults) = self.folder.faults(&self.plan) {
+                    kept_down = faults.down;
+                }
+                for process in &mut self.processes {
+                    let news = match kept_down.contains(&process.id) {
+                        true => process.keep_down(&self.folder),
+                        false => process.keep_up(&self.folder, command, self.restart_after),
+                    };
+                    match news {
+                        Some(news) if has_served => tell(news),
+                        Some(ProcessNews::Ended(id, why, Some(_))) => {
+                            return Err(Error::io(format!("{id} does not start: {why}")));
+                        }
+                        _ => {}
+                    }
+                }
+                let serves = |process: &NodeProcess| matches!(process.phase, ProcessPhase::Serving(_));
+                if !has_served && self.processes.iter().all(serves) {
+                    has_served = true;
+                    tell(ProcessNews::AllServe);
+                }
+            }
+        })
+    }
+}
+
+impl Drop for Supervisor {
+    fn drop(&mut self) {
+        for child in self.processes.iter_mut().filter_map(NodeProcess::child) {
+            child.stdin = None;
+        }
+        let until = Instant::now() + END_WITHIN;
+        for process in &mut self.processes {
+            let runs = |child: &mut Child| matches!(child.try_wait(), Ok(None));
+            while process.child().is_some_and(runs) && Instant::now() < until {
+                std::thread::sleep(LOOK_EVERY);
+            }
+            process.keep_down(&self.folder);
+        }
+    }
+}
+
+impl NodeProcess {
+    fn child(&mut self) -> Option<&mut Child> {
+        match &mut self.phase {
+            ProcessPhase::Down { .. } => None,
+            ProcessPhase::Starting(child) | ProcessPhase::Serving(child) => Some(child),
+        }
+    }
+
+    fn keep_down(&mut self, folder: &ClusterFolder) -> Option<ProcessNews> {
+        let child = self.child()?;
+        let status = child.kill().and_then(|()| child.wait()).ok()?;
+        folder.forget_pid(self.id);
+        self.phase = ProcessPhase::Down {
+            until: Instant::now(),
+        };
+        Some(ProcessNews::Ended(self.id, status.to_string(), None))
+    }
+
+    fn keep_up(
+        &mut self,
+        folder: &ClusterFolder,
+        command: &dyn Fn(NodeId) -> Command,
+        restart_after: Duration,
+    ) -> Option<ProcessNews> {
+        let (id, now) = (self.id, Instant::now());
+        bound_log(folder, id);
+        let status = self
+            .child()
+            .and_then(|child| child.try_wait().ok().flatten());
+        let before = core::mem::replace(&mut self.phase, ProcessPhase::Down { until: now });
+        let (why, pause) = match (before, status) {
+            (ProcessPhase::Serving(_), Some(status)) => {
+                (why_ended(folder, id, status), restart_after)
+            }
+            (_, Some(status)) => (why_ended(folder, id, status), self.back_off()),
+            (ProcessPhase::Down { until }, None) if until <= now => {
+                match start(folder, id, command(id)) {
+                    Err(why) => (why.to_string(), self.back_off()),
+                    Ok(child) => {
+                        self.phase = ProcessPhase::Starting(child);
+                        return None;
+                    }
+                }
+            }
+            (ProcessPhase::Starting(child), None) if folder.pid(id).is_some() => {
+                (self.phase, self.retry_after) = (ProcessPhase::Serving(child), RETRY_MIN);
+                return Some(ProcessNews::Back(id));
+            }
+            (same, None) => {
+                self.phase = same;
+                return None;
+            }
+        };
+        folder.forget_pid(id);
+        self.phase = ProcessPhase::Down { until: now + pause };
+        Some(ProcessNews::Ended(id, why, Some(pause)))
+    }
+
+    fn back_off(&mut self) -> Duration {
+        let next = (2 * self.retry_after).min(RETRY_MAX);
+        core::mem::replace(&mut self.retry_after, next)
+    }
+}
+
+fn start(folder: &ClusterFolder, id: NodeId, mut command: Command) -> io::Result<Child> {
+    folder.forget_pid(id);
+    let log = File::options()
+        .create(true)
+        .append(true)
+        .open(folder.log(id))?;
+    // Ctrl-C is for the supervisor alone, which ends the nodes in good order.
+    #[cfg(unix)]
+    std::os::unix::process::CommandExt::process_group(&mut command, 0);
+    command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::null())
+        .stderr(log)
+        .spawn()
+}
+
+/// A node that ends by itself says why in the last line of its log.
+fn why_ended(folder: &ClusterFolder, id: NodeId, status: ExitStatus) -> String {
+    let log = fs::read_to_string(folder.log(id)).unwrap_or_default();
+    let said = log
+        .lines()
+        .last()
+        .and_then(|line| line.strip_prefix("error: "));
+    status
+        .code()
+        .and(said)
+        .map_or_else(|| status.to_string(), str::to_owned)
+}
+
+fn bound_log(folder: &ClusterFolder, id: NodeId) {
+    let log = folder.log(id);
+    if fs::metadata(&log).is_ok_and(|log| log.len() > LOG_BYTES_MAX) {
+        // What fails is tried at the next look.
+        drop(fs::copy(&log, log.with_extension("log.old")));
+        drop(File::create(&log));
+    }
+}
+
+#[cfg(unix)]
+async fn asked_to_end() -> io::Result<()> {
+    use tokio::signal::unix::{SignalKind, signal};
+
+    let mut terminated = signal(SignalKind::terminate())?;
+    tokio::select! {
+        pressed = tokio::signal::ctrl_c() => pressed,
+        _ = terminated.recv() => Ok(()),
+    }
+}
+
+#[cfg(not(unix))]
+async fn asked_to_end() -> io::Result<()> {
+    tokio::signal::ctrl_c().await
+}

@@ -1,0 +1,144 @@
+"""Servers for tests and measurements, each on a loopback address of its own, and a client that shows replies raw."""
+
+import itertools
+import os
+import signal
+import socket
+import subprocess
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parents[2]
+KVORUM = os.environ.get("KVORUM", str(ROOT / "target/release/kvorum"))
+FULL = os.environ.get("FULL") == "1"
+PORT = 7379
+# Only what is broken takes so long.
+PATIENCE_SECONDS = 90
+
+_hosts = itertools.cycle(range(2, 255))
+
+
+def own_host() -> str:
+    """An address of 127.0.0.0/8 that no other test has, so that fixed ports are free."""
+    return f"127.{os.getpid() >> 8 & 127 | 128}.{os.getpid() & 255}.{next(_hosts)}"
+
+
+def eventually(holds: Callable[[], object]) -> None:
+    until = time.monotonic() + PATIENCE_SECONDS
+    while time.monotonic() < until:
+        with suppress(OSError):
+            if holds():
+                return
+        time.sleep(0.02)
+    raise AssertionError("it never came true")
+
+
+def request(words: Sequence[object]) -> bytes:
+    parts = [str(word).encode("latin-1") for word in words]
+    return b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(part), part) for part in parts)
+
+
+class Wire:
+    """A reply keeps its mark: `+OK`, `:1`, `$milk`, `["*", ...]`; RESP2's two nulls are `_$` and `_*`."""
+
+    def __init__(self, host: str, port: int = PORT) -> None:
+        self.socket = socket.create_connection((host, port), PATIENCE_SECONDS)
+        self.input = self.socket.makefile("rb")
+
+    def __call__(self, line: str, *more: object) -> Any:
+        return self.pipeline([[*line.split(), *more]])[0]
+
+    def pipeline(self, commands: Sequence[Sequence[object]]) -> list[Any]:
+        self.socket.sendall(b"".join(map(request, commands)))
+        return [self.reply() for _ in commands]
+
+    def reply(self) -> Any:
+        line = self.input.readline().decode("latin-1")[:-2]
+        if not line:
+            raise ConnectionError("closed")
+        mark, rest = line[0], line[1:]
+        if line in ("$-1", "*-1"):
+            return "_" + mark
+        if mark == "$":
+            return mark + self.input.read(int(rest) + 2).decode("latin-1")[:-2]
+        if mark in "*~%":
+            return [mark, *(self.reply() for _ in range(int(rest) * (2 if mark == "%" else 1)))]
+        return line
+
+    def figure(self, name: str) -> int:
+        return int(self("info").split(f"\n{name}:")[1].split()[0])
+
+
+@contextmanager
+def running(command: Sequence[str], folder: Path, log: str) -> Iterator[subprocess.Popen[bytes]]:
+    with (folder / log).open("w") as out:
+        process = subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+    try:
+        yield process
+    finally:
+        process.terminate()
+        process.send_signal(signal.SIGCONT)
+        process.wait(PATIENCE_SECONDS)
+
+
+def kvorum(folder: Path, line: str) -> subprocess.CompletedProcess[str]:
+    command = [KVORUM, *line.split()]
+    return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False, timeout=PATIENCE_SECONDS)
+
+
+@dataclass
+class Served:
+    folder: Path
+    host: str
+    supervisor: subprocess.Popen[bytes]
+
+    def node(self, number: int) -> Wire:
+        return Wire(self.host, PORT + number - 1)
+
+    def said(self) -> str:
+        return (self.folder / "serve.out").read_text()
+
+    def signal(self, number: int, which: int) -> None:
+        os.kill(int((self.folder / f"kvorum-data/n{number}.pid").read_text()), which)
+
+    def fault(self, words: str) -> None:
+        ran = kvorum(self.folder, f"fault {words}")
+        assert ran.returncode == 0, ran.stderr
+
+    @contextmanager
+    def killed(self, number: int) -> Iterator[None]:
+        """kill -9. The supervisor stands still meanwhile, so the node is down for just this block."""
+        returns = self.said().count(f"n{number} is back")
+        self.supervisor.send_signal(signal.SIGSTOP)
+        self.signal(number, signal.SIGKILL)
+        yield
+        self.supervisor.send_signal(signal.SIGCONT)
+        eventually(lambda: self.said().count(f"n{number} is back") > returns)
+
+
+@contextmanager
+def serve(folder: Path, options: str = "", command: Sequence[str] = (KVORUM,)) -> Iterator[Served]:
+    """A cluster whose requests wait long, so that a busy machine fails no test."""
+    host = own_host()
+    line = f"serve --bind {host} --restart-after 100ms timeout=30s {options}"
+    with running([*command, *line.split()], folder, "serve.out") as supervisor:
+        served = Served(folder, host, supervisor)
+        eventually(lambda: "Ready." in served.said() or supervisor.poll() is not None)
+        assert supervisor.poll() is None, served.said()
+        yield served
+    for log in folder.glob("kvorum-data/*.log"):
+        assert "panicked" not in log.read_text(), log.read_text()
+
+
+@contextmanager
+def redis_server(folder: Path, options: str = "") -> Iterator[str]:
+    host = own_host()
+    with running(
+        ["redis-server", "--save", "", *f"--bind {host} --port {PORT} {options}".split()], folder, "redis.out"
+    ):
+        eventually(lambda: Wire(host)("ping") == "+PONG")
+        yield host

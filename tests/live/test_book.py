@@ -1,0 +1,40 @@
+"""What the book tells a reader to type does what it says."""
+
+import shlex
+import subprocess
+from functools import partial
+from pathlib import Path
+
+import pytest
+from servers import KVORUM, ROOT, Served, eventually, kvorum, serve
+
+
+def shows(cluster: Served, line: str) -> bool:
+    """Whether a line succeeds, and prints what its comment says."""
+    command, _, expected = line.partition("# ")
+    command = command.replace("redis-cli", f"redis-cli -h {cluster.host}").replace("kvorum", shlex.quote(KVORUM))
+    ran = subprocess.run(["bash", "-c", command], cwd=cluster.folder, capture_output=True, text=True, check=False)
+    return ran.returncode == 0 and expected in " ".join(ran.stdout.split())
+
+
+@pytest.mark.parametrize(
+    ("lesson", "options", "last"),
+    [
+        ("03-replication", "", "{}"),
+        ("04-consistency", "", "{}"),
+        ("04-consistency", "--table lww read=1", "redis-cli -p 7381 get cart # milk"),
+        ("08-anti-entropy", "", "{}\nredis-cli -p 7379 info # hints_replayed:1"),
+    ],
+)
+def test_now_for_real(tmp_path: Path, lesson: str, options: str, last: str) -> None:
+    section = (ROOT / "lessons" / lesson / "lesson.md").read_text().split("## Now for real")[1]
+    first, *lines = section.split("```")[1].splitlines()[1:]
+    assert len(lines) == 4 and options in section
+    with serve(tmp_path, f"{first.removeprefix('kvorum serve')} {options} timeout=3s") as cluster:
+        for line in [*lines[:-1], *last.format(lines[-1]).splitlines()]:
+            print(line)
+            eventually(partial(shows, cluster, line))
+
+
+def test_the_table_of_commands_is_the_printed_one(tmp_path: Path) -> None:
+    assert f"```text\n{kvorum(tmp_path, 'serve --commands').stdout}```" in (ROOT / "book/text/live.md").read_text()

@@ -1,0 +1,70 @@
+"""Programs that were written for Redis, against the built packages, across kill -9.
+
+Each of clients/ takes a host, a port, `plain` or `cluster`, and a round. It writes the orders of its round, and prints
+how many it finds of all rounds so far.
+"""
+
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from servers import FULL, KVORUM, PORT, ROOT, eventually, serve
+
+ORDERS = 100
+PACKAGES = {
+    "wheel": [sys.executable, "-m", "kvorum"],
+    "jar": ["java", "-jar", str(ROOT / "bindings/java/target/kvorum.jar")],
+    "cargo": [KVORUM],
+}
+CASES = [("wheel", "redis-py"), ("jar", "Jedis"), ("cargo", "Lettuce")]
+if FULL:
+    CASES += [("cargo", "ioredis"), ("cargo", "go-redis")]
+
+
+def run(line: str, folder: Path) -> str:
+    words = [sys.executable if word == "python" else word for word in line.split()]
+    ran = subprocess.run(words, cwd=folder, capture_output=True, text=True, check=False, timeout=600)
+    assert ran.returncode == 0, ran.stdout + ran.stderr
+    return ran.stdout
+
+
+@pytest.fixture(scope="module")
+def programs(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    folder = tmp_path_factory.mktemp("clients")
+    shutil.copytree(Path(__file__).parent / "clients", folder, dirs_exist_ok=True)
+    run("mvn -q -B -ntp dependency:copy-dependencies -DoutputDirectory=lib", folder)
+    run("javac -cp lib/* JedisOrders.java LettuceOrders.java", folder)
+    if FULL:
+        run("npm install --no-audit --no-fund", folder)
+        run("go build -o orders", folder)
+    return folder
+
+
+@pytest.mark.parametrize("mode", ["plain", "cluster"])
+@pytest.mark.parametrize(("package", "client"), CASES)
+def test_nothing_acknowledged_is_missing(tmp_path: Path, programs: Path, package: str, client: str, mode: str) -> None:
+    others = {"redis-py": "python orders.py", "ioredis": "node orders.mjs", "go-redis": "./orders"}
+    program = others.get(client, f"java -XX:TieredStopAtLevel=1 -cp .:lib/* {client}Orders")
+    with serve(tmp_path, "--nodes 3", PACKAGES[package]) as cluster:
+
+        def found(node: int, up: int, turn: int) -> int:
+            eventually(lambda: cluster.node(node).figure("members_up") == up)
+            return int(run(f"{program} {cluster.host} {PORT + node - 1} {mode} {turn}", programs))
+
+        assert found(node=1, up=3, turn=1) == ORDERS
+        with cluster.killed(1):
+            assert found(node=2, up=2, turn=2) == 2 * ORDERS
+        # Without n2 there is a majority only if n1 has really come back.
+        with cluster.killed(2):
+            assert found(node=1, up=2, turn=3) == 3 * ORDERS
+
+
+def test_the_tools_of_redis_work(tmp_path: Path) -> None:
+    with serve(tmp_path) as cluster:
+        at = f"-h {cluster.host} -p {PORT}"
+        assert run(f"redis-cli {at} -c -3 set cart milk", tmp_path) == "OK\n"
+        assert run(f"redis-cli {at} --scan", tmp_path) == "cart\n"
+        assert "MSET" in run(f"redis-benchmark {at} -n 500 -q", tmp_path)
+        assert cluster.node(1).figure("errors") == 0
