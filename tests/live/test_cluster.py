@@ -120,7 +120,7 @@ def test_a_peer_that_stands_still_costs_its_own_queue_only(tmp_path: Path) -> No
 def test_clocks_and_links_are_struck_and_top_shows_who_is_down(tmp_path: Path) -> None:
     with serve(tmp_path, "--faults") as cluster:
         one, two = cluster.node(1), cluster.node(2)
-        cluster.fault("clock n2 -30s")
+        cluster.fault("clock n2 -30s --data kvorum-data")
         assert int(two("time")[1][1:]) + 29 <= int(one("time")[1][1:])
         cluster.fault("kill n3")
         cluster.fault("slow n2 300ms")

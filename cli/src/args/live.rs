@@ -85,9 +85,16 @@ pub struct FaultArgs {
     /// Its folder.
     #[command(flatten)]
     pub folder: DataArgs,
-    /// The fault, behind all options; without one, those that hold are shown
-    #[arg(allow_hyphen_values = true, value_name = "WORD")]
-    pub words: Vec<String>,
+    /// One of those below; without one, the faults that hold are shown
+    pub fault: Option<String>,
+    /// The node that it strikes
+    pub node: Option<String>,
+    /// A second node, or a time
+    // By itself, for -30s: a list that took hyphens would take the options behind it too.
+    #[arg(allow_hyphen_values = true)]
+    pub with: Option<String>,
+    /// Further nodes
+    pub more: Vec<String>,
 }
 
 fn setting(text: &str) -> Result<(String, String), String> {

@@ -24,12 +24,8 @@ const LOOK_EVERY: Duration = Duration::from_millis(10);
 /// # Errors
 /// For words that are no fault, and where no cluster runs that takes faults.
 pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
-    // A jump such as -30s is a word, and so whatever else follows the first one.
-    if let Some(option) = args.words.iter().find(|word| word.starts_with("--")) {
-        return Err(Stop::Usage(format!(
-            "{option}: options come first, as in `kvorum fault --data FOLDER heal`"
-        )));
-    }
+    let first = [&args.fault, &args.node, &args.with].into_iter().flatten();
+    let words: Vec<&str> = first.chain(&args.more).map(String::as_str).collect();
     let (folder, plan) = running(&args.folder)?;
     if !plan.takes_faults {
         let why = "this cluster takes no faults: start it with `kvorum serve --faults`";
@@ -37,8 +33,8 @@ pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     }
     let before = folder.faults(&plan).map_err(stop)?;
     let mut faults = before.clone();
-    if !args.words.is_empty() {
-        faults.strike(&args.words.join(" "), &plan).map_err(stop)?;
+    if !words.is_empty() {
+        faults.strike(&words.join(" "), &plan).map_err(stop)?;
         folder.set_faults(&faults).map_err(stop)?;
         for node in faults.down.symmetric_difference(&before.down) {
             await_supervisor(&folder, &faults, *node)?;
