@@ -1,12 +1,9 @@
 //! Requests and their answers as a trace shows them.
 
-use crate::base::text::one_line;
 use crate::check::cas_told;
+use crate::node::contents::shown;
 use crate::node::{Answer, Request, RequestKind};
 use crate::ring::{Member, Reshape};
-
-/// How much of a key or value a trace shows, characters.
-const SHOWN_CHARS_MAX: usize = 24;
 
 /// What is asked.
 pub(super) fn asked_text(request: &Request) -> String {
@@ -60,9 +57,4 @@ pub(super) fn reshape_text(reshape: &Reshape) -> String {
         Reshape::Copies(_, copies) => format!("copies {copies}"),
         Reshape::Cancel => "cancel".to_owned(),
     }
-}
-
-/// Bytes as a trace shows them: one line, cut short.
-fn shown(bytes: &[u8]) -> String {
-    one_line(bytes, SHOWN_CHARS_MAX)
 }

@@ -13,6 +13,7 @@ use super::topology::TopologyMessage;
 use super::write::WriteMessage;
 use crate::base::id::RequestId;
 use crate::membership::Gossip;
+use crate::node::contents::{MessageContents, says, shown};
 
 /// A message between two nodes.
 ///
@@ -69,6 +70,31 @@ from_parts! {
 }
 
 impl Message {
+    pub(crate) fn contents(&self) -> MessageContents<'_> {
+        match self {
+            Self::Write(message) => message.contents(),
+            Self::Read(message) => message.contents(),
+            Self::Hint(message) => message.contents(),
+            Self::Paxos(message) => message.contents(),
+            Self::Repair(_, message) => message.contents(),
+            Self::Scan(_) => says("a range of keys, or what a node has of it"),
+            Self::Purge(_) => says("a step in agreeing that tombstones can go"),
+            Self::Stale(..) => says("this was sent in an earlier repair epoch"),
+            Self::Topology(_) => says("who the members are, and what moves"),
+            Self::Gossip(_) => says("who is alive"),
+            Self::Time(_) => says("what its clock shows"),
+            Self::Own(bytes) => says(shown(bytes)),
+        }
+    }
+
+    /// Whether it is sent also while nothing is amiss.
+    pub(crate) fn is_routine(&self) -> bool {
+        match self {
+            Self::Repair(_, message) => message.is_routine(),
+            other => matches!(other, Self::Gossip(_) | Self::Time(_)),
+        }
+    }
+
     /// One word for pictures and traces.
     #[must_use]
     pub fn label(&self) -> &'static str {

@@ -52,6 +52,7 @@
 //! tells when the node has handled what led to it.
 
 mod clock;
+pub(crate) mod contents;
 mod context;
 mod gossip;
 mod hints;

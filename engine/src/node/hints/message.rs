@@ -3,6 +3,7 @@
 use bytes::Bytes;
 
 use crate::causal::Cell;
+use crate::node::contents::{MessageContents, missed_cells, says};
 
 /// See the module.
 #[derive(Clone, Debug)]
@@ -15,6 +16,13 @@ pub enum HintMessage {
 }
 
 impl HintMessage {
+    pub(in crate::node) fn contents(&self) -> MessageContents<'_> {
+        match self {
+            Self::Replay(_, _, cells) => missed_cells(cells),
+            Self::Replayed(..) => says("the hints have arrived"),
+        }
+    }
+
     /// One word for pictures and traces.
     #[must_use]
     pub fn label(&self) -> &'static str {

@@ -5,6 +5,7 @@ use bytes::Bytes;
 use super::ballot::Ballot;
 use super::state::RegisterState;
 use crate::base::id::RequestId;
+use crate::node::contents::{CarriedState, MessageContents, named, says};
 
 /// A message about one register. What is said under a ballot is answered under it; `u64` numbers the proposer's
 /// work on the register, so that an answer finds it.
@@ -33,6 +34,34 @@ pub enum PaxosMessage {
 }
 
 impl PaxosMessage {
+    pub(in crate::node) fn contents(&self) -> MessageContents<'_> {
+        match self {
+            Self::Prepare(_, key, ballot) => {
+                says(format!("promise ballot {ballot} for {}", named(key)))
+            }
+            Self::Promised(_, ballot, _, state) => {
+                says(format!("I promise ballot {ballot}")).with(CarriedState::Register(state))
+            }
+            Self::Accept(_, key, ballot, _, state) => {
+                says(format!("accept under ballot {ballot} for {}", named(key)))
+                    .with(CarriedState::Register(state))
+            }
+            Self::Accepted(_, ballot) => says(format!("ballot {ballot} is accepted")),
+            Self::Refused(_, ballot, higher) => {
+                says(format!("not ballot {ballot}: I have promised {higher}"))
+            }
+            Self::Blank(..) => says("I have lost my disk, and know nothing of it"),
+            Self::Query(_, key) => says(format!("what have you of {}?", named(key))),
+            Self::Holds(.., state) => {
+                says("what I have accepted").with(CarriedState::Register(state))
+            }
+            Self::Erase(key, _) => says(format!("forget {}", named(key))),
+            Self::Chosen(key, ballot) => {
+                says(format!("ballot {ballot} is chosen for {}", named(key)))
+            }
+        }
+    }
+
     /// The greatest round that it names: one beyond all sense is not believed.
     #[must_use]
     pub fn round(&self) -> u64 {

@@ -6,6 +6,7 @@ use bytes::Bytes;
 
 use crate::base::id::RequestId;
 use crate::causal::Cell;
+use crate::node::contents::{CarriedState, MessageContents, missed_cell, named, says};
 
 /// How much of a cell a read wants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,6 +48,22 @@ pub enum ReadMessage {
 }
 
 impl ReadMessage {
+    pub(in crate::node) fn contents(&self) -> MessageContents<'_> {
+        match self {
+            Self::Read(_, key, ..) => says(format!("what have you of {}?", named(key))),
+            Self::Value(_, ReadReply::Cell(cell)) if cell.is_empty() => says("I have nothing"),
+            Self::Value(request, ReadReply::Cell(cell)) => {
+                says("I have").with(CarriedState::Reply(*request, cell))
+            }
+            Self::Value(_, ReadReply::Digest(hash)) => {
+                says(format!("what I have hashes to {hash:016x}"))
+            }
+            Self::Busy(_) => says("I cannot answer now"),
+            Self::Mend(_, _, key, cell) | Self::Repair(_, key, cell) => missed_cell(key, cell),
+            Self::Mended(_) => says("it is on my disk"),
+        }
+    }
+
     /// One word for pictures and traces.
     #[must_use]
     pub fn label(&self) -> &'static str {

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 
 use crate::causal::Cell;
+use crate::node::contents::{MessageContents, missed, missed_cells, says};
 use crate::node::replica::{KeyDigest, Leaves, OwnerGroup, Page, StreamWhy, TreeRow};
 
 /// One exchange of one node with a peer: unique among those that it ever began.
@@ -114,6 +115,28 @@ pub enum StreamNext {
 }
 
 impl RepairMessage {
+    pub(in crate::node) fn contents(&self) -> MessageContents<'_> {
+        match self {
+            Self::Roots { .. } => says("the roots of the trees that we share"),
+            Self::Agreed { .. } => says("our roots are equal"),
+            Self::Branches { .. } => says("the branches below the roots that differ"),
+            Self::Leaves { .. } => says("the leaves below the branches that differ"),
+            Self::Keys { keys, .. } => says(format!(
+                "my keys in the leaves that differ, with their hashes: {}",
+                keys.len()
+            )),
+            Self::More { .. } => says("send the next keys of these leaves"),
+            Self::Want(keys) => says(format!("send the keys that differ: {}", keys.len())),
+            Self::Cells(cells) => missed_cells(cells),
+            Self::StreamAsk { .. } => says("send the next page of the keys that I own"),
+            Self::StreamPage { .. } => missed("this page of keys"),
+        }
+    }
+
+    pub(in crate::node) fn is_routine(&self) -> bool {
+        matches!(self, Self::Roots { .. } | Self::Agreed { .. })
+    }
+
     /// One word for pictures and traces.
     #[must_use]
     pub fn label(&self) -> &'static str {

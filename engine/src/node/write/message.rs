@@ -5,6 +5,7 @@ use bytes::Bytes;
 use super::StampedWrite;
 use crate::base::id::RequestId;
 use crate::causal::Cell;
+use crate::node::contents::{CarriedState, MessageContents, named, says};
 use crate::node::io::Answer;
 use crate::{Error, NodeId, Result};
 
@@ -34,6 +35,31 @@ pub enum WriteMessage {
 }
 
 impl WriteMessage {
+    pub(in crate::node) fn contents(&self) -> MessageContents<'_> {
+        match self {
+            Self::Put(_, _, key, cell) => {
+                says(format!("store {}", named(key))).with(CarriedState::Cell(key, cell))
+            }
+            Self::Hold(_, _, owner, key, cell) => {
+                says(format!("keep {} as a hint for {owner}", named(key)))
+                    .with(CarriedState::Cell(key, cell))
+            }
+            Self::Ack(_) => says("it is on my disk"),
+            Self::Holding(_, owner) => says(format!("the hint for {owner} is on my disk")),
+            Self::Busy(_) => says("I cannot take it now"),
+            Self::Ask(_, key) => says(format!("will you coordinate a write of {}?", named(key))),
+            Self::Accept(..) => says("I will coordinate it"),
+            Self::Forward(_, _, write) => {
+                says(format!("coordinate this write of {}", named(&write.key)))
+            }
+            Self::Outcome(_, outcome) => match &**outcome {
+                Ok(_) => says("the write has its quorum"),
+                Err(error) => says(error.to_string()),
+            },
+            Self::Declined(_, error) => says(error.to_string()),
+        }
+    }
+
     /// One word for pictures and traces.
     #[must_use]
     pub fn label(&self) -> &'static str {
