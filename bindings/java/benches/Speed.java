@@ -29,7 +29,7 @@ import org.rocksdb.WriteOptions;
  * turns, and their medians are compared. Writes reach the system, and are not synced.
  *
  * <pre>
- * mvn -q dependency:copy -Dartifact=org.rocksdb:rocksdbjni:10.4.2 -DoutputDirectory=/tmp/peers
+ * mvn -q dependency:copy -Dartifact=org.rocksdb:rocksdbjni:10.4.2:jar:linux64 -DoutputDirectory=/tmp/peers
  * java -cp "bindings/java/target/kvorum.jar:/tmp/peers/*" bindings/java/benches/Speed.java
  * </pre>
  */
