@@ -56,6 +56,7 @@ const FILES: &[(&str, &str)] = embedded![
     "text/latency.md",
     "text/live.md",
     "text/next.md",
+    "text/plain.js",
     "text/play.md",
     "text/quiz.md",
     "text/ring.md",

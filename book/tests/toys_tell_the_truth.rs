@@ -120,3 +120,12 @@ fn what_is_past_a_limit_is_declined() {
         assert!(declined.message.contains(told), "{declined:?}");
     }
 }
+
+#[test]
+fn a_changed_past_goes_on_past_lines_whose_requests_were_never_sent() {
+    let script =
+        "at 0ms kill n1\nrun 1ms\nstart w: put a b via n1 as $c\nwait w\nput a c context=$c\nget a";
+    let steps = ask("run", &json!({ "script": script, "edited": true }))["steps"].take();
+    assert_eq!(steps.to_string().matches("not run").count(), 2);
+    assert_eq!(steps[5]["printed"], "(nothing)");
+}

@@ -25,6 +25,10 @@ pub(super) fn complete(files: &mut Files, asked: &[AskedLine]) {
         format!("kvorum.files.bank = {bank};\n").into(),
     );
     files.insert("engine.js".into(), engine_script().into());
+    files.insert(
+        "plain.js".into(),
+        "document.body.id = \"kvorum-plain\";\n".into(),
+    );
     for name in ["manifest.json", "icon.svg"] {
         files.insert(name.into(), theme_file(&format!("site/{name}")).into());
     }

@@ -53,8 +53,6 @@ use expand::Expansion;
 /// Who will show the pages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Face {
-    /// The stock `mdbook`, which brings no engine: pictures stand still.
-    Still,
     /// Files on a disk or any web server: the engine runs in the page, and answers stay in the browser.
     Plain,
     /// `kvorum learn`: the command answers, and answers go to the record.
@@ -95,8 +93,7 @@ impl KvorumPreprocessor {
         let file = source.to_string_lossy().replace('\\', "/");
         let mut text = expansion.expand(&file, &chapter.content)?;
         text.push_str(match self.face {
-            Face::Still => "",
-            Face::Plain => "\n\n<div id=\"kvorum-plain\" hidden></div>\n",
+            Face::Plain => "\n\n<script src=\"plain.js\"></script>\n",
             Face::Live => "\n\n<div id=\"kvorum-live\" hidden></div>\n",
         });
         chapter.content = text;
@@ -143,7 +140,7 @@ pub fn run_as_preprocessor(
     mut stdout: impl Write,
     args: &[String],
 ) -> Result<u8, BookError> {
-    let preprocessor = KvorumPreprocessor::new(Face::Still, Rc::default());
+    let preprocessor = KvorumPreprocessor::new(Face::Plain, Rc::default());
     match args {
         [] => {
             let (context, book) = mdbook_preprocessor::parse_input(stdin)

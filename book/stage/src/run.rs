@@ -1,7 +1,7 @@
 //! `run`: a script, filmed.
 
 use kvorum::base::stop::Stop;
-use kvorum::script::{self, Report, RunOptions, Session, Step};
+use kvorum::script::{self, Report, RunOptions, ScriptError, Session, Step};
 use serde_json::{Value, json};
 
 use crate::Declined;
@@ -31,8 +31,9 @@ pub(crate) fn run(sent: &Value, stop: &Stop) -> Result<Value, Declined> {
         );
         return Err(Declined::new(Declined::TOO_LARGE, message));
     }
-    let (mut report, scenes) = filmed(script, stop)?;
-    if sent["edited"] == true {
+    let is_edited = sent["edited"] == true;
+    let (mut report, scenes) = filmed(script, is_edited, stop)?;
+    if is_edited {
         for step in &mut report.steps {
             (step.ok, step.expected) = (true, None);
         }
@@ -48,7 +49,7 @@ pub(crate) fn run(sent: &Value, stop: &Stop) -> Result<Value, Declined> {
 }
 
 /// Runs the script line by line, because what its lines print and draw must end before it fills the memory.
-fn filmed(script: &str, stop: &Stop) -> Result<(Report, Vec<Value>), Declined> {
+fn filmed(script: &str, is_edited: bool, stop: &Stop) -> Result<(Report, Vec<Value>), Declined> {
     let script = script::check(FILE, script).map_err(Declined::impossible)?;
     let mut session = Session::filmed(&RunOptions {
         stop: stop.clone(),
@@ -57,11 +58,11 @@ fn filmed(script: &str, stop: &Stop) -> Result<(Report, Vec<Value>), Declined> {
     let (mut steps, mut scenes) = (Vec::new(), Vec::new());
     let mut shown_bytes = 0;
     for (number, line) in (1..).zip(script.lines()) {
-        let Some(step) = session
-            .execute(FILE, number, line)
-            .map_err(Declined::impossible)?
-        else {
-            continue;
+        let step = match session.execute(FILE, number, line) {
+            Ok(Some(step)) => step,
+            Ok(None) => continue,
+            Err(wrong) if is_edited => not_run(line, wrong),
+            Err(wrong) => return Err(Declined::impossible(wrong)),
         };
         if let Some(ended) = session.take_replaced().as_ref().and_then(scene) {
             shown_bytes += ended.to_string().len();
@@ -80,6 +81,20 @@ fn filmed(script: &str, stop: &Stop) -> Result<(Report, Vec<Value>), Declined> {
     let cluster = session.into_cluster()?;
     scenes.extend(scene(&cluster));
     Ok((Report { steps, cluster }, scenes))
+}
+
+/// A line that builds on a request which was never sent, as one to a node that the reader has killed.
+fn not_run(line: &str, wrong: ScriptError) -> Step {
+    Step {
+        line: wrong.line,
+        source: line.trim().to_owned(),
+        label: None,
+        printed: "not run: it builds on a request that was not sent".to_owned(),
+        expected: None,
+        ok: true,
+        detail: Some(wrong.message),
+        picture: None,
+    }
 }
 
 fn told(step: &Step) -> Value {

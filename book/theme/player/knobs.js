@@ -35,6 +35,12 @@
     return line.replace(named.test(line) ? named : /(?= +#| *$)/, ` ${name}=${value}`);
   };
 
+  // No level may ask for more copies than there are; a cluster that names none asks for two.
+  const withinCopies = (line, copies) => {
+    if (copies === "1" && CLUSTER.test(line)) return withSetting(withSetting(line, "read", 1), "write", 1);
+    return line.replace(/(?<= (?:read|write)=)\d+/g, (level) => Math.min(level, copies));
+  };
+
   /** @param {Ran} ran */
   const ofSettings = (ran, lines) => {
     const [{ settings }, clusters] = [ran.scenes[0], lines.filter((line) => CLUSTER.test(line))];
@@ -51,12 +57,10 @@
       .filter(([name]) => matters(name))
       .filter(([name, , , isUsual]) => isShared(name) && clusters.some((line) => isUsual || line.includes(` ${name}=`)))
       .map(([name, label, values]) => {
-        const set = (line, value) => {
-          const tooHigh =
-            name === "replication" ? ["read", "write"].filter((level) => Number(settings[level]) > value) : [];
-          return [name, ...tooHigh].reduce((line, name) => withSetting(line, name, value), line);
+        const turn = (value) => {
+          const turned = lines.map((line) => (CLUSTER.test(line) ? withSetting(line, name, value) : line));
+          return name === "replication" ? turned.map((line) => withinCopies(line, value)) : turned;
         };
-        const turn = (value) => lines.map((line) => (CLUSTER.test(line) ? set(line, value) : line));
         return { id: name, label, values, value: settings[name], turn };
       });
   };
@@ -98,7 +102,9 @@
           (made.size > OPEN_MAX ? rest : first).append(made.get(id).box);
         }
         const { set, usual } = made.get(id);
-        set(among(values, ["read", "write"].includes(id) ? value : usual), value, (to) => turned(turn(to).join("\n")));
+        set(among(values, /^([RW]$|read,|write,)/.test(label) ? value : usual), value, (to) =>
+          turned(turn(to).join("\n")),
+        );
       }
       more.hidden = made.size <= OPEN_MAX;
     };
