@@ -1,8 +1,9 @@
 //! Where the record's file is, and who may move it away.
 //!
 //! A damaged record is set aside while other processes may have it open. SQLite's locks do not help there: they go
-//! with the file that is moved. So whoever writes and whoever moves meet at a lock on the folder, and a writer
-//! looks first whether the file that it has open is still the one at this path.
+//! with the file that is moved. And it finds a journal by its name: even to read the moved file would play the next record's
+//! journal into it, and delete that. So whoever uses a record and whoever moves it meet at a lock on the folder, and
+//! the former looks first whether the file that it has open is still the one at this path.
 
 use std::cell::Cell;
 use std::env;
@@ -47,8 +48,8 @@ pub(super) struct Home {
 /// What somebody holds the folder for.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum LockPurpose {
-    /// To write to the record; others may, too.
-    Write,
+    /// To open, read or write the record; others may, too.
+    Use,
     /// To move it, alone.
     Move,
 }
@@ -84,7 +85,7 @@ impl Home {
         };
         for _ in 0..LOCK_WAIT.as_millis() / LOCK_PAUSE.as_millis() {
             let tried = match purpose {
-                LockPurpose::Write => folder.try_lock_shared(),
+                LockPurpose::Use => folder.try_lock_shared(),
                 LockPurpose::Move => folder.try_lock(),
             };
             match tried {
@@ -102,6 +103,13 @@ impl Home {
     /// Whether another file, or none, is at the path by now.
     pub(super) fn is_left(&self) -> bool {
         identity(&self.path) != self.file.get()
+    }
+
+    /// Whether there was a file, and another has its place.
+    pub(super) fn is_replaced(&self) -> bool {
+        identity(&self.path)
+            .zip(self.file.get())
+            .is_some_and(|(now, then)| now != then)
     }
 
     /// Takes the file that is at the path for the one that is open.

@@ -53,7 +53,7 @@ pub struct Record {
     home: Home,
     lacks_log: bool,
     /// What is open instead of a file that may not be written; it goes with this value.
-    _copy: Option<TempDir>,
+    copy: Option<TempDir>,
 }
 
 impl Record {
@@ -62,7 +62,10 @@ impl Record {
     /// # Errors
     /// Any [`RecordError`]. A file that is damaged, foreign or from a later release is left as it is.
     pub fn open(path: &Path) -> Result<Self, RecordError> {
-        let record = Self::look(&home::resolved(path))?;
+        let path = home::resolved(path);
+        let home = Home::of(&path);
+        let _held = home.hold(LockPurpose::Use)?;
+        let record = Self::look(&path)?;
         record.try_to_write()?;
         Ok(record)
     }
@@ -84,7 +87,7 @@ impl Record {
             path: path.to_path_buf(),
             home: Home::of(path),
             lacks_log: false,
-            _copy: None,
+            copy: None,
         }
     }
 
@@ -107,7 +110,7 @@ impl Record {
     /// [`RecordError::Damaged`] for the first thing that is not as it must be.
     pub fn check(&self) -> Result<(), RecordError> {
         let check = "PRAGMA integrity_check(1)";
-        inspect::check_pages(&self.connection.borrow(), &self.path, check)
+        self.read(|connection| inspect::check_pages(connection, &self.path, check))
     }
 
     /// Keeps one answer. When this returns, the answer is on the disk: neither a kill nor a power cut
@@ -131,14 +134,9 @@ impl Record {
         &self,
         deed: impl FnOnce(&Connection) -> Result<T, RecordError>,
     ) -> Result<T, RecordError> {
-        let _held = self.home.hold(LockPurpose::Write)?;
+        let _held = self.home.hold(LockPurpose::Use)?;
         if self.home.is_left() {
-            let next = Self::look(&self.path)?;
-            // A log of the same name is no longer that of the file that is closed here.
-            inspect::keep_log(&self.connection.borrow(), true)
-                .map_err(|source| self.failed(source))?;
-            self.connection.swap(&next.connection);
-            self.home.settle();
+            self.follow()?;
         }
         let connection = self.connection.borrow();
         join_log(&connection).map_err(|source| self.failed(source))?;
@@ -147,6 +145,32 @@ impl Record {
         let done = deed(&transaction)?;
         transaction.commit().map_err(|source| self.failed(source))?;
         Ok(done)
+    }
+
+    /// Reads the file that is at the record's path or, while there is none, the one that was.
+    fn read<T>(
+        &self,
+        look: impl FnOnce(&Connection) -> Result<T, RecordError>,
+    ) -> Result<T, RecordError> {
+        // Nobody moves a copy, and a write holds the folder already.
+        if self.copy.is_some() || !self.connection.borrow().is_autocommit() {
+            return look(&self.connection.borrow());
+        }
+        let _held = self.home.hold(LockPurpose::Use)?;
+        if self.home.is_replaced() {
+            self.follow()?;
+        }
+        look(&self.connection.borrow())
+    }
+
+    /// Opens what is at the record's path now.
+    fn follow(&self) -> Result<(), RecordError> {
+        let next = Self::look(&self.path)?;
+        // A log of the same name is no longer that of the file that is closed here.
+        inspect::keep_log(&self.connection.borrow(), true).map_err(|source| self.failed(source))?;
+        self.connection.swap(&next.connection);
+        self.home.settle();
+        Ok(())
     }
 
     /// Begins to write, and leaves it: so that who may not write learns it before the first answer.

@@ -226,11 +226,12 @@ impl Record {
         parameters: &[(&str, &dyn rusqlite::ToSql)],
         read: impl FnMut(&Row<'_>) -> rusqlite::Result<T>,
     ) -> Result<Vec<T>, RecordError> {
-        self.connection
-            .borrow()
-            .prepare_cached(sql)
-            .and_then(|mut select| select.query_map(parameters, read)?.collect())
-            .map_err(|source| self.failed(source))
+        self.read(|connection| {
+            connection
+                .prepare_cached(sql)
+                .and_then(|mut select| select.query_map(parameters, read)?.collect())
+                .map_err(|source| self.failed(source))
+        })
     }
 }
 

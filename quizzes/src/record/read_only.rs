@@ -7,6 +7,7 @@ use std::path::Path;
 use rusqlite::Connection;
 use tempfile::TempDir;
 
+use super::home::{Home, LockPurpose};
 use super::inspect::{COMPANIONS, beside};
 use super::{Record, RecordError, home, migrate};
 
@@ -21,6 +22,8 @@ impl Record {
     /// Any [`RecordError`].
     pub fn open_to_read(path: &Path) -> Result<Self, RecordError> {
         let path = home::resolved(path);
+        let home = Home::of(&path);
+        let _held = home.hold(LockPurpose::Use)?;
         if matches!(path.try_exists(), Ok(false)) {
             return stand_in(&path);
         }
@@ -57,7 +60,7 @@ fn copied(path: &Path) -> Result<Record, RecordError> {
         .pragma_update(None, "query_only", true);
     read_only.map_err(fail)?;
     Ok(Record {
-        _copy: Some(folder),
+        copy: Some(folder),
         lacks_log: opened.lacks_log,
         ..Record::of(opened.connection.into_inner(), path)
     })

@@ -176,6 +176,37 @@ fn an_answer_given_while_the_record_is_set_aside_goes_into_the_next_one() {
     assert_eq!(times(&open), [101, 102, 103]);
 }
 
+/// SQLite finds a journal by its name, and would take that of the next record for a leftover of the one that it has open.
+#[test]
+fn who_reads_a_record_that_was_set_aside_leaves_the_next_one_s_journal_alone() {
+    let folder = TempDir::new().unwrap();
+    let path = written(&folder, 3);
+    let open = Record::open(&path).unwrap();
+    fs::rename(&path, folder.path().join("aside")).unwrap();
+    Record::open(&path).unwrap().append(&attempt(7)).unwrap();
+    let writer = rusqlite::Connection::open(&path).unwrap();
+    // Without syncs a journal is whole from its first byte on, as it is otherwise during a commit.
+    let begun = "PRAGMA synchronous = off; BEGIN; CREATE TABLE other (one)";
+    writer.execute_batch(begun).unwrap();
+    let count = open.count();
+    writer.execute_batch("COMMIT").unwrap();
+    assert_eq!(count.unwrap(), 1);
+}
+
+#[test]
+fn no_record_is_opened_while_it_is_being_set_aside() {
+    let folder = TempDir::new().unwrap();
+    let path = written(&folder, 3);
+    let mover = fs::OpenOptions::new()
+        .read(true)
+        .open(folder.path())
+        .unwrap();
+    mover.lock().unwrap();
+    for opened in [Record::open(&path), Record::open_to_read(&path)] {
+        assert!(matches!(opened, Err(RecordError::Locked { .. })));
+    }
+}
+
 #[test]
 fn an_emptied_record_does_not_take_its_log_along() {
     let folder = TempDir::new().unwrap();
