@@ -52,6 +52,8 @@ pub(super) enum LockPurpose {
     Use,
     /// To move it, alone.
     Move,
+    /// To read a record that was moved away, alone: so that nobody makes the next one, and its journal, meanwhile.
+    ReadMoved,
 }
 
 /// The folder, held until this is dropped.
@@ -86,7 +88,7 @@ impl Home {
         for _ in 0..LOCK_WAIT.as_millis() / LOCK_PAUSE.as_millis() {
             let tried = match purpose {
                 LockPurpose::Use => folder.try_lock_shared(),
-                LockPurpose::Move => folder.try_lock(),
+                LockPurpose::Move | LockPurpose::ReadMoved => folder.try_lock(),
             };
             match tried {
                 Ok(()) => return Ok(FolderLock(Some(folder))),
@@ -103,6 +105,11 @@ impl Home {
     /// Whether another file, or none, is at the path by now.
     pub(super) fn is_left(&self) -> bool {
         identity(&self.path) != self.file.get()
+    }
+
+    /// Whether there was a file, and none has its place.
+    pub(super) fn is_vacant(&self) -> bool {
+        self.file.get().is_some() && identity(&self.path).is_none()
     }
 
     /// Whether there was a file, and another has its place.

@@ -156,7 +156,11 @@ impl Record {
         if self.copy.is_some() || !self.connection.borrow().is_autocommit() {
             return look(&self.connection.borrow());
         }
-        let _held = self.home.hold(LockPurpose::Use)?;
+        let mut _held = self.home.hold(LockPurpose::Use)?;
+        if self.home.is_vacant() {
+            drop(_held);
+            _held = self.home.hold(LockPurpose::ReadMoved)?;
+        }
         if self.home.is_replaced() {
             self.follow()?;
         }

@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
+use std::thread;
+use std::time::Duration;
 
 use kvorum_quiz::{Attempt, AttemptFilter, AttemptKind, Record, RecordError};
 use proptest::prelude::*;
@@ -191,6 +193,37 @@ fn who_reads_a_record_that_was_set_aside_leaves_the_next_one_s_journal_alone() {
     let count = open.count();
     writer.execute_batch("COMMIT").unwrap();
     assert_eq!(count.unwrap(), 1);
+}
+
+/// The read begins while no file is at the path, and looks for a journal when the next record may be there.
+#[cfg(unix)]
+#[test]
+fn a_record_made_while_the_one_set_aside_is_read_keeps_its_journal() {
+    let folder = TempDir::new().unwrap();
+    let path = written(&folder, 3);
+    let open = Record::open(&path).unwrap();
+    // With it, the reader waits inside SQLite, just before it looks for a journal.
+    let obstacle = rusqlite::Connection::open(&path).unwrap();
+    obstacle.execute_batch("BEGIN EXCLUSIVE").unwrap();
+    fs::rename(&path, folder.path().join("aside")).unwrap();
+    let head_start = Duration::from_millis(300);
+    thread::scope(|scope| {
+        let reader = scope.spawn(move || open.count());
+        thread::sleep(head_start);
+        let writer = scope.spawn(|| {
+            Record::open(&path).unwrap();
+            let writer = rusqlite::Connection::open(&path).unwrap();
+            let begun = "PRAGMA synchronous = off; BEGIN; CREATE TABLE other (one)";
+            writer.execute_batch(begun).unwrap();
+            writer
+        });
+        thread::sleep(head_start * 3);
+        drop(obstacle);
+        let (count, writer) = (reader.join().unwrap(), writer.join().unwrap());
+        writer.execute_batch("COMMIT").unwrap();
+        // On a busy machine the reader may come second, and then reads the next record.
+        assert!(matches!(count, Ok(3 | 0)), "{count:?}");
+    });
 }
 
 #[test]
