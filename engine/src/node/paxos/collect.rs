@@ -20,7 +20,7 @@ use super::ballot::Ballot;
 use super::state::RegisterState;
 use super::{PaxosMessage, RegisterProposer, RegisterStep};
 use crate::base::codec::{Reader, put_varint};
-use crate::base::id::{Nodes, RequestId};
+use crate::base::id::Nodes;
 use crate::base::limits::{
     COLLECTED_AT_ONCE, IDEMPOTENCY_WINDOW_MS, REGISTER_OPS_REMEMBERED, REGISTERS_LOOKED_AT,
 };
@@ -145,11 +145,5 @@ impl RegisterProposer {
         for node in owners {
             self.say(cx, *node, PaxosMessage::Erase(key.clone(), ballot));
         }
-    }
-
-    /// A number that no client's request has.
-    pub(super) fn own_request(&mut self) -> RequestId {
-        self.own_requests += 1;
-        RequestId((u64::MAX >> 1) + self.own_requests)
     }
 }

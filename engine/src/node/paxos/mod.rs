@@ -37,6 +37,8 @@ mod proposer;
 mod request;
 mod serial;
 mod state;
+#[cfg(test)]
+mod tests;
 
 use core::time::Duration;
 

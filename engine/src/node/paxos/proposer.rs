@@ -276,14 +276,10 @@ impl RegisterProposer {
     /// A ballot beyond all that this node knows.
     fn fresh_ballot(&mut self, cx: &mut NodeContext) -> Ballot {
         self.round = self.round.saturating_add(1);
-        let life = match cx.settings.has(Mutant::ReuseBallot) {
-            true => 0,
-            false => cx.actor.incarnation,
-        };
         Ballot {
             round: self.round,
             node: cx.id.0,
-            life,
+            life: ballot_life(cx),
         }
     }
 
@@ -399,5 +395,13 @@ impl RegisterProposer {
             }
             self.prepare(cx, number);
         }
+    }
+}
+
+/// The life that this node's ballots bear.
+fn ballot_life(cx: &NodeContext) -> u32 {
+    match cx.settings.has(Mutant::ReuseBallot) {
+        true => 0,
+        false => cx.actor.incarnation,
     }
 }

@@ -83,7 +83,7 @@ impl RegisterProposer {
         row: (RequestId, usize),
         deadline: (Mono, Duration),
     ) {
-        let id = self.own_request();
+        let id = self.own_request(cx);
         let timer = cx.arm(deadline.0, RegisterAlarm::Deadline(id));
         let serial = RegisterRequest {
             scans: Some(row),
@@ -95,7 +95,7 @@ impl RegisterProposer {
 
     /// Begins to forget a register.
     pub(super) fn start_collection(&mut self, cx: &mut NodeContext, key: &Bytes) {
-        let id = self.own_request();
+        let id = self.own_request(cx);
         let until = cx.now.mono.after(COLLECTED_WITHIN);
         let timer = cx.arm(until, RegisterAlarm::Deadline(id));
         let span = (until, COLLECTED_WITHIN);
@@ -110,6 +110,15 @@ impl RegisterProposer {
             cx.cancel(serial.timer);
             self.leave_work(cx, id, &serial.key);
         }
+    }
+
+    /// A number that no client's request has, and none of an earlier life: what an acceptor answers to a read bears
+    /// nothing else, and a late answer tells of a time before this read began.
+    fn own_request(&mut self, cx: &NodeContext) -> RequestId {
+        self.own_requests += 1;
+        let number = (u64::from(cx.actor.incarnation) << 40).wrapping_add(self.own_requests);
+        // The last quarter of all numbers is the topology's.
+        RequestId(1 << 63 | number & u64::MAX >> 2)
     }
 
     fn new_operation(&mut self, cx: &mut NodeContext) -> OperationId {

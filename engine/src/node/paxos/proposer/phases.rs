@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use smallvec::SmallVec;
 
-use super::{Prepared, ProposalPhase, RegisterProposer};
+use super::{Prepared, ProposalPhase, RegisterProposer, ballot_life};
 use crate::NodeId;
 use crate::base::id::Nodes;
 use crate::base::mutant::Mutant;
@@ -110,7 +110,9 @@ impl RegisterProposer {
         let Some(work) = self.work.get_mut(&number) else {
             return;
         };
-        if !work.acceptors.one_lost || !work.acceptors.contains(from) {
+        // It counts for every round of the work, whose number an earlier life has used, too.
+        let late = under.life != ballot_life(cx);
+        if late || !work.acceptors.one_lost || !work.acceptors.contains(from) {
             return;
         }
         if !work.blanks.contains(&from) {

@@ -1,0 +1,109 @@
+//! What acceptors answer to an earlier life of a proposer.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::{Acceptor, Ballot, PaxosMessage, RegisterState};
+use crate::base::id::RequestId;
+use crate::node::scan::ScanRow;
+use crate::node::tests::fixture::{Heard, KEY, One, request, settings};
+use crate::node::{
+    Level, Message, Policy, Request, RequestKind, ScanMessage, Settings, Table, Tables,
+};
+
+fn registers() -> Settings {
+    let table = Table {
+        policy: Policy::Cas,
+        ..settings().tables.of(&KEY).clone()
+    };
+    Settings {
+        tables: Arc::new(Tables::new(table)),
+        ..settings()
+    }
+}
+
+/// An acceptor that has taken the value in this round of n1.
+fn holding(round: u64, value: &'static str) -> Acceptor {
+    let ballot = Ballot {
+        round,
+        node: 1,
+        life: 1,
+    };
+    let state = RegisterState {
+        value: Some(Bytes::from_static(value.as_bytes())),
+        version: round,
+        ..RegisterState::default()
+    };
+    Acceptor {
+        promised: ballot,
+        accepted: ballot,
+        chosen: Ballot::NONE,
+        state,
+    }
+}
+
+/// Scans, and finds that the owners of [`KEY`] differ: the read that is to settle it.
+fn scan(one: &mut One, id: u64) -> RequestId {
+    let scan = Request {
+        level: Level::Serial,
+        ..request(RequestKind::Scan { to: None, limit: 9 })
+    };
+    one.ask(id, scan);
+    one.run_disk();
+    let mut part = |from: u32| {
+        let row = ScanRow::Register(Box::new(holding(from.into(), "tea")));
+        let part = ScanMessage::Part(RequestId(id), (vec![(KEY, row)], None));
+        one.peer(from, part.into())
+    };
+    match [1, 2, 3].map(&mut part)[2].to(1) {
+        Message::Paxos(PaxosMessage::Query(read, _)) => *read,
+        other => panic!("{other:?}"),
+    }
+}
+
+/// Two of the three owners answer a read alike.
+fn majority_holds(one: &mut One, read: RequestId, held: &Acceptor) -> Heard {
+    let state = Box::new(held.state.clone());
+    let holds = PaxosMessage::Holds(read, held.accepted, held.chosen, state);
+    one.peer(1, holds.clone().into());
+    one.peer(2, holds.into())
+}
+
+#[test]
+fn a_late_answer_to_an_earlier_life_puts_nothing_into_a_scan() {
+    let mut one = One::with(4, registers());
+    let earlier = scan(&mut one, 1);
+    let mut one = one.restart();
+    let read = scan(&mut one, 2);
+    let heard = majority_holds(&mut one, earlier, &holding(1, "stale"));
+    assert_eq!(heard.reply(2), None);
+    let heard = majority_holds(&mut one, read, &holding(3, "tea"));
+    let rows = heard.answer(2).page.unwrap().rows;
+    assert_eq!(rows, [(KEY, vec![Bytes::from_static(b"tea")])]);
+}
+
+#[test]
+fn who_told_an_earlier_life_of_a_lost_disk_is_waited_for_in_this_one() {
+    // On a blank disk it proposes to be taken in again: its first work, under its first ballot.
+    let mut one = One::boot(1, settings(), 3, |_| {});
+    let first_of = |life| Ballot {
+        round: 1,
+        node: 1,
+        life,
+    };
+    for from in [4, 5] {
+        one.peer(from, PaxosMessage::Blank(0, first_of(2)).into());
+    }
+    for from in [2, 3] {
+        let promised = PaxosMessage::Promised(0, first_of(3), Ballot::NONE, Box::default());
+        let heard = one.peer(from, promised.into());
+        assert!(
+            heard.is_empty(),
+            "n4 and n5 may have voted since: {heard:?}"
+        );
+    }
+    one.peer(4, PaxosMessage::Blank(0, first_of(3)).into());
+    let heard = one.peer(5, PaxosMessage::Blank(0, first_of(3)).into());
+    assert_eq!(heard.to(2).label(), "accept");
+}
