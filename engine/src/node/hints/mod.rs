@@ -67,6 +67,8 @@ pub(super) enum HintStep {
     Next(NodeId),
     /// Hints for a target are forgotten.
     Drop(NodeId),
+    /// A whole batch is forgotten unsent, and more hints wait.
+    Skip(NodeId),
     /// A batch of a peer is taken in, but for these places.
     Take(NodeId, u64, Vec<usize>),
 }
@@ -219,6 +221,11 @@ impl HintQueues {
                     self.on_unreadable(cx, target, &error);
                 }
             }
+            // Not before it is gone: a disk that refuses to drop it would give the same batch again.
+            HintStep::Skip(target) => match result.done() {
+                Ok(()) => self.replay_to(cx, target),
+                Err(error) => self.on_unreadable(cx, target, &error),
+            },
             HintStep::Take(peer, batch, refused) => match result.merged() {
                 Ok(_) => cx.send(peer, HintMessage::Replayed(batch, refused)),
                 Err(error) => cx.note_disk(&error),

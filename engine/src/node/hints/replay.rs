@@ -80,7 +80,7 @@ impl HintQueues {
                 "dropped {} hints for {target}: older than the window",
                 old.len()
             ));
-            self.forget(cx, target, &sizes(&old));
+            self.forget(cx, target, &sizes(&old), good.is_empty());
         }
         let good = self.keep_for_owners(cx, target, good);
         let bytes: u64 = good.iter().map(|hint| hint.bytes).sum();
@@ -132,7 +132,7 @@ impl HintQueues {
                 }
             }
         }
-        self.forget(cx, target, &gone);
+        self.forget(cx, target, &gone, good.is_empty());
         good
     }
 
@@ -161,7 +161,7 @@ impl HintQueues {
         cx.cancel(done.timer);
         cx.stats.hints_replayed += taken.len() as u64;
         self.delivered(target, &taken);
-        self.forget(cx, target, &taken);
+        self.forget(cx, target, &taken, false);
         self.replay_to(cx, target);
     }
 
@@ -170,23 +170,24 @@ impl HintQueues {
         self.store.delivered(target, &numbers);
     }
 
-    fn forget(&mut self, cx: &mut NodeContext, target: NodeId, hints: &[(u64, u64)]) {
+    /// `skips` where nothing of the batch is sent: no acknowledgement will bring the next one, so the disk's answer does.
+    fn forget(&mut self, cx: &mut NodeContext, target: NodeId, hints: &[(u64, u64)], skips: bool) {
         if hints.is_empty() {
             return;
         }
+        let mut step = HintStep::Drop(target);
         if let Some(queue) = self.queues.get_mut(&target) {
             let bytes: u64 = hints.iter().map(|(_, bytes)| bytes).sum();
             queue.count = queue.count.saturating_sub(hints.len() as u64);
             queue.bytes = queue.bytes.saturating_sub(bytes);
             if queue.count == 0 {
                 queue.first_at = None;
+            } else if skips {
+                step = HintStep::Skip(target);
             }
         }
         let numbers = hints.iter().map(|(number, _)| *number).collect();
-        cx.store(
-            StoreOp::DropHints { target, numbers },
-            HintStep::Drop(target),
-        );
+        cx.store(StoreOp::DropHints { target, numbers }, step);
     }
 }
 

@@ -275,6 +275,41 @@ fn hints_past_the_window_are_dropped_and_counted() {
     );
 }
 
+/// The target is back, and three batches that are too old lie before a hint that has a second left.
+fn behind_old_batches() -> One {
+    let settings = Settings {
+        hint_window: Duration::from_secs(10),
+        ..settings()
+    };
+    let mut one = One::with(4, settings);
+    one.sees(TARGET, Liveness::Dead);
+    for id in 1..=3 {
+        keep(&mut one, id, &vec![b'x'; HINT_BATCH_BYTES]);
+    }
+    one.pass(2_000);
+    keep(&mut one, 4, b"milk");
+    one.pass(8_000);
+    one.sees(TARGET, Liveness::Alive);
+    one
+}
+
+#[test]
+fn a_hint_does_not_grow_old_behind_batches_that_are() {
+    let mut one = behind_old_batches();
+    let (_, values) = replayed(&mut one).expect("it reads on at once");
+    assert_eq!(values, ["milk"]);
+    assert_eq!(one.node.stats().hints_dropped, 3);
+}
+
+#[test]
+fn an_old_batch_that_the_disk_does_not_drop_waits_for_the_next_look() {
+    let mut one = behind_old_batches();
+    one.pass(1_000);
+    one.run_one();
+    one.disk_fails(full());
+    assert!(one.waiting.is_empty());
+}
+
 #[test]
 fn hints_past_the_limit_are_dropped_and_counted() {
     let mut one = One::new(1);
