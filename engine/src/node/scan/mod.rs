@@ -7,10 +7,13 @@
 //! ```
 //!
 //! A page goes up to the last key that every answer covers, so that no key at its edge is missed or comes twice;
-//! the next one begins at the first key after it. Each key is merged from as many of its owners as a read would
+//! the next one begins at the first key after it. It ends earlier where it has its keys, or [`SCAN_BYTES_MAX`] of keys and
+//! values; a row that is larger goes alone. Each key is merged from as many of its owners as a read would
 //! ask. Registers are agreed on instead: see [`paxos`](super::paxos).
 
 mod message;
+#[cfg(test)]
+mod tests;
 
 use core::ops::Bound;
 use core::time::Duration;
@@ -267,12 +270,12 @@ impl PendingScan {
                 }
             }
         }
-        let beyond = merged.keys().nth(self.limit).cloned();
+        let mut beyond = merged.keys().nth(self.limit).cloned();
         let mut page = Page {
             rows: Vec::new(),
             after: covered,
         };
-        let (mut last, mut unread) = (None, Vec::new());
+        let (mut last, mut unread, mut bytes) = (None, Vec::new(), 0);
         for (key, merged) in merged.into_iter().take(self.limit) {
             let owners = cx.owners(&key);
             let answered = owners.iter().filter(|owner| came.contains(owner)).count();
@@ -284,21 +287,22 @@ impl PendingScan {
                     ),
                 });
             }
-            last = Some(key.clone());
-            let values = match merged.registers.is_empty() {
-                true => cx.shown(&key, &merged.cell)?,
-                false => match agreed_value(cx, &key, &merged.registers, &came) {
-                    Some(value) => value.into_iter().collect(),
-                    None => {
-                        unread.push(page.rows.len());
-                        page.rows.push((key, Vec::new()));
-                        continue;
-                    }
-                },
-            };
-            if !values.is_empty() {
-                page.rows.push((key, values));
+            let values = merged.values(cx, &key, &came)?;
+            if values.as_ref().is_some_and(Vec::is_empty) {
+                last = Some(key);
+                continue;
             }
+            let shown = |values: &Vec<Bytes>| values.iter().map(Bytes::len).sum();
+            bytes += key.len() + values.as_ref().map_or_else(|| merged.longest(), shown);
+            if bytes > SCAN_BYTES_MAX && !page.rows.is_empty() {
+                beyond = Some(key);
+                break;
+            }
+            last = Some(key.clone());
+            if values.is_none() {
+                unread.push(page.rows.len());
+            }
+            page.rows.push((key, values.unwrap_or_default()));
         }
         if let Some(beyond) = beyond {
             page.after = match cx.settings.has(Mutant::ScanGap) {
@@ -315,6 +319,24 @@ impl PendingScan {
 struct ScannedKey {
     cell: Cell,
     registers: Vec<(NodeId, Box<Acceptor>)>,
+}
+
+impl ScannedKey {
+    /// What a client is shown; none of a register on which the nodes that `came` have not agreed.
+    fn values(&self, cx: &NodeContext, key: &[u8], came: &[NodeId]) -> Result<Option<Vec<Bytes>>> {
+        if self.registers.is_empty() {
+            return cx.shown(key, &self.cell).map(Some);
+        }
+        let agreed = agreed_value(cx, key, &self.registers, came);
+        Ok(agreed.map(|value| value.into_iter().collect()))
+    }
+
+    /// The room that such a register needs, bytes: any of the values may turn out to be the chosen one.
+    fn longest(&self) -> usize {
+        let states = self.registers.iter().map(|(_, acceptor)| &acceptor.state);
+        let values = states.filter_map(|state| state.value.as_ref());
+        values.map(Bytes::len).max().unwrap_or(0)
+    }
 }
 
 /// A peer asks for this node's part of a page.

@@ -1,0 +1,93 @@
+//! Where a merged page ends, when each node's part is within its bound and their sum is not.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::{ScanMessage, ScanRow};
+use crate::base::id::RequestId;
+use crate::base::limits::{SCAN_BYTES_MAX, VALUE_BYTES_MAX};
+use crate::causal::KeepSiblings;
+use crate::node::replica::tests::fixture::{cell, key};
+use crate::node::tests::fixture::{Heard, KEY, One, request, settings};
+use crate::node::{
+    Acceptor, Ballot, Level, Page, Policy, Request, RequestKind, Settings, Table, Tables,
+};
+
+/// n1, which holds nothing, scans; each of the others tells the rows that are its own by `rows`.
+fn scanned(mut one: One, level: Level, rows: impl Fn(u32) -> Vec<(Bytes, ScanRow)>) -> Heard {
+    let scan = Request {
+        key: key(0),
+        level,
+        ..request(RequestKind::Scan {
+            to: None,
+            limit: 100,
+        })
+    };
+    one.ask(1, scan);
+    let mut heard = Vec::new();
+    for from in 2..=5 {
+        let part = ScanMessage::Part(RequestId(1), (rows(from), None));
+        heard.extend(one.peer(from, part.into()).0);
+    }
+    Heard(heard)
+}
+
+/// Twelve keys, three of them for each of n2 to n5.
+fn three_of(node: u32, row: &ScanRow) -> Vec<(Bytes, ScanRow)> {
+    let numbers = (u64::from(node) - 2..12).step_by(4);
+    numbers.map(|number| (key(number), row.clone())).collect()
+}
+
+fn keys(page: &Page) -> Vec<Bytes> {
+    page.rows.iter().map(|(key, _)| key.clone()).collect()
+}
+
+#[test]
+fn a_page_ends_where_it_has_its_bytes_and_the_next_begins_there() {
+    let row = ScanRow::Cell(cell(2, Some(&vec![b'x'; VALUE_BYTES_MAX])));
+    let heard = scanned(One::new(1), Level::Count(2), |node| three_of(node, &row));
+    let page = heard.answer(1).page.unwrap();
+    assert_eq!(keys(&page), [0, 1, 2].map(key), "with a fourth it is over");
+    assert_eq!(page.after, Some(key(2)));
+}
+
+#[test]
+fn a_row_that_is_larger_than_a_page_goes_alone() {
+    let heard = scanned(One::new(1), Level::Count(2), |node| {
+        let sibling = |by: u32| cell(by, Some(&vec![by as u8; SCAN_BYTES_MAX / 4]));
+        let mut siblings = sibling(node);
+        siblings.merge(&sibling(node + 10), &KeepSiblings);
+        vec![
+            (key(0), ScanRow::Cell(cell(2, None))),
+            (key(1), ScanRow::Cell(siblings)),
+            (key(2), ScanRow::Cell(cell(2, Some(b"milk")))),
+        ]
+    });
+    let page = heard.answer(1).page.unwrap();
+    assert_eq!(keys(&page), [key(1)]);
+    assert_eq!(page.after, Some(key(1)));
+}
+
+#[test]
+fn registers_that_are_still_to_be_read_take_their_room() {
+    let table = Table {
+        policy: Policy::Cas,
+        replication: 5,
+        ..settings().tables.of(&KEY).clone()
+    };
+    let settings = Settings {
+        tables: Arc::new(Tables::new(table)),
+        ..settings()
+    };
+    let mut acceptor = Acceptor {
+        accepted: Ballot::NONE.next(),
+        ..Acceptor::default()
+    };
+    acceptor.state.value = Some(vec![b'x'; VALUE_BYTES_MAX].into());
+    let row = ScanRow::Register(Box::new(acceptor));
+    let one = One::with(1, settings);
+    let heard = scanned(one, Level::Serial, |node| three_of(node, &row));
+    let sent = heard.sent();
+    assert_eq!(sent.iter().filter(|sent| *sent == "n2 query").count(), 3);
+}
