@@ -111,6 +111,8 @@ pub(super) struct Purger {
     after: Option<Bytes>,
     looking: bool,
     turns: u64,
+    /// The epoch of the last round that this life has led.
+    led: u64,
 }
 
 impl Purger {
@@ -198,8 +200,7 @@ impl Purger {
             return;
         }
         cx.stats.purge_rounds += 1;
-        // Greater than any before, and no other node's.
-        let epoch = ((cx.repair_epoch.number() >> 8) + 1) << 8 | u64::from(cx.id.0 & 0xff);
+        let epoch = self.next_epoch(cx);
         let timer = cx.arm(cx.now.mono.after(ROUND_PATIENCE), PurgeAlarm::Round(epoch));
         self.round = Some(PurgeRound {
             epoch,
@@ -210,6 +211,23 @@ impl Purger {
             timer,
         });
         self.ask_all(cx, PurgeStage::Survey, PurgeMessage::Survey(epoch, old));
+    }
+
+    /// Greater than this node's, and no other round's: answers name tombstones by their places alone, so a late yes to a
+    /// round that failed must not count for the next.
+    ///
+    /// A count, and below it a byte each for node, life and try. The last two count down, so that they only tell rounds
+    /// apart: who has gone on for an earlier try goes on again for a greater count or node alone.
+    fn next_epoch(&mut self, cx: &NodeContext) -> u64 {
+        let leader = u64::from(cx.id.0 & 0xff) << 16 | u64::from(!cx.actor.incarnation & 0xff) << 8;
+        let first_behind = |epoch: u64| ((epoch >> 24) + 1) << 24 | leader | 0xff;
+        let first = first_behind(cx.repair_epoch.number());
+        self.led = match self.led & 0xff {
+            _ if first > self.led | 0xff => first,
+            0 => first_behind(self.led),
+            _ => self.led - 1,
+        };
+        self.led
     }
 
     /// Begins a stage: every node is asked, this one too.

@@ -16,7 +16,7 @@ use crate::node::{
 
 const ASKED: RequestId = RequestId(1);
 /// That of n1's first round.
-const EPOCH: u64 = 257;
+const EPOCH: u64 = 0x01_01_fe_ff;
 
 fn milk() -> Cell {
     cell(1, Some(b"milk"))
@@ -147,12 +147,41 @@ fn one_no_is_enough_and_ends_the_round() {
     look(&mut one);
     assert!(say(&mut one, 3, PurgeMessage::Surveyed(EPOCH, vec![false])).is_empty());
     assert!(all_say(&mut one, &PurgeMessage::Surveyed(EPOCH, vec![true])).is_empty());
-    look(&mut one);
-    let heard = all_say(&mut one, &PurgeMessage::Surveyed(EPOCH, vec![true]));
+    let epoch = begin_round(&mut one);
+    let heard = all_say(&mut one, &PurgeMessage::Surveyed(epoch, vec![true]));
     assert_eq!(heard.sent(), all("advance"));
-    all_say(&mut one, &PurgeMessage::Advanced(EPOCH));
-    assert!(say(&mut one, 2, PurgeMessage::Confirmed(EPOCH, vec![false])).is_empty());
+    all_say(&mut one, &PurgeMessage::Advanced(epoch));
+    assert!(say(&mut one, 2, PurgeMessage::Confirmed(epoch, vec![false])).is_empty());
     assert_eq!(one.held(), tombstone());
+}
+
+/// The epoch of the round that n1 begins.
+fn begin_round(one: &mut One) -> u64 {
+    match look(one).to(2) {
+        Message::Purge(PurgeMessage::Survey(epoch, _)) => *epoch,
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn a_late_yes_to_an_earlier_round_does_not_count_in_this_life_or_the_next() {
+    let mut one = holding(1, settings());
+    let mut earlier = Vec::new();
+    for round in 0..300 {
+        let epoch = begin_round(&mut one);
+        assert!(!earlier.contains(&epoch), "round {round}");
+        if let Some(last) = earlier.last() {
+            let late = PurgeMessage::Surveyed(*last, vec![true]);
+            assert!(all_say(&mut one, &late).is_empty());
+        }
+        earlier.push(epoch);
+        one.pass(2_000);
+    }
+    let mut one = one.restart();
+    let epoch = begin_round(&mut one);
+    assert!(!earlier.contains(&epoch));
+    let heard = all_say(&mut one, &PurgeMessage::Surveyed(epoch, vec![true]));
+    assert_eq!(heard.sent(), all("advance"));
 }
 
 #[test]
