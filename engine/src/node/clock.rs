@@ -45,7 +45,7 @@ const MS: u64 = 1_000_000;
 /// What nodes tell each other of the time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimeMessage {
-    /// What does your wall clock show? It is this late by the asker's timer, and by its wall clock.
+    /// What does your wall clock show? It is this late by the asker's timer, marked with its life, and by its wall clock.
     Ask(Mono, Wall),
     /// When that was asked; what the wall clock showed; and the time that its node goes by.
     Tell(Mono, Wall, Wall),
@@ -177,7 +177,9 @@ impl NodeContext {
         let now = self.now.mono;
         self.clock.asked = Some(now);
         self.clock.told.clear();
-        self.send_to_others(Message::Time(TimeMessage::Ask(now, self.clock.raw)));
+        // A process's timer begins at zero in each life, and so would the first question.
+        let asked = Mono(self.of_this_life(now.0));
+        self.send_to_others(Message::Time(TimeMessage::Ask(asked, self.clock.raw)));
         self.arm(now.after(ASKED_EVERY), TimeAlarm::Asked);
     }
 
@@ -195,7 +197,11 @@ impl NodeContext {
                     self.ask_time();
                 }
             }
-            TimeMessage::Tell(asked, shown, gone_by) if self.clock.asked == Some(asked) => {
+            TimeMessage::Tell(asked, shown, gone_by) => {
+                let asked = Mono(self.of_this_life(asked.0));
+                if self.clock.asked != Some(asked) {
+                    return;
+                }
                 let mono = asked.after(self.now.mono.since(asked) / 2);
                 let [shown, gone_by] = [shown, gone_by].map(|wall| origin(Now { mono, wall }));
                 self.clock.told.retain(|(node, ..)| *node != from);
@@ -203,7 +209,6 @@ impl NodeContext {
                 let mono = self.now.mono;
                 self.set_clock(origin(Now { mono, wall: raw }));
             }
-            TimeMessage::Tell(..) => {}
         }
     }
 

@@ -204,6 +204,11 @@ impl NodeContext {
         self.alarms.remove(timer.0)
     }
 
+    /// A number that no other life of this node takes for one of its own. Done twice, it gives the number back.
+    pub(super) fn of_this_life(&self, number: u64) -> u64 {
+        number ^ u64::from(self.actor.incarnation).rotate_right(16)
+    }
+
     pub(super) fn is_dead(&self, node: NodeId) -> bool {
         // Who is no member hears of nobody, and holds nothing against anybody.
         node != self.id && self.is_member() && self.detector.liveness(node) == Liveness::Dead

@@ -48,7 +48,8 @@
 //!
 //! Duties of a driver: it marks a new node's disk before its first life ([`Replica::format`]); storage operations of one
 //! node run in order, and their completions come in that order; [`Input::Stored`] comes only once the operation's change is
-//! durable; an incarnation is never passed to [`Node::boot`] twice; and each message bears the epoch that [`Node::epoch`]
+//! durable; an incarnation is never passed to [`Node::boot`] twice, nor a request's number used again in a later life, to
+//! which peers' late answers would fit; and each message bears the epoch that [`Node::epoch`]
 //! tells when the node has handled what led to it.
 
 mod clock;

@@ -84,10 +84,22 @@ fn an_answer_that_was_long_on_its_way_does_not_count() {
 }
 
 #[test]
+fn an_answer_to_an_earlier_life_does_not_count_though_its_timer_showed_the_same() {
+    let one = One::new(1).restart_unsure();
+    let earlier = asked(&one.at_boot);
+    let mut one = one.restart_unsure();
+    for node in [2, 3, 4] {
+        tells(&mut one, node, earlier, -HOUR_MS);
+    }
+    one.pass(100);
+    assert_eq!(stamped(&mut one, 1), one.now().wall);
+}
+
+#[test]
 fn a_node_that_was_away_stamps_nothing_before_it_knows_the_time_or_nobody_answers() {
     let mut one = One::new(1).restart_unsure();
     assert!(one.ask(1, put("milk")).is_empty() && one.waiting.is_empty());
-    let asked = one.now().mono;
+    let asked = asked(&one.at_boot);
     tells(&mut one, 2, asked, 0);
     assert!(one.waiting.is_empty());
     tells(&mut one, 3, asked, 0);
@@ -106,7 +118,7 @@ fn a_node_that_was_away_stamps_nothing_before_it_knows_the_time_or_nobody_answer
 #[test]
 fn a_node_whose_clock_is_ahead_and_that_no_majority_corrects_refuses_what_others_would() {
     let mut one = One::new(1).restart_unsure();
-    let asked = one.now().mono;
+    let asked = asked(&one.at_boot);
     tells(&mut one, 2, asked, -2 * HOUR_MS);
     tells(&mut one, 3, asked, -HOUR_MS);
     tells(&mut one, 4, asked, HOUR_MS);

@@ -171,6 +171,8 @@ pub(in crate::node) struct One {
     pub(in crate::node) skew_ms: i64,
     pub(in crate::node) waiting: VecDeque<(OpId, StoreOp)>,
     armed: BTreeMap<TimerId, Mono>,
+    /// What it said when this life began.
+    pub(in crate::node) at_boot: Heard,
 }
 
 impl One {
@@ -218,11 +220,16 @@ impl One {
 
     /// After a time away a node asks for the time. Two of the others say that its clock is right.
     fn told_time(mut self) -> Self {
-        let Now { mono, wall } = self.now();
-        let others = (1..=5).filter(|node| NodeId(*node) != self.id && self.life > 1);
-        for node in others.take(2).collect::<Vec<_>>() {
-            let tell = TimeMessage::Tell(mono, wall, wall);
-            self.peer(node, Message::Time(tell));
+        let wall = self.now().wall;
+        let answer = |(to, message): (NodeId, &Message)| match message {
+            Message::Time(TimeMessage::Ask(at, _)) => {
+                Some((to, TimeMessage::Tell(*at, wall, wall)))
+            }
+            _ => None,
+        };
+        let answers: Vec<_> = self.at_boot.messages().filter_map(answer).take(2).collect();
+        for (node, tell) in answers {
+            self.peer(node.0, Message::Time(tell));
         }
         self
     }
@@ -269,8 +276,9 @@ impl One {
             skew_ms: 0,
             waiting: VecDeque::new(),
             armed: BTreeMap::new(),
+            at_boot: Heard(Vec::new()),
         };
-        one.carry_out(out);
+        one.at_boot = Heard(one.carry_out(out));
         one.run_disk();
         one
     }

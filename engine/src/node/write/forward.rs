@@ -63,11 +63,6 @@ pub(super) struct Reservation {
     id: RequestId,
 }
 
-/// A number that no other life of this node takes for one of its own.
-fn of_this_life(cx: &NodeContext, number: u64) -> u64 {
-    number ^ u64::from(cx.actor.incarnation).rotate_right(16)
-}
-
 impl WriteCoordinator {
     /// Has one of these owners coordinate a write.
     pub(in crate::node) fn forward(
@@ -160,7 +155,7 @@ impl WriteCoordinator {
             cx.now.mono.after(RESERVED_FOR),
             WriteAlarm::Reserved(number),
         );
-        cx.send(from, WriteMessage::Accept(id, of_this_life(cx, number)));
+        cx.send(from, WriteMessage::Accept(id, cx.of_this_life(number)));
     }
 
     /// The first owner that accepts gets the write, and no other does.
@@ -193,7 +188,7 @@ impl WriteCoordinator {
         number: u64,
         mut write: StampedWrite,
     ) {
-        let place = self.reserved.remove(of_this_life(cx, number));
+        let place = self.reserved.remove(cx.of_this_life(number));
         let twice = cx.settings.has(Mutant::ForwardTwice);
         if place != Some(Reservation { from, id }) && !twice || self.pending.contains_key(&id) {
             return;
