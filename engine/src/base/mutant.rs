@@ -1,5 +1,5 @@
 //! Planted bugs, each switched on by name, for tests only: they prove that the checkers see what they are there
-//! to see, and are what the course hunts.
+//! to see, and are what the course hunts. Where each gets in, `node/planted` tells.
 
 macro_rules! mutants {
     ($($(#[doc = $doc:literal])+ $variant:ident = $name:literal, $breaks:literal;)+) => {

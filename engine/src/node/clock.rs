@@ -26,10 +26,10 @@ use super::context::NodeContext;
 use super::level::Level;
 use super::message::Message;
 use super::pending::PartEvent;
+use super::planted;
 use super::table::StampedBy;
 use super::write::StampedWrite;
 use crate::base::id::Nodes;
-use crate::base::mutant::Mutant;
 use crate::base::time::{Mono, Now, Pretty, Wall};
 use crate::causal::{HLC_AHEAD_MS_MAX, RawWall, Stamp, StampClock};
 use crate::{Error, NodeId, Result};
@@ -232,12 +232,11 @@ impl NodeContext {
 
     /// A stamp for a write of this full key.
     pub(super) fn stamp(&mut self, key: &[u8]) -> Stamp {
+        let stamped_by = planted::given::stamped_by(self, self.tables.of(key).stamped_by);
         let clock = &mut self.clock;
-        match self.tables.of(key).stamped_by {
-            StampedBy::Hybrid if !self.settings.has(Mutant::RawClock) => {
-                clock.stamps.stamp(self.now.wall, self.id)
-            }
-            StampedBy::Hybrid | StampedBy::Wall => clock.raw_stamps.stamp(clock.raw, self.id),
+        match stamped_by {
+            StampedBy::Hybrid => clock.stamps.stamp(self.now.wall, self.id),
+            StampedBy::Wall => clock.raw_stamps.stamp(clock.raw, self.id),
         }
     }
 

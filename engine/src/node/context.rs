@@ -8,6 +8,7 @@ use super::message::Message;
 use super::operations::PendingOperations;
 use super::peers::Peers;
 use super::pending::{Alarm, Continuation, PartEvent};
+use super::planted;
 use super::repair_epoch::RepairEpoch;
 use super::replica::StoreOp;
 use super::settings::Settings;
@@ -16,7 +17,6 @@ use super::table::Tables;
 use super::topology::Shape;
 use crate::base::id::{OpId, RequestId, TimerId};
 use crate::base::limits::OPERATIONS_PENDING_MAX;
-use crate::base::mutant::Mutant;
 use crate::base::slab::Slab;
 use crate::base::time::{Mono, Now};
 use crate::causal::Actor;
@@ -32,9 +32,14 @@ pub(super) enum Client {
     Through(NodeId),
 }
 
-/// A storage operation under way: what follows it, and in which epoch alone its result counts, where it counts in one.
+/// A storage operation under way.
 #[derive(Debug)]
-struct Issued(Continuation, Option<u64>);
+pub(super) struct Issued {
+    /// What follows it.
+    pub(super) step: Continuation,
+    /// In which epoch alone its result counts, where it counts in one.
+    pub(super) counts_in: Option<u64>,
+}
 
 /// See the module.
 #[derive(Debug)]
@@ -157,25 +162,28 @@ impl NodeContext {
 
     /// Has the disk do something, and goes on with `step` when it is done.
     pub(super) fn store(&mut self, op: StoreOp, step: impl Into<Continuation>) {
-        self.issue(op, Issued(step.into(), None));
+        self.issue(op, step.into(), None);
     }
 
     /// The same for what tells of keys: in another epoch that answers nothing, and `step` is never taken.
     pub(super) fn store_in_epoch(&mut self, op: StoreOp, step: impl Into<Continuation>) {
-        let epoch = self.epoch();
-        self.issue(op, Issued(step.into(), Some(epoch)));
+        self.issue(op, step.into(), Some(self.epoch()));
     }
 
-    fn issue(&mut self, op: StoreOp, issued: Issued) {
+    fn issue(&mut self, mut op: StoreOp, step: Continuation, counts_in: Option<u64>) {
+        let mut issued = Issued { step, counts_in };
+        if let Some(bug) = self.settings.mutant {
+            planted::operations::issue(self, bug, &mut op, &mut issued);
+        }
         let id = self.operations.issue(issued);
         self.out.push(Output::Store(id, op));
     }
 
     /// How to go on after a storage operation.
     pub(super) fn done(&mut self, op: OpId) -> Option<Continuation> {
-        let Issued(step, epoch) = self.operations.done(op)?;
-        let counts = epoch.is_none_or(|epoch| epoch == self.epoch());
-        (counts || self.settings.has(Mutant::SkipEpoch)).then_some(step)
+        let Issued { step, counts_in } = self.operations.done(op)?;
+        let counts = counts_in.is_none_or(|epoch| epoch == self.epoch());
+        counts.then_some(step)
     }
 
     pub(super) fn operations(&self) -> usize {

@@ -6,7 +6,6 @@ use super::hints::HintQueues;
 use super::pending::Alarm;
 use crate::NodeId;
 use crate::base::id::TimerId;
-use crate::base::mutant::Mutant;
 use crate::base::time::Mono;
 use crate::membership::{Envelope, Gossip, Liveness};
 
@@ -45,11 +44,9 @@ impl GossipTimer {
         from: NodeId,
         gossip: Gossip,
     ) {
-        if !cx.settings.has(Mutant::DeafToDead) || !cx.is_dead(from) {
-            let envelopes = &mut self.envelopes;
-            cx.detector.receive(cx.now.mono, from, gossip, envelopes);
-            self.post(cx, hints);
-        }
+        let envelopes = &mut self.envelopes;
+        cx.detector.receive(cx.now.mono, from, gossip, envelopes);
+        self.post(cx, hints);
     }
 
     /// Sends what the detector has to say, and acts on its changes of mind.

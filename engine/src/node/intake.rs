@@ -5,7 +5,6 @@ use bytes::Bytes;
 use super::context::NodeContext;
 use super::pending::Continuation;
 use super::replica::{StoreOp, is_cell};
-use crate::base::mutant::Mutant;
 use crate::causal::Cell;
 
 impl NodeContext {
@@ -13,11 +12,7 @@ impl NodeContext {
     pub(super) fn take_in(&mut self, mut cells: Vec<(Bytes, Cell)>) {
         cells.retain(|(key, cell)| self.takes(key, cell));
         if !cells.is_empty() {
-            let op = match self.settings.has(Mutant::BackwardRepair) {
-                true => StoreOp::Overwrite(cells),
-                false => StoreOp::Merge(cells),
-            };
-            self.store(op, Continuation::Nothing);
+            self.store(StoreOp::Merge(cells), Continuation::Nothing);
         }
     }
 

@@ -175,13 +175,8 @@ impl Need {
     }
 
     /// One replica fewer: what the planted bug `short-quorum` waits for.
-    pub(super) fn shortened(mut self) -> Self {
-        self.total = if self.total > 1 {
-            self.total - 1
-        } else {
-            self.total
-        };
-        self
+    pub(super) fn shorten(&mut self) {
+        self.total -= usize::from(self.total > 1);
     }
 }
 

@@ -30,6 +30,7 @@
 //! | `clock` | what time it is, also where this node's clock is wrong; stamps |
 //! | `repair_epoch`, `intake` | what is taken in of a peer's cells |
 //! | `remove` | what a delete must learn first |
+//! | `planted` | where planted bugs get in |
 //! | `wire` | messages as bytes |
 //! | [`table`], `settings`, `stats` | tables, settings, counters |
 //!
@@ -68,6 +69,7 @@ mod ownership;
 pub mod paxos;
 mod peers;
 mod pending;
+mod planted;
 pub mod purge;
 mod quorums;
 mod read;

@@ -8,6 +8,7 @@ use super::io::{AdminCommand, Input, Outbox};
 use super::message::Message;
 use super::paxos::RegisterProposer;
 use super::pending::{Alarm, Continuation, PartEvent};
+use super::planted;
 use super::purge::{AtWork, PurgeAlarm, Purger};
 use super::read::{ReadCoordinator, ResolveRead};
 use super::repair::{Repair, RepairMessage, Streams};
@@ -168,12 +169,18 @@ impl Node {
             }
             Input::Stored(op, result) => {
                 if let Some(step) = self.cx.done(op) {
-                    self.on_stored(step, result);
+                    match self.cx.settings.mutant {
+                        None => self.on_stored(step, result),
+                        Some(bug) => planted::inputs::on_stored(self, bug, step, result),
+                    }
                 }
             }
             Input::Timer(timer) => {
                 if let Some(alarm) = self.cx.due(timer) {
-                    self.on_alarm(alarm);
+                    match self.cx.settings.mutant {
+                        None => self.on_alarm(alarm),
+                        Some(bug) => planted::inputs::on_alarm(self, bug, alarm),
+                    }
                 }
             }
             Input::Admin(command) => self.command(command),
@@ -191,8 +198,17 @@ impl Node {
         }
     }
 
-    /// Hands a peer's message to the part that it is for.
+    /// Takes a peer's message whose epoch fits, and what follows from it.
     pub(super) fn receive(&mut self, from: NodeId, message: Message) {
+        match self.cx.settings.mutant {
+            None => self.deliver(from, message),
+            Some(bug) => planted::inputs::deliver(self, bug, from, message),
+        }
+        self.go_on();
+    }
+
+    /// Hands a peer's message to the part that it is for.
+    pub(super) fn deliver(&mut self, from: NodeId, message: Message) {
         let has_room = self.has_room();
         let (cx, hints) = (&mut self.cx, &mut self.hints);
         match message {
@@ -221,7 +237,6 @@ impl Node {
                 }
             }
         }
-        self.go_on();
     }
 
     /// What is streamed to a node that lost its disk, in answer to what it asked in this life, is never stale.
@@ -247,7 +262,7 @@ impl Node {
     }
 
     /// Lets the part go on that has waited for the disk.
-    fn on_stored(&mut self, step: Continuation, result: StoreResult) {
+    pub(super) fn on_stored(&mut self, step: Continuation, result: StoreResult) {
         let (cx, hints) = (&mut self.cx, &mut self.hints);
         match step {
             Continuation::Write(step) => self.writes.on_stored(cx, hints, step, result),
@@ -293,7 +308,7 @@ impl Node {
     }
 
     /// Wakes the part whose timer came due.
-    fn on_alarm(&mut self, alarm: Alarm) {
+    pub(super) fn on_alarm(&mut self, alarm: Alarm) {
         let (cx, hints) = (&mut self.cx, &mut self.hints);
         match alarm {
             Alarm::Write(alarm) => self.writes.on_alarm(cx, hints, alarm),

@@ -4,10 +4,10 @@ use super::context::NodeContext;
 use super::io::Request;
 use super::level::{Level, Need};
 use super::paxos::Acceptors;
+use super::planted;
 use super::table::{Policy, client_key};
 use super::topology::{is_log_key, log_epoch};
 use crate::base::id::Nodes;
-use crate::base::mutant::Mutant;
 use crate::{Error, NodeId, Result, Zone};
 
 impl NodeContext {
@@ -25,9 +25,7 @@ impl NodeContext {
     /// The first `count` nodes of a full key's preference list: owners, then stand-ins.
     pub(super) fn preferred(&self, key: &[u8], count: usize) -> Nodes {
         let mut nodes = self.shape.owners.preference(client_key(key), count);
-        if self.settings.has(Mutant::RepeatOwner) && nodes.len() > 1 {
-            nodes[1] = nodes[0];
-        }
+        planted::given::preference(self, &mut nodes);
         nodes
     }
 
@@ -131,18 +129,21 @@ impl NodeContext {
         if is_log_key(key) {
             return self.voters(key);
         }
-        let (owners, mut coming) = (self.owners(key), self.coming(key));
+        let (mut owners, mut coming) = (self.owners(key), self.coming(key));
         if coming.iter().all(|node| owners.contains(node)) && coming.len() == owners.len() {
             coming.clear();
         }
-        match self.settings.has(Mutant::NewQuorumOnly) && !coming.is_empty() {
-            true => Acceptors::of(coming),
-            false => Acceptors {
-                owners,
-                coming,
-                one_lost: false,
-            },
+        planted::given::owner_sets(self, &mut owners, &mut coming);
+        Acceptors {
+            owners,
+            coming,
+            one_lost: false,
         }
+    }
+
+    /// The life that this node's ballots bear.
+    pub(super) fn ballot_life(&self) -> u32 {
+        planted::given::ballot_life(self, self.actor.incarnation)
     }
 
     /// Whose votes decide the document of the next epoch: the members of this one. A node that lost its disk has none.
@@ -159,6 +160,11 @@ impl NodeContext {
             one_lost,
             ..Acceptors::default()
         }
+    }
+
+    /// Whether what this node holds counts in a read: not after a lost disk, before it has its data back.
+    pub(super) fn answers_reads(&self) -> bool {
+        planted::given::answers_reads(self, !self.rebuilding)
     }
 
     /// Whether this node is an acceptor of a register, and may act as one: not while it lacks what it once promised, nor

@@ -2,10 +2,11 @@
 //! its owners to come as well. Then a quorum met before the move's end is met in every set that may be asked after it.
 
 use super::context::NodeContext;
+use super::io::Request;
 use super::level::{Level, Need};
-
+use super::planted;
+use super::write::StampedWrite;
 use crate::base::id::Nodes;
-use crate::base::mutant::Mutant;
 use crate::{NodeId, Result, Zone};
 
 /// See the module.
@@ -94,11 +95,8 @@ impl Quorums {
     }
 
     /// One owner fewer: what the planted bug `short-quorum` waits for.
-    pub(super) fn shortened(self) -> Self {
-        Self {
-            need: self.need.shortened(),
-            ..self
-        }
+    pub(super) fn shorten(&mut self) {
+        self.need.shorten();
     }
 }
 
@@ -112,6 +110,26 @@ pub(super) enum Whom<'a> {
 }
 
 impl NodeContext {
+    /// What a write needs that an owner begins.
+    pub(super) fn quorums_to_write(&self, write: &StampedWrite) -> Result<Quorums> {
+        let terms = (write.level, write.zone);
+        let mut quorums = self.quorums(&write.key, terms, Whom::Pinned(&write.pinned))?;
+        planted::given::quorums_to_write(self, &mut quorums);
+        Ok(quorums)
+    }
+
+    /// What a read needs: while its key moves, a quorum of the owners to come as well. A write that was acknowledged
+    /// after the move's end, of which this node does not know yet, may have met its quorum among those alone.
+    pub(super) fn quorums_to_read(&self, request: &Request) -> Result<Quorums> {
+        let terms = (request.level, self.zone_of(self.id));
+        let mut quorums = self.quorums(&request.key, terms, Whom::Pinned(&request.pinned))?;
+        if self.learns(request) {
+            quorums = self.to_learn(request, quorums);
+            planted::given::quorums_to_learn(self, request, &mut quorums);
+        }
+        Ok(quorums)
+    }
+
     /// What a request of a key at a level needs, taken in zone `local`.
     pub(super) fn quorums(
         &self,
@@ -123,9 +141,7 @@ impl NodeContext {
             Whom::Pinned(pinned) if !pinned.is_empty() => (pinned.clone(), Nodes::new()),
             Whom::Both | Whom::Pinned(_) => (self.owners(key), self.coming(key)),
         };
-        if self.settings.has(Mutant::NewQuorumOnly) && !coming.is_empty() {
-            owners = core::mem::take(&mut coming);
-        }
+        planted::given::owner_sets(self, &mut owners, &mut coming);
         let need = self.need(local, level, &owners)?;
         if coming == owners {
             coming.clear();

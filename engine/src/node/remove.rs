@@ -21,12 +21,10 @@ use bytes::Bytes;
 
 use super::context::NodeContext;
 use super::io::{Promise, Request, RequestKind};
-use super::level::Level;
 use super::quorums::{Quorums, Whom};
 use super::replica::Writer;
 use super::table::Policy;
 use super::write::{FORWARD_PATIENCE, StampedWrite, WriteChange};
-use crate::base::mutant::Mutant;
 use crate::base::time::{Mono, Wall};
 use crate::causal::{Cell, Context as Seen, Merged, Resolve, Version, Wrote};
 use crate::{Error, NodeId, Result, crdt};
@@ -73,9 +71,6 @@ impl NodeContext {
     pub(super) fn to_learn(&self, request: &Request, quorums: Quorums) -> Quorums {
         let local = self.zone_of(self.id);
         let needed = |level| self.quorums(&request.key, (level, local), Whom::Both);
-        if self.settings.has(Mutant::HastyRemove) {
-            return needed(Level::Count(1)).unwrap_or(quorums);
-        }
         let Some((read, write)) = self.tables.levels().filter(|_| request.pinned.is_empty()) else {
             return quorums;
         };

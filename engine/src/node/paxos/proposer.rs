@@ -32,7 +32,6 @@ use crate::NodeId;
 use crate::base::hash::hash64_with;
 use crate::base::id::{Nodes, RequestId, TimerId};
 use crate::base::limits::{BALLOT_ROUND_MAX, REGISTER_BATCH_MAX, REGISTERS_PREPARED_MAX};
-use crate::base::mutant::Mutant;
 use crate::base::time::nanos;
 use crate::node::context::NodeContext;
 use crate::node::requests::RequestMap;
@@ -279,7 +278,7 @@ impl RegisterProposer {
         Ballot {
             round: self.round,
             node: cx.id.0,
-            life: ballot_life(cx),
+            life: cx.ballot_life(),
         }
     }
 
@@ -395,13 +394,5 @@ impl RegisterProposer {
             }
             self.prepare(cx, number);
         }
-    }
-}
-
-/// The life that this node's ballots bear.
-fn ballot_life(cx: &NodeContext) -> u32 {
-    match cx.settings.has(Mutant::ReuseBallot) {
-        true => 0,
-        false => cx.actor.incarnation,
     }
 }

@@ -41,7 +41,6 @@ use super::write::WriteCoordinator;
 use crate::NodeId;
 use crate::base::id::TimerId;
 use crate::base::limits::{PURGE_KEYS_LOOKED_AT, PURGE_KEYS_MAX, REPAIR_EPOCH_MAX};
-use crate::base::mutant::Mutant;
 use crate::base::time::Wall;
 
 /// How long all nodes together may take for one round.
@@ -191,7 +190,7 @@ impl Purger {
     /// Removes them alone, where the settings say so; otherwise begins a round over those whose first owner this
     /// node is.
     fn propose(&mut self, cx: &mut NodeContext, mut old: Vec<Tombstone>) {
-        if cx.settings.purge == Purge::Grace || cx.settings.has(Mutant::PurgeEarly) {
+        if cx.settings.purge == Purge::Grace {
             return self.remove(cx, old);
         }
         old.retain(|(key, _)| cx.owners(key).first() == Some(&cx.id));

@@ -27,7 +27,7 @@ use super::context::{Client, NodeContext};
 use super::io::{Answer, Promise, Request};
 use super::level::Level;
 use super::pending::PartEvent;
-use super::quorums::{Quorums, Whom};
+use super::quorums::Whom;
 use super::replica::{StoreOp, StoreResult};
 use super::requests::RequestMap;
 use super::settings::ReadRepair;
@@ -97,7 +97,7 @@ impl ReadCoordinator {
         id: RequestId,
         request: Request,
     ) -> Result<()> {
-        let quorums = needed(cx, &request)?;
+        let quorums = cx.quorums_to_read(&request)?;
         let until = cx.now.mono.after(request.timeout);
         let patience = cx.patience_to_learn(&request);
         let patience = patience.map(|at| cx.arm(at, ReadAlarm::Patience(id)));
@@ -212,7 +212,7 @@ impl ReadCoordinator {
                 continue;
             };
             let stays = !read.request.pinned.is_empty() || read.promise == Promise::Sloppy;
-            if let (Ok(quorums), false) = (needed(cx, &read.request), stays) {
+            if let (Ok(quorums), false) = (cx.quorums_to_read(&read.request), stays) {
                 read.quorums = quorums;
             }
             read.asked = 0;
@@ -415,17 +415,6 @@ impl ReadCoordinator {
     }
 }
 
-/// What a read needs: while its key moves, a quorum of the owners to come as well. A write that was acknowledged
-/// after the move's end, of which this node does not know yet, may have met its quorum among those alone.
-fn needed(cx: &NodeContext, request: &Request) -> Result<Quorums> {
-    let terms = (request.level, cx.zone_of(cx.id));
-    let quorums = cx.quorums(&request.key, terms, Whom::Pinned(&request.pinned))?;
-    Ok(match cx.learns(request) {
-        true => cx.to_learn(request, quorums),
-        false => quorums,
-    })
-}
-
 /// A peer asks what this replica holds.
 fn on_read(
     cx: &mut NodeContext,
@@ -434,7 +423,7 @@ fn on_read(
     part: ReadPart,
     left: Duration,
 ) {
-    if cx.is_swamped() || cx.rebuilding && !cx.settings.has(Mutant::EagerRebuild) {
+    if cx.is_swamped() || !cx.answers_reads() {
         return cx.send(from, ReadMessage::Busy(id));
     }
     let until = cx.now.mono.after(left);

@@ -142,8 +142,7 @@ impl PendingRead {
                 false => ReadPart::Digest,
             };
             self.ask(cx, owner, part);
-        } else if !cx.rebuilding || cx.settings.has(Mutant::EagerRebuild) {
-            // A node that lost its disk does not vote before it has its data back.
+        } else if cx.answers_reads() {
             let op = StoreOp::Read(self.request.key.clone());
             cx.store_in_epoch(op, ReadStep::Here(self.id));
         }
@@ -231,7 +230,7 @@ impl PendingRead {
         }
     }
 
-    /// What the planted bug `backward-repair` sends.
+    /// What the planted bug `backward-read-repair` sends.
     fn oldest(&self) -> Option<&Cell> {
         self.cells()
             .min_by_key(|cell| (cell.stamp(), cell.seen().len()))

@@ -18,7 +18,6 @@ use super::{RepairMessage, StreamNext};
 use crate::NodeId;
 use crate::base::hash::hash64_with;
 use crate::base::limits::REPAIR_BYTES_MAX;
-use crate::base::mutant::Mutant;
 use crate::node::context::NodeContext;
 use crate::node::message::Message;
 use crate::node::pending::{Alarm, PartEvent};
@@ -256,9 +255,6 @@ impl Streams {
         };
         let mut page = page;
         page.cells.retain(|(key, cell)| cx.takes(key, cell));
-        if cx.settings.has(Mutant::ForgetAcceptors) {
-            page.registers.clear();
-        }
         page.registers.retain(|(key, _)| cx.holds_key(key));
         cx.stats.rebuilt_cells += page.cells.len() as u64;
         cx.store(

@@ -8,7 +8,6 @@ use super::hints::{self, HintCount};
 use super::metadata::{CONTENT, OWN, REPAIR_EPOCH, content_byte};
 use super::op::{Content, Disk, Hinted, Writer};
 use super::result::StoreResult;
-use crate::base::mutant::Mutant;
 use crate::base::time::Wall;
 use crate::causal::{Cell, Context, Merged, Version, VersionVector};
 use crate::node::remove::{Removal, remove};
@@ -16,16 +15,14 @@ use crate::node::table::Policy;
 use crate::storage::{Durability, WriteBatch};
 use crate::{Error, NodeId, Result, crdt};
 
-/// Keys that the planted bug `stream-without-tail` leaves out.
-const TAIL_KEYS: usize = 4;
 /// A batch that took more bytes gives its memory back.
 const BATCH_BYTES_KEPT: usize = 1 << 20;
 
 /// A change of one key that is in the batch and not yet in the trees.
 #[derive(Debug)]
 pub(super) struct StagedChange {
-    key: Bytes,
-    old: Option<u64>,
+    pub(super) key: Bytes,
+    pub(super) old: Option<u64>,
     new: Option<u64>,
 }
 
@@ -94,13 +91,7 @@ impl Replica {
             stamp: writer.stamp,
             token: writer.token,
         };
-        match (change, held.cell.live().len()) {
-            (crdt::Change::Add(by), states) if states > 1 && self.keys.has(Mutant::AddTwice) => {
-                let each = by.saturating_mul(states as i64);
-                state.apply(&crdt::Change::Add(each), &origin)?;
-            }
-            _ => state.apply(change, &origin)?,
-        }
+        state.apply(change, &origin)?;
         let version = Version {
             value: Some(state.encode().into()),
             stamp: writer.stamp,
@@ -120,11 +111,7 @@ impl Replica {
         let StoredCell {
             mut cell, digest, ..
         } = StoredCell::read(&self.store, &key)?;
-        let policy = match self.keys.has(Mutant::ForgetDeleted) && removal.part.is_none() {
-            true => &Policy::Siblings,
-            false => self.keys.policy(&key),
-        };
-        let kept = (policy, self.keys.resolve(&key));
+        let kept = (self.keys.policy(&key), self.keys.resolve(&key));
         let (wrote, learnt) = remove(&mut cell, kept, removal, context, writer)?;
         // Also of a removal that was carried out before: who has learnt of it there vouches for it.
         let disk = match wrote.repeated && learnt == Merged::Nothing {
@@ -136,18 +123,6 @@ impl Replica {
         }
         self.commit()?;
         Ok((StoreResult::Written(wrote, cell), disk))
-    }
-
-    /// What the planted bug `backward-read-repair` does instead of a merge.
-    pub(super) fn overwrite(&mut self, cells: Vec<(Bytes, Cell)>) -> Result<(StoreResult, Disk)> {
-        let news = cells.len();
-        for (key, cell) in cells {
-            self.keys.check(&key)?;
-            let digest = StoredCell::read(&self.store, &key)?.digest;
-            self.stage(key, digest, &cell);
-            self.commit()?;
-        }
-        Ok((StoreResult::Merged { news }, Disk::Dirty))
     }
 
     pub(super) fn merge(&mut self, mut cells: Vec<(Bytes, Cell)>) -> Result<(StoreResult, Disk)> {
@@ -292,7 +267,7 @@ impl Replica {
         Ok((StoreResult::Done, Disk::Dirty))
     }
 
-    fn stage(&mut self, key: Bytes, old: Option<u64>, cell: &Cell) {
+    pub(super) fn stage(&mut self, key: Bytes, old: Option<u64>, cell: &Cell) {
         cells::encode(cell, &mut self.scratch);
         self.batch.put(&key, &self.scratch);
         let new = Some(cell.digest());
@@ -307,27 +282,15 @@ impl Replica {
         self.batch.clear();
     }
 
-    /// With the planted bug `stream-without-tail`: what was written last.
-    fn remember_tail(&mut self) {
-        if self.keys.has(Mutant::StreamWithoutTail) {
-            self.tail
-                .extend(self.staged.iter().map(|staged| staged.key.clone()));
-            while self.tail.len() > TAIL_KEYS {
-                self.tail.pop_front();
-            }
-        }
-    }
-
     /// Writes what is staged, whole or not at all. The store is not synced.
     pub(super) fn commit(&mut self) -> Result<()> {
         // Handed to the disk at once, so that one without room refuses it here, where nothing has changed yet.
         let written = self.store.write(&self.batch, Durability::Os);
         if written.is_ok() {
-            self.remember_tail();
+            if let Some(bug) = self.keys.mutant {
+                self.committed_with(bug);
+            }
             for StagedChange { key, old, new } in &self.staged {
-                if self.keys.has(Mutant::StaleLeaf) && old.is_some() {
-                    continue;
-                }
                 self.forest.apply(&self.keys, key, *old, *new);
             }
         }

@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
+use super::planted;
 use crate::base::hash::hash64;
 use crate::base::mutant::Mutant;
-use crate::causal::{KeepLatest, Resolve};
+use crate::causal::Resolve;
 use crate::node::table::{Policy, Tables, client_key};
 use crate::node::topology::Shape;
 use crate::ring::{Placement, Ring};
@@ -23,8 +24,8 @@ pub(super) const METADATA: u8 = 0xf2;
 #[derive(Clone, Debug)]
 pub struct Keyspace {
     shape: Shape,
-    tables: Arc<Tables>,
-    mutant: Option<Mutant>,
+    pub(super) tables: Arc<Tables>,
+    pub(super) mutant: Option<Mutant>,
 }
 
 impl Keyspace {
@@ -74,11 +75,6 @@ impl Keyspace {
         self.shape.gains(node, key, self.replication(key))
     }
 
-    /// Whether this planted bug is switched on.
-    pub(super) fn has(&self, mutant: Mutant) -> bool {
-        self.mutant == Some(mutant)
-    }
-
     /// From now on there are these tables.
     pub(super) fn set_tables(&mut self, tables: Arc<Tables>) {
         self.tables = tables;
@@ -105,10 +101,7 @@ impl Keyspace {
     /// What is kept of a key's concurrent versions.
     #[must_use]
     pub fn resolve(&self, key: &[u8]) -> &dyn Resolve {
-        match self.has(Mutant::DropSibling) {
-            true => &KeepLatest,
-            false => self.tables.resolve(key),
-        }
+        planted::resolve(self.mutant, self.tables.resolve(key))
     }
 
     /// N of the key.

@@ -25,6 +25,7 @@ mod metadata;
 mod moving;
 mod op;
 mod pages;
+mod planted;
 mod registers;
 mod result;
 #[cfg(test)]
@@ -157,7 +158,11 @@ impl Replica {
     /// answers [`StoreResult::Failed`] to whatever would write.
     pub fn execute(&mut self, op: StoreOp) -> (StoreResult, Disk) {
         let poisoned = self.store.is_poisoned();
-        match self.run(op) {
+        let done = match self.keys.mutant {
+            None => self.run(op),
+            Some(bug) => self.run_with(bug, op),
+        };
+        match done {
             Ok(done) => done,
             // The disk failed under this very operation, and may hold it.
             Err(error) if self.store.is_poisoned() != poisoned => {

@@ -15,7 +15,6 @@ use super::metadata::FLOOR;
 use super::op::{Disk, RegisterOp};
 use super::result::StoreResult;
 use crate::Result;
-use crate::base::mutant::Mutant;
 use crate::base::time::Wall;
 use crate::node::paxos::{Acceptor, Ballot, Floor, Vote};
 use crate::node::topology::is_log_key;
@@ -143,18 +142,32 @@ impl Replica {
         ballot: Ballot,
         acceptor: Acceptor,
     ) -> Result<(StoreResult, Disk)> {
-        let at_once = self.keys.has(Mutant::EraseAtOnce) && acceptor.state.value.is_none();
         let same = acceptor.accepted == ballot && acceptor.promised <= ballot.next();
-        let erases = same && !ballot.is_none() || at_once;
-        if erases {
-            let mut floor = self.metadata.floor;
-            floor.raise(Floor::under(acceptor.promised, &acceptor.state));
-            self.batch.delete(key_of(key));
-            self.put_floor(floor);
+        if same && !ballot.is_none() {
+            return self.forget_register(key, acceptor);
         }
         self.commit()?;
-        let disk = if erases { Disk::Dirty } else { Disk::Clean };
-        Ok((StoreResult::Voted(Vote::Taken, Box::new(acceptor)), disk))
+        Ok((
+            StoreResult::Voted(Vote::Taken, Box::new(acceptor)),
+            Disk::Clean,
+        ))
+    }
+
+    /// Nothing is left of it but a higher floor.
+    pub(super) fn forget_register(
+        &mut self,
+        key: &Bytes,
+        acceptor: Acceptor,
+    ) -> Result<(StoreResult, Disk)> {
+        let mut floor = self.metadata.floor;
+        floor.raise(Floor::under(acceptor.promised, &acceptor.state));
+        self.batch.delete(key_of(key));
+        self.put_floor(floor);
+        self.commit()?;
+        Ok((
+            StoreResult::Voted(Vote::Taken, Box::new(acceptor)),
+            Disk::Dirty,
+        ))
     }
 
     pub(super) fn put_floor(&mut self, floor: Floor) {

@@ -11,7 +11,6 @@ use bytes::Bytes;
 use super::{StampedWrite, WriteAlarm, WriteCoordinator, WriteMessage};
 use crate::base::id::{Nodes, RequestId, TimerId};
 use crate::base::limits::REQUESTS_PENDING_MAX;
-use crate::base::mutant::Mutant;
 use crate::base::time::{Mono, Pretty};
 use crate::causal::Stamp;
 use crate::node::context::{Client, NodeContext};
@@ -58,7 +57,7 @@ impl PendingForward {
 
 /// A place that an owner keeps for a write it has accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Reservation {
+pub(in crate::node) struct Reservation {
     from: NodeId,
     id: RequestId,
 }
@@ -150,12 +149,31 @@ impl WriteCoordinator {
         if !room || cx.rebuilding || cx.is_swamped() || !cx.owns(key) {
             return;
         }
-        let number = self.reserved.insert(Reservation { from, id });
+        let number = self.reserve(cx, from, id);
         cx.arm(
             cx.now.mono.after(RESERVED_FOR),
             WriteAlarm::Reserved(number),
         );
-        cx.send(from, WriteMessage::Accept(id, cx.of_this_life(number)));
+        cx.send(from, WriteMessage::Accept(id, number));
+    }
+
+    /// Keeps a place for a peer's write, and returns its number.
+    pub(in crate::node) fn reserve(
+        &mut self,
+        cx: &NodeContext,
+        from: NodeId,
+        id: RequestId,
+    ) -> u64 {
+        cx.of_this_life(self.reserved.insert(Reservation { from, id }))
+    }
+
+    /// Gives up the place of this number, and says for which write it was kept.
+    pub(in crate::node) fn release(
+        &mut self,
+        cx: &NodeContext,
+        number: u64,
+    ) -> Option<Reservation> {
+        self.reserved.remove(cx.of_this_life(number))
     }
 
     /// The first owner that accepts gets the write, and no other does.
@@ -188,9 +206,8 @@ impl WriteCoordinator {
         number: u64,
         mut write: StampedWrite,
     ) {
-        let place = self.reserved.remove(cx.of_this_life(number));
-        let twice = cx.settings.has(Mutant::ForwardTwice);
-        if place != Some(Reservation { from, id }) && !twice || self.pending.contains_key(&id) {
+        let place = self.release(cx, number);
+        if place != Some(Reservation { from, id }) || self.pending.contains_key(&id) {
             return;
         }
         let all = cx.owners(&write.key);

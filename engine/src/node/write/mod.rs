@@ -34,7 +34,7 @@ use super::table::Policy;
 use crate::base::id::{Nodes, RequestId};
 use crate::base::mutant::Mutant;
 use crate::base::slab::Slab;
-use crate::base::time::{Pretty, Wall};
+use crate::base::time::Pretty;
 use crate::causal::{Cell, Context as Seen, VersionVector, Wrote};
 use crate::{Error, NodeId, Result};
 use forward::{PendingForward, Reservation};
@@ -98,20 +98,15 @@ impl WriteCoordinator {
         id: RequestId,
         write: StampedWrite,
     ) -> Result<()> {
-        let terms = (write.level, write.zone);
-        let mut quorums = cx.quorums(&write.key, terms, Whom::Pinned(&write.pinned))?;
+        let quorums = cx.quorums_to_write(&write)?;
         let owners = quorums.all();
-        if cx.settings.has(Mutant::ShortQuorum) {
-            quorums = quorums.shortened();
-        }
         let until = cx.now.mono.after(write.timeout);
         let deadline = cx.arm(until, WriteAlarm::Deadline(id));
-        let forgets = cx.settings.has(Mutant::IgnoreToken);
         let writer = Writer {
             actor: cx.actor,
             stamp: write.stamp,
             deadline: write.deadline,
-            token: write.token.filter(|_| !forgets),
+            token: write.token,
         };
         let key = write.key.clone();
         let op = match &write.change {
@@ -200,8 +195,6 @@ impl WriteCoordinator {
                 Err(error) => cx.note_disk(&error),
             },
             (WriteStep::For(peer, id), result) => match result.merged() {
-                // The planted bug has acknowledged it before.
-                Ok(_) if cx.settings.has(Mutant::EarlyAck) => {}
                 Ok(_) => cx.send(peer, WriteMessage::Ack(id)),
                 // A silent replica is as good as a dead one: its peers go on without it.
                 Err(error) => cx.note_disk(&error),
@@ -220,7 +213,7 @@ impl WriteCoordinator {
             WriteAlarm::Patience(id) => self.on_patience(cx, hints, id),
             WriteAlarm::ForwardDeadline(id) => self.on_forward_deadline(cx, id),
             WriteAlarm::Unanswered(id) => self.on_unanswered(cx, hints, id),
-            WriteAlarm::Reserved(number) => drop(self.reserved.remove(number)),
+            WriteAlarm::Reserved(number) => drop(self.release(cx, number)),
         }
     }
 
@@ -332,9 +325,7 @@ impl WriteCoordinator {
             if owner != cx.id {
                 cx.peers.left_unanswered(owner);
             }
-            if !cx.settings.has(Mutant::DropHints) {
-                hints.keep(cx, None, owner, write.key().clone(), cell.clone());
-            }
+            hints.keep(cx, None, owner, write.key().clone(), cell.clone());
         }
         self.forget(cx, id);
     }
@@ -446,21 +437,13 @@ fn on_put(
     cx: &mut NodeContext,
     (from, id): (NodeId, RequestId),
     epoch: u64,
-    (key, mut cell): (Bytes, Cell),
+    (key, cell): (Bytes, Cell),
 ) {
     if cx.is_swamped() {
         return cx.send(from, WriteMessage::Busy(id));
     }
     if !cx.fresh(from, epoch, Some(id)) || !cx.takes(&key, &cell) {
         return;
-    }
-    if cx.settings.has(Mutant::EarlyAck) {
-        cx.send(from, WriteMessage::Ack(id));
-    }
-    if cx.settings.has(Mutant::LocalDeadline) {
-        let now = cx.now.wall.0;
-        cell = cell
-            .with_deadlines(|deadline, stamp| Wall(now + deadline.0.saturating_sub(stamp.wall_ms)));
     }
     cx.store_in_epoch(StoreOp::MergeOne(key, cell), WriteStep::For(from, id));
 }

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use smallvec::SmallVec;
 
-use super::{Prepared, ProposalPhase, RegisterProposer, ballot_life};
+use super::{Prepared, ProposalPhase, RegisterProposer};
 use crate::NodeId;
 use crate::base::id::Nodes;
 use crate::base::mutant::Mutant;
@@ -111,7 +111,7 @@ impl RegisterProposer {
             return;
         };
         // It counts for every round of the work, whose number an earlier life has used, too.
-        let late = under.life != ballot_life(cx);
+        let late = under.life != cx.ballot_life();
         if late || !work.acceptors.one_lost || !work.acceptors.contains(from) {
             return;
         }
@@ -297,9 +297,7 @@ impl RegisterProposer {
         };
         // What comes twice is refused for the next ballot, which the first has promised to this proposer. Where the same
         // comes of an acceptor that was asked once more it is the floor of what that has forgotten.
-        let twice = next == Some(promised) && work.unheard == 0
-            // Who does not tell its lives apart takes the ballots of all of them for its own.
-            || cx.settings.has(Mutant::ReuseBallot) && promised.node == under.node;
+        let twice = next == Some(promised) && work.unheard == 0;
         if ballot != under || promised <= under || twice || !work.acceptors.contains(from) {
             return;
         }
