@@ -28,6 +28,7 @@ use super::message::Message;
 use super::pending::PartEvent;
 use super::planted;
 use super::table::StampedBy;
+use super::wire;
 use super::write::StampedWrite;
 use crate::base::id::Nodes;
 use crate::base::time::{Mono, Now, Pretty, Wall};
@@ -281,5 +282,12 @@ impl NodeContext {
                 Pretty(Duration::from_millis(HLC_AHEAD_MS_MAX)),
             ),
         })
+    }
+}
+
+wire::enums! {
+    TimeMessage {
+        0 Ask(asked, wall),
+        1 Tell(asked, wall, trusted),
     }
 }

@@ -4,10 +4,13 @@
 use super::context::NodeContext;
 use super::hints::HintQueues;
 use super::pending::Alarm;
+use super::wire;
 use crate::NodeId;
 use crate::base::id::TimerId;
 use crate::base::time::Mono;
-use crate::membership::{Envelope, Gossip, Liveness};
+use crate::membership::{
+    Envelope, Gossip, Heartbeat, Incarnation, Liveness, MemberState, News, Update,
+};
 
 /// When the detector wants to be called, and what it has to say.
 #[derive(Debug, Default)]
@@ -64,4 +67,24 @@ impl GossipTimer {
         }
         self.schedule(cx);
     }
+}
+
+wire::enums! {
+    Gossip {
+        0 Ping { sequence, news },
+        1 Ack { sequence, news },
+        2 PingReq { sequence, target, news },
+        3 Nack { sequence, news },
+        4 Offer(beats),
+        5 Newer(beats),
+    }
+    Liveness { 0 Alive, 1 Suspect, 2 Dead, }
+}
+
+wire::structs! {
+    Incarnation { life, refuted }
+    MemberState { incarnation, liveness }
+    Update { node, state, accuser }
+    News { incarnation, updates }
+    Heartbeat { node, life, beat }
 }

@@ -120,7 +120,7 @@ impl Message {
     pub fn is_of_every_epoch(&self) -> bool {
         match self {
             Self::Write(message) => message.is_of_every_epoch(),
-            Self::Hint(message) => matches!(message, HintMessage::Replayed(..)),
+            Self::Hint(message) => message.is_of_every_epoch(),
             Self::Gossip(_)
             | Self::Time(_)
             | Self::Topology(_)

@@ -4,6 +4,7 @@ use bytes::Bytes;
 
 use crate::causal::Cell;
 use crate::node::contents::{MessageContents, missed_cells, says};
+use crate::node::wire;
 
 /// See the module.
 #[derive(Clone, Debug)]
@@ -30,5 +31,17 @@ impl HintMessage {
             Self::Replay(..) => "replay",
             Self::Replayed(..) => "replayed",
         }
+    }
+
+    /// As [`Message::is_of_every_epoch`](crate::node::Message::is_of_every_epoch).
+    pub(in crate::node) fn is_of_every_epoch(&self) -> bool {
+        matches!(self, Self::Replayed(..))
+    }
+}
+
+wire::enums! {
+    HintMessage {
+        0 Replay(epoch, batch, cells),
+        1 Replayed(batch, refused),
     }
 }

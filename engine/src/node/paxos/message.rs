@@ -2,10 +2,13 @@
 
 use bytes::Bytes;
 
+use super::acceptor::Acceptor;
 use super::ballot::Ballot;
+use super::collect::Floor;
 use super::state::RegisterState;
 use crate::base::id::RequestId;
 use crate::node::contents::{CarriedState, MessageContents, named, says};
+use crate::node::wire;
 
 /// A message about one register. What is said under a ballot is answered under it; `u64` numbers the proposer's
 /// work on the register, so that an answer finds it.
@@ -95,4 +98,25 @@ impl PaxosMessage {
             Self::Chosen(..) => "chosen",
         }
     }
+}
+
+wire::enums! {
+    PaxosMessage {
+        0 Prepare(number, key, ballot),
+        1 Promised(number, ballot, accepted, state),
+        2 Accept(number, key, ballot, next, state),
+        3 Accepted(number, ballot),
+        4 Refused(number, ballot, promised),
+        5 Blank(number, ballot),
+        6 Query(id, key),
+        7 Holds(id, accepted, chosen, state),
+        8 Erase(key, ballot),
+        9 Chosen(key, ballot),
+    }
+}
+
+wire::structs! {
+    Ballot { round, node, life }
+    Acceptor { promised, accepted, chosen, state }
+    Floor { ballot, version }
 }

@@ -2,6 +2,8 @@
 
 use bytes::Bytes;
 
+use crate::node::wire;
+
 /// A key's tombstone: the full key, and its cell's digest.
 pub type Tombstone = (Bytes, u64);
 
@@ -37,5 +39,17 @@ impl PurgeMessage {
             Self::Confirmed(..) => "confirmed",
             Self::Purge(..) => "purge",
         }
+    }
+}
+
+wire::enums! {
+    PurgeMessage {
+        0 Survey(epoch, tombstones),
+        1 Surveyed(epoch, can_go),
+        2 Advance(epoch),
+        3 Advanced(epoch),
+        4 Confirm(epoch),
+        5 Confirmed(epoch, can_go),
+        6 Purge(epoch, tombstones),
     }
 }

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use crate::base::id::RequestId;
 use crate::causal::Cell;
 use crate::node::contents::{CarriedState, MessageContents, missed_cell, named, says};
+use crate::node::wire;
 
 /// How much of a cell a read wants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,4 +78,17 @@ impl ReadMessage {
             Self::Mended(_) => "repaired",
         }
     }
+}
+
+wire::enums! {
+    ReadMessage {
+        0 Read(id, key, part, patience),
+        1 Value(id, reply),
+        2 Busy(id),
+        3 Mend(id, epoch, key, cell),
+        4 Mended(id),
+        5 Repair(epoch, key, cell),
+    }
+    ReadPart { 0 Cell, 1 Digest, }
+    ReadReply { 0 Cell(cell), 1 Digest(digest), }
 }

@@ -4,7 +4,8 @@ use bytes::Bytes;
 
 use crate::causal::Cell;
 use crate::node::contents::{MessageContents, missed, missed_cells, says};
-use crate::node::replica::{KeyDigest, Leaves, OwnerGroup, Page, StreamWhy, TreeRow};
+use crate::node::replica::{KeyDigest, LeafSet, Leaves, OwnerGroup, Page, StreamWhy, TreeRow};
+use crate::node::wire;
 
 /// One exchange of one node with a peer: unique among those that it ever began.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -185,4 +186,28 @@ impl RepairMessage {
             | Self::StreamPage { .. } => 0,
         }
     }
+}
+
+wire::enums! {
+    RepairMessage {
+        0 Roots { exchange, after, upto, roots },
+        1 Agreed { exchange, upto },
+        2 Branches { exchange, upto, branches },
+        3 Leaves { exchange, after, leaves },
+        4 Keys { exchange, leaves, after, upto, keys },
+        5 More { exchange, leaves, after },
+        6 Want(keys),
+        7 Cells(cells),
+        8 StreamAsk { life, why, after, bytes_max },
+        9 StreamPage { life, after, page, sum, next, settled },
+    }
+    StreamWhy { 0 Lost, 1 Gained, }
+    StreamNext { 0 Behind(key), 1 End, }
+}
+
+wire::structs! {
+    Exchange { 0 }
+    LeafSet { 0 }
+    KeyDigest { key, digest, bytes }
+    Page { cells, registers, floor }
 }

@@ -4,8 +4,9 @@ use core::time::Duration;
 
 use bytes::Bytes;
 
-use super::ScanPart;
+use super::{ScanPart, ScanRow};
 use crate::base::id::RequestId;
+use crate::node::wire;
 
 /// See the module.
 #[derive(Clone, Debug)]
@@ -25,4 +26,12 @@ impl ScanMessage {
             Self::Part(..) => "page",
         }
     }
+}
+
+wire::enums! {
+    ScanMessage {
+        0 Ask(id, from, to, limit, patience),
+        1 Part(id, part),
+    }
+    ScanRow { 0 Cell(cell), 1 Register(acceptor), }
 }

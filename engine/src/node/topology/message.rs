@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::node::wire;
 use crate::ring::Topology;
 
 /// See the module.
@@ -27,5 +28,14 @@ impl TopologyMessage {
             Self::Moved(_) => "moved",
             Self::Drained => "drained",
         }
+    }
+}
+
+wire::enums! {
+    TopologyMessage {
+        0 Ask(epoch),
+        1 Document(document),
+        2 Moved(since),
+        3 Drained,
     }
 }

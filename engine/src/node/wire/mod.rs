@@ -11,11 +11,11 @@ use super::Message;
 use crate::Result;
 use crate::base::codec::Reader;
 
-/// The version of the forms in this module.
+/// The version of the forms, those in this module and each part's own.
 pub const WIRE_VERSION: u32 = 1;
 
 /// What can be sent.
-trait Wire: Sized {
+pub(super) trait Wire: Sized {
     fn put(&self, out: &mut Vec<u8>);
     fn take(input: &mut Reader<'_>) -> Result<Self>;
 }
@@ -41,13 +41,13 @@ impl Message {
 /// Both directions from one list of fields, so that they cannot differ.
 macro_rules! structs {
     ($($type:ty { $($field:tt),+ })+) => {
-        $(impl Wire for $type {
+        $(impl $crate::node::wire::Wire for $type {
             fn put(&self, out: &mut Vec<u8>) {
-                $(Wire::put(&self.$field, out);)+
+                $($crate::node::wire::Wire::put(&self.$field, out);)+
             }
 
-            fn take(input: &mut Reader<'_>) -> Result<Self> {
-                Ok(Self { $($field: Wire::take(input)?),+ })
+            fn take(input: &mut $crate::base::codec::Reader<'_>) -> $crate::Result<Self> {
+                Ok(Self { $($field: $crate::node::wire::Wire::take(input)?),+ })
             }
         })+
     };
@@ -56,34 +56,34 @@ macro_rules! structs {
 /// The same from a list of variants; one that is missing does not compile.
 macro_rules! enums {
     ($($type:ty { $($tag:literal $variant:ident $(($($place:ident),+))? $({$($field:ident),+})?,)+ })+) => {
-        $(impl Wire for $type {
+        $(impl $crate::node::wire::Wire for $type {
             fn put(&self, out: &mut Vec<u8>) {
                 match self {
                     $(Self::$variant $(($($place),+))? $({$($field),+})? => {
                         out.push($tag);
-                        $($(Wire::put($place, out);)+)?
-                        $($(Wire::put($field, out);)+)?
+                        $($($crate::node::wire::Wire::put($place, out);)+)?
+                        $($($crate::node::wire::Wire::put($field, out);)+)?
                     })+
                 }
             }
 
-            fn take(input: &mut Reader<'_>) -> Result<Self> {
+            fn take(input: &mut $crate::base::codec::Reader<'_>) -> $crate::Result<Self> {
                 match input.byte()? {
                     $($tag => {
-                        $($(let $place = Wire::take(input)?;)+)?
-                        $($(let $field = Wire::take(input)?;)+)?
+                        $($(let $place = $crate::node::wire::Wire::take(input)?;)+)?
+                        $($(let $field = $crate::node::wire::Wire::take(input)?;)+)?
                         Ok(Self::$variant $(($($place),+))? $({$($field),+})?)
                     })+
-                    tag => Err(super::unknown_tag(stringify!($type), tag)),
+                    tag => Err($crate::node::wire::unknown_tag(stringify!($type), tag)),
                 }
             }
         })+
     };
 }
 
-use {enums, structs};
+pub(super) use {enums, structs};
 
 #[cold]
-fn unknown_tag(of: &str, tag: u8) -> crate::Error {
+pub(super) fn unknown_tag(of: &str, tag: u8) -> crate::Error {
     crate::Error::corruption(format!("no {of} has the tag {tag}"))
 }

@@ -2,11 +2,12 @@
 
 use bytes::Bytes;
 
-use super::StampedWrite;
+use super::{StampedWrite, WriteChange};
 use crate::base::id::RequestId;
 use crate::causal::Cell;
 use crate::node::contents::{CarriedState, MessageContents, named, says};
 use crate::node::io::Answer;
+use crate::node::wire;
 use crate::{Error, NodeId, Result};
 
 /// See the module. What carries a cell carries the sender's repair epoch, too.
@@ -85,4 +86,24 @@ impl WriteMessage {
             Self::Put(..) | Self::Ack(_) | Self::Hold(..) | Self::Busy(_)
         )
     }
+}
+
+wire::enums! {
+    WriteMessage {
+        0 Put(id, epoch, key, cell),
+        1 Ack(id),
+        2 Hold(id, epoch, owner, key, cell),
+        3 Holding(id, owner),
+        4 Busy(id),
+        5 Ask(id, key),
+        6 Accept(id, number),
+        7 Forward(id, number, write),
+        8 Outcome(id, result),
+        9 Declined(id, error),
+    }
+    WriteChange { 0 Value(value), 1 Crdt(change), 2 Remove(removal), }
+}
+
+wire::structs! {
+    StampedWrite { key, change, context, stamp, deadline, token, level, zone, pinned, timeout }
 }
