@@ -130,7 +130,7 @@ pub const HINT_BATCH_BYTES: usize = 1 << 18;
 pub const REPLAY_CELLS_MAX: usize = 1 << 14;
 /// Keys of one page of a range scan.
 pub const SCAN_KEYS_MAX: usize = 1 << 10;
-/// Bytes of cells that one node sends for one page of a range scan; a cell that is larger goes alone.
+/// Bytes of one page of a range scan, and of the cells that one node sends for it; what is larger goes alone.
 pub const SCAN_BYTES_MAX: usize = 1 << 22;
 /// Tombstones of one round of purging.
 pub const PURGE_KEYS_MAX: usize = 1 << 8;
