@@ -6,12 +6,12 @@ use clap::{Parser, Subcommand};
 
 use crate::cell::Order;
 use crate::engines::Name;
+use crate::size::{Size, SizeName};
 use crate::values::VALUE_BYTES_MIN;
-use crate::workload::Workload;
+use crate::workload::{Step, Workload};
 
-/// Entries of a run that is meant for figures, and of one that is meant to see that it works.
-const ENTRIES: u64 = 1_000_000;
-const ENTRIES_QUICK: u64 = 100_000;
+/// `--quick` makes data and memory so many times smaller.
+const QUICK_DIVISOR: usize = 8;
 /// Rounds a median is taken over.
 const ROUNDS: usize = 3;
 
@@ -19,17 +19,38 @@ const ROUNDS: usize = 3;
 #[derive(Debug, Parser)]
 #[command(name = "peers", max_term_width = 100)]
 pub struct Args {
-    /// Entries in the store [default: 1000000]
-    #[arg(long, value_parser = clap::value_parser!(u64).range(100..))]
+    /// Only these sizes
+    #[arg(long, value_delimiter = ',', default_value = "cached,large,capped")]
+    sizes: Vec<SizeName>,
+
+    /// A size of your own, in place of those: entries in the store [default: 1000000]
+    #[arg(long, value_parser = clap::value_parser!(u64).range(100..), conflicts_with = "sizes")]
     entries: Option<u64>,
 
-    /// Lengths of the values, each a run of its own
-    #[arg(long, value_delimiter = ',', default_value = "100,1024", value_parser = value_bytes)]
-    pub value_bytes: Vec<usize>,
+    /// The same: lengths of the values, each a size [default: 100,1024]
+    #[arg(long, value_delimiter = ',', value_parser = value_bytes, conflicts_with = "sizes")]
+    value_bytes: Vec<usize>,
 
-    /// Rounds; the tables show medians [default: 3]
+    /// Cap the memory of each engine, with what the system caches of its files, at so many MiB
+    #[arg(long)]
+    memory_mib: Option<u64>,
+
+    /// The control group in which caps are made [default: that of this process]
+    #[arg(long, value_name = "DIR")]
+    pub cgroup: Option<PathBuf>,
+
+    /// Rounds; the tables show medians [default: 3, and 1 under a cap]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..))]
     rounds: Option<u16>,
+
+    /// Cut a row of writes short below so many thousand a second [default: 11, which is half an hour
+    /// for 20 million; 100 with --quick]
+    #[arg(long, value_name = "THOUSANDS")]
+    slowest: Option<u64>,
+
+    /// Another build of this executable, whose Kvorum gets a column: what did a change buy?
+    #[arg(long, value_name = "FILE")]
+    pub before: Option<PathBuf>,
 
     /// Only these workloads [default: all]
     #[arg(long, value_delimiter = ',', value_name = "WORKLOAD")]
@@ -41,7 +62,7 @@ pub struct Args {
         value_delimiter = ',',
         default_value = "kvorum,rocksdb,fjall,redb"
     )]
-    pub engines: Vec<Name>,
+    engines: Vec<Name>,
 
     /// Where the stores are made and removed [default: beside this executable, which is on a disk]
     #[arg(long)]
@@ -51,17 +72,17 @@ pub struct Args {
     #[arg(long, value_name = "FILE")]
     pub json: Option<PathBuf>,
 
-    /// 100000 entries and one round, to see that it works
+    /// An eighth of the data and of the memory, and one round
     #[arg(long)]
     quick: bool,
 
-    /// Cache of each engine in MiB
-    #[arg(long, default_value_t = 512)]
-    cache_mib: usize,
+    /// Cache of each engine in MiB [default: 512, and 256 in the size `capped`]
+    #[arg(long)]
+    cache_mib: Option<usize>,
 
-    /// Memtable of each engine that has one, in MiB
-    #[arg(long, default_value_t = 64)]
-    memtable_mib: usize,
+    /// Memtable of each engine that has one, in MiB [default: 64]
+    #[arg(long)]
+    memtable_mib: Option<usize>,
 
     /// Repeat one workload of one engine in this process, for perf or callgrind
     #[arg(long, value_name = "WORKLOAD")]
@@ -110,26 +131,60 @@ pub enum Child {
 }
 
 impl Args {
-    /// Entries in the store.
-    pub fn entries(&self) -> u64 {
-        self.entries
-            .unwrap_or(if self.quick { ENTRIES_QUICK } else { ENTRIES })
+    /// The sizes to run.
+    pub fn sizes(&self) -> Vec<Size> {
+        let names = match (self.entries, self.value_bytes.len()) {
+            (None, 0) => self.sizes.clone(),
+            (_, 0) => vec![SizeName::Cached, SizeName::Large],
+            (_, lengths) => vec![SizeName::Cached; lengths],
+        };
+        let divisor = if self.quick { QUICK_DIVISOR } else { 1 };
+        let sizes = names.into_iter().map(Size::named).enumerate();
+        sizes
+            .map(|(at, size)| {
+                let size = size.divided_by(divisor);
+                Size {
+                    entries: self.entries.unwrap_or(size.entries),
+                    value_bytes: *self.value_bytes.get(at).unwrap_or(&size.value_bytes),
+                    cache_bytes: self.cache_mib.map_or(size.cache_bytes, |mib| mib << 20),
+                    memtable_bytes: (self.memtable_mib)
+                        .map_or(size.memtable_bytes, |mib| mib << 20),
+                    memory_bytes: self.memory_mib.map(|mib| mib << 20).or(size.memory_bytes),
+                }
+            })
+            .collect()
     }
 
-    /// Rounds to run.
-    pub fn rounds(&self) -> usize {
-        self.rounds
-            .map_or(if self.quick { 1 } else { ROUNDS }, usize::from)
+    /// The engines to run.
+    pub fn engines(&self) -> Vec<Name> {
+        let before = self.before.as_ref().map(|_| Name::Before);
+        self.engines.iter().copied().chain(before).collect()
     }
 
-    /// Cache in bytes.
-    pub const fn cache_bytes(&self) -> usize {
-        self.cache_mib << 20
+    /// Rounds to run at a size.
+    pub fn rounds(&self, size: Size) -> usize {
+        let is_once = self.quick || size.memory_bytes.is_some();
+        let usual = if is_once { 1 } else { ROUNDS };
+        self.rounds.map_or(usual, usize::from)
     }
 
-    /// Memtable in bytes.
-    pub const fn memtable_bytes(&self) -> usize {
-        self.memtable_mib << 20
+    /// Writes a second below which a row is cut short.
+    pub fn speed_min(&self) -> u64 {
+        self.slowest.unwrap_or(if self.quick { 100 } else { 11 }) * 1_000
+    }
+
+    /// What a cell in `dir` is told.
+    pub fn order(&self, size: Size, dir: PathBuf, steps: &[Step]) -> Order {
+        Order {
+            dir,
+            entries: size.entries,
+            value_bytes: size.value_bytes,
+            cache_bytes: size.cache_bytes,
+            memtable_bytes: size.memtable_bytes,
+            speed_min: self.speed_min(),
+            cap: None,
+            steps: steps.to_vec(),
+        }
     }
 }
 

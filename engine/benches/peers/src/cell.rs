@@ -12,8 +12,11 @@ use serde_json::json;
 
 use self::timing::Timing;
 use crate::engine::{Engine, Result, Settings};
-use crate::process;
 use crate::workload::{Step, Workload};
+use crate::{cap, process};
+
+/// The scans before `seek10again` may take as long as so many rows.
+const SCANNING_ROWS: u64 = 4;
 
 /// What a cell is told.
 #[derive(Clone, Debug, clap::Args)]
@@ -28,6 +31,12 @@ pub struct Order {
     pub cache_bytes: usize,
     #[arg(long)]
     pub memtable_bytes: usize,
+    /// Writes a second below which a row is cut short.
+    #[arg(long)]
+    pub speed_min: u64,
+    /// The control group to enter.
+    #[arg(long)]
+    pub cap: Option<PathBuf>,
     #[arg(long, value_delimiter = ',')]
     pub steps: Vec<Step>,
 }
@@ -44,13 +53,14 @@ impl Order {
 
 /// Runs the steps of an order and reports each.
 pub fn run<E: Engine>(order: &Order) -> Result<()> {
-    let mut cell = Cell::<E>::new(order.clone());
+    let mut cell = Cell::<E>::new(order.clone())?;
     for &step in &order.steps {
         let timing = cell.step(step)?;
         let (ops, seconds) = (timing.ops, timing.seconds);
+        let cut = step.workload.writes_all() && ops < order.entries;
         println!(
             "{}",
-            json!({"step": step.to_string(), "ops": ops, "seconds": seconds})
+            json!({"step": step.to_string(), "ops": ops, "seconds": seconds, "cut": cut})
         );
     }
     Ok(())
@@ -76,17 +86,27 @@ pub struct Cell<E> {
     is_loaded: bool,
     /// Whether every entry was read since the store was opened.
     is_warm: bool,
+    /// Whether it has had all the scans that come before `seek10again`.
+    is_scanned: bool,
+    /// What the process had written when the last writes were settled.
+    written_bytes: u64,
+    /// The last that a row of reads took.
+    seed: u64,
 }
 
 impl<E: Engine> Cell<E> {
     /// A cell in an empty folder; nothing is opened yet.
-    pub const fn new(order: Order) -> Self {
-        Self {
+    pub fn new(order: Order) -> Result<Self> {
+        order.cap.as_deref().map_or(Ok(()), cap::enter)?;
+        Ok(Self {
             order,
             engine: None,
             is_loaded: false,
             is_warm: false,
-        }
+            is_scanned: false,
+            written_bytes: 0,
+            seed: 1_000,
+        })
     }
 
     /// Runs one step, with whatever has to come before it.
@@ -94,6 +114,7 @@ impl<E: Engine> Cell<E> {
         if !step.workload.is_fill() && !self.is_loaded {
             self.load()?;
             self.engine()?.settle()?;
+            self.written_bytes = process::written_bytes()?;
         }
         let threads = step.threads;
         match step.workload {
@@ -109,13 +130,16 @@ impl<E: Engine> Cell<E> {
             }
             Workload::ReadReopen => {
                 self.close();
-                report("open after a clean close", "ms", self.open()? * 1e3);
+                let start = Instant::now();
+                self.read_first()?;
+                let ms = start.elapsed().as_secs_f64() * 1e3;
+                report("close: open and first get", "ms", ms);
                 self.read_random(threads, self.order.entries.div_ceil(5))
             }
             Workload::ReadCold => {
                 self.close();
                 process::drop_page_cache(&self.order.dir)?;
-                self.open()?;
+                self.engine()?;
                 self.read_random(threads, self.order.entries.div_ceil(50))
             }
             Workload::ReadRandom => {
@@ -132,10 +156,30 @@ impl<E: Engine> Cell<E> {
             }
             Workload::Seek10 => {
                 self.warm()?;
-                self.seek(threads)
+                self.seek(threads, self.order.entries.div_ceil(10))
+            }
+            Workload::Seek10Again => {
+                self.scan_much()?;
+                self.seek(threads, self.order.entries)
             }
             Workload::Kill => Err("a kill takes two processes: see kill.rs".into()),
         }
+    }
+
+    /// Lets an engine that learns from its reads do so, and says what it wrote for that.
+    fn scan_much(&mut self) -> Result<()> {
+        if std::mem::replace(&mut self.is_scanned, true) {
+            return Ok(());
+        }
+        for _ in 0..SCANNING_ROWS {
+            self.seek(1, self.order.entries / SCANNING_ROWS)?;
+        }
+        self.engine()?.settle()?;
+        let written = process::written_bytes()? - self.written_bytes;
+        let share = written as f64 / self.data_bytes() as f64;
+        report("all reads: written", "x", share);
+        self.is_warm = false;
+        self.warm()
     }
 
     /// A step that writes each entry once, with what it cost beside time: bytes written until all background work
@@ -143,22 +187,29 @@ impl<E: Engine> Cell<E> {
     fn accounted(&mut self, step: Step) -> Result<Timing> {
         self.engine()?;
         let written_before = process::written_bytes()?;
+        let read_before = process::read_bytes()?;
         let timing = match step.workload {
             Workload::Overwrite => self.overwrite(step.threads)?,
             Workload::Delete => self.delete(step.threads)?,
             _ => self.fill(step)?,
         };
+        if timing.ops < self.order.entries {
+            return Ok(timing);
+        }
         let settling = Instant::now();
         self.engine()?.settle()?;
         let settle_seconds = settling.elapsed().as_secs_f64();
-        let written = process::written_bytes()? - written_before;
+        self.written_bytes = process::written_bytes()?;
+        let written = self.written_bytes - written_before;
+        let read = process::read_bytes()? - read_before;
 
         let name = step.workload.as_str();
         if step.workload == Workload::Delete {
             self.expect_empty()?;
         } else {
-            let amplification = written as f64 / self.data_bytes() as f64;
-            report(&format!("{name}: write amplification"), "x", amplification);
+            let data = self.data_bytes() as f64;
+            report(&format!("{name}: written"), "x", written as f64 / data);
+            report(&format!("{name}: read"), "x", read as f64 / data);
         }
         if step.workload == Workload::FillRandom {
             let peak = mebibytes(process::peak_memory_bytes()?);
@@ -179,18 +230,11 @@ impl<E: Engine> Cell<E> {
     /// The open engine; opens it if it is closed.
     fn engine(&mut self) -> Result<&E> {
         if self.engine.is_none() {
-            self.open()?;
+            self.engine = Some(E::open(&self.order.dir, &self.order.settings())?);
         }
         self.engine
             .as_ref()
             .ok_or_else(|| "the store is closed".into())
-    }
-
-    /// Opens the store; returns the seconds it took.
-    pub fn open(&mut self) -> Result<f64> {
-        let start = Instant::now();
-        self.engine = Some(E::open(&self.order.dir, &self.order.settings())?);
-        Ok(start.elapsed().as_secs_f64())
     }
 
     /// Closes the store cleanly.

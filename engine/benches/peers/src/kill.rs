@@ -13,7 +13,7 @@ use crate::process;
 /// Fills a store unsynced, in batches, ends with one synced write, says so and waits for the kill. Without that
 /// write redb would keep nothing: its unsynced commits live in memory.
 pub fn fill<E: Engine>(order: &Order) -> Result<()> {
-    let mut cell = Cell::<E>::new(order.clone());
+    let mut cell = Cell::<E>::new(order.clone())?;
     cell.load()?;
     cell.sync_by_write()?;
     println!("{}", json!({"filled": order.entries}));
@@ -25,11 +25,11 @@ pub fn fill<E: Engine>(order: &Order) -> Result<()> {
 
 /// Opens what the kill left, up to the first read answered, then reads every entry: all must be there.
 pub fn reopen<E: Engine>(order: &Order) -> Result<()> {
+    let mut cell = Cell::<E>::new(order.clone())?;
     let start = Instant::now();
-    let mut cell = Cell::<E>::new(order.clone());
     cell.read_first()?;
     report(
-        "open after a kill",
+        "kill: open and first get",
         "ms",
         start.elapsed().as_secs_f64() * 1e3,
     );
@@ -38,7 +38,7 @@ pub fn reopen<E: Engine>(order: &Order) -> Result<()> {
         "MiB",
         mebibytes(process::memory_bytes()?),
     );
-    cell.warm()?;
+    cell.read_all()?;
     let peak = mebibytes(process::peak_memory_bytes()?);
     report("kill: peak memory, all read", "MiB", peak);
     Ok(())

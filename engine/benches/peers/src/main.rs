@@ -8,6 +8,7 @@
 //! profile.rs one workload of one engine, again and again, for a profiler
 //! engine.rs  what is asked of an engine; engines/ answers, one file each
 //! workload.rs, keys.rs, values.rs: what is done, in which order, with which bytes
+//! size.rs, cap.rs: how much data, in how much memory
 //! process.rs what the operating system counts
 //! ```
 //!
@@ -21,6 +22,7 @@
 )]
 
 mod args;
+mod cap;
 mod cell;
 mod engine;
 mod engines;
@@ -30,6 +32,7 @@ mod process;
 mod profile;
 mod report;
 mod run;
+mod size;
 mod values;
 mod workload;
 

@@ -14,6 +14,11 @@ pub fn written_bytes() -> Result<u64> {
     field("/proc/self/io", "wchar:")
 }
 
+/// The same of `read` and its kin (`rchar`), whether the disk gave them or the system's cache.
+pub fn read_bytes() -> Result<u64> {
+    field("/proc/self/io", "rchar:")
+}
+
 /// The most memory this process has had resident at once (`VmHWM`).
 pub fn peak_memory_bytes() -> Result<u64> {
     Ok(field("/proc/self/status", "VmHWM:")? * 1024)

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use crate::args::Args;
-use crate::cell::{Cell, Order};
+use crate::cell::Cell;
 use crate::engine::{Engine, Result};
 use crate::engines::with_engine;
 use crate::run::Scratch;
@@ -21,16 +21,8 @@ fn repeat<E: Engine>(args: &Args, workload: Workload) -> Result<()> {
         workload,
         threads: args.threads,
     };
-    let new_cell = || -> Result<Cell<E>> {
-        Ok(Cell::new(Order {
-            dir: scratch.cell()?,
-            entries: args.entries(),
-            value_bytes: args.value_bytes[0],
-            cache_bytes: args.cache_bytes(),
-            memtable_bytes: args.memtable_bytes(),
-            steps: vec![step],
-        }))
-    };
+    let new_cell =
+        || -> Result<Cell<E>> { Cell::new(args.order(args.sizes()[0], scratch.cell()?, &[step])) };
     let mut cell = new_cell()?;
     let mut pass = 0;
     let mut start = None;

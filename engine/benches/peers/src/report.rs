@@ -3,12 +3,13 @@
 mod settings;
 mod tables;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Map, Value, json};
 
 use crate::args::Args;
 use crate::engines::Name;
+use crate::size::Size;
 use crate::workload::Step;
 
 pub use self::settings::header;
@@ -16,9 +17,12 @@ pub use self::settings::header;
 /// Everything measured so far.
 pub struct Report {
     engines: Vec<Name>,
+    sizes: Vec<Size>,
     settings: Value,
     /// Operations a second, more is better.
-    speeds: BTreeMap<(usize, Step), Rounds>,
+    speeds: BTreeMap<(Size, Step), Rounds>,
+    /// Rows that an engine was too slow to finish.
+    cut: BTreeSet<(Size, Step, Name)>,
     /// Space, memory and waiting, less is better; in the order in which they came up.
     measures: Vec<Measure>,
 }
@@ -27,7 +31,7 @@ pub struct Report {
 type Rounds = BTreeMap<Name, Vec<f64>>;
 
 struct Measure {
-    value_bytes: usize,
+    size: Size,
     name: String,
     unit: String,
     rounds: Rounds,
@@ -54,7 +58,9 @@ impl Report {
     /// Nothing measured yet.
     pub fn new(args: &Args, file_system: &str) -> Self {
         Self {
-            engines: args.engines.clone(),
+            engines: args.engines(),
+            sizes: args.sizes(),
+            cut: BTreeSet::new(),
             settings: settings::json(args, file_system),
             speeds: BTreeMap::new(),
             measures: Vec::new(),
@@ -62,27 +68,25 @@ impl Report {
     }
 
     /// Takes down a round of a workload, in operations a second.
-    pub fn speed(&mut self, engine: Name, value_bytes: usize, step: Step, speed: f64) {
-        let rounds = self.speeds.entry((value_bytes, step)).or_default();
+    pub fn speed(&mut self, engine: Name, size: Size, step: Step, speed: f64) {
+        let rounds = self.speeds.entry((size, step)).or_default();
         rounds.entry(engine).or_default().push(speed);
     }
 
+    /// Notes that a row was not finished.
+    pub fn cut_short(&mut self, engine: Name, size: Size, step: Step) {
+        self.cut.insert((size, step, engine));
+    }
+
     /// Takes down a round of anything else.
-    pub fn measure(
-        &mut self,
-        engine: Name,
-        value_bytes: usize,
-        name: &str,
-        unit: &str,
-        value: f64,
-    ) {
+    pub fn measure(&mut self, engine: Name, size: Size, name: &str, unit: &str, value: f64) {
         let known = self
             .measures
             .iter()
-            .position(|measure| measure.value_bytes == value_bytes && measure.name == name);
+            .position(|measure| measure.size == size && measure.name == name);
         let index = known.unwrap_or_else(|| {
             self.measures.push(Measure {
-                value_bytes,
+                size,
                 name: name.into(),
                 unit: unit.into(),
                 rounds: Rounds::new(),
@@ -98,12 +102,15 @@ impl Report {
         let rows: Vec<_> = self
             .speeds
             .iter()
-            .map(|((value_bytes, step), rounds)| {
+            .map(|(&(size, step), rounds)| {
                 let row = Row::new(rounds, Better::More);
                 let mut json = row.json(rounds);
                 json.insert("workload".into(), json!(step.workload.as_str()));
                 json.insert("threads".into(), json!(step.threads));
-                json.insert("value_bytes".into(), json!(value_bytes));
+                json.insert("entries".into(), json!(size.entries));
+                json.insert("value_bytes".into(), json!(size.value_bytes));
+                let cut = self.cut.iter().filter(|cut| (cut.0, cut.1) == (size, step));
+                json.insert("cut".into(), cut.map(|cut| cut.2.as_str()).collect());
                 json.insert("unit".into(), json!("ops/s"));
                 json.insert(
                     "fastest_peer".into(),
@@ -119,7 +126,8 @@ impl Report {
                 let row = Row::new(&measure.rounds, Better::Less);
                 let mut json = row.json(&measure.rounds);
                 json.insert("measure".into(), json!(measure.name));
-                json.insert("value_bytes".into(), json!(measure.value_bytes));
+                json.insert("entries".into(), json!(measure.size.entries));
+                json.insert("value_bytes".into(), json!(measure.size.value_bytes));
                 json.insert("unit".into(), json!(measure.unit));
                 json.insert(
                     "least_peer".into(),
@@ -140,7 +148,7 @@ impl Row {
             .collect();
         let peers = medians
             .iter()
-            .filter(|&(&engine, _)| engine != Name::Kvorum)
+            .filter(|&(&engine, _)| !matches!(engine, Name::Kvorum | Name::Before))
             .map(|(&engine, &value)| (engine, value));
         let best_peer = match better {
             Better::More => peers.max_by(|a, b| a.1.total_cmp(&b.1)),

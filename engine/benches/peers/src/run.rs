@@ -9,10 +9,13 @@ use std::time::Instant;
 use serde_json::Value;
 
 use crate::args::Args;
+use crate::cap::Cap;
+use crate::cell::Order;
 use crate::engine::Result;
 use crate::engines::Name;
 use crate::process;
 use crate::report::{Report, header};
+use crate::size::Size;
 use crate::workload::{Step, Workload, cells};
 
 /// Runs everything the arguments ask for and prints the tables.
@@ -28,28 +31,40 @@ pub fn run(args: &Args) -> Result<()> {
         );
     }
 
+    let (sizes, engines, cells) = (args.sizes(), args.engines(), cells(&args.only));
+    let cap = |size: &Size| {
+        let cap = |bytes| Cap::new(bytes, args.cgroup.as_deref());
+        size.memory_bytes.map(cap).transpose()
+    };
+    // Not only after the sizes that need none.
+    sizes.iter().try_for_each(|size| cap(size).map(drop))?;
+
     let start = Instant::now();
-    let mut failures = 0;
-    let cells = cells(&args.only);
-    let total = args.value_bytes.len() * args.rounds() * cells.len() * args.engines.len();
-    let mut done = 0;
-    for &value_bytes in &args.value_bytes {
-        for round in 0..args.rounds() {
+    let rounds: usize = sizes.iter().map(|&size| args.rounds(size)).sum();
+    let total = rounds * cells.len() * engines.len();
+    let (mut done, mut failures) = (0, 0);
+    for size in sizes {
+        let cap = cap(&size)?;
+        for round in 0..args.rounds(size) {
             for (index, steps) in cells.iter().enumerate() {
-                for turn in 0..args.engines.len() {
+                for turn in 0..engines.len() {
                     // Within a round the order moves on from cell to cell too.
-                    let engine = args.engines[(turn + round + index) % args.engines.len()];
+                    let engine = engines[(turn + round + index) % engines.len()];
                     done += 1;
                     let cell = Cell {
                         args,
-                        dir: scratch.cell()?,
+                        order: Order {
+                            cap: cap.as_ref().map(|cap| cap.path().to_owned()),
+                            ..args.order(size, scratch.cell()?, steps)
+                        },
                         engine,
-                        value_bytes,
-                        steps,
+                        size,
                         progress: format!(
-                            "[{done}/{total} {:>4.0} s] round {} {value_bytes} B",
+                            "[{done}/{total} {:>4.0} s] round {}, {} x {} B",
                             start.elapsed().as_secs_f64(),
-                            round + 1
+                            round + 1,
+                            size.entries,
+                            size.value_bytes
                         ),
                     };
                     if let Err(error) = cell.run(&mut report) {
@@ -57,9 +72,9 @@ pub fn run(args: &Args) -> Result<()> {
                         failures += 1;
                     }
                 }
-            }
-            if let Some(file) = &args.json {
-                fs::write(file, format!("{:#}\n", report.json()))?;
+                if let Some(file) = &args.json {
+                    fs::write(file, format!("{:#}\n", report.json()))?;
+                }
             }
         }
     }
@@ -74,16 +89,15 @@ pub fn run(args: &Args) -> Result<()> {
 /// One engine's turn at a cell.
 struct Cell<'a> {
     args: &'a Args,
-    dir: PathBuf,
+    order: Order,
     engine: Name,
-    value_bytes: usize,
-    steps: &'a [Step],
+    size: Size,
     progress: String,
 }
 
 impl Cell<'_> {
     fn run(&self, report: &mut Report) -> Result<()> {
-        if self.steps[0].workload == Workload::Kill {
+        if self.order.steps[0].workload == Workload::Kill {
             self.kill()?;
             self.child("reopen", report)
         } else {
@@ -115,17 +129,14 @@ impl Cell<'_> {
         let number = |name: &str| line[name].as_f64().unwrap_or_default();
         if let Some(measure) = line["measure"].as_str() {
             let unit = text("unit");
-            report.measure(
-                self.engine,
-                self.value_bytes,
-                measure,
-                unit,
-                number("value"),
-            );
+            report.measure(self.engine, self.size, measure, unit, number("value"));
         } else {
             let step: Step = text("step").parse()?;
             let speed = number("ops") / number("seconds");
-            report.speed(self.engine, self.value_bytes, step, speed);
+            report.speed(self.engine, self.size, step, speed);
+            if line["cut"] == true {
+                report.cut_short(self.engine, self.size, step);
+            }
             let (progress, engine) = (&self.progress, self.engine);
             eprintln!("{progress} {step} {engine}: {:.1} k/s", speed / 1e3);
         }
@@ -146,17 +157,25 @@ impl Cell<'_> {
     }
 
     fn command(&self, command: &str) -> Result<Command> {
-        let steps: Vec<_> = self.steps.iter().map(Step::to_string).collect();
-        let mut child = Command::new(std::env::current_exe()?);
+        let order = &self.order;
+        let steps: Vec<_> = order.steps.iter().map(Step::to_string).collect();
+        let (program, engine) = match (self.engine, &self.args.before) {
+            (Name::Before, Some(program)) => (program.clone(), Name::Kvorum),
+            (engine, _) => (std::env::current_exe()?, engine),
+        };
+        let mut child = Command::new(program);
+        child.arg(command).arg(engine.as_str());
+        if let Some(cap) = &order.cap {
+            child.arg("--cap").arg(cap);
+        }
         child
-            .arg(command)
-            .arg(self.engine.as_str())
             .arg("--dir")
-            .arg(&self.dir)
-            .args(["--entries", &self.args.entries().to_string()])
-            .args(["--value-bytes", &self.value_bytes.to_string()])
-            .args(["--cache-bytes", &self.args.cache_bytes().to_string()])
-            .args(["--memtable-bytes", &self.args.memtable_bytes().to_string()])
+            .arg(&order.dir)
+            .args(["--entries", &order.entries.to_string()])
+            .args(["--value-bytes", &order.value_bytes.to_string()])
+            .args(["--cache-bytes", &order.cache_bytes.to_string()])
+            .args(["--memtable-bytes", &order.memtable_bytes.to_string()])
+            .args(["--speed-min", &order.speed_min.to_string()])
             .args(["--steps", &steps.join(",")])
             .stdin(Stdio::null())
             .stdout(Stdio::piped());

@@ -10,11 +10,11 @@ pub enum Workload {
     FillSeq,
     /// Each key once, in random order.
     FillRandom,
-    /// Random order, every write durable before it returns; a twentieth of the entries, or 10 s.
+    /// Random order, every write durable before it returns; a twentieth of the entries, or 2 s.
     FillSync,
     /// Random order, 100 entries a batch.
     FillBatch,
-    /// Each key again, in another random order.
+    /// Each key again, in another random order, beside a thread that reads now and then.
     Overwrite,
     /// Random keys, after every entry has been read once: what fits is in the cache.
     ReadRandom,
@@ -24,10 +24,12 @@ pub enum Workload {
     ReadCold,
     /// Random keys that are not there, each right behind one that is.
     ReadMissing,
-    /// Every entry in order, three times over; counts entries.
+    /// Every entry in order, up to ten times over; counts entries.
     Scan,
     /// A new scan from a random key, ten entries long; counts scans, a tenth of the entries.
     Seek10,
+    /// The same once the store has had a scan for every entry, and has settled again.
+    Seek10Again,
     /// Half reads, half overwrites, in random turns, on keys drawn by Zipf's law (0.99).
     Mixed,
     /// Each key, in random order.
@@ -51,10 +53,19 @@ impl Workload {
             Self::ReadMissing => "readmissing",
             Self::Scan => "scan",
             Self::Seek10 => "seek10",
+            Self::Seek10Again => "seek10again",
             Self::Mixed => "mixed",
             Self::Delete => "delete",
             Self::Kill => "kill",
         }
+    }
+
+    /// Whether it writes each entry once, unless it is too slow.
+    pub const fn writes_all(self) -> bool {
+        matches!(
+            self,
+            Self::FillSeq | Self::FillRandom | Self::FillBatch | Self::Overwrite | Self::Delete
+        )
     }
 
     /// Whether it begins with an empty store.
@@ -112,6 +123,8 @@ pub fn cells(only: &[Workload]) -> Vec<Vec<Step>> {
             (Scan, 1),
             (Seek10, 1),
             (Seek10, 2),
+            (Seek10Again, 1),
+            (Seek10Again, 2),
             (Overwrite, 1),
             (Mixed, 1),
             (Mixed, 2),

@@ -1,22 +1,24 @@
 //! The steps that read. Each of them fails if an engine returns anything but what was written.
 
+use std::time::Duration;
+
 use super::Cell;
-use super::timing::{Timing, share, timed};
+use super::timing::{Pace, Timing, share, timed};
 use crate::engine::{Engine, Reader, Result};
 use crate::keys::{Random, Shuffle, key, missing_key, number};
 use crate::values::Checker;
 
 /// Entries a short scan visits.
 const SEEK_ENTRIES: u64 = 10;
-/// Short scans there are for this many entries.
-const SEEK_FRACTION: u64 = 10;
-/// How often the full scan goes over everything.
-const SCAN_PASSES: u64 = 3;
+/// How often the full scan goes over everything, if there is time.
+const SCAN_PASSES: u64 = 10;
+/// A row of reads ends after this time: its speed is known by then.
+pub const READ_TIME_MAX: Duration = Duration::from_secs(2);
+/// So does filling the cache.
+const WARM_TIME_MAX: Duration = Duration::from_secs(5);
 
 const SEED_WARM: u64 = 5;
-const SEED_READ: u64 = 6;
 const SEED_MISSING: u64 = 7;
-const SEED_SEEK: u64 = 8;
 
 impl<E: Engine> Cell<E> {
     /// Reads every entry once, untimed, unless that has been done since the store was opened.
@@ -28,8 +30,10 @@ impl<E: Engine> Cell<E> {
         let mut reader = self.engine()?.reader()?;
         let mut checker = Checker::new(value_bytes);
         let shuffle = Shuffle::new(entries, SEED_WARM);
+        let pace = Pace::until(WARM_TIME_MAX);
         let mut missing = 0;
-        for number in (0..entries).map(|index| shuffle.at(index)) {
+        for index in (0..entries).take_while(|&index| pace.goes_on(index)) {
+            let number = shuffle.at(index);
             let found = reader.get(&key(number), |value| checker.check(number, value))?;
             missing += u64::from(!found);
         }
@@ -47,20 +51,33 @@ impl<E: Engine> Cell<E> {
         checker.accept(u64::from(!found))
     }
 
+    /// Reads all entries in order, untimed: each must be there.
+    pub fn read_all(&mut self) -> Result<()> {
+        let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
+        scan_from(&mut self.engine()?.reader()?, 0, entries, value_bytes)
+    }
+
+    /// A seed that no row before had: one that read the same keys again would find them all cached.
+    fn new_seed(&mut self) -> u64 {
+        self.seed += 100;
+        self.seed
+    }
+
     pub(super) fn read_random(&mut self, threads: u64, reads: u64) -> Result<Timing> {
         let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
+        let seed = self.new_seed();
         let engine = self.engine()?;
         timed(threads, |thread| {
             let mut reader = engine.reader()?;
-            let mut random = Random::new(SEED_READ * 100 + thread);
+            let mut random = Random::new(seed + thread);
             let mut checker = Checker::new(value_bytes);
             let mut missing = 0;
-            let ops = share(reads, threads, thread).count() as u64;
-            for _ in 0..ops {
+            let ops = repeat(share(reads, threads, thread).count(), || {
                 let number = random.below(entries);
                 let found = reader.get(&key(number), |value| checker.check(number, value))?;
                 missing += u64::from(!found);
-            }
+                Ok(())
+            })?;
             checker.accept(missing)?;
             Ok(ops)
         })
@@ -68,20 +85,17 @@ impl<E: Engine> Cell<E> {
 
     pub(super) fn read_missing(&mut self, threads: u64) -> Result<Timing> {
         let entries = self.order.entries;
+        let seed = self.new_seed() + SEED_MISSING;
         let engine = self.engine()?;
         timed(threads, |thread| {
             let mut reader = engine.reader()?;
-            let mut random = Random::new(SEED_MISSING * 100 + thread);
-            let mut found = 0;
-            let ops = share(entries, threads, thread).count() as u64;
-            for _ in 0..ops {
-                let key = missing_key(random.below(entries));
-                found += u64::from(reader.get(&key, |_| ())?);
-            }
-            match found {
-                0 => Ok(ops),
-                found => Err(format!("{found} keys found that were never written").into()),
-            }
+            let mut random = Random::new(seed + thread);
+            repeat(entries as usize, || {
+                match reader.get(&missing_key(random.below(entries)), |_| ())? {
+                    true => Err("a key was found that was never written".into()),
+                    false => Ok(()),
+                }
+            })
         })
     }
 
@@ -90,27 +104,29 @@ impl<E: Engine> Cell<E> {
         let engine = self.engine()?;
         timed(1, |_| {
             let mut reader = engine.reader()?;
-            for _ in 0..SCAN_PASSES {
+            let pace = Pace::until(READ_TIME_MAX / 2);
+            let mut passes = 0;
+            while passes == 0 || (passes < SCAN_PASSES && pace.is_kept(passes)) {
                 scan_from(&mut reader, 0, entries, value_bytes)?;
+                passes += 1;
             }
-            Ok(entries * SCAN_PASSES)
+            Ok(entries * passes)
         })
     }
 
-    pub(super) fn seek(&mut self, threads: u64) -> Result<Timing> {
+    /// `seeks` short scans.
+    pub(super) fn seek(&mut self, threads: u64, seeks: u64) -> Result<Timing> {
         let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
-        let seeks = entries.div_ceil(SEEK_FRACTION);
+        let seed = self.new_seed();
         let engine = self.engine()?;
         timed(threads, |thread| {
             let mut reader = engine.reader()?;
-            let mut random = Random::new(SEED_SEEK * 100 + thread);
-            let ops = share(seeks, threads, thread).count() as u64;
-            for _ in 0..ops {
+            let mut random = Random::new(seed + thread);
+            repeat(share(seeks, threads, thread).count(), || {
                 let from = random.below(entries);
                 let count = SEEK_ENTRIES.min(entries - from);
-                scan_from(&mut reader, from, count, value_bytes)?;
-            }
-            Ok(ops)
+                scan_from(&mut reader, from, count, value_bytes)
+            })
         })
     }
 
@@ -121,6 +137,17 @@ impl<E: Engine> Cell<E> {
             _ => Err("an entry outlived its delete".into()),
         }
     }
+}
+
+/// Reads `count` times, or until the time is over; returns how often it did.
+pub(super) fn repeat(count: usize, mut read: impl FnMut() -> Result<()>) -> Result<u64> {
+    let pace = Pace::until(READ_TIME_MAX);
+    let mut ops = 0;
+    while ops < count as u64 && pace.goes_on(ops) {
+        read()?;
+        ops += 1;
+    }
+    Ok(ops)
 }
 
 /// Scans `count` entries, which must be those numbered from `from` on, in order.

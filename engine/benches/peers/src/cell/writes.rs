@@ -1,9 +1,13 @@
 //! The steps that write.
 
+use std::fs;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use super::Cell;
-use super::timing::{Timing, share, timed};
+use super::reads::{READ_TIME_MAX, repeat};
+use super::timing::{Pace, Timing, share, slowest_of_a_thousand, timed};
+use super::{Cell, report};
 use crate::engine::{Batch, Durability, Engine, Result};
 use crate::keys::{Random, Shuffle, Zipf, key};
 use crate::values::{self, Checker};
@@ -13,14 +17,17 @@ use crate::workload::{Step, Workload};
 const BATCH_ENTRIES: u64 = 100;
 /// A synced fill writes this fraction of the entries.
 const SYNC_FRACTION: u64 = 20;
-/// It ends after this time if the disk is slow: its speed is known by then.
-const SYNC_TIME_MAX: Duration = Duration::from_secs(10);
+/// One put in so many is timed by itself: the clock costs a tenth of a put. A prime, so as to keep step with nothing.
+const TIMED_EVERY: u64 = 7;
+/// Between two gets beside an overwrite.
+const GET_PAUSE: Duration = Duration::from_micros(200);
 
 /// Seeds of the orders: the same for every engine, another for every pass over the keys.
 const SEED_FILL: u64 = 1;
 const SEED_OVERWRITE: u64 = 2;
 const SEED_DELETE: u64 = 3;
 const SEED_MIXED: u64 = 4;
+const SEED_BESIDE: u64 = 9;
 
 /// Versions of the values.
 const VERSION_FILL: u64 = 0;
@@ -30,31 +37,64 @@ const VERSION_MIXED: u64 = 2;
 impl<E: Engine> Cell<E> {
     /// A fill, of whichever kind.
     pub(super) fn fill(&mut self, step: Step) -> Result<Timing> {
-        let entries = self.order.entries;
-        let threads = step.threads;
+        let (entries, threads) = (self.order.entries, step.threads);
         let shuffle = Shuffle::new(entries, SEED_FILL);
         let shuffled = |index| shuffle.at(index);
-        match step.workload {
-            Workload::FillSeq => {
-                self.put_each(threads, entries, Durability::Os, VERSION_FILL, |index| {
-                    index
-                })
+        let pass = Pass {
+            threads,
+            ..self.pass(VERSION_FILL)
+        };
+        let engine = self.engine()?;
+        let timing = match step.workload {
+            Workload::FillSeq => pass.put_each(engine, |index| index, Put::call),
+            Workload::FillSync => Pass {
+                count: entries.div_ceil(SYNC_FRACTION),
+                durability: Durability::Fsync,
+                speed_min: f64::INFINITY,
+                ..pass
             }
-            Workload::FillSync => {
-                let some = entries.div_ceil(SYNC_FRACTION);
-                self.put_each(threads, some, Durability::Fsync, VERSION_FILL, shuffled)
-            }
-            Workload::FillBatch => self.put_batches(threads),
-            _ => self.put_each(threads, entries, Durability::Os, VERSION_FILL, shuffled),
-        }
-        .inspect(|_| self.is_loaded = true)
+            .put_each(engine, shuffled, Put::call),
+            Workload::FillBatch => pass.put_batches(engine, shuffled),
+            _ => pass.put_each(engine, shuffled, Put::call),
+        }?;
+        self.is_loaded = timing.ops == entries;
+        Ok(timing)
     }
 
-    /// Fills the store for a step that reads, quickly: in batches.
+    /// Fills the store for a step that reads, quickly: in batches. For an engine that is too slow at that the keys
+    /// come in their order, which also leaves it the best store that it can have.
     pub fn load(&mut self) -> Result<()> {
-        self.put_batches(1)?;
+        let (entries, pass) = (self.order.entries, self.pass(VERSION_FILL));
+        let shuffle = Shuffle::new(entries, SEED_FILL);
+        let timing = pass.put_batches(self.emptied()?, |index| shuffle.at(index))?;
+        if timing.ops < entries {
+            let whole = Pass {
+                speed_min: 0.0,
+                ..pass
+            };
+            whole.put_batches(self.emptied()?, |index| index)?;
+        }
         self.is_loaded = true;
         Ok(())
+    }
+
+    fn emptied(&mut self) -> Result<&E> {
+        self.close();
+        fs::remove_dir_all(&self.order.dir)?;
+        fs::create_dir(&self.order.dir)?;
+        self.engine()
+    }
+
+    /// Each entry once, by one thread, unsynced.
+    fn pass(&self, version: u64) -> Pass {
+        Pass {
+            threads: 1,
+            count: self.order.entries,
+            value_bytes: self.order.value_bytes,
+            version,
+            durability: Durability::Os,
+            speed_min: self.order.speed_min as f64,
+        }
     }
 
     /// Makes durable whatever has been written, by one synced write of what is there already.
@@ -64,78 +104,58 @@ impl<E: Engine> Cell<E> {
         self.engine()?.put(&key(0), &value, Durability::Fsync)
     }
 
+    /// With the time that single requests take meanwhile, when flushes and merges run.
     pub(super) fn overwrite(&mut self, threads: u64) -> Result<Timing> {
         let entries = self.order.entries;
         let shuffle = Shuffle::new(entries, SEED_OVERWRITE);
-        self.put_each(
+        let pass = Pass {
             threads,
-            entries,
-            Durability::Os,
-            VERSION_OVERWRITE,
-            |index| shuffle.at(index),
-        )
-    }
-
-    fn put_each(
-        &mut self,
-        threads: u64,
-        count: u64,
-        durability: Durability,
-        version: u64,
-        number_at: impl Fn(u64) -> u64 + Sync,
-    ) -> Result<Timing> {
-        let value_bytes = self.order.value_bytes;
+            ..self.pass(VERSION_OVERWRITE)
+        };
         let engine = self.engine()?;
-        timed(threads, |thread| {
-            let mut value = vec![0; value_bytes];
+        let (puts, is_over) = (Mutex::new(Vec::new()), AtomicBool::new(false));
+        let time_some = |ops: u64, put: Put<'_, E>| {
+            if !ops.is_multiple_of(TIMED_EVERY) {
+                return Put::call(ops, put);
+            }
             let start = Instant::now();
-            let mut ops = 0;
-            for index in share(count, threads, thread) {
-                if durability == Durability::Fsync && start.elapsed() >= SYNC_TIME_MAX {
-                    break;
-                }
-                let number = number_at(index);
-                values::fill(number, version, &mut value);
-                engine.put(&key(number), &value, durability)?;
-                ops += 1;
-            }
-            Ok(ops)
-        })
-    }
-
-    fn put_batches(&mut self, threads: u64) -> Result<Timing> {
-        let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
-        let shuffle = Shuffle::new(entries, SEED_FILL);
-        let engine = self.engine()?;
-        timed(threads, |thread| {
-            let range = share(entries, threads, thread);
-            let mut batch = Batch::new(value_bytes);
-            let mut next = range.start;
-            while next < range.end {
-                let end = range.end.min(next + BATCH_ENTRIES);
-                batch.clear();
-                for number in (next..end).map(|index| shuffle.at(index)) {
-                    values::fill(number, VERSION_FILL, batch.add(key(number)));
-                }
-                engine.write(&batch)?;
-                next = end;
-            }
-            Ok(range.end - range.start)
-        })
+            Put::call(ops, put)?;
+            let time = start.elapsed();
+            puts.lock().map_err(|_| "a thread panicked")?.push(time);
+            Ok(())
+        };
+        let (timing, gets) = std::thread::scope(|scope| {
+            let gets = scope.spawn(|| pass.get_now_and_then(engine, &is_over));
+            let timing = pass.put_each(engine, |index| shuffle.at(index), time_some);
+            is_over.store(true, Ordering::Relaxed);
+            (timing, gets.join())
+        });
+        let gets = gets.map_err(|_| "the reader panicked")??;
+        let puts = puts.into_inner()?;
+        report(
+            "overwrite: p99.9 of puts",
+            "us",
+            slowest_of_a_thousand(puts),
+        );
+        report(
+            "overwrite: p99.9 of gets",
+            "us",
+            slowest_of_a_thousand(gets),
+        );
+        timing
     }
 
     pub(super) fn delete(&mut self, threads: u64) -> Result<Timing> {
-        let entries = self.order.entries;
-        let shuffle = Shuffle::new(entries, SEED_DELETE);
-        let engine = self.engine()?;
-        let timing = timed(threads, |thread| {
-            for index in share(entries, threads, thread) {
-                engine.delete(&key(shuffle.at(index)))?;
-            }
-            Ok(share(entries, threads, thread).count() as u64)
-        })?;
+        let pass = Pass {
+            threads,
+            ..self.pass(VERSION_FILL)
+        };
+        let shuffle = Shuffle::new(pass.count, SEED_DELETE);
         self.is_loaded = false;
-        Ok(timing)
+        let engine = self.engine()?;
+        timed(threads, |thread| {
+            pass.each(thread, |_, index| engine.delete(&key(shuffle.at(index))))
+        })
     }
 
     /// Half reads, half overwrites, of the frequent few. The ranks are spread over the keys.
@@ -149,8 +169,7 @@ impl<E: Engine> Cell<E> {
             let mut checker = Checker::new(value_bytes);
             let mut value = vec![0; value_bytes];
             let mut missing = 0;
-            let ops = share(entries, threads, thread).count() as u64;
-            for _ in 0..ops {
+            let ops = repeat(share(entries, threads, thread).count(), || {
                 let number = spread.at(zipf.rank(&mut random));
                 if random.next() & 1 == 0 {
                     let found = engine.get(&key(number), |value| checker.check(number, value))?;
@@ -159,9 +178,119 @@ impl<E: Engine> Cell<E> {
                     values::fill(number, VERSION_MIXED, &mut value);
                     engine.put(&key(number), &value, Durability::Os)?;
                 }
-            }
+                Ok(())
+            })?;
             checker.accept(missing)?;
             Ok(ops)
         })
+    }
+}
+
+/// One pass over the keys.
+#[derive(Clone, Copy)]
+struct Pass {
+    threads: u64,
+    count: u64,
+    value_bytes: usize,
+    version: u64,
+    durability: Durability,
+    /// Entries a second, of all threads, below which it is cut short.
+    speed_min: f64,
+}
+
+/// A put that is ready to be made.
+struct Put<'a, E> {
+    engine: &'a E,
+    key: &'a [u8],
+    value: &'a [u8],
+    durability: Durability,
+}
+
+impl<E: Engine> Put<'_, E> {
+    fn call(_ops: u64, put: Put<'_, E>) -> Result<()> {
+        put.engine.put(put.key, put.value, put.durability)
+    }
+}
+
+impl Pass {
+    fn pace(&self) -> Pace {
+        Pace::at_least(self.speed_min / self.threads as f64, READ_TIME_MAX)
+    }
+
+    /// Shows `write` how many the thread has done, and the index of the next.
+    fn each(&self, thread: u64, mut write: impl FnMut(u64, u64) -> Result<()>) -> Result<u64> {
+        let (pace, mut ops) = (self.pace(), 0);
+        for index in share(self.count, self.threads, thread) {
+            if !pace.goes_on(ops) {
+                break;
+            }
+            write(ops, index)?;
+            ops += 1;
+        }
+        Ok(ops)
+    }
+
+    fn put_each<E: Engine>(
+        &self,
+        engine: &E,
+        number_at: impl Fn(u64) -> u64 + Sync,
+        make: impl Fn(u64, Put<'_, E>) -> Result<()> + Sync,
+    ) -> Result<Timing> {
+        timed(self.threads, |thread| {
+            let mut value = vec![0; self.value_bytes];
+            self.each(thread, |ops, index| {
+                let number = number_at(index);
+                values::fill(number, self.version, &mut value);
+                let put = Put {
+                    engine,
+                    key: &key(number),
+                    value: &value,
+                    durability: self.durability,
+                };
+                make(ops, put)
+            })
+        })
+    }
+
+    fn put_batches(
+        &self,
+        engine: &impl Engine,
+        number_at: impl Fn(u64) -> u64 + Sync,
+    ) -> Result<Timing> {
+        timed(self.threads, |thread| {
+            let (range, pace) = (share(self.count, self.threads, thread), self.pace());
+            let mut batch = Batch::new(self.value_bytes);
+            let mut next = range.start;
+            while next < range.end && pace.is_kept(next - range.start) {
+                let end = range.end.min(next + BATCH_ENTRIES);
+                batch.clear();
+                for number in (next..end).map(&number_at) {
+                    values::fill(number, self.version, batch.add(key(number)));
+                }
+                engine.write(&batch)?;
+                next = end;
+            }
+            Ok(next - range.start)
+        })
+    }
+
+    /// The times of gets, with a pause after each, until the pass `is_over`.
+    fn get_now_and_then(
+        &self,
+        engine: &impl Engine,
+        is_over: &AtomicBool,
+    ) -> Result<Vec<Duration>> {
+        let mut random = Random::new(SEED_BESIDE);
+        let mut checker = Checker::new(self.value_bytes);
+        let (mut times, mut missing) = (Vec::new(), 0);
+        while !is_over.load(Ordering::Relaxed) {
+            let (number, start) = (random.below(self.count), Instant::now());
+            let found = engine.get(&key(number), |value| checker.check(number, value))?;
+            times.push(start.elapsed());
+            missing += u64::from(!found);
+            std::thread::sleep(GET_PAUSE);
+        }
+        checker.accept(missing)?;
+        Ok(times)
     }
 }

@@ -12,6 +12,9 @@ pub use self::{fjall::Fjall, kvorum::Kvorum, redb::Redb, rocksdb::Rocks};
 pub enum Name {
     /// Kvorum's storage engine.
     Kvorum,
+    /// The same in another build of this executable: see --before.
+    #[value(skip)]
+    Before,
     /// RocksDB, through the crate `rocksdb`.
     Rocksdb,
     /// fjall.
@@ -22,12 +25,19 @@ pub enum Name {
 
 impl Name {
     /// Every engine, in the order of the table's columns.
-    pub const ALL: [Self; 4] = [Self::Kvorum, Self::Rocksdb, Self::Fjall, Self::Redb];
+    pub const ALL: [Self; 5] = [
+        Self::Kvorum,
+        Self::Before,
+        Self::Rocksdb,
+        Self::Fjall,
+        Self::Redb,
+    ];
 
     /// As it is written on the command line and in the JSON.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Kvorum => "kvorum",
+            Self::Before => "before",
             Self::Rocksdb => "rocksdb",
             Self::Fjall => "fjall",
             Self::Redb => "redb",
@@ -45,7 +55,9 @@ impl std::fmt::Display for Name {
 macro_rules! with_engine {
     ($name:expr, $function:ident ( $($argument:expr),* $(,)? )) => {
         match $name {
-            $crate::engines::Name::Kvorum => $function::<$crate::engines::Kvorum>($($argument),*),
+            $crate::engines::Name::Kvorum | $crate::engines::Name::Before => {
+                $function::<$crate::engines::Kvorum>($($argument),*)
+            }
             $crate::engines::Name::Rocksdb => $function::<$crate::engines::Rocks>($($argument),*),
             $crate::engines::Name::Fjall => $function::<$crate::engines::Fjall>($($argument),*),
             $crate::engines::Name::Redb => $function::<$crate::engines::Redb>($($argument),*),

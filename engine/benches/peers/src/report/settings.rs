@@ -11,35 +11,25 @@ const LOCK: &str = include_str!("../../Cargo.lock");
 /// The conditions, one a line.
 fn conditions(args: &Args, file_system: &str) -> Vec<String> {
     let versions: Vec<_> = args
-        .engines
+        .engines()
         .iter()
         .map(|&engine| format!("{engine} {}", version(engine)))
         .collect();
+    let rounds: Vec<_> = args.sizes().iter().map(|&size| args.rounds(size)).collect();
     vec![
         format!("engines      {}", versions.join(", ")),
         format!("machine      {}, {} threads, {file_system}", cpu(), threads()),
-        "builds       peers at opt-level 3; kvorum too, with overflow checks and assertions on, as it ships".into(),
+        "builds       thin LTO, one codegen unit; kvorum with overflow checks and assertions on, as it ships".into(),
         format!("             code for {}", target()),
-        format!(
-            "data         {} entries, 16-byte keys, values half compressible and checked when read",
-            args.entries()
-        ),
-        format!(
-            "cache        {} MiB each; memtable {} MiB each (redb: a B-tree, has none)",
-            args.cache_bytes() >> 20,
-            args.memtable_bytes() >> 20
-        ),
+        "data         16-byte keys, values half compressible and checked when read".into(),
         "compression  none on the first two levels, lz4 below; redb has none".into(),
         "durability   fillsync: on the disk before the call returns (fdatasync; redb commits Immediate)".into(),
         "             else: handed to the system, not synced; redb commits None: less, kept in its cache".into(),
         "settled      flush, then wait until no compaction runs or is due: before every workload but".into(),
         "             fills, and before space is measured; redb: durable commits".into(),
         "reads        redb reads in a transaction it keeps open, but for mixed".into(),
-        format!(
-            "rounds       {}, engines in turn, order rotating; medians; one process per engine and cell,",
-            args.rounds()
-        ),
-        "             all of this executable".into(),
+        format!("slowest      a row of writes is cut short below {} a second", args.speed_min()),
+        format!("rounds       {rounds:?}, engines in turn, order rotating; medians; a process for each cell"),
     ]
 }
 
@@ -51,18 +41,24 @@ pub fn header(args: &Args, file_system: &str) -> String {
 /// The same for the JSON.
 pub fn json(args: &Args, file_system: &str) -> Value {
     let versions: Map<_, _> = args
-        .engines
+        .engines()
         .iter()
         .map(|&engine| (engine.to_string(), json!(version(engine))))
         .collect();
+    let sizes = args.sizes().into_iter().map(|size| {
+        json!({
+            "entries": size.entries,
+            "value_bytes": size.value_bytes,
+            "rounds": args.rounds(size),
+            "cache_bytes": size.cache_bytes,
+            "memtable_bytes": size.memtable_bytes,
+            "memory_bytes": size.memory_bytes,
+        })
+    });
     json!({
         "engines": versions,
-        "entries": args.entries(),
-        "value_bytes": args.value_bytes,
+        "sizes": sizes.collect::<Vec<_>>(),
         "key_bytes": crate::keys::KEY_BYTES,
-        "rounds": args.rounds(),
-        "cache_bytes": args.cache_bytes(),
-        "memtable_bytes": args.memtable_bytes(),
         "cpu": cpu(),
         "cpu_threads": threads(),
         "file_system": file_system,

@@ -1,100 +1,78 @@
-//! The tables, no wider than 100 columns.
+//! One table for each size: Markdown, so that it stands in the docs as it was printed, and no wider than 100 columns.
 
 use std::fmt::{Display, Formatter, Result};
 
 use super::{Better, Report, Row};
 use crate::engines::Name;
+use crate::size::Size;
+
+const LABEL_COLUMNS: usize = 38;
 
 impl Display for Report {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        self.write_speeds(f)?;
-        self.write_measures(f)
+        for &size in &self.sizes {
+            self.write_size(f, size)?;
+        }
+        writeln!(
+            f,
+            "\nRatio: to the best peer; above 1, kvorum is ahead. *: slower than --slowest and cut short, so\n\
+             this is its speed at the start, and it has no figures for the whole."
+        )
     }
 }
 
 impl Report {
-    fn write_speeds(&self, f: &mut Formatter<'_>) -> Result {
-        if self.speeds.is_empty() {
-            return Ok(());
-        }
-        writeln!(
-            f,
-            "\nThousand operations a second; a ratio above 1: kvorum is ahead.\n"
-        )?;
-        write!(f, "{:<12}{:>4}{:>7}", "workload", "thr", "value")?;
-        self.write_engines(f)?;
-        writeln!(f, "  {:<13}{:>6}", "fastest peer", "ratio")?;
-        for ((value_bytes, step), rounds) in &self.speeds {
+    fn write_size(&self, f: &mut Formatter<'_>, size: Size) -> Result {
+        writeln!(f, "\n### {size}\n")?;
+        let names = self.columns().map(|engine| engine.to_string());
+        self.write_line(f, "thousand a second", names, "ratio")?;
+        let rule = "|-------:".repeat(self.columns().count() + 1);
+        writeln!(f, "|{}{rule}|", "-".repeat(LABEL_COLUMNS + 2))?;
+        for (&(_, step), rounds) in self.speeds.iter().filter(|((of, _), _)| *of == size) {
+            let label = match step.threads {
+                1 => step.workload.as_str().to_owned(),
+                threads => format!("{}, {threads} threads", step.workload.as_str()),
+            };
             let row = Row::new(rounds, Better::More);
-            write!(
-                f,
-                "{:<12}{:>4}{value_bytes:>7}",
-                step.workload.as_str(),
-                step.threads
-            )?;
-            self.write_medians(f, &row, 1e3)?;
-            writeln!(f, "  {:<13}{:>6}", row.peer(), ratio(row.ratio))?;
+            let cells = self.columns().map(|engine| {
+                let speed = figure(row.medians.get(&engine).map(|median| median / 1e3));
+                let is_cut = self.cut.contains(&(size, step, engine));
+                format!("{speed}{}", if is_cut { "*" } else { "" })
+            });
+            self.write_line(f, &label, cells, &ratio(row.ratio))?;
         }
-        Ok(())
-    }
-
-    fn write_measures(&self, f: &mut Formatter<'_>) -> Result {
-        if self.measures.is_empty() {
-            return Ok(());
+        let mut measures = self.measures.iter().filter(|measure| measure.size == size);
+        if measures.clone().next().is_some() {
+            let blanks = self.columns().map(|_| String::new());
+            self.write_line(f, "**less is better**", blanks, "")?;
         }
-        writeln!(
-            f,
-            "\nSpace, bytes, memory, waiting: less is better; a ratio above 1: kvorum is ahead.\n\
-             write amplification: bytes passed to write(2) until settled (wchar) / bytes of keys and values;\n\
-             disk: blocks allocated after a clean close; peak memory: of the whole process, cache included.\n"
-        )?;
-        write!(f, "{:<31}{:>6} {:<4}", "measure", "value", "unit")?;
-        self.write_engines(f)?;
-        writeln!(f, "  {:<8}{:>6}{:>8}", "least", "ratio", "rocksdb")?;
-        for measure in &self.measures {
+        measures.try_for_each(|measure| {
             let row = Row::new(&measure.rounds, Better::Less);
-            write!(
-                f,
-                "{:<31}{:>6} {:<4}",
-                measure.name, measure.value_bytes, measure.unit
-            )?;
-            self.write_medians(f, &row, 1.0)?;
-            let to_rocksdb = ratio(row.ratio_to_rocksdb);
-            writeln!(
-                f,
-                "  {:<8}{:>6}{to_rocksdb:>8}",
-                row.peer(),
-                ratio(row.ratio)
-            )?;
-        }
-        Ok(())
+            let cells = self.columns();
+            let cells = cells.map(|engine| figure(row.medians.get(&engine).copied()));
+            let label = format!("{}, {}", measure.name, measure.unit);
+            self.write_line(f, &label, cells, &ratio(row.ratio))
+        })
     }
 
-    fn write_engines(&self, f: &mut Formatter<'_>) -> Result {
-        for engine in self.columns() {
-            write!(f, "{engine:>8}")?;
+    fn write_line(
+        &self,
+        f: &mut Formatter<'_>,
+        label: &str,
+        cells: impl Iterator<Item = String>,
+        ratio: &str,
+    ) -> Result {
+        write!(f, "| {label:<LABEL_COLUMNS$} ")?;
+        for cell in cells {
+            write!(f, "|{cell:>7} ")?;
         }
-        Ok(())
+        writeln!(f, "|{ratio:>7} |")
     }
 
-    fn write_medians(&self, f: &mut Formatter<'_>, row: &Row, unit: f64) -> Result {
-        for engine in self.columns() {
-            let median = row.medians.get(&engine).map(|median| median / unit);
-            write!(f, "{:>8}", figure(median))?;
-        }
-        Ok(())
-    }
-
-    fn columns(&self) -> impl Iterator<Item = Name> {
+    fn columns(&self) -> impl Iterator<Item = Name> + Clone {
         Name::ALL
             .into_iter()
             .filter(|engine| self.engines.contains(engine))
-    }
-}
-
-impl Row {
-    fn peer(&self) -> &'static str {
-        self.best_peer.map_or("-", |(peer, _)| peer.as_str())
     }
 }
 
@@ -109,5 +87,6 @@ fn figure(value: Option<f64>) -> String {
 }
 
 fn ratio(ratio: Option<f64>) -> String {
+    let ratio = ratio.filter(|ratio| ratio.is_finite());
     ratio.map_or_else(|| "-".into(), |ratio| format!("{ratio:.2}"))
 }

@@ -6,6 +6,7 @@ use crate::workload::Workload;
 fn report() -> Report {
     let args = Args::parse_from(["peers"]);
     let mut report = Report::new(&args, "ext4");
+    let size = args.sizes()[0];
     let step = Step {
         workload: Workload::ReadRandom,
         threads: 2,
@@ -16,7 +17,7 @@ fn report() -> Report {
         (Name::Redb, [500e3, 400e3, 600e3]),
     ] {
         for speed in speeds {
-            report.speed(engine, 100, step, speed);
+            report.speed(engine, size, step, speed);
         }
     }
     for (engine, disk) in [
@@ -24,8 +25,9 @@ fn report() -> Report {
         (Name::Rocksdb, 100.0),
         (Name::Redb, 400.0),
     ] {
-        report.measure(engine, 100, "disk", "MiB", disk);
+        report.measure(engine, size, "disk", "MiB", disk);
     }
+    report.cut_short(Name::Redb, size, step);
     report
 }
 
@@ -63,4 +65,26 @@ fn no_line_is_wider_than_a_hundred_columns() {
 fn a_median_of_two_is_their_mean() {
     assert_eq!(median(&[1.0, 3.0]), 2.0);
     assert_eq!(median(&[5.0, 1.0, 3.0]), 3.0);
+}
+
+#[test]
+fn a_row_that_was_cut_short_names_its_engine() {
+    assert_eq!(report().json()["rows"][0]["cut"], json!(["redb"]));
+    assert!(report().to_string().contains("|   500* |"));
+}
+
+#[test]
+fn a_size_of_ones_own_takes_the_place_of_the_three() {
+    let sizes = |words: &[&str]| {
+        let sizes = Args::parse_from([&["peers"], words].concat()).sizes();
+        let told = |size: &Size| (size.entries, size.value_bytes, size.memory_bytes);
+        sizes.iter().map(told).collect::<Vec<_>>()
+    };
+    assert_eq!(sizes(&[])[2], (20_000_000, 100, Some(1 << 30)));
+    assert_eq!(sizes(&["--quick"])[2], (2_500_000, 100, Some(128 << 20)));
+    assert_eq!(
+        sizes(&["--entries", "200"]),
+        [(200, 100, None), (200, 1024, None)]
+    );
+    assert_eq!(sizes(&["--value-bytes", "64"]), [(1_000_000, 64, None)]);
 }
