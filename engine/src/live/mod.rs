@@ -32,6 +32,10 @@ pub use clock::SystemClock;
 pub use pool::{POOL_THREADS_MAX, Pool, PoolOptions};
 pub use text::read_text;
 
+/// From this much on, what the log gave back goes to a table at once, bytes: else it would stay in memory as long as the
+/// store is only read, and be replayed again by the next open.
+const FLUSH_AT_OPEN_BYTES: u64 = 4 << 20;
+
 /// A store on a real disk with a pool that does its upkeep. It derefs to the [`Store`]. Dropping it closes it;
 /// [`close`](Self::close) also says whether that went well.
 #[derive(Debug)]
@@ -42,7 +46,7 @@ pub struct LiveStore {
 }
 
 /// Opens the store in the folder `path`, creating both where there is none. Deadlines follow the system's
-/// clock, whatever clock `options` name.
+/// clock, whatever clock `options` name. Where the log held 4 MiB or more, that is flushed before this returns.
 ///
 /// # Errors
 /// As [`Store::open`]; [`Error::InvalidArgument`](crate::Error::InvalidArgument) when another process has it
@@ -62,6 +66,10 @@ pub fn open_with(path: &Path, options: Options, pool: PoolOptions) -> Result<Liv
         ..options
     };
     let store = Arc::new(Store::open(Arc::new(disk), options)?);
+    if store.stats().memtable_bytes >= FLUSH_AT_OPEN_BYTES {
+        // A disk that is full or fails still gives reads; the pool tries again, and the next write is told.
+        let _ = store.flush();
+    }
     let pool = Pool::start(&store, pool)?;
     Ok(LiveStore {
         pool: Some(pool),

@@ -52,7 +52,7 @@ pub struct FoundEntry {
     pub kind: EntryKind,
     /// See [`Entry::deadline_ms`].
     pub deadline_ms: u64,
-    /// The value, sharing memory with the block it stands in where it can.
+    /// The value; a long one shares memory with the block it stands in.
     pub value: Bytes,
 }
 

@@ -145,6 +145,10 @@ pub struct Options {
     pub compaction: Compaction,
     /// What compaction asks about each pair that no snapshot sees.
     pub compaction_filter: Option<Arc<dyn CompactionFilter>>,
+    /// Bytes of merging that a scan pays for with each run that it seeks in beyond the first, and sixteen times as many
+    /// where it has to read from a file. A store that is scanned much thus comes to rest at one run, if the
+    /// [`Picker`] has a way; 0 leaves merging to what is written.
+    pub seek_merge_bytes: usize,
     /// Runs in level 0 from which on each write does a share of the merging itself.
     pub runs_slow: usize,
     /// Runs in level 0 at which writes wait until there are fewer.
@@ -162,7 +166,7 @@ impl Default for Options {
     fn default() -> Self {
         Self {
             memtable_bytes: 64 << 20,
-            memtables_sealed_max: 3,
+            memtables_sealed_max: 2,
             cache_bytes: 256 << 20,
             cache_policy: CachePolicy::default(),
             tables_open_max: 1 << 10,
@@ -174,6 +178,7 @@ impl Default for Options {
             filter: FilterChoice::default(),
             compaction: Compaction::Leveled(LeveledOptions::default()),
             compaction_filter: None,
+            seek_merge_bytes: 256,
             runs_slow: 12,
             runs_stop: 24,
             durability: Durability::Fsync,
@@ -189,7 +194,6 @@ impl Options {
     pub fn small() -> Self {
         Self {
             memtable_bytes: 256 << 10,
-            memtables_sealed_max: 2,
             cache_bytes: 256 << 10,
             tables_open_max: 64,
             index_pin_bytes_max: 64 << 10,
@@ -198,6 +202,7 @@ impl Options {
                 table_bytes: 256 << 10,
                 ..LeveledOptions::default()
             }),
+            seek_merge_bytes: 0,
             log_ahead: Preallocation::Nothing,
             ..Self::default()
         }
@@ -210,6 +215,7 @@ impl Options {
         between("cache_bytes", self.cache_bytes, 0, CACHE_BYTES_MAX)?;
         between("tables_open_max", self.tables_open_max, 1, 1 << 20)?;
         between("block_bytes", self.block_bytes, 64, 1 << 24)?;
+        between("seek_merge_bytes", self.seek_merge_bytes, 0, 1 << 24)?;
         between("runs_slow", self.runs_slow, 2, 1 << 10)?;
         between("runs_stop", self.runs_stop, self.runs_slow, 1 << 12)?;
         if let FilterBits::Uniform(bits) | FilterBits::Monkey(bits) = self.filter_bits

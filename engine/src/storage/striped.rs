@@ -4,7 +4,7 @@ use core::array;
 use core::cell::Cell;
 use core::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
-const STRIPES: usize = 16;
+pub(super) const STRIPES: usize = 16;
 
 thread_local! {
     /// The stripe that this thread counts in.
@@ -13,8 +13,9 @@ thread_local! {
 
 static STRIPE_NEXT: AtomicUsize = AtomicUsize::new(0);
 
+/// The stripe of this thread.
 #[inline]
-fn stripe() -> usize {
+pub(super) fn stripe() -> usize {
     let mut stripe = STRIPE.get();
     if stripe >= STRIPES {
         stripe = STRIPE_NEXT.fetch_add(1, Ordering::Relaxed) % STRIPES;

@@ -34,6 +34,7 @@ mod memory;
 mod name;
 #[cfg(feature = "live")]
 mod os;
+pub(crate) mod pages;
 mod scratch;
 #[cfg(test)]
 mod tests;
@@ -121,6 +122,21 @@ pub trait Vfs: Debug + Send + Sync {
 /// The hold on a folder; dropping it lets go.
 pub trait Lock: Debug + Send + Sync {}
 
+/// What is to come for a file. It changes no byte and promises nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FileAdvice {
+    /// It is read here and there: what lies behind a read is of no use.
+    Random,
+    /// These bytes will be read: the disk may begin.
+    ReadSoon {
+        /// Where they begin.
+        offset: u64,
+        /// How many.
+        bytes: u64,
+    },
+}
+
 /// One open file. Any number of handles may read and [`sync`](Self::sync) at once; those that change the file
 /// are one, or clones of one ([`try_clone`](Self::try_clone)), and its user orders their calls.
 pub trait File: Debug + Send + Sync {
@@ -179,6 +195,9 @@ pub trait File: Debug + Send + Sync {
     /// # Errors
     /// What the disk reports.
     fn try_clone(&self) -> Result<Box<dyn File>>;
+
+    /// Says what is to come. A disk may take no notice, as all but that of Linux do.
+    fn advise(&self, _advice: FileAdvice) {}
 
     /// Fills all of `buffer` from `offset`.
     ///

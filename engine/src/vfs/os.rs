@@ -7,12 +7,15 @@
 //! | [`File::sync`] | `fdatasync`: the length is synced where it changed, the times never |
 //! | [`Vfs::sync_dir`] | `fsync` of the folder |
 //! | both, on Apple's systems | `fcntl` with `F_FULLFSYNC`, by the standard library: `fsync` leaves the bytes in the drive's cache there |
+//! | [`File::advise`] | on Linux `posix_fadvise` |
 //! | [`Vfs::link`] | `link` |
 //! | [`Vfs::lock`] | `flock` of the file `LOCK`, which the system releases when the process dies |
 //!
 //! `ENOSPC` and `EDQUOT` are [`Error::DiskFull`], every other failure is [`Error::Io`] with the operation, the
 //! path and the system's words.
 
+#[cfg(target_os = "linux")]
+mod advice;
 mod file;
 mod positioned;
 #[cfg(test)]

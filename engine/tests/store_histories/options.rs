@@ -114,6 +114,13 @@ pub fn option_sets() -> Vec<(&'static str, Options)> {
         ),
         ("a large cache", with(&plain, &|o| o.cache_bytes = 32 << 20)),
         (
+            "each scan pays for a merge",
+            with(&plain, &|o| {
+                o.seek_merge_bytes = 1 << 20;
+                o.compaction = leveled(4, 8 << 10, 2, 2 << 10);
+            }),
+        ),
+        (
             "blocks of 4 KiB",
             with(&plain, &|o| {
                 o.block_bytes = 4 << 10;

@@ -191,6 +191,8 @@ pub enum Action {
     Write(Vec<Change>, Durability),
     Sync,
     Step(u64),
+    /// Reads the first pair, for which later steps merge.
+    Scan,
     Flush,
     Compact,
     ClockTo(u64),
@@ -223,7 +225,8 @@ pub fn workload(seed: u64, actions: usize) -> Vec<Action> {
     (0..actions)
         .map(|number| match rng.below(100) {
             0..70 => write(&mut rng, number, now_ms),
-            70..91 => Action::Step(1 << rng.between(4, 13)),
+            70..72 => Action::Scan,
+            72..91 => Action::Step(1 << rng.between(4, 13)),
             91..93 => Action::Sync,
             93..94 => Action::Flush,
             94..95 => Action::Compact,
@@ -295,6 +298,7 @@ pub fn tiny(clock: &Arc<ManualClock>) -> Options {
             table_bytes: 3 << 10,
             ..LeveledOptions::default()
         }),
+        seek_merge_bytes: 256,
         runs_slow: 4,
         runs_stop: 8,
         log_ahead: Preallocation::Nothing,
@@ -339,6 +343,7 @@ impl Ledger {
                 Action::Sync => store.sync().map(|()| self.promise()),
                 Action::Flush => store.flush().map(|()| self.promise()),
                 Action::Step(budget) => store.step(*budget).map(|_| ()),
+                Action::Scan => store.prefix(b"").and_then(|mut all| all.next().map(drop)),
                 Action::Compact => store.compact(b"", None),
                 Action::ClockTo(now_ms) => {
                     clock.set(Wall(*now_ms));

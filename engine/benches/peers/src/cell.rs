@@ -16,7 +16,7 @@ use crate::workload::{Step, Workload};
 use crate::{cap, process};
 
 /// The scans before `seek10again` may take as long as so many rows.
-const SCANNING_ROWS: u64 = 4;
+const SCANNING_ROWS: u64 = 8;
 
 /// What a cell is told.
 #[derive(Clone, Debug, clap::Args)]

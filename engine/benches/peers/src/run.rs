@@ -31,7 +31,7 @@ pub fn run(args: &Args) -> Result<()> {
         );
     }
 
-    let (sizes, engines, cells) = (args.sizes(), args.engines(), cells(&args.only));
+    let (sizes, engines) = (args.sizes(), args.engines());
     let cap = |size: &Size| {
         let cap = |bytes| Cap::new(bytes, args.cgroup.as_deref());
         size.memory_bytes.map(cap).transpose()
@@ -40,13 +40,13 @@ pub fn run(args: &Args) -> Result<()> {
     sizes.iter().try_for_each(|size| cap(size).map(drop))?;
 
     let start = Instant::now();
-    let rounds: usize = sizes.iter().map(|&size| args.rounds(size)).sum();
-    let total = rounds * cells.len() * engines.len();
+    let turns = |&size: &Size| args.rounds(size) * cells(&args.only, size).len() * engines.len();
+    let total: usize = sizes.iter().map(turns).sum();
     let (mut done, mut failures) = (0, 0);
     for size in sizes {
         let cap = cap(&size)?;
         for round in 0..args.rounds(size) {
-            for (index, steps) in cells.iter().enumerate() {
+            for (index, steps) in cells(&args.only, size).iter().enumerate() {
                 for turn in 0..engines.len() {
                     // Within a round the order moves on from cell to cell too.
                     let engine = engines[(turn + round + index) % engines.len()];

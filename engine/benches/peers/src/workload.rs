@@ -2,6 +2,8 @@
 
 use std::str::FromStr;
 
+use crate::size::Size;
+
 /// What is measured; the order is the order of the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, clap::ValueEnum)]
 #[value(rename_all = "lower")]
@@ -108,7 +110,7 @@ impl FromStr for Step {
 
 /// The cells of a round: the steps of one cell follow each other on one store, each beginning when the background
 /// work of the one before is done.
-pub fn cells(only: &[Workload]) -> Vec<Vec<Step>> {
+pub fn cells(only: &[Workload], size: Size) -> Vec<Vec<Step>> {
     use Workload::*;
     let cells: [&[(Workload, u64)]; 8] = [
         &[(FillSeq, 1)],
@@ -143,6 +145,10 @@ pub fn cells(only: &[Workload]) -> Vec<Vec<Step>> {
             steps
                 .iter()
                 .filter(|(workload, _)| only.is_empty() || only.contains(workload))
+                // Under a cap each fill takes minutes; how writers get on with each other shows without one.
+                .filter(|&&(workload, threads)| {
+                    size.memory_bytes.is_none() || threads == 1 || !workload.writes_all()
+                })
                 .map(|&(workload, threads)| Step { workload, threads })
                 .collect::<Vec<_>>()
         })

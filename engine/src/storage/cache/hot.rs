@@ -19,20 +19,27 @@
 //! is read once costs nothing here, and the policy has seen one hit when the second shows as a touch. So it
 //! counts uses as far as it must: two earn a place in S3-FIFO's main queue.
 
-use core::sync::atomic::{AtomicBool, Ordering};
+use core::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Weak};
 
 use arc_swap::{ArcSwapOption, Guard};
+
+use super::shard::TOUCHED_BYTES;
+use crate::vfs::pages::prefetch;
 
 /// What each block of an open table takes, whether it is cached or not. A machine of 32 bits counts as much, so
 /// that its cache holds the same.
 pub(crate) const HOT_SLOT_BYTES: usize = 16;
 
+/// Read since the slot was set or the policy last asked.
+const TOUCHED: usize = 1;
+
 #[derive(Debug)]
 struct HotSlot<B> {
     block: ArcSwapOption<B>,
-    /// Read since the slot was set or the policy last asked.
-    touched: AtomicBool,
+    /// Where the block's bytes are, and [`TOUCHED`] in the lowest bit. The address is only ever prefetched, so one that
+    /// is out of date does no harm.
+    hint: AtomicUsize,
 }
 
 /// The hot slots of one open table, whose blocks are read as `B`.
@@ -47,7 +54,7 @@ impl<B> HotSlots<B> {
         const { assert!(size_of::<HotSlot<B>>() <= HOT_SLOT_BYTES) };
         let empty = || HotSlot {
             block: ArcSwapOption::empty(),
-            touched: AtomicBool::new(false),
+            hint: AtomicUsize::new(0),
         };
         Self {
             slots: (0..count).map(|_| empty()).collect(),
@@ -60,16 +67,31 @@ impl<B> HotSlots<B> {
         let slot = self.slots.get(number as usize)?;
         let guard = slot.block.load();
         guard.as_ref()?;
-        if touch && !slot.touched.load(Ordering::Relaxed) {
-            slot.touched.store(true, Ordering::Relaxed);
+        let hint = slot.hint.load(Ordering::Relaxed);
+        prefetch(core::ptr::without_provenance::<u8>(hint), TOUCHED_BYTES);
+        if touch && hint & TOUCHED == 0 {
+            slot.hint.fetch_or(TOUCHED, Ordering::Relaxed);
         }
         Some(guard)
     }
 
+    /// Asks the processor for what a [`load`](Self::load) of block `number` leads to.
+    #[inline]
+    pub(crate) fn prefetch(&self, number: u32) {
+        if let Some(guard) = self.load(number, false)
+            && let Some(block) = &*guard
+        {
+            // The counts of its users stand before it.
+            let counts = Arc::as_ptr(block).cast::<usize>().wrapping_sub(2);
+            prefetch(counts, size_of::<(usize, usize, B)>() * 2);
+        }
+    }
+
     /// Makes block `number` hot. The cache holds it, and its shard is locked.
-    pub(super) fn set(&self, number: u32, block: Arc<B>) {
+    pub(super) fn set(&self, number: u32, block: Arc<B>, bytes: &[u8]) {
         if let Some(slot) = self.slots.get(number as usize) {
-            slot.touched.store(false, Ordering::Relaxed);
+            let address = bytes.as_ptr().addr() & !TOUCHED;
+            slot.hint.store(address, Ordering::Relaxed);
             slot.block.store(Some(block));
         }
     }
@@ -85,9 +107,9 @@ impl<B: Send + Sync> Links for HotSlots<B> {
     fn take_touched(&self, number: u32) -> bool {
         // One that is touched between load and store loses a touch, which is no more than a hint.
         self.slots.get(number as usize).is_some_and(|slot| {
-            let touched = slot.touched.load(Ordering::Relaxed);
+            let touched = slot.hint.load(Ordering::Relaxed) & TOUCHED != 0;
             if touched {
-                slot.touched.store(false, Ordering::Relaxed);
+                slot.hint.fetch_and(!TOUCHED, Ordering::Relaxed);
             }
             touched
         })

@@ -12,7 +12,8 @@
 //! ```
 //!
 //! An open table whose index is in memory knows its blocks by number and keeps pointers to those that are
-//! here (see `hot.rs`): most hits take no lock and look nothing up.
+//! here (see `hot.rs`): most hits take no lock and look nothing up. A large cache has memory of its own for the
+//! blocks' bytes (`frames.rs`).
 //!
 //! Invariants:
 //! - a shard never counts more bytes than its share of the capacity. A block counts what it takes
@@ -24,6 +25,7 @@
 //! A hit waits for memory most of its time, and lets nothing else be waited for meanwhile. The policy is asked by a
 //! match, not by a virtual call.
 
+mod frames;
 mod hot;
 mod packed;
 mod policy;
@@ -32,6 +34,7 @@ mod shard;
 mod tests;
 
 use core::fmt;
+use core::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
@@ -40,11 +43,13 @@ use crate::Result;
 use crate::storage::describe::FileId;
 use crate::storage::striped::StripedCounts;
 
+pub(crate) use frames::BlockFrame;
+use frames::{FRAMED_CACHE_BYTES_MIN, FramePool};
 pub(crate) use hot::{HOT_SLOT_BYTES, HotSlots};
+pub(crate) use packed::PACKED_BYTES_MAX;
 pub use packed::packed;
 pub use policy::{CachePolicy, MakeEviction};
 use shard::Shard;
-pub(crate) use shard::touch;
 
 /// What a block costs besides its bytes: its slot (64), the link to its hot slot (24), the policy's state
 /// (24 to 48), its place in the index (16 to 32), the head of its allocation (24), and the parsed block that
@@ -110,6 +115,10 @@ pub struct BlockCache {
     shards: Box<[Aligned]>,
     shard_mask: u64,
     capacity_bytes: usize,
+    /// None in a small cache.
+    frames: Option<Arc<FramePool>>,
+    /// Whether all tables together would fit.
+    is_roomy: AtomicBool,
     /// Hits that went through a hot slot.
     hot_hits: StripedCounts<1>,
 }
@@ -131,6 +140,8 @@ impl BlockCache {
             shards,
             shard_mask: count as u64 - 1,
             capacity_bytes: bytes,
+            frames: (bytes >= FRAMED_CACHE_BYTES_MIN).then(|| FramePool::new(bytes)),
+            is_roomy: AtomicBool::new(false),
             hot_hits: StripedCounts::default(),
         }
     }
@@ -186,6 +197,34 @@ impl BlockCache {
         let key = BlockKey { file, offset };
         let hash = key.hash();
         self.shard(hash).insert(key, hash, bytes);
+    }
+
+    /// Takes note of how long all tables are together.
+    pub(crate) fn expect_table_bytes(&self, bytes: u64) {
+        let is_roomy = bytes <= self.capacity_bytes as u64;
+        self.is_roomy.store(is_roomy, Ordering::Relaxed);
+    }
+
+    /// Whether the data is small beside the memory that it was given.
+    pub(crate) fn is_roomy(&self) -> bool {
+        self.is_roomy.load(Ordering::Relaxed)
+    }
+
+    /// Room to read or decompress a block of `len` bytes in.
+    pub(crate) fn frame(&self, len: usize) -> BlockFrame {
+        let pooled = self.frames.as_ref().and_then(|pool| pool.take(len));
+        pooled.unwrap_or_else(|| BlockFrame::allocated(len))
+    }
+
+    /// As [`insert`](Self::insert), of a block in a frame; returns it.
+    pub(crate) fn insert_frame(&self, file: FileId, offset: u64, frame: BlockFrame) -> Bytes {
+        let is_packable = frame.as_ref().len() <= PACKED_BYTES_MAX;
+        let bytes = match is_packable && !frame.is_pooled() {
+            true => packed(frame.as_ref()),
+            false => frame.freeze(),
+        };
+        self.insert(file, offset, bytes.clone());
+        bytes
     }
 
     /// Bytes that it may count.

@@ -1,4 +1,4 @@
-//! Blocks that lie in one piece with their count of users.
+//! Blocks that lie in one piece with their count of users: those that have no [frame](super::frames).
 //!
 //! Every hit raises that count. Where it has an allocation of its own (as for `Bytes` made of a `Vec`), that
 //! is a line of memory to wait for beside the block's first, and an atomic operation lets nothing else be
@@ -8,9 +8,9 @@
 use bytes::Bytes;
 
 /// Sizes are rounded up to a multiple of this, bytes.
-const STEP_BYTES: usize = 512;
+pub(super) const STEP_BYTES: usize = 512;
 /// Larger blocks stay as they are: their one line more is little beside the rest.
-const PACKED_BYTES_MAX: usize = 17 * STEP_BYTES;
+pub(crate) const PACKED_BYTES_MAX: usize = 17 * STEP_BYTES;
 
 /// A block's bytes, as they stand behind the count in one allocation.
 #[repr(C)]

@@ -12,6 +12,7 @@ use crate::Result;
 use crate::expiry::NEVER_MS;
 use crate::expiry::policy::{Item, Slot};
 use crate::expiry::slots::SlotMap;
+use crate::vfs::pages::prefetch;
 
 /// A block. One cache line, so that a hit touches one here.
 #[derive(Debug, Default)]
@@ -27,18 +28,13 @@ fn cost(len: usize) -> usize {
 }
 
 /// What a search in a block looks at first: where its heads and starts are, bytes.
-const TOUCHED_BYTES: usize = 512;
-const LINE_BYTES: usize = 64;
+pub(super) const TOUCHED_BYTES: usize = 512;
 
 /// Asks for the block's first lines all at once. A search would ask for them one after another, since each
 /// says where the next look goes; and not before the count of users is raised, which is an atomic operation.
 #[inline]
-pub(crate) fn touch(bytes: &[u8]) {
-    let mut mixed = 0;
-    for at in (0..TOUCHED_BYTES).step_by(LINE_BYTES) {
-        mixed |= bytes.get(at).copied().unwrap_or_default();
-    }
-    core::hint::black_box(mixed);
+fn touch(bytes: &[u8]) {
+    prefetch(bytes.as_ptr(), TOUCHED_BYTES);
 }
 
 /// A part of the cache, behind one lock.
@@ -113,7 +109,7 @@ impl Shard {
         let link = &mut self.links[slot as usize];
         link.cut();
         *link = HotLink::new(hot, number);
-        hot.set(number, Arc::clone(&block));
+        hot.set(number, Arc::clone(&block), &self.slots[slot].bytes);
         Some(Ok(block))
     }
 

@@ -86,6 +86,16 @@ pub trait Picker: Debug + Send + Sync {
     /// The next thing worth doing, or none while the tables may stay as they are (or while what is worth
     /// doing must wait for a running plan). The answer depends on the arguments alone.
     fn pick(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan>;
+
+    /// The next step towards fewer runs, where [`pick`](Self::pick) has nothing: the store takes it once scans have lost
+    /// as much time as it costs. A picker that was chosen to write little has none.
+    fn pick_for_scans(
+        &self,
+        _levels: &TableLevels,
+        _state: &PickState<'_>,
+    ) -> Option<CompactionPlan> {
+        None
+    }
 }
 
 /// What a picker must know beside the tables.

@@ -90,6 +90,8 @@ pub enum Reason {
     WindowOver,
     /// Someone asked.
     Manual,
+    /// Scans have to seek in several runs.
+    Scans,
 }
 
 /// What to do with some tables.

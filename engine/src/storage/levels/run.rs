@@ -22,6 +22,7 @@ pub struct SortedRun<T> {
     ids: Box<[FileId]>,
     bytes: u64,
     entries: u64,
+    has_range_deletes: bool,
     sequence_min: Sequence,
     sequence_max: Sequence,
 }
@@ -60,6 +61,7 @@ impl<T: Describe> SortedRun<T> {
             ids: metas().map(|meta| meta.id).collect(),
             bytes: metas().fold(0, |sum, meta| sum.saturating_add(meta.bytes)),
             entries: metas().fold(0, |sum, meta| sum.saturating_add(meta.entries)),
+            has_range_deletes: metas().any(|meta| meta.range_deletes > 0),
             sequence_min: metas().map(|meta| meta.sequence_min).min().unwrap_or(0),
             sequence_max: metas().map(|meta| meta.sequence_max).max().unwrap_or(0),
             tables: tables.into_boxed_slice(),
@@ -109,6 +111,12 @@ impl<T> SortedRun<T> {
     #[must_use]
     pub fn entries(&self) -> u64 {
         self.entries
+    }
+
+    /// Whether any of its tables has a range delete.
+    #[must_use]
+    pub fn has_range_deletes(&self) -> bool {
+        self.has_range_deletes
     }
 
     /// The lowest sequence in it.
@@ -181,6 +189,7 @@ impl<T> SortedRun<T> {
             ids: self.ids.clone(),
             bytes: self.bytes,
             entries: self.entries,
+            has_range_deletes: self.has_range_deletes,
             sequence_min: self.sequence_min,
             sequence_max: self.sequence_max,
         }

@@ -51,6 +51,10 @@ const LIST_MIN: usize = 3;
 const LIST_MAX: usize = 63;
 /// Branches of a direct node.
 const BYTES: usize = 256;
+/// A walk through a direct node asks for memory so many branches before it comes there.
+const BRANCHES_AHEAD: usize = 24;
+/// Lines of the processor's cache that are asked for behind a link: a usual record.
+const LINES_AHEAD: usize = 3;
 
 /// The branch of a [`NodeShape::End`] node for the key that ends.
 pub const ENDS: u32 = 0;
@@ -216,16 +220,26 @@ impl NodeLink {
         Some((branch, link))
     }
 
-    /// Asks the processor for what the node's links lead to.
+    /// Asks the processor for what the node's links lead to; of a direct node the first few.
     #[inline]
     pub fn prefetch_children(self, arena: &Arena) {
-        if let NodeShape::List(room) = self.shape() {
-            let words = self.words(arena);
-            let count = (words[0].load(Ordering::Acquire) & 0xff) as usize;
-            for word in &words[head_words(room)..head_words(room) + count] {
-                let link = Self(word.load(Ordering::Relaxed));
-                arena.prefetch(link.offset(), 2);
+        match self.shape() {
+            NodeShape::List(room) => {
+                let words = self.words(arena);
+                let count = (words[0].load(Ordering::Acquire) & 0xff) as usize;
+                prefetch_links(arena, &words[head_words(room)..head_words(room) + count]);
             }
+            NodeShape::Direct => prefetch_links(arena, &self.words(arena)[..BRANCHES_AHEAD]),
+            NodeShape::None | NodeShape::Leaf | NodeShape::End => {}
+        }
+    }
+
+    /// Keeps ahead of a walk that went from one branch of a direct node to a later one.
+    #[inline]
+    pub fn prefetch_ahead(self, arena: &Arena, from: u32, to: u32) {
+        if self.shape() == NodeShape::Direct {
+            let ahead = |branch: u32| (branch as usize + BRANCHES_AHEAD).min(BYTES);
+            prefetch_links(arena, &self.words(arena)[ahead(from)..ahead(to)]);
         }
     }
 
@@ -359,4 +373,12 @@ const fn equal_bytes(word: u64, byte: u8) -> u64 {
     const LOW: u64 = 0x7f7f_7f7f_7f7f_7f7f;
     let differ = word ^ (byte as u64).wrapping_mul(0x0101_0101_0101_0101);
     !(((differ & LOW) + LOW) | differ | LOW)
+}
+
+#[inline]
+fn prefetch_links(arena: &Arena, links: &[AtomicU64]) {
+    for word in links {
+        let link = NodeLink(word.load(Ordering::Relaxed));
+        arena.prefetch(link.offset(), LINES_AHEAD);
+    }
 }

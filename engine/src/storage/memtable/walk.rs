@@ -43,6 +43,7 @@ impl TreeWalk {
     pub fn next(&mut self, records: &Records) {
         while let Some((node, branch)) = self.way.last_mut() {
             if let Some((after, link)) = node.at_or_after(&records.arena, *branch + 1) {
+                node.prefetch_ahead(&records.arena, *branch, after);
                 *branch = after;
                 self.down_first(records, link);
                 return;

@@ -10,6 +10,7 @@
 )]
 
 use super::sync::AtomicU64;
+use crate::vfs::pages::{ZeroedWords, prefetch};
 
 /// Bytes of a word.
 pub const WORD_BYTES: usize = 8;
@@ -20,16 +21,14 @@ pub const FIRST_CHUNK_WORDS: usize = 512;
 /// A block of words.
 #[derive(Debug)]
 pub struct WordChunk {
-    words: Box<[AtomicU64]>,
+    words: ZeroedWords,
 }
 
 impl WordChunk {
     /// `count` words, all zero.
     #[must_use]
     pub fn zeroed(count: usize) -> Self {
-        let words = Box::<[AtomicU64]>::new_zeroed_slice(count);
-        // SAFETY: an AtomicU64 has the representation of a u64, for which all zeros is a value.
-        let words = unsafe { words.assume_init() };
+        let words = ZeroedWords::new(count);
         Self { words }
     }
 
@@ -89,16 +88,8 @@ impl WordChunk {
     /// Asks the processor for the cache line of word `at`; nothing where there is no such word.
     #[inline]
     pub fn prefetch(&self, at: usize) {
-        #[cfg(target_arch = "x86_64")]
         if let Some(word) = self.words.get(at) {
-            // SAFETY: a prefetch has no effect that a program can see, and every x86-64 has SSE.
-            unsafe {
-                core::arch::x86_64::_mm_prefetch::<{ core::arch::x86_64::_MM_HINT_T0 }>(
-                    core::ptr::from_ref(word).cast::<i8>(),
-                );
-            }
+            prefetch(word, WORD_BYTES);
         }
-        #[cfg(not(target_arch = "x86_64"))]
-        let _ = at;
     }
 }

@@ -2,15 +2,20 @@
 
 use core::ops::Bound;
 
+use smallvec::SmallVec;
+
 use super::prefix::{Prefix, prefix};
+
+/// A bound; a usual key takes no allocation.
+type BoundKey = SmallVec<[u8; 32]>;
 
 /// A range of keys, `from` inclusive, `to` exclusive.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bounds {
-    from: Vec<u8>,
+    from: BoundKey,
     from_prefix: Prefix,
     /// None where there is no end.
-    to: Option<Vec<u8>>,
+    to: Option<BoundKey>,
     to_prefix: Prefix,
 }
 
@@ -18,20 +23,20 @@ impl Bounds {
     /// All keys.
     #[must_use]
     pub fn all() -> Self {
-        Self::half_open(Vec::new(), None)
+        Self::half_open(BoundKey::new(), None)
     }
 
     /// The keys between two bounds. Bounds that cross hold none.
     #[must_use]
     pub fn new(from: Bound<&[u8]>, to: Bound<&[u8]>) -> Self {
         let from = match from {
-            Bound::Included(key) => key.to_vec(),
-            Bound::Excluded(key) => successor(key),
-            Bound::Unbounded => Vec::new(),
+            Bound::Included(key) => BoundKey::from_slice(key),
+            Bound::Excluded(key) => successor(key).into(),
+            Bound::Unbounded => BoundKey::new(),
         };
         let to = match to {
-            Bound::Included(key) => Some(successor(key)),
-            Bound::Excluded(key) => Some(key.to_vec()),
+            Bound::Included(key) => Some(successor(key).into()),
+            Bound::Excluded(key) => Some(BoundKey::from_slice(key)),
             Bound::Unbounded => None,
         };
         Self::half_open(from, to)
@@ -40,10 +45,10 @@ impl Bounds {
     /// The keys that begin with `prefix`.
     #[must_use]
     pub fn prefix(prefix: &[u8]) -> Self {
-        Self::half_open(prefix.to_vec(), prefix_end(prefix))
+        Self::half_open(prefix.into(), prefix_end(prefix).map(BoundKey::from_vec))
     }
 
-    fn half_open(from: Vec<u8>, to: Option<Vec<u8>>) -> Self {
+    fn half_open(from: BoundKey, to: Option<BoundKey>) -> Self {
         Self {
             from_prefix: prefix(&from),
             // Without an end only the keys that begin with sixteen 0xff bytes need a second look.

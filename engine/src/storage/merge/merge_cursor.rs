@@ -29,7 +29,7 @@ use bytes::Bytes;
 
 use super::prefix::{Prefix, prefix};
 use crate::Result;
-use crate::storage::cursor::EntryCursor;
+use crate::storage::cursor::{EntryCursor, SeekStage};
 use crate::storage::entry::{Entry, Sequence, order};
 
 #[cfg(test)]
@@ -82,8 +82,14 @@ impl<C: EntryCursor> MergeCursor<C> {
         self.children.len()
     }
 
+    /// Its cursors. It is not placed any more.
+    pub(crate) fn children_mut(&mut self) -> &mut [C] {
+        self.winner = NONE;
+        &mut self.children
+    }
+
     /// Where `child` stands, or none.
-    #[inline]
+    #[inline(always)]
     fn head(&self, child: usize) -> Option<MergeHead> {
         let start = prefix(self.children[child].entry()?.key);
         let prefix = match self.direction {
@@ -157,7 +163,7 @@ impl<C: EntryCursor> MergeCursor<C> {
     }
 
     /// Restores the heap below `at`.
-    #[inline]
+    #[inline(always)]
     fn sift_down(&mut self, mut at: usize) {
         loop {
             let left = 2 * at + 1;
@@ -235,7 +241,15 @@ impl<C: EntryCursor> EntryCursor for MergeCursor<C> {
     }
 
     fn seek(&mut self, key: &[u8], sequence: Sequence) -> Result<()> {
-        self.place(Direction::Forward, |child| child.seek(key, sequence))
+        self.winner = NONE;
+        for stage in [SeekStage::Block, SeekStage::Entry] {
+            for child in &mut self.children {
+                child.seek_stage(stage, key, sequence)?;
+            }
+        }
+        self.place(Direction::Forward, |child| {
+            child.seek_stage(SeekStage::Stand, key, sequence)
+        })
     }
 
     fn seek_before(&mut self, key: &[u8]) -> Result<()> {
@@ -268,7 +282,7 @@ impl<C: EntryCursor> EntryCursor for MergeCursor<C> {
         Ok(())
     }
 
-    #[inline]
+    #[inline(always)]
     fn entry(&self) -> Option<Entry<'_>> {
         self.children.get(self.winner.child)?.entry()
     }

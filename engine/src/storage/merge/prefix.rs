@@ -12,6 +12,12 @@ pub(super) fn prefix(key: &[u8]) -> Prefix {
     }
 }
 
+/// Whether two keys are equal. Most that are not differ in their prefixes, which takes no call.
+#[inline]
+pub(super) fn is_same(a: &[u8], b: &[u8]) -> bool {
+    a.first_chunk::<16>() == b.first_chunk::<16>() && a == b
+}
+
 fn short(key: &[u8]) -> Prefix {
     let mut bytes = [0; 16];
     bytes[..key.len()].copy_from_slice(key);

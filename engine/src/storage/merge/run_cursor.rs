@@ -10,7 +10,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use crate::Result;
-use crate::storage::cursor::EntryCursor;
+use crate::storage::cursor::{EntryCursor, SeekStage};
 use crate::storage::entry::{Entry, Sequence};
 use crate::storage::levels::SortedRun;
 
@@ -42,15 +42,42 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
         }
     }
 
+    /// Its run.
+    pub(crate) fn run(&self) -> &SortedRun<T> {
+        &self.run
+    }
+
+    /// The cursor of the table that is open.
+    pub(crate) fn open_mut(&mut self) -> Option<&mut C> {
+        self.open.as_mut()
+    }
+
+    /// Lets go of the table that is open, unless `keep` says so of it and its cursor.
+    pub(crate) fn close_unless(&mut self, keep: impl FnOnce(&T, &C) -> bool) {
+        let is_kept = |open: &C| keep(&self.run.tables()[self.at], open);
+        if !self.open.as_ref().is_some_and(is_kept) {
+            self.open = None;
+        }
+    }
+
+    /// Goes over the tables at `within` from now on.
+    pub(crate) fn restrict(&mut self, within: Range<usize>) {
+        self.within = within;
+    }
+
     /// Opens table `at` unless it is, and places its cursor.
+    #[inline]
     fn enter(&mut self, at: usize, place: impl FnOnce(&mut C) -> Result<()>) -> Result<bool> {
-        let mut cursor = match self.open.take() {
+        let cursor = match &mut self.open {
             Some(open) if self.at == at => open,
-            _ => (self.read)(&self.run.tables()[at])?,
+            open => {
+                *open = None;
+                open.insert((self.read)(&self.run.tables()[at])?)
+            }
         };
-        place(&mut cursor)?;
         self.at = at;
-        Ok(self.open.insert(cursor).entry().is_some())
+        place(cursor)?;
+        Ok(cursor.entry().is_some())
     }
 
     /// The first entry of table `at` or of one after it.
@@ -96,8 +123,23 @@ impl<T, C: EntryCursor> EntryCursor for RunCursor<T, C> {
     }
 
     fn seek(&mut self, key: &[u8], sequence: Sequence) -> Result<()> {
-        let at = self.run.seek(key).max(self.within.start);
-        if at < self.within.end && self.enter(at, |cursor| cursor.seek(key, sequence))? {
+        let mut stages = SeekStage::ALL.into_iter();
+        stages.try_for_each(|stage| self.seek_stage(stage, key, sequence))
+    }
+
+    #[inline]
+    fn seek_stage(&mut self, stage: SeekStage, key: &[u8], sequence: Sequence) -> Result<()> {
+        let at = match stage {
+            SeekStage::Block => self.run.seek(key).max(self.within.start),
+            _ if self.open.is_some() => self.at,
+            _ => return Ok(()),
+        };
+        if at >= self.within.end {
+            self.open = None;
+            return Ok(());
+        }
+        let stands = self.enter(at, |cursor| cursor.seek_stage(stage, key, sequence))?;
+        if stands || stage != SeekStage::Stand {
             return Ok(());
         }
         self.first_from(at + 1)
@@ -138,7 +180,7 @@ impl<T, C: EntryCursor> EntryCursor for RunCursor<T, C> {
         Ok(())
     }
 
-    #[inline]
+    #[inline(always)]
     fn entry(&self) -> Option<Entry<'_>> {
         self.open.as_ref()?.entry()
     }

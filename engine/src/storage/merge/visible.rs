@@ -26,6 +26,7 @@
 use bytes::Bytes;
 
 use super::bounds::Bounds;
+use super::prefix::is_same;
 use super::range_deletes::{Coverage, RangeDeletes};
 use crate::Result;
 use crate::storage::cursor::EntryCursor;
@@ -106,6 +107,31 @@ impl<C: EntryCursor> Visible<C> {
             key: Vec::new(),
             saved: SavedVersion::default(),
         }
+    }
+
+    /// As [`new`](Self::new) over the same cursor, in the memory that it has.
+    pub(crate) fn renew(
+        &mut self,
+        snapshot: Sequence,
+        now_ms: u64,
+        bounds: Bounds,
+        range_deletes: &[RangeDeletes],
+    ) {
+        (self.snapshot, self.now_ms, self.bounds) = (snapshot, now_ms, bounds);
+        if !(range_deletes.is_empty() && self.coverage.is_empty()) {
+            self.coverage = Coverage::new(range_deletes);
+        }
+    }
+
+    pub(crate) fn cursor(&self) -> &C {
+        &self.cursor
+    }
+
+    /// Its cursor. It is not placed any more, and keeps no value.
+    pub(crate) fn cursor_mut(&mut self) -> &mut C {
+        self.place = ScanPlace::Unplaced;
+        self.saved.value = SavedValue::Copied;
+        &mut self.cursor
     }
 
     /// Moves to the gap before `key` (or before the first key of the bounds, or after the last): `next` then gives
@@ -190,7 +216,7 @@ impl<C: EntryCursor> Visible<C> {
             }
         }
         while let Some(entry) = self.cursor.entry() {
-            if done && entry.key == self.key.as_slice() {
+            if done && is_same(entry.key, &self.key) {
                 steps += 1;
                 if steps > STEPS_MAX {
                     // Lands on sequence 0 of this key if there is one, else past it.

@@ -118,6 +118,8 @@ impl TableSet {
             .filter(|(_, table)| levels.find(table.meta().id).is_none())
             .map(|(_, table)| Arc::clone(table))
             .collect();
+        let blocks = &self.cache.context().cache;
+        blocks.expect_table_bytes(levels.bytes_total());
         store.views.install(levels, flushed);
         drop(manifest);
         lock(&self.graveyard).extend(buried);

@@ -4,6 +4,7 @@ use core::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use super::counters::Counters;
+use super::scan_debt::ScanDebt;
 use crate::storage::describe::FileId;
 use crate::storage::options::Options;
 use crate::vfs::Vfs;
@@ -15,6 +16,7 @@ pub(super) struct StoreEnv {
     pub(super) vfs: Arc<dyn Vfs>,
     pub(super) options: Options,
     pub(super) counters: Counters,
+    pub(super) scan_debt: Arc<ScanDebt>,
     next_file: AtomicU64,
     /// Why it takes no more writes.
     poison: OnceLock<Error>,
@@ -24,6 +26,7 @@ impl StoreEnv {
     pub(super) fn new(vfs: Arc<dyn Vfs>, options: Options, next_file: FileId) -> Self {
         Self {
             vfs,
+            scan_debt: Arc::new(ScanDebt::new(options.seek_merge_bytes)),
             options,
             counters: Counters::default(),
             next_file: AtomicU64::new(next_file),

@@ -133,13 +133,35 @@ impl Upkeep {
                 return Ok(Some(job));
             }
             let picked = jobs.decide(store, |levels, state| self.picker.pick(levels, state));
-            let Some(plan) = picked else {
+            let Some(plan) = picked.or_else(|| self.pick_for_scans(store, &jobs)) else {
                 return Ok(None);
             };
             if let Some(job) = jobs.begin(store, plan)? {
                 return Ok(Some(job));
             }
         }
+    }
+
+    /// A merge that nothing but scans ask for, once they have paid for it.
+    fn pick_for_scans(&self, store: &Store, jobs: &Jobs) -> Option<CompactionPlan> {
+        let debt = &store.env.scan_debt;
+        let owed = debt.bytes();
+        if owed == 0 {
+            return None;
+        }
+        jobs.decide(store, |levels, state| {
+            let plan = self.picker.pick_for_scans(levels, state);
+            let cost = match &plan {
+                Some(plan @ CompactionPlan::Merge { .. }) => {
+                    plan.tables(levels).map(|(_, table)| table.bytes).sum()
+                }
+                Some(_) => 0,
+                // Nothing is saved up against the runs of later writes.
+                None if state.busy.is_empty() => owed,
+                None => 0,
+            };
+            (cost <= owed).then(|| debt.pay(cost)).and(plan)
+        })
     }
 
     fn begin_flush(&self, store: &Store, sealed: Arc<Sealed>) -> Result<UpkeepJob> {

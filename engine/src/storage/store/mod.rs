@@ -15,6 +15,7 @@
 //!   (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020).
 //! - Nothing runs by itself. [`Store::step`] does a bounded share of a flush or of a compaction; many callers
 //!   may step at once, each on a job of its own. A writer that gets too far ahead does a share itself.
+//! - Merges are asked for by what is written, and by what is scanned (`scan_debt.rs`).
 
 mod brake;
 mod checkpoint;
@@ -25,9 +26,11 @@ mod inspect;
 mod jobs;
 mod merge_job;
 mod open;
+mod parked;
 mod range;
 mod read;
 mod repair;
+mod scan_debt;
 mod scrub;
 mod snapshot;
 mod source;

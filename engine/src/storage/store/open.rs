@@ -6,6 +6,7 @@ use super::commit::TableSet;
 use super::env::StoreEnv;
 use super::inspect::manifest_is_not_missing;
 use super::jobs::Upkeep;
+use super::parked::Parking;
 use super::snapshot::Snapshots;
 use super::sync::GroupCommit;
 use super::view::{DeleteSet, Sealed, View, Views};
@@ -56,6 +57,7 @@ impl Store {
             counters: Arc::new(TableCounters::default()),
             filter: options.filter.clone(),
         };
+        context.cache.expect_table_bytes(state.levels.bytes_total());
         let tables = TableCache::new(Arc::clone(&vfs), context, options.tables_open_max);
         let levels = state.levels.map(|meta| tables.handle(Arc::clone(meta)));
         let replayed = replay(&*vfs, &state, options.memtable_bytes)?;
@@ -83,6 +85,7 @@ impl Store {
             active_deletes: DeleteSet::default(),
             sealed: replayed.sealed,
             levels,
+            parking: Parking::default(),
         };
         let store = Self {
             env: StoreEnv::new(vfs, options, id + 1),

@@ -2,6 +2,10 @@
 
 use core::fmt;
 
+use std::sync::Arc;
+
+use super::env::StoreEnv;
+use super::parked::{ParkingPlace, RangeCursor};
 use super::source::MergeSource;
 use super::view::View;
 use crate::Result;
@@ -29,48 +33,41 @@ use crate::storage::table::FillCache;
 /// # Ok::<(), kvorum::Error>(())
 /// ```
 pub struct Range {
-    visible: Visible<MergeCursor<MergeSource>>,
+    /// None once it is being dropped.
+    cursor: Option<RangeCursor>,
+    place: Arc<ParkingPlace>,
 }
 
 impl Range {
     /// What a reader of `view` sees at `snapshot` within `bounds`.
     pub(super) fn new(
         view: &View,
+        env: &StoreEnv,
         snapshot: Sequence,
-        now_ms: u64,
         bounds: Bounds,
     ) -> Result<Self> {
-        let mut sources = Vec::with_capacity(1 + view.sealed.len() + view.levels.runs().len());
-        let mut deletes: Vec<RangeDeletes> = Vec::new();
-        let sealed = view
-            .sealed
-            .iter()
-            .map(|sealed| (&sealed.memtable, &sealed.deletes));
-        let active = (&view.active, &view.active_deletes);
-        for (memtable, set) in core::iter::once(active).chain(sealed) {
-            if memtable.is_empty() {
-                continue;
-            }
-            if memtable.has_range_deletes() {
-                deletes.push(set.of(memtable));
-            }
-            sources.push(MergeSource::Memtable(memtable.cursor()));
+        let deletes = range_deletes(view, &bounds)?;
+        let place = view.parking.place(&env.scan_debt);
+        // The active memtable is left out while it is empty.
+        let is_active = !view.active.is_empty();
+        let width = usize::from(is_active) + view.sealed.len() + view.levels.runs().len();
+        let parked = place
+            .take()
+            .filter(|cursor| cursor.cursor().width() == width);
+        let mut cursor = parked.unwrap_or_else(|| new_cursor(view, is_active));
+        for source in cursor.cursor_mut().children_mut() {
+            source.restrict(&bounds);
         }
-        for run in view.levels.runs() {
-            let touched = run.range_touching(bounds.from(), bounds.to());
-            if touched.is_empty() {
-                continue;
-            }
-            let tables = run.tables()[touched.clone()].iter();
-            for table in tables.filter(|table| table.meta().range_deletes > 0) {
-                deletes.push(table.reader()?.range_deletes().clone());
-            }
-            sources.push(MergeSource::run(run, touched, FillCache::Yes));
-        }
-        let merged = MergeCursor::new(sources);
+        cursor.renew(snapshot, env.now_ms(), bounds, &deletes);
         Ok(Self {
-            visible: Visible::new(merged, snapshot, now_ms, bounds, &deletes),
+            cursor: Some(cursor),
+            place,
         })
+    }
+
+    #[inline]
+    fn visible(&mut self) -> &mut RangeCursor {
+        self.cursor.as_mut().expect("it is not being dropped")
     }
 
     /// Moves to the next pair: the first, when it has not moved yet. `None` behind the last.
@@ -83,7 +80,7 @@ impl Range {
         reason = "what it returns borrows from the range"
     )]
     pub fn next(&mut self) -> Result<Option<(&[u8], &[u8])>> {
-        self.visible.next()
+        self.visible().next()
     }
 
     /// Moves to the pair before: the last, when it has not moved yet. `None` before the first.
@@ -91,12 +88,58 @@ impl Range {
     /// # Errors
     /// As [`Store::get`](super::Store::get).
     pub fn prev(&mut self) -> Result<Option<(&[u8], &[u8])>> {
-        self.visible.prev()
+        self.visible().prev()
     }
 
     /// Moves so that [`next`](Self::next) gives the first pair at or after `key`.
     pub fn seek(&mut self, key: &[u8]) {
-        self.visible.seek(key);
+        self.visible().seek(key);
+    }
+}
+
+/// A cursor over all of `view`, not ready for any range yet.
+fn new_cursor(view: &View, with_active: bool) -> RangeCursor {
+    let active = with_active.then_some(&view.active);
+    let sealed = view.sealed.iter().map(|sealed| &sealed.memtable);
+    let memtables = active.into_iter().chain(sealed);
+    let runs = view.levels.runs().iter();
+    let sources = memtables
+        .map(|memtable| MergeSource::Memtable(memtable.cursor()))
+        .chain(runs.map(|run| MergeSource::run(run, 0..0, FillCache::Yes)));
+    let merged = MergeCursor::new(sources.collect());
+    Box::new(Visible::new(merged, 0, 0, Bounds::all(), []))
+}
+
+/// The range deletes of `view` that may reach into `bounds`.
+fn range_deletes(view: &View, bounds: &Bounds) -> Result<Vec<RangeDeletes>> {
+    let mut deletes = Vec::new();
+    let sealed = view.sealed.iter();
+    let sealed = sealed.map(|sealed| (&sealed.memtable, &sealed.deletes));
+    for (memtable, set) in core::iter::once((&view.active, &view.active_deletes)).chain(sealed) {
+        if memtable.has_range_deletes() {
+            deletes.push(set.of(memtable));
+        }
+    }
+    let runs = view.levels.runs().iter();
+    for run in runs.filter(|run| run.has_range_deletes()) {
+        let tables = run.touching(bounds.from(), bounds.to()).iter();
+        for table in tables.filter(|table| table.meta().range_deletes > 0) {
+            deletes.push(table.reader()?.range_deletes().clone());
+        }
+    }
+    Ok(deletes)
+}
+
+impl Drop for Range {
+    fn drop(&mut self) {
+        let Some(mut cursor) = self.cursor.take() else {
+            return;
+        };
+        let sources = cursor.cursor_mut().children_mut().iter_mut();
+        let entered = sources.filter_map(MergeSource::rest);
+        let (runs, reads) = entered.fold((0, 0), |(runs, all), reads| (runs + 1, all + reads));
+        self.place.debt.count_scan(runs, reads);
+        self.place.park(cursor);
     }
 }
 

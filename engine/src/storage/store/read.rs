@@ -52,13 +52,8 @@ impl Store {
     /// # Errors
     /// As [`get`](Self::get).
     pub fn range(&self, from: Bound<&[u8]>, to: Bound<&[u8]>) -> Result<Range> {
-        let view = self.views.load_full();
-        Range::new(
-            &view,
-            self.visible(),
-            self.env.now_ms(),
-            Bounds::new(from, to),
-        )
+        let view = self.views.load();
+        Range::new(&view, &self.env, self.visible(), Bounds::new(from, to))
     }
 
     /// The pairs whose keys begin with `prefix`.
@@ -66,13 +61,8 @@ impl Store {
     /// # Errors
     /// As [`get`](Self::get).
     pub fn prefix(&self, prefix: &[u8]) -> Result<Range> {
-        let view = self.views.load_full();
-        Range::new(
-            &view,
-            self.visible(),
-            self.env.now_ms(),
-            Bounds::prefix(prefix),
-        )
+        let view = self.views.load();
+        Range::new(&view, &self.env, self.visible(), Bounds::prefix(prefix))
     }
 
     /// The pairs between the bounds at `snapshot`, without those that have expired since.
@@ -86,8 +76,8 @@ impl Store {
         to: Bound<&[u8]>,
     ) -> Result<Range> {
         snapshot.belongs_to(&self.snapshots)?;
-        let (view, sequence) = (self.views.load_full(), snapshot.sequence());
-        Range::new(&view, sequence, self.env.now_ms(), Bounds::new(from, to))
+        let (view, sequence) = (self.views.load(), snapshot.sequence());
+        Range::new(&view, &self.env, sequence, Bounds::new(from, to))
     }
 
     /// The pairs whose keys begin with `prefix` at `snapshot`, without those that have expired since.
@@ -96,8 +86,8 @@ impl Store {
     /// As [`get_at`](Self::get_at).
     pub fn prefix_at(&self, snapshot: &Snapshot, prefix: &[u8]) -> Result<Range> {
         snapshot.belongs_to(&self.snapshots)?;
-        let (view, sequence) = (self.views.load_full(), snapshot.sequence());
-        Range::new(&view, sequence, self.env.now_ms(), Bounds::prefix(prefix))
+        let (view, sequence) = (self.views.load(), snapshot.sequence());
+        Range::new(&view, &self.env, sequence, Bounds::prefix(prefix))
     }
 }
 

@@ -10,6 +10,7 @@ use std::sync::{Arc, Mutex};
 use arc_swap::{ArcSwap, Guard};
 
 use super::lock;
+use super::parked::Parking;
 use crate::storage::describe::{FileId, TableMeta};
 use crate::storage::entry::Sequence;
 use crate::storage::levels::{Describe, Levels};
@@ -26,6 +27,7 @@ pub(super) struct View {
     /// Newest first.
     pub(super) sealed: Vec<Arc<Sealed>>,
     pub(super) levels: Levels<Arc<TableHandle>>,
+    pub(super) parking: Parking,
 }
 
 /// A memtable that takes no more writes and waits for its flush.
@@ -110,6 +112,7 @@ impl Views {
                 .chain(view.sealed.iter().cloned())
                 .collect(),
             levels: view.levels.clone(),
+            parking: Parking::default(),
         });
     }
 
@@ -122,6 +125,7 @@ impl Views {
             active_deletes: DeleteSet::default(),
             sealed: view.sealed.iter().filter(waits).cloned().collect(),
             levels,
+            parking: Parking::default(),
         });
     }
 

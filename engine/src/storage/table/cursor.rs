@@ -9,8 +9,11 @@ use super::fetch::{FillCache, ReadAhead};
 use super::index::{handle_at, position};
 use super::reader::{Partition, TableReader};
 use crate::Result;
-use crate::storage::cursor::EntryCursor;
+use crate::storage::cursor::{EntryCursor, SeekStage};
 use crate::storage::entry::{Entry, SEQUENCE_MAX, Sequence};
+
+/// A scan asks for memory so many entries before it comes there.
+const ENTRIES_AHEAD: usize = 5;
 
 /// A position in a table. It keeps the table open.
 ///
@@ -55,6 +58,12 @@ impl TableCursor {
     #[must_use]
     pub fn table(&self) -> &Arc<TableReader> {
         &self.table
+    }
+
+    /// Stands nowhere, and lets go of all blocks. Returns how often it read from the file since the last time.
+    pub(crate) fn rest(&mut self) -> u64 {
+        (self.slot, self.block, self.fetched) = (None, None, None);
+        core::mem::take(&mut self.ahead).reads
     }
 
     fn partitions(&self) -> usize {
@@ -104,6 +113,8 @@ impl TableCursor {
     /// A block that is not hot.
     #[inline(never)]
     fn load_cold(&mut self, partition: usize, index: usize) -> Result<Arc<Block>> {
+        // The block that it leaves may be the last share of a window, whose memory the next one can have.
+        self.block = None;
         let data_end = self.table.data_end;
         let handle = self.in_partition(partition, |block| handle_at(block, index, data_end))?;
         self.block_index = index;
@@ -111,19 +122,39 @@ impl TableCursor {
         self.table.data_block(place, handle, self.fill, ahead)
     }
 
-    /// Loads the block where the place of `(key, sequence)` is. False where the table has no blocks.
-    fn load_for(&mut self, key: &[u8], sequence: Sequence) -> Result<bool> {
+    /// Notes the block where the place of `(key, sequence)` is, if the table has any, and asks for its memory.
+    #[inline]
+    fn find_block(&mut self, key: &[u8], sequence: Sequence) -> Result<()> {
         let Some(top) = self.table.top() else {
-            return Ok(false);
+            return Ok(());
         };
         let partition = position(top, key, sequence)?;
-        let index = self.in_partition(partition, |block| position(block, key, sequence))?;
-        self.load(partition, index, false)?;
-        Ok(true)
+        self.block_index = self.in_partition(partition, |block| position(block, key, sequence))?;
+        self.table.prefetch_block(partition, self.block_index);
+        Ok(())
+    }
+
+    fn prefetch_next_block(&self) {
+        self.table
+            .prefetch_block(self.partition, self.block_index + 1);
+    }
+
+    /// Stands on entry `index` of the block, or on the first of the next where that is behind its last.
+    #[inline]
+    fn stand_from(&mut self, index: usize) -> Result<()> {
+        let Some(block) = self.block.as_ref().filter(|block| index < block.count()) else {
+            return self.next_block();
+        };
+        let ahead = index.wrapping_add(ENTRIES_AHEAD);
+        if ahead == block.count() {
+            self.prefetch_next_block();
+        }
+        block.prefetch_entries(ahead, 1);
+        self.stand(index)
     }
 
     /// Stands on entry `index` of the block.
-    #[inline]
+    #[inline(always)]
     fn stand(&mut self, index: usize) -> Result<()> {
         let Some(block) = &self.block else {
             return Ok(());
@@ -144,7 +175,8 @@ impl TableCursor {
                 return Ok(());
             }
         }
-        self.load(partition, index, true)?;
+        let block = self.load(partition, index, true)?;
+        block.prefetch_entries(0, ENTRIES_AHEAD);
         self.stand(0)
     }
 
@@ -200,30 +232,37 @@ impl EntryCursor for TableCursor {
     }
 
     fn seek(&mut self, key: &[u8], sequence: Sequence) -> Result<()> {
-        self.placed(|cursor| {
-            if !cursor.load_for(key, sequence)? {
-                return Ok(());
+        let mut stages = SeekStage::ALL.into_iter();
+        stages.try_for_each(|stage| self.seek_stage(stage, key, sequence))
+    }
+
+    #[inline]
+    fn seek_stage(&mut self, stage: SeekStage, key: &[u8], sequence: Sequence) -> Result<()> {
+        self.placed(|cursor| match stage {
+            _ if cursor.table.top().is_none() => Ok(()),
+            SeekStage::Block => cursor.find_block(key, sequence),
+            SeekStage::Entry => {
+                let block = cursor.load(cursor.partition, cursor.block_index, false)?;
+                let rank = block.rank(key, |newer| newer > sequence)?;
+                block.prefetch_entries(rank, ENTRIES_AHEAD);
+                let left = block.count() - rank;
+                if left < ENTRIES_AHEAD {
+                    cursor.prefetch_next_block();
+                }
+                cursor.index = rank;
+                Ok(())
             }
-            let Some(block) = &cursor.block else {
-                return Ok(());
-            };
-            let rank = block.rank(key, |newer| newer > sequence)?;
-            if rank < block.count() {
-                cursor.stand(rank)
-            } else {
-                cursor.next_block()
-            }
+            SeekStage::Stand => cursor.stand_from(cursor.index),
         })
     }
 
     fn seek_before(&mut self, key: &[u8]) -> Result<()> {
         self.placed(|cursor| {
-            if !cursor.load_for(key, SEQUENCE_MAX)? {
+            if cursor.partitions() == 0 {
                 return Ok(());
             }
-            let Some(block) = &cursor.block else {
-                return Ok(());
-            };
+            cursor.find_block(key, SEQUENCE_MAX)?;
+            let block = cursor.load(cursor.partition, cursor.block_index, false)?;
             match block.rank(key, |_| false)?.checked_sub(1) {
                 Some(last) => cursor.stand(last),
                 None => cursor.previous_block(),
@@ -233,13 +272,7 @@ impl EntryCursor for TableCursor {
 
     #[inline]
     fn next(&mut self) -> Result<()> {
-        self.placed(|cursor| {
-            let next = cursor.index.wrapping_add(1);
-            match &cursor.block {
-                Some(block) if next < block.count() => cursor.stand(next),
-                _ => cursor.next_block(),
-            }
-        })
+        self.placed(|cursor| cursor.stand_from(cursor.index.wrapping_add(1)))
     }
 
     #[inline]
@@ -250,7 +283,7 @@ impl EntryCursor for TableCursor {
         })
     }
 
-    #[inline]
+    #[inline(always)]
     fn entry(&self) -> Option<Entry<'_>> {
         let (slot, block) = (self.slot.as_ref()?, self.block.as_ref()?);
         Some(Entry {

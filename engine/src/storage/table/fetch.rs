@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
-use bytes::Bytes;
+use bytes::{Bytes, BytesMut};
 
+use super::around::AskedExtents;
 use super::block::Block;
-use super::block::seal::unseal;
+use super::block::seal::{Lz4Block, SealedForm, check};
 use super::counters::TableCounters;
 use super::index::Handle;
-use crate::storage::cache::{BlockCache, HotSlots, packed};
+use crate::storage::cache::{BlockCache, BlockFrame, HotSlots};
 use crate::storage::describe::FileId;
-use crate::vfs::File;
+use crate::vfs::{File, FileAdvice};
 use crate::{Error, Result};
 
 /// Whether blocks that a cursor reads from the file stay in the block cache. A long scan that fills it
@@ -27,6 +28,8 @@ pub enum FillCache {
 /// The first read-ahead, and the largest: it doubles as long as the scan goes on, bytes.
 const AHEAD_BYTES_MIN: u64 = 16 << 10;
 const AHEAD_BYTES_MAX: u64 = 256 << 10;
+/// The disk is told of so many windows behind the one that a long scan is in.
+const WINDOWS_SOON: u64 = 4;
 /// So many blocks in a row make a scan; a seek that runs over the end of its block makes none.
 const FOLLOWED_MIN: u32 = 2;
 
@@ -39,6 +42,8 @@ pub(super) struct ReadAhead {
     followed: u32,
     /// How much the last read took, where it read ahead.
     last_bytes: u64,
+    /// Reads from the file so far.
+    pub(super) reads: u64,
 }
 
 impl ReadAhead {
@@ -71,17 +76,16 @@ pub(super) struct BlockSource<'a> {
     pub(super) id: FileId,
     pub(super) cache: &'a BlockCache,
     pub(super) counters: &'a TableCounters,
+    pub(super) extents: &'a AskedExtents,
     /// Where the section ends that the blocks lie in.
     pub(super) end: u64,
 }
 
 impl BlockSource<'_> {
-    fn read(&self, offset: u64, bytes: u64) -> Result<Bytes> {
-        // The caller has checked that the file has them, so the allocation is no larger than the file.
-        let mut buffer = vec![0; bytes as usize];
-        self.file.read_exact_at(offset, &mut buffer)?;
-        self.counters.count_read(1, bytes);
-        Ok(Bytes::from(buffer))
+    fn read(&self, offset: u64, buffer: &mut [u8]) -> Result<()> {
+        self.file.read_exact_at(offset, buffer)?;
+        self.counters.count_read(1, buffer.len() as u64);
+        Ok(())
     }
 
     /// The block at `handle`, which ends in its section.
@@ -128,13 +132,30 @@ impl BlockSource<'_> {
 
     #[inline(never)]
     fn read_block(&self, handle: Handle, fill: FillCache) -> Result<Block> {
-        let sealed = self.read(handle.offset, handle.sealed_bytes())?;
-        let mut bytes = unseal(sealed, handle.offset)?;
-        if fill == FillCache::Yes {
-            bytes = packed(&bytes);
-            self.cache.insert(self.id, handle.offset, bytes.clone());
+        if self.cache.is_roomy() {
+            self.extents.ask(self.file, handle);
         }
-        Block::parse(bytes)
+        // The caller has checked that the file has these bytes, so the frame is no larger than the file.
+        let mut frame = self.cache.frame(handle.sealed_bytes() as usize);
+        self.read(handle.offset, frame.as_mut())?;
+        match check(frame.as_ref(), handle.offset)? {
+            SealedForm::Raw(bytes) => frame.truncate(bytes),
+            SealedForm::Lz4(block) => frame = self.decompressed(&block)?,
+        }
+        self.keep(handle, frame, fill)
+    }
+
+    fn decompressed(&self, block: &Lz4Block<'_>) -> Result<BlockFrame> {
+        let mut frame = self.cache.frame(block.raw_bytes);
+        block.decompress_into(frame.as_mut())?;
+        Ok(frame)
+    }
+
+    fn keep(&self, handle: Handle, frame: BlockFrame, fill: FillCache) -> Result<Block> {
+        Block::parse(match fill {
+            FillCache::Yes => self.cache.insert_frame(self.id, handle.offset, frame),
+            FillCache::No => frame.freeze(),
+        })
     }
 
     /// As [`block_at`](Self::block_at), for a scan: where block follows block and none is cached, each read
@@ -153,25 +174,49 @@ impl BlockSource<'_> {
             return block;
         }
         if covered.is_none() {
+            ahead.reads += 1;
             if ahead.followed < FOLLOWED_MIN {
                 ahead.last_bytes = 0;
                 ahead.window = Bytes::new();
                 return self.read_block(handle, fill).map(Arc::new);
             }
-            ahead.last_bytes = (ahead.last_bytes * 2).clamp(AHEAD_BYTES_MIN, AHEAD_BYTES_MAX);
-            let left = self.end - handle.offset;
-            let bytes = ahead.last_bytes.min(left).max(handle.sealed_bytes());
-            ahead.window = self.read(handle.offset, bytes)?;
-            ahead.window_at = handle.offset;
+            self.read_window(handle, ahead)?;
             covered = ahead.covered(handle);
         }
         let sealed = covered.ok_or_else(|| Error::corruption("a block outside its section"))?;
-        let mut bytes = unseal(sealed, handle.offset)?;
-        if fill == FillCache::Yes {
+        let frame = match check(&sealed, handle.offset)? {
+            SealedForm::Lz4(block) => self.decompressed(&block)?,
+            SealedForm::Raw(bytes) if fill == FillCache::No => {
+                return Block::parse(sealed.slice(..bytes)).map(Arc::new);
+            }
             // A copy of its own: the cache counts this block, not the whole window it came in.
-            bytes = packed(&bytes);
-            self.cache.insert(self.id, handle.offset, bytes.clone());
+            SealedForm::Raw(bytes) => {
+                let mut frame = self.cache.frame(bytes);
+                frame.as_mut().copy_from_slice(&sealed[..bytes]);
+                frame
+            }
+        };
+        self.keep(handle, frame, fill).map(Arc::new)
+    }
+
+    /// Reads the next window of a scan, from `handle` on, and has the disk go on behind it meanwhile.
+    fn read_window(&self, handle: Handle, ahead: &mut ReadAhead) -> Result<()> {
+        ahead.last_bytes = (ahead.last_bytes * 2).clamp(AHEAD_BYTES_MIN, AHEAD_BYTES_MAX);
+        let left = self.end - handle.offset;
+        let bytes = ahead.last_bytes.min(left).max(handle.sealed_bytes());
+        // The last one's memory, unless a reader still has a block of it.
+        let window = core::mem::take(&mut ahead.window).try_into_mut();
+        let mut window = window.unwrap_or_else(|_| BytesMut::new());
+        window.resize(bytes as usize, 0);
+        self.read(handle.offset, &mut window)?;
+        let (offset, next) = (handle.offset + bytes, bytes * WINDOWS_SOON);
+        if ahead.last_bytes == AHEAD_BYTES_MAX && offset < self.end {
+            self.file.advise(FileAdvice::ReadSoon {
+                offset,
+                bytes: next,
+            });
         }
-        Block::parse(bytes).map(Arc::new)
+        (ahead.window, ahead.window_at) = (window.freeze(), handle.offset);
+        Ok(())
     }
 }

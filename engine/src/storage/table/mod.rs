@@ -8,8 +8,7 @@
 //!                    /
 //! key, hash, snapshot                 top of the index    partition    hot slot, block cache, or file
 //!                    \                (pinned)            (pinned      |
-//!                     filter: perhaps -> which partition -> which block -> search -> value,
-//!                                                                                    sharing the block
+//!                     filter: perhaps -> which partition -> which block -> search -> value
 //! ```
 //!
 //! The file, front to back; every part is sealed under a checksum of its own (see `block/seal.rs`), and the
@@ -38,12 +37,17 @@
 //! - pointers from an open table to its cached blocks instead of a lookup in the cache (`cache/hot.rs`): a
 //!   lookup 1.2 times as fast, a seek 1.2 times, a scan 1.17 times;
 //! - the count of users beside the block's bytes, and its first lines asked for at once: 1.1 times;
+//! - a seek in stages (`SeekStage`) and entries asked for ahead: a scan of ten keys over three runs, each 1.3 times;
+//! - the system told that reads are random: gets 1.2 times where most of the data is on the disk alone; and told what a
+//!   long scan reads next: 1.4 times there. Mapping the files would spare a miss its copy, but a disk's error would
+//!   end the process, and a page that came back from the disk would meet no checksum;
 //! - sequence 0 takes no byte, others as many as they need: 116 bytes of key and value take 110 in the
 //!   file where keys are near each other and sequences gone, 124 where keys and sequences are random;
 //! - CRC-32 (IEEE) rather than CRC-32C: three times as fast, with the two crates at hand;
 //! - lz4 in safe Rust: it compresses 1.5 times as fast as the crate's unsafe form and decompresses 0.84
 //!   times as fast.
 
+mod around;
 mod block;
 mod builder;
 mod counters;

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use arc_swap::Guard;
 use bytes::Bytes;
 
+use super::around::AskedExtents;
 use super::block::seal::unseal;
 use super::block::{Block, BlockLookup};
 use super::counters::{FilterOutcome, TableCounters};
@@ -17,11 +18,11 @@ use super::options::FilterChoice;
 use super::pins::{PinBudget, PinCharge};
 use super::properties::Properties;
 use super::range_deletes;
-use crate::storage::cache::{BlockCache, HOT_SLOT_BYTES, HotSlots, touch};
+use crate::storage::cache::{BlockCache, HOT_SLOT_BYTES, HotSlots};
 use crate::storage::describe::TableMeta;
 use crate::storage::entry::{FoundEntry, Sequence};
 use crate::storage::merge::RangeDeletes;
-use crate::vfs::File;
+use crate::vfs::{File, FileAdvice};
 use crate::{Error, Result};
 
 /// What the open tables of a store share.
@@ -85,6 +86,8 @@ impl Deref for Partition<'_> {
 /// An open table: immutable, shared by any number of threads. Its filter and the top of its index are in
 /// memory, and its partitions too while the budget lasts.
 #[derive(Debug)]
+// Scans change its count of users, which must not share a cache line with what they all read.
+#[repr(align(128))]
 pub struct TableReader {
     file: Box<dyn File>,
     meta: Arc<TableMeta>,
@@ -100,6 +103,7 @@ pub struct TableReader {
     /// Where the data blocks end and the partitions begin.
     pub(super) data_end: u64,
     range_deletes: RangeDeletes,
+    extents: AskedExtents,
     pinned_bytes: u64,
 }
 
@@ -115,6 +119,8 @@ impl TableReader {
         meta: Option<Arc<TableMeta>>,
         context: &TableContext,
     ) -> Result<Arc<Self>> {
+        // Gets want their block alone, and scans say themselves what they will read.
+        file.advise(FileAdvice::Random);
         let file_bytes = file.len()?;
         let footer = read_footer(file.as_ref(), file_bytes)?;
         let section = |section: Section| read_section(file.as_ref(), section);
@@ -160,6 +166,7 @@ impl TableReader {
             partitions: IndexPartitions::Cached,
             hot: None,
             data_end,
+            extents: AskedExtents::new(file_bytes),
             range_deletes: RangeDeletes::new(deletes),
         };
         reader.pin_partitions()?;
@@ -261,7 +268,6 @@ impl TableReader {
             && let Some(block) = guard.as_deref()
         {
             self.context.cache.count_hot_hit();
-            touch(block.bytes());
             return self.look_into(block, key, snapshot);
         }
         let handle = handle_at(&partition, index, self.data_end)?;
@@ -317,6 +323,7 @@ impl TableReader {
             id: self.meta.id,
             cache: &self.context.cache,
             counters: &self.context.counters,
+            extents: &self.extents,
             end,
         }
     }
@@ -367,6 +374,15 @@ impl TableReader {
         place.is_some_and(|place| place.slots.load(place.number, false).is_some())
     }
 
+    /// Asks the processor for data block `index` of `partition`, if it is hot. Behind a partition's last block comes the
+    /// first of the next.
+    #[inline]
+    pub(super) fn prefetch_block(&self, partition: usize, index: usize) {
+        if let Some(HotPlace { slots, number }) = self.hot_place(partition, index) {
+            slots.prefetch(number);
+        }
+    }
+
     /// Data block `index` of `partition`, if it is hot; for a cursor.
     #[inline]
     pub(super) fn hot_block(
@@ -380,7 +396,6 @@ impl TableReader {
         let guard = slots.load(number, fill == FillCache::Yes)?;
         let block = Guard::into_inner(guard)?;
         self.context.cache.count_hot_hit();
-        touch(block.bytes());
         Some(block)
     }
 

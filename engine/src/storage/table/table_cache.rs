@@ -175,6 +175,16 @@ impl TableHandle {
         self.reader().map(ReaderGuard::into_arc)
     }
 
+    /// Whether [`reader`](Self::reader) would give `reader`; if so, this counts as asking for it.
+    pub(crate) fn is_read_by(&self, reader: &Arc<TableReader>) -> bool {
+        let open = self.reader.load();
+        let is = open.as_ref().is_some_and(|open| Arc::ptr_eq(open, reader));
+        if is && !self.asked.load(Ordering::Relaxed) {
+            self.asked.store(true, Ordering::Relaxed);
+        }
+        is
+    }
+
     #[cold]
     fn open(&self) -> Result<ReaderGuard> {
         let _opening = lock(&self.opening);

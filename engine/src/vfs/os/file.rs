@@ -123,6 +123,11 @@ impl File for OsFile {
         synced.map_err(|error| self.opened.failed(&error, "sync"))
     }
 
+    #[cfg(target_os = "linux")]
+    fn advise(&self, advice: crate::vfs::FileAdvice) {
+        super::advice::give(&self.opened.file, advice);
+    }
+
     fn try_clone(&self) -> Result<Box<dyn File>> {
         Ok(Box::new(Self {
             opened: Arc::clone(&self.opened),

@@ -51,7 +51,12 @@ impl Report {
             let cells = self.columns();
             let cells = cells.map(|engine| figure(row.medians.get(&engine).copied()));
             let label = format!("{}, {}", measure.name, measure.unit);
-            self.write_line(f, &label, cells, &ratio(row.ratio))
+            // Next to nothing, over next to nothing, says nothing.
+            let ours = row.medians.get(&Name::Kvorum);
+            let told = row
+                .ratio
+                .filter(|_| ours.is_some_and(|&ours| ours >= 0.005));
+            self.write_line(f, &label, cells, &ratio(told))
         })
     }
 
@@ -87,6 +92,5 @@ fn figure(value: Option<f64>) -> String {
 }
 
 fn ratio(ratio: Option<f64>) -> String {
-    let ratio = ratio.filter(|ratio| ratio.is_finite());
     ratio.map_or_else(|| "-".into(), |ratio| format!("{ratio:.2}"))
 }

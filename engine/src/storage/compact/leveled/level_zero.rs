@@ -122,10 +122,10 @@ pub(super) fn relieve(
     levels: &TableLevels,
     state: &PickState<'_>,
     targets: &Targets,
+    reason: Reason,
 ) -> Option<CompactionPlan> {
     let mut groups = groups(levels, targets)?;
     groups.sort_by_key(|group| (core::cmp::Reverse(group.depth()), group.zero_bytes));
-    let runs = levels.level(0).len();
     let small = groups.iter().all(|group| {
         group.zero_bytes < group.base_bytes / SMALL_SHARE
             && group.zero_bytes < options.level_base_bytes / SMALL_SHARE
@@ -133,11 +133,6 @@ pub(super) fn relieve(
     if small && let Some(plan) = merge_newest(sizes, levels, state, 2) {
         return Some(plan);
     }
-    let reason = if runs >= options.level0_runs {
-        Reason::Level0Runs
-    } else {
-        Reason::Level0Bytes
-    };
     (groups.iter())
         .find_map(|group| merge_down(sizes, levels, state, targets, group, reason))
         .or_else(|| merge_newest(sizes, levels, state, options.level0_runs))

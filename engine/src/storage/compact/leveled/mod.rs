@@ -10,6 +10,7 @@
 //! | target of a level above it | the last level's bytes, divided by `ratio` for each level between |
 //! | base level | the first that holds tables or whose target is worth a level; those above it stay empty |
 //! | level 0 | worth a merge from `level0_runs` runs on, or `level_base_bytes` |
+//! | for scans | level 0 goes down, then each level above the last, until one run is left |
 //!
 //! Targets that follow the last level keep space amplification near `1 + 1/ratio` whatever the size, where
 //! fixed targets let the last two levels be of one size. Leaving levels out keeps a store that is small
@@ -161,7 +162,19 @@ impl Leveled {
         level: u8,
     ) -> Option<CompactionPlan> {
         if level == 0 {
-            return level_zero::relieve(&self.options, self.sizes(), levels, state, targets);
+            let reason = if levels.level(0).len() >= self.options.level0_runs {
+                Reason::Level0Runs
+            } else {
+                Reason::Level0Bytes
+            };
+            return level_zero::relieve(
+                &self.options,
+                self.sizes(),
+                levels,
+                state,
+                targets,
+                reason,
+            );
         }
         if level == targets.last {
             return targets::hand_over(levels, state, level);
@@ -191,5 +204,28 @@ impl Picker for Leveled {
                     .find_map(|level| downward::dense(self.sizes(), levels, state, level, percent))
             })
             .or_else(|| dense::rewrite_bottom(levels, state, percent, self.sizes()))
+    }
+
+    fn pick_for_scans(
+        &self,
+        levels: &TableLevels,
+        state: &PickState<'_>,
+    ) -> Option<CompactionPlan> {
+        if levels.runs().len() < 2 {
+            return None;
+        }
+        let (sizes, targets) = (self.sizes(), Targets::new(&self.options, levels));
+        if !levels.level(0).is_empty() {
+            return level_zero::relieve(
+                &self.options,
+                sizes,
+                levels,
+                state,
+                &targets,
+                Reason::Scans,
+            );
+        }
+        (1..targets.last)
+            .find_map(|level| downward::cheapest(sizes, levels, state, level, Reason::Scans))
     }
 }

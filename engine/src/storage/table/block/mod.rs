@@ -28,7 +28,9 @@ mod write;
 
 use bytes::Bytes;
 
+use crate::storage::cache::PACKED_BYTES_MAX;
 use crate::storage::entry::{EntryKind, NEVER_MS, Sequence};
+use crate::vfs::pages::prefetch;
 use crate::{Error, Result};
 
 pub(super) use search::BlockLookup;
@@ -38,6 +40,8 @@ pub(super) const COUNT_MAX: usize = (1 << 24) - 1;
 const WIDE: u32 = 1 << 31;
 const HEADER_BYTES: usize = 6;
 const HEAD_BYTES: usize = 4;
+/// What is asked for of an entry before a scan comes there, bytes. The processor goes on from there by itself.
+const ENTRY_AHEAD_BYTES: usize = 128;
 
 const FLAG_SEQUENCE_BYTES: u8 = 0b0_0111;
 const FLAG_PUT: u8 = 0b0_1000;
@@ -164,7 +168,7 @@ impl Block {
     }
 
     /// Where entry `index` starts in the block, or the block's end behind the last.
-    #[inline]
+    #[inline(always)]
     fn start(&self, index: usize) -> Option<usize> {
         if index >= self.count as usize {
             return Some(self.bytes.len());
@@ -180,13 +184,23 @@ impl Block {
         Some(start.wrapping_add(self.entries_at as usize))
     }
 
-    /// Decodes entry `index`, which must be below [`count`](Self::count).
+    /// Asks the processor for the first lines of `count` entries from `index` on, as far as there are any.
     #[inline]
+    pub(super) fn prefetch_entries(&self, index: usize, count: usize) {
+        for index in index..index.wrapping_add(count).min(self.count()) {
+            let start = self.start(index).unwrap_or_default();
+            prefetch(self.bytes.as_ptr().wrapping_add(start), ENTRY_AHEAD_BYTES);
+        }
+    }
+
+    /// Decodes entry `index`, which must be below [`count`](Self::count).
+    #[inline(always)]
     pub(super) fn slot(&self, index: usize) -> Result<EntrySlot> {
         self.slot_checked(index).ok_or_else(malformed)
     }
 
-    #[inline]
+    // Returned through memory, a slot is read in other pieces than it was written in, which stalls a scan at each entry.
+    #[inline(always)]
     fn slot_checked(&self, index: usize) -> Option<EntrySlot> {
         let bytes: &[u8] = &self.bytes;
         let start = self.start(index)?;
@@ -255,14 +269,18 @@ impl Block {
         &self.bytes[slot.value_at as usize..slot.end as usize]
     }
 
-    /// An entry's value, sharing the block's memory.
+    /// An entry's value, to be kept. Only one that is too long for a frame shares the block's memory: who kept a short
+    /// one would keep a part of the cache that the cache does not count.
     #[inline]
     pub(super) fn shared_value(&self, slot: &EntrySlot) -> Bytes {
+        if self.bytes.len() <= PACKED_BYTES_MAX {
+            return Bytes::copy_from_slice(self.value(slot));
+        }
         self.bytes.slice(slot.value_at as usize..slot.end as usize)
     }
 
     /// Puts an entry's key into `key`, which holds a key of this block or its prefix.
-    #[inline]
+    #[inline(always)]
     pub(super) fn rebuild_key(&self, slot: &EntrySlot, key: &mut Vec<u8>) {
         key.truncate((self.heads_at as usize).wrapping_sub(HEADER_BYTES));
         let head = slot.head.to_be_bytes();

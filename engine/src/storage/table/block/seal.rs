@@ -78,9 +78,22 @@ fn damaged(offset: u64, what: &str) -> Error {
     Error::corruption(format!("the block at offset {offset} of a table {what}"))
 }
 
-/// Checks the sealed block that was read at `offset` and returns what was sealed, without a copy where it
-/// was not compressed.
-pub(in crate::storage::table) fn unseal(mut sealed: Bytes, offset: u64) -> Result<Bytes> {
+/// What a sealed block holds, once its checksum has passed.
+pub(in crate::storage::table) enum SealedForm<'a> {
+    /// The block is its first so many bytes.
+    Raw(usize),
+    Lz4(Lz4Block<'a>),
+}
+
+/// A compressed block.
+pub(in crate::storage::table) struct Lz4Block<'a> {
+    compressed: &'a [u8],
+    offset: u64,
+    pub(in crate::storage::table) raw_bytes: usize,
+}
+
+/// Checks the sealed block that was read at `offset`.
+pub(in crate::storage::table) fn check(sealed: &[u8], offset: u64) -> Result<SealedForm<'_>> {
     let Some(payload_bytes) = sealed.len().checked_sub(SEAL_BYTES) else {
         return Err(damaged(offset, "is shorter than a seal"));
     };
@@ -89,26 +102,45 @@ pub(in crate::storage::table) fn unseal(mut sealed: Bytes, offset: u64) -> Resul
         return Err(damaged(offset, "fails its checksum"));
     }
     match covered[payload_bytes] {
-        FORM_RAW => {
-            sealed.truncate(payload_bytes);
-            Ok(sealed)
-        }
-        FORM_LZ4 => decompress(&sealed[..payload_bytes], offset),
+        FORM_RAW => Ok(SealedForm::Raw(payload_bytes)),
+        FORM_LZ4 => Lz4Block::new(&sealed[..payload_bytes], offset).map(SealedForm::Lz4),
         form => Err(damaged(offset, &format!("has the unknown form {form}"))),
     }
 }
 
-fn decompress(payload: &[u8], offset: u64) -> Result<Bytes> {
-    let Some((length, compressed)) = payload.split_first_chunk::<RAW_LENGTH_BYTES>() else {
-        return Err(damaged(offset, "is cut short"));
-    };
-    let raw_bytes = u32::from_le_bytes(*length) as usize;
-    if raw_bytes > compressed.len().saturating_mul(LZ4_RATIO_MAX) {
-        return Err(damaged(offset, "claims a length that lz4 cannot reach"));
+/// [Checks](check) a sealed block and returns what was sealed, without a copy where it was not compressed.
+pub(in crate::storage::table) fn unseal(sealed: Bytes, offset: u64) -> Result<Bytes> {
+    match check(&sealed, offset)? {
+        SealedForm::Raw(bytes) => Ok(sealed.slice(..bytes)),
+        SealedForm::Lz4(block) => {
+            let mut raw = vec![0; block.raw_bytes];
+            block.decompress_into(&mut raw)?;
+            Ok(Bytes::from(raw))
+        }
     }
-    let mut raw = vec![0; raw_bytes];
-    match lz4_flex::block::decompress_into(compressed, &mut raw) {
-        Ok(written) if written == raw_bytes => Ok(Bytes::from(raw)),
-        _ => Err(damaged(offset, "does not decompress")),
+}
+
+impl<'a> Lz4Block<'a> {
+    fn new(payload: &'a [u8], offset: u64) -> Result<Self> {
+        let Some((length, compressed)) = payload.split_first_chunk::<RAW_LENGTH_BYTES>() else {
+            return Err(damaged(offset, "is cut short"));
+        };
+        let raw_bytes = u32::from_le_bytes(*length) as usize;
+        if raw_bytes > compressed.len().saturating_mul(LZ4_RATIO_MAX) {
+            return Err(damaged(offset, "claims a length that lz4 cannot reach"));
+        }
+        Ok(Self {
+            compressed,
+            offset,
+            raw_bytes,
+        })
+    }
+
+    /// Fills `raw`, which has [`raw_bytes`](Self::raw_bytes).
+    pub(in crate::storage::table) fn decompress_into(&self, raw: &mut [u8]) -> Result<()> {
+        match lz4_flex::block::decompress_into(self.compressed, raw) {
+            Ok(written) if written == self.raw_bytes => Ok(()),
+            _ => Err(damaged(self.offset, "does not decompress")),
+        }
     }
 }

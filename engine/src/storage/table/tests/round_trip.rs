@@ -147,10 +147,17 @@ fn large_values_come_back() {
 }
 
 #[test]
-fn a_value_shares_the_memory_of_its_block() {
-    let samples = [Owned::put(b"k", 1, b"value")];
+fn a_long_value_shares_the_memory_of_its_block_and_a_short_one_does_not_keep_it() {
+    let samples = [
+        Owned::put(b"k", 1, b"value"),
+        Owned::put(b"l", 1, &[7; 9_000]),
+    ];
     let table = table_of(&samples, &Setup::default());
-    let one = get(&table, b"k", 1).unwrap().unwrap().value;
-    let other = get(&table, b"k", 1).unwrap().unwrap().value;
-    assert_eq!(one.as_ptr(), other.as_ptr());
+    let is_shared = |key| {
+        let one = get(&table, key, 1).unwrap().unwrap().value;
+        let other = get(&table, key, 1).unwrap().unwrap().value;
+        one.as_ptr() == other.as_ptr()
+    };
+    assert!(!is_shared(b"k"));
+    assert!(is_shared(b"l"));
 }

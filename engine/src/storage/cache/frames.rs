@@ -1,0 +1,172 @@
+//! Frames: the memory of a large cache, in which a block is read or decompressed and then stays.
+//!
+//! ```text
+//! slab (huge pages) --cut--> frame --filled--> block in the cache --evicted, last reader gone--> free, by its size
+//!                              ^----------------------------------------------------------------'
+//! ```
+//!
+//! So a miss clears no memory and copies nothing, and a cache that fills takes one page fault for 256 blocks in place of
+//! two for each; with them a get is 1.3 times as fast and a scan 1.5 times, most of it by the huge pages.
+//!
+//! A frame keeps the size that it was cut with. Where the sizes of blocks shift after all slabs were cut,
+//! those that find no frame go to the allocator: at the worst the cache then takes twice its bytes.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use bytes::{Bytes, BytesMut};
+
+use super::packed::{PACKED_BYTES_MAX, STEP_BYTES};
+use crate::vfs::pages::prefer_huge_pages;
+
+/// So large that an allocator takes it from the system untouched, bytes.
+const SLAB_BYTES: usize = 32 << 20;
+/// A smaller cache has no frames: the first huge page would be a good part of it.
+pub(super) const FRAMED_CACHE_BYTES_MIN: usize = 16 << 20;
+
+/// The frames of one cache.
+#[derive(Debug)]
+pub(super) struct FramePool(Mutex<FreeFrames>);
+
+#[derive(Debug)]
+struct FreeFrames {
+    /// By size, in steps. The last one in is the first out: the processor may still have it.
+    by_size: [Vec<BytesMut>; PACKED_BYTES_MAX / STEP_BYTES + 1],
+    /// What is left of the newest slab.
+    slab: BytesMut,
+    /// Bytes that may still be cut.
+    uncut_bytes: usize,
+}
+
+/// Room for one block. What it holds at first is of no meaning.
+#[derive(Debug)]
+pub(crate) struct BlockFrame {
+    memory: BytesMut,
+    len: usize,
+    /// None where it comes from the allocator.
+    pool: Option<Arc<FramePool>>,
+}
+
+impl FramePool {
+    pub(super) fn new(capacity_bytes: usize) -> Arc<Self> {
+        Arc::new(Self(Mutex::new(FreeFrames {
+            by_size: Default::default(),
+            slab: BytesMut::new(),
+            uncut_bytes: capacity_bytes,
+        })))
+    }
+
+    fn free(&self) -> MutexGuard<'_, FreeFrames> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// A frame for `len` bytes, if there is one.
+    pub(super) fn take(self: &Arc<Self>, len: usize) -> Option<BlockFrame> {
+        let memory = self.free().take(len.div_ceil(STEP_BYTES).max(1))?;
+        Some(BlockFrame {
+            memory,
+            len,
+            pool: Some(Arc::clone(self)),
+        })
+    }
+}
+
+impl FreeFrames {
+    fn take(&mut self, steps: usize) -> Option<BytesMut> {
+        let fitting = self.by_size.get_mut(steps)?.pop();
+        fitting
+            .or_else(|| self.cut(steps * STEP_BYTES))
+            .or_else(|| self.by_size[steps..].iter_mut().find_map(Vec::pop))
+    }
+
+    fn cut(&mut self, bytes: usize) -> Option<BytesMut> {
+        self.uncut_bytes = self.uncut_bytes.checked_sub(bytes)?;
+        if self.slab.len() < bytes {
+            self.slab = BytesMut::zeroed(SLAB_BYTES);
+            prefer_huge_pages(&self.slab);
+            // Frames begin where lines of the processor's cache do.
+            let skipped = self.slab.as_ptr().align_offset(STEP_BYTES);
+            drop(self.slab.split_to(skipped.min(STEP_BYTES)));
+        }
+        Some(self.slab.split_to(bytes))
+    }
+}
+
+impl BlockFrame {
+    /// One of `len` bytes from the allocator.
+    pub(crate) fn allocated(len: usize) -> Self {
+        Self {
+            memory: BytesMut::zeroed(len),
+            len,
+            pool: None,
+        }
+    }
+
+    pub(super) fn is_pooled(&self) -> bool {
+        self.pool.is_some()
+    }
+
+    pub(crate) fn truncate(&mut self, len: usize) {
+        self.len = self.len.min(len);
+    }
+
+    /// Its bytes, to be shared. The frame is free again when the last share is dropped.
+    pub(crate) fn freeze(mut self) -> Bytes {
+        if self.is_pooled() {
+            return Bytes::from_owner(self);
+        }
+        self.memory.truncate(self.len);
+        core::mem::take(&mut self.memory).freeze()
+    }
+}
+
+impl AsRef<[u8]> for BlockFrame {
+    fn as_ref(&self) -> &[u8] {
+        &self.memory[..self.len]
+    }
+}
+
+impl AsMut<[u8]> for BlockFrame {
+    fn as_mut(&mut self) -> &mut [u8] {
+        &mut self.memory[..self.len]
+    }
+}
+
+impl Drop for BlockFrame {
+    fn drop(&mut self) {
+        if let Some(pool) = &self.pool {
+            let memory = core::mem::take(&mut self.memory);
+            pool.free().by_size[memory.len() / STEP_BYTES].push(memory);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_frame_is_taken_again_only_when_its_last_reader_is_gone() {
+        let pool = FramePool::new(STEP_BYTES);
+        let mut frame = pool.take(3).expect("there is room for one");
+        frame.as_mut().copy_from_slice(b"abc");
+        let block = frame.freeze();
+        let value = block.slice(1..);
+        drop(block);
+        assert!(pool.take(3).is_none());
+        assert_eq!(value, b"bc"[..]);
+        drop(value);
+        assert!(pool.take(3).is_some());
+    }
+
+    #[test]
+    fn frames_never_take_more_than_the_capacity_and_a_larger_one_serves_a_smaller_block() {
+        let pool = FramePool::new(10 * PACKED_BYTES_MAX);
+        assert!(pool.take(PACKED_BYTES_MAX + 1).is_none());
+        let frames: Vec<_> = (0..20).map_while(|_| pool.take(PACKED_BYTES_MAX)).collect();
+        assert_eq!(frames.len(), 10);
+        drop(frames);
+        let frames: Vec<_> = (0..20).map_while(|_| pool.take(100)).collect();
+        assert_eq!(frames.len(), 10);
+        assert!(frames.iter().all(|frame| frame.as_ref().len() == 100));
+    }
+}
