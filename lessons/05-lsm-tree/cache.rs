@@ -1,0 +1,51 @@
+//! A program of lesson 5.
+
+use std::sync::Arc;
+
+use kvorum::base::rng::Rng;
+use kvorum::storage::{Durability, Options, Store};
+use kvorum::vfs::MemoryDisk;
+
+fn main() -> Result<(), kvorum::Error> {
+    println!("  data  filters, index   blocks read by 100 gets");
+    for mebibytes in [1, 4, 16] {
+        let options = Options {
+            cache_bytes: 2 << 20,
+            ..Options::small()
+        };
+        let store = Store::open(Arc::new(MemoryDisk::new()), options)?;
+        let carts = mebibytes * 9_000;
+        for cart in 0..carts {
+            store.put_with(&key(cart), &[b'x'; 100], Durability::Os)?;
+        }
+        store.compact(b"", None)?;
+        // Nine gets of ten go to a twentieth of the carts.
+        let hot = |rng: &mut Rng, step: u64| match rng.below(10) {
+            0 => rng.below(carts),
+            _ => rng.below(carts / 20) * step,
+        };
+        let any = blocks_read(&store, |rng| rng.below(carts))?;
+        let scattered = blocks_read(&store, |rng| hot(rng, 20))?;
+        let together = blocks_read(&store, |rng| hot(rng, 1))?;
+        let pinned = store.stats().pinned_bytes >> 10;
+        println!("{mebibytes:>2} MiB {pinned:>11} KiB   any cart            {any}");
+        println!("{:25}hot ones, scattered {scattered}", "");
+        println!("{:25}hot ones, together  {together}", "");
+    }
+    Ok(())
+}
+
+fn key(cart: u64) -> Vec<u8> {
+    format!("cart:{cart:06}").into_bytes()
+}
+
+/// Of 100 gets, once the cache has got used to them: as a number and a bar.
+fn blocks_read(store: &Store, cart: impl Fn(&mut Rng) -> u64) -> Result<String, kvorum::Error> {
+    let mut rng = Rng::from_seed(5);
+    let mut gets = || (0..10_000).try_for_each(|_| store.get(&key(cart(&mut rng))).map(drop));
+    gets()?;
+    let before = store.stats().reads.blocks_read;
+    gets()?;
+    let read = (store.stats().reads.blocks_read - before) as usize / 100;
+    Ok(format!("{read:>3} |{}", "#".repeat(read / 4)))
+}
