@@ -12,6 +12,9 @@ use crate::workload::{Step, Workload};
 
 /// `--quick` makes data and memory so many times smaller.
 const QUICK_DIVISOR: usize = 8;
+/// A row of reads ends after this time: its speed is known by then.
+const ROW_MS: u64 = 2_000;
+const ROW_MS_QUICK: u64 = 400;
 /// Rounds a median is taken over.
 const ROUNDS: usize = 3;
 
@@ -44,7 +47,7 @@ pub struct Args {
     rounds: Option<u16>,
 
     /// Cut a row of writes short below so many thousand a second [default: 11, which is half an hour
-    /// for 20 million; 100 with --quick]
+    /// for 20 million; 85 with --quick]
     #[arg(long, value_name = "THOUSANDS")]
     slowest: Option<u64>,
 
@@ -72,7 +75,7 @@ pub struct Args {
     #[arg(long, value_name = "FILE")]
     pub json: Option<PathBuf>,
 
-    /// An eighth of the data and of the memory, and one round
+    /// An eighth of the data, less memory, shorter rows and one round
     #[arg(long)]
     quick: bool,
 
@@ -170,7 +173,7 @@ impl Args {
 
     /// Writes a second below which a row is cut short.
     pub fn speed_min(&self) -> u64 {
-        self.slowest.unwrap_or(if self.quick { 100 } else { 11 }) * 1_000
+        self.slowest.unwrap_or(if self.quick { 85 } else { 11 }) * 1_000
     }
 
     /// What a cell in `dir` is told.
@@ -182,6 +185,7 @@ impl Args {
             cache_bytes: size.cache_bytes,
             memtable_bytes: size.memtable_bytes,
             speed_min: self.speed_min(),
+            row_ms: if self.quick { ROW_MS_QUICK } else { ROW_MS },
             cap: None,
             steps: steps.to_vec(),
         }

@@ -6,7 +6,7 @@ mod timing;
 mod writes;
 
 use std::path::PathBuf;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use serde_json::json;
 
@@ -34,6 +34,9 @@ pub struct Order {
     /// Writes a second below which a row is cut short.
     #[arg(long)]
     pub speed_min: u64,
+    /// How long a row of reads may take, and a row of writes goes on in any case.
+    #[arg(long)]
+    pub row_ms: u64,
     /// The control group to enter.
     #[arg(long)]
     pub cap: Option<PathBuf>,
@@ -42,6 +45,10 @@ pub struct Order {
 }
 
 impl Order {
+    const fn row_time(&self) -> Duration {
+        Duration::from_millis(self.row_ms)
+    }
+
     /// What the engine is opened with.
     pub const fn settings(&self) -> Settings {
         Settings {

@@ -176,6 +176,7 @@ impl Cell<'_> {
             .args(["--cache-bytes", &order.cache_bytes.to_string()])
             .args(["--memtable-bytes", &order.memtable_bytes.to_string()])
             .args(["--speed-min", &order.speed_min.to_string()])
+            .args(["--row-ms", &order.row_ms.to_string()])
             .args(["--steps", &steps.join(",")])
             .stdin(Stdio::null())
             .stdout(Stdio::piped());

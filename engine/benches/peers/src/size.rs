@@ -46,14 +46,16 @@ impl Size {
         }
     }
 
-    /// The same proportions, smaller.
+    /// The same proportions, smaller. The cap shrinks less: not all that an engine takes goes by its options.
     pub fn divided_by(self, divisor: usize) -> Self {
         Self {
             entries: self.entries / divisor as u64,
             value_bytes: self.value_bytes,
             cache_bytes: self.cache_bytes / divisor,
             memtable_bytes: self.memtable_bytes / divisor,
-            memory_bytes: self.memory_bytes.map(|bytes| bytes / divisor as u64),
+            memory_bytes: self
+                .memory_bytes
+                .map(|bytes| bytes * 3 / 2 / divisor as u64),
         }
     }
 }

@@ -12,10 +12,8 @@ use crate::values::Checker;
 const SEEK_ENTRIES: u64 = 10;
 /// How often the full scan goes over everything, if there is time.
 const SCAN_PASSES: u64 = 10;
-/// A row of reads ends after this time: its speed is known by then.
-pub const READ_TIME_MAX: Duration = Duration::from_secs(2);
-/// So does filling the cache.
-const WARM_TIME_MAX: Duration = Duration::from_secs(5);
+/// Filling the cache may take as long as so many rows.
+const WARM_ROWS: u32 = 3;
 
 const SEED_WARM: u64 = 5;
 const SEED_MISSING: u64 = 7;
@@ -27,10 +25,11 @@ impl<E: Engine> Cell<E> {
         if self.is_warm {
             return Ok(());
         }
+        let time = self.order.row_time();
         let mut reader = self.engine()?.reader()?;
         let mut checker = Checker::new(value_bytes);
         let shuffle = Shuffle::new(entries, SEED_WARM);
-        let pace = Pace::until(WARM_TIME_MAX);
+        let pace = Pace::until(time * WARM_ROWS);
         let mut missing = 0;
         for index in (0..entries).take_while(|&index| pace.goes_on(index)) {
             let number = shuffle.at(index);
@@ -66,13 +65,14 @@ impl<E: Engine> Cell<E> {
     pub(super) fn read_random(&mut self, threads: u64, reads: u64) -> Result<Timing> {
         let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
         let seed = self.new_seed();
+        let time = self.order.row_time();
         let engine = self.engine()?;
         timed(threads, |thread| {
             let mut reader = engine.reader()?;
             let mut random = Random::new(seed + thread);
             let mut checker = Checker::new(value_bytes);
             let mut missing = 0;
-            let ops = repeat(share(reads, threads, thread).count(), || {
+            let ops = repeat(share(reads, threads, thread).count(), time, || {
                 let number = random.below(entries);
                 let found = reader.get(&key(number), |value| checker.check(number, value))?;
                 missing += u64::from(!found);
@@ -86,11 +86,12 @@ impl<E: Engine> Cell<E> {
     pub(super) fn read_missing(&mut self, threads: u64) -> Result<Timing> {
         let entries = self.order.entries;
         let seed = self.new_seed() + SEED_MISSING;
+        let time = self.order.row_time();
         let engine = self.engine()?;
         timed(threads, |thread| {
             let mut reader = engine.reader()?;
             let mut random = Random::new(seed + thread);
-            repeat(entries as usize, || {
+            repeat(entries as usize, time, || {
                 match reader.get(&missing_key(random.below(entries)), |_| ())? {
                     true => Err("a key was found that was never written".into()),
                     false => Ok(()),
@@ -101,10 +102,11 @@ impl<E: Engine> Cell<E> {
 
     pub(super) fn scan(&mut self) -> Result<Timing> {
         let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
+        let time = self.order.row_time();
         let engine = self.engine()?;
         timed(1, |_| {
             let mut reader = engine.reader()?;
-            let pace = Pace::until(READ_TIME_MAX / 2);
+            let pace = Pace::until(time / 2);
             let mut passes = 0;
             while passes == 0 || (passes < SCAN_PASSES && pace.is_kept(passes)) {
                 scan_from(&mut reader, 0, entries, value_bytes)?;
@@ -118,11 +120,12 @@ impl<E: Engine> Cell<E> {
     pub(super) fn seek(&mut self, threads: u64, seeks: u64) -> Result<Timing> {
         let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
         let seed = self.new_seed();
+        let time = self.order.row_time();
         let engine = self.engine()?;
         timed(threads, |thread| {
             let mut reader = engine.reader()?;
             let mut random = Random::new(seed + thread);
-            repeat(share(seeks, threads, thread).count(), || {
+            repeat(share(seeks, threads, thread).count(), time, || {
                 let from = random.below(entries);
                 let count = SEEK_ENTRIES.min(entries - from);
                 scan_from(&mut reader, from, count, value_bytes)
@@ -140,8 +143,12 @@ impl<E: Engine> Cell<E> {
 }
 
 /// Reads `count` times, or until the time is over; returns how often it did.
-pub(super) fn repeat(count: usize, mut read: impl FnMut() -> Result<()>) -> Result<u64> {
-    let pace = Pace::until(READ_TIME_MAX);
+pub(super) fn repeat(
+    count: usize,
+    time: Duration,
+    mut read: impl FnMut() -> Result<()>,
+) -> Result<u64> {
+    let pace = Pace::until(time);
     let mut ops = 0;
     while ops < count as u64 && pace.goes_on(ops) {
         read()?;

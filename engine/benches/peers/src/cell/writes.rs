@@ -5,7 +5,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use super::reads::{READ_TIME_MAX, repeat};
+use super::reads::repeat;
 use super::timing::{Pace, Timing, share, slowest_of_a_thousand, timed};
 use super::{Cell, report};
 use crate::engine::{Batch, Durability, Engine, Result};
@@ -94,6 +94,7 @@ impl<E: Engine> Cell<E> {
             version,
             durability: Durability::Os,
             speed_min: self.order.speed_min as f64,
+            time_min: self.order.row_time(),
         }
     }
 
@@ -162,6 +163,7 @@ impl<E: Engine> Cell<E> {
     pub(super) fn mixed(&mut self, threads: u64) -> Result<Timing> {
         let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
         let spread = Shuffle::new(entries, SEED_MIXED);
+        let time = self.order.row_time();
         let zipf = Zipf::new(entries);
         let engine = self.engine()?;
         timed(threads, |thread| {
@@ -169,7 +171,7 @@ impl<E: Engine> Cell<E> {
             let mut checker = Checker::new(value_bytes);
             let mut value = vec![0; value_bytes];
             let mut missing = 0;
-            let ops = repeat(share(entries, threads, thread).count(), || {
+            let ops = repeat(share(entries, threads, thread).count(), time, || {
                 let number = spread.at(zipf.rank(&mut random));
                 if random.next() & 1 == 0 {
                     let found = engine.get(&key(number), |value| checker.check(number, value))?;
@@ -196,6 +198,7 @@ struct Pass {
     durability: Durability,
     /// Entries a second, of all threads, below which it is cut short.
     speed_min: f64,
+    time_min: Duration,
 }
 
 /// A put that is ready to be made.
@@ -214,7 +217,7 @@ impl<E: Engine> Put<'_, E> {
 
 impl Pass {
     fn pace(&self) -> Pace {
-        Pace::at_least(self.speed_min / self.threads as f64, READ_TIME_MAX)
+        Pace::at_least(self.speed_min / self.threads as f64, self.time_min)
     }
 
     /// Shows `write` how many the thread has done, and the index of the next.

@@ -81,7 +81,7 @@ fn a_size_of_ones_own_takes_the_place_of_the_three() {
         sizes.iter().map(told).collect::<Vec<_>>()
     };
     assert_eq!(sizes(&[])[2], (20_000_000, 100, Some(1 << 30)));
-    assert_eq!(sizes(&["--quick"])[2], (2_500_000, 100, Some(128 << 20)));
+    assert_eq!(sizes(&["--quick"])[2], (2_500_000, 100, Some(192 << 20)));
     assert_eq!(
         sizes(&["--entries", "200"]),
         [(200, 100, None), (200, 1024, None)]
