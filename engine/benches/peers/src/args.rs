@@ -42,7 +42,7 @@ pub struct Args {
     #[arg(long, value_name = "DIR")]
     pub cgroup: Option<PathBuf>,
 
-    /// Rounds; the tables show medians [default: 3, and 1 under a cap]
+    /// Rounds; the tables show medians [default: 3, and 1 where the data outgrows the cache]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..))]
     rounds: Option<u16>,
 
@@ -166,7 +166,8 @@ impl Args {
 
     /// Rounds to run at a size.
     pub fn rounds(&self, size: Size) -> usize {
-        let is_once = self.quick || size.memory_bytes.is_some();
+        let is_long = size.entries * size.value_bytes as u64 > size.cache_bytes as u64;
+        let is_once = self.quick || is_long;
         let usual = if is_once { 1 } else { ROUNDS };
         self.rounds.map_or(usual, usize::from)
     }
