@@ -128,7 +128,7 @@ fn reset(lesson: u8, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit,
     let answers = counted(counted_answers, "answer");
     writeln!(
         terminal,
-        "Lesson {lesson} begins anew. Its {answers} stay in the record, and count no more."
+        "Lesson {lesson} begins anew. The record keeps its {answers}, outside your progress."
     )?;
     Ok(Exit::Done)
 }

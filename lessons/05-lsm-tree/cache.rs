@@ -11,6 +11,7 @@ fn main() -> Result<(), kvorum::Error> {
     for mebibytes in [1, 4, 16] {
         let options = Options {
             cache_bytes: 2 << 20,
+            index_pin_bytes_max: 1 << 20,
             ..Options::small()
         };
         let store = Store::open(Arc::new(MemoryDisk::new()), options)?;
@@ -19,6 +20,7 @@ fn main() -> Result<(), kvorum::Error> {
             store.put_with(&key(cart), &[b'x'; 100], Durability::Os)?;
         }
         store.compact(b"", None)?;
+        store.settle()?;
         // Nine gets of ten go to a twentieth of the carts.
         let hot = |rng: &mut Rng, step: u64| match rng.below(10) {
             0 => rng.below(carts),

@@ -34,8 +34,8 @@ What keeps state for a node is given as a class, or as whatever makes objects: e
 own.
 
 A run is the same for the same seed as long as a part goes by its arguments alone. An exception, or an answer that makes
-no sense, ends what runs with :class:`kvorum.PartFailed`, once; the built-in decision takes its place, and the cluster
-goes on. A part cannot call its cluster, which waits for it.
+no sense, ends what runs with :class:`kvorum.PartFailed`, each time; the built-in decision takes its place, and the
+cluster goes on. A part cannot call its cluster, which waits for it.
 """
 
 import pickle
