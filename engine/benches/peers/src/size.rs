@@ -55,7 +55,7 @@ impl Size {
             memtable_bytes: self.memtable_bytes / divisor,
             memory_bytes: self
                 .memory_bytes
-                .map(|bytes| bytes * 3 / 2 / divisor as u64),
+                .map(|bytes| bytes.min(bytes * 3 / 2 / divisor as u64)),
         }
     }
 }
