@@ -21,7 +21,7 @@
 //! checker that watches the bytes too.
 //!
 //! So a random insert takes a third of the time that one into a skip list takes, and a get an eighth
-//! (`engine/benches/README.md`). A walk asks for records before it comes to them: a flush ends a fifth sooner, and the
+//! (`engine/benches/README.md`). A walk asks for records before it comes to them: a flush ends a tenth sooner, and the
 //! next memtable has grown less by then.
 
 mod append;
