@@ -7,7 +7,7 @@ use kvorum::storage::{Durability, Options, Store};
 use kvorum::vfs::MemoryDisk;
 
 fn main() -> Result<(), kvorum::Error> {
-    println!("  data  filters, index   blocks read by 100 gets");
+    println!("blocks read by 100 gets");
     for mebibytes in [1, 4, 16] {
         let options = Options {
             cache_bytes: 2 << 20,
@@ -30,9 +30,10 @@ fn main() -> Result<(), kvorum::Error> {
         let scattered = blocks_read(&store, |rng| hot(rng, 20))?;
         let together = blocks_read(&store, |rng| hot(rng, 1))?;
         let pinned = store.stats().pinned_bytes >> 10;
-        println!("{mebibytes:>2} MiB {pinned:>11} KiB   any cart            {any}");
-        println!("{:25}hot ones, scattered {scattered}", "");
-        println!("{:25}hot ones, together  {together}", "");
+        println!("{mebibytes} MiB; filter and index {pinned} KiB");
+        println!("  any cart       {any}");
+        println!("  hot, scattered {scattered}");
+        println!("  hot, together  {together}");
     }
     Ok(())
 }
@@ -49,5 +50,5 @@ fn blocks_read(store: &Store, cart: impl Fn(&mut Rng) -> u64) -> Result<String, 
     let before = store.stats().reads.blocks_read;
     gets()?;
     let read = (store.stats().reads.blocks_read - before) as usize / 100;
-    Ok(format!("{read:>3} |{}", "#".repeat(read / 4)))
+    Ok(format!("{read:>3} |{}", "#".repeat(read / 6)))
 }
