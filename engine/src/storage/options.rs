@@ -121,7 +121,8 @@ pub enum FilterBits {
 pub struct Options {
     /// A memtable is sealed and flushed once it takes this many bytes.
     pub memtable_bytes: usize,
-    /// Sealed memtables that wait for their flush; at this many, writes wait for the oldest.
+    /// Sealed memtables that wait for their flush; at this many each write does a share of the upkeep, beyond it
+    /// writes wait for the oldest.
     pub memtables_sealed_max: usize,
     /// Bytes of table blocks kept in memory.
     pub cache_bytes: usize,

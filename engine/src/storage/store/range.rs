@@ -14,7 +14,7 @@ use crate::storage::merge::{Bounds, MergeCursor, RangeDeletes, Visible};
 use crate::storage::table::FillCache;
 
 /// The pairs of a range of keys, as of one moment: later writes do not show, nor does a value expire under way.
-/// It keeps the tables that it reads, and so their space, until it is dropped.
+/// It keeps all tables of that moment, and so their space, until it is dropped.
 ///
 /// ```
 /// use core::ops::Bound;
