@@ -71,6 +71,32 @@ pub(super) fn score(options: &LeveledOptions, levels: &TableLevels, state: &Pick
     by_runs.max(by_bytes)
 }
 
+/// Whether its tombstones are more than `tombstone_percent` of all values, in a store that is worth the merge. They take so
+/// little room that neither runs nor bytes would ever ask for one.
+pub(super) fn hides_much(options: &LeveledOptions, levels: &TableLevels) -> bool {
+    let (mut tombstones, mut values) = (0, 0);
+    for (place, table) in levels.tables() {
+        tombstones += u128::from(if place.level == 0 { table.deletes } else { 0 });
+        values += u128::from(table.entries.saturating_sub(table.deletes));
+    }
+    options.tombstone_percent < 100
+        && levels.bytes_total() >= options.level_base_bytes / SMALL_SHARE
+        && tombstones * 100 > values * u128::from(options.tombstone_percent)
+}
+
+/// The merge or move of some group into the base level, where its tombstones meet what they hide.
+pub(super) fn hand_down_tombstones(
+    sizes: Sizes,
+    levels: &TableLevels,
+    state: &PickState<'_>,
+    targets: &Targets,
+) -> Option<CompactionPlan> {
+    let deletes = |&(run, at): &(usize, usize)| levels.level(0)[run].tables()[at].deletes > 0;
+    (groups(levels, targets)?.iter())
+        .filter(|group| group.zero.iter().any(deletes))
+        .find_map(|group| merge_down(sizes, levels, state, targets, group, Reason::Tombstones))
+}
+
 /// The move into the base level of every table of level 0 that overlaps nothing there, if that makes the
 /// runs fewer: it goes along with others, or joins a run that is there.
 pub(super) fn move_free(

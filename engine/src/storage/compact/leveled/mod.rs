@@ -9,7 +9,7 @@
 //! | last level | as large as the data; past `level_base_bytes * ratio^(level - 1)` it becomes the next one, unread |
 //! | target of a level above it | the last level's bytes, divided by `ratio` for each level between |
 //! | base level | the first that holds tables or whose target is worth a level; those above it stay empty |
-//! | level 0 | worth a merge from `level0_runs` runs on, or `level_base_bytes` |
+//! | level 0 | worth a merge from `level0_runs` runs on, or `level_base_bytes`, or tombstones for `tombstone_percent` of all values |
 //! | for scans | level 0 goes down, then each level above the last, until one run is left |
 //!
 //! Targets that follow the last level keep space amplification near `1 + 1/ratio` whatever the size, where
@@ -51,7 +51,7 @@ pub struct LeveledOptions {
     /// See [`OVERLAP_TABLES`].
     pub overlap_tables: u64,
     /// Share of tombstones beyond which a table is merged downwards although nothing else asks for it,
-    /// percent; 100 turns it off. Less: space and scans recover sooner from deletes, more bytes written.
+    /// and level 0 where they hide that share of the store; percent, 100 turns it off. Less: space and scans recover sooner from deletes, more bytes written.
     pub tombstone_percent: u64,
 }
 
@@ -198,6 +198,12 @@ impl Picker for Leveled {
             .or_else(|| {
                 (self.by_score(levels, state, &targets).into_iter())
                     .find_map(|level| self.relieve(levels, state, &targets, level))
+            })
+            .or_else(|| {
+                let is_due = level_zero::hides_much(&self.options, levels);
+                is_due.then(|| {
+                    level_zero::hand_down_tombstones(self.sizes(), levels, state, &targets)
+                })?
             })
             .or_else(|| {
                 (1..targets.last)
