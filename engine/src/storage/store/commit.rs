@@ -12,6 +12,10 @@ use crate::storage::describe::TableMeta;
 use crate::storage::levels::{Levels, RunPlace};
 use crate::storage::manifest::{Manifest, VersionEdit};
 use crate::storage::table::{TableCache, TableHandle, table_file_name};
+use crate::storage::wal::log_file_name;
+
+/// A smaller table is opened in no time, bytes.
+const OPENED_AHEAD_BYTES_MIN: u64 = 1 << 20;
 
 /// The tables of an open store: what the manifest says of them, and those that are still read although it names them no
 /// more.
@@ -38,6 +42,7 @@ impl TableSet {
         let written: Vec<_> = job.merge.written().iter().map(handle).collect();
         let bytes: u64 = written.iter().map(|table| table.meta().bytes).sum();
         let counters = &store.env.counters;
+        self.open_for_gets(&written);
         match &job.target {
             JobTarget::Flush(sealed) => {
                 self.change(store, Some(sealed), |_| {
@@ -51,7 +56,11 @@ impl TableSet {
                 counters.flushes.add(1);
                 counters.flush_bytes.add(bytes);
                 // The tables are committed: what is left over in the log is only space.
-                lock(&store.writer).retire(store, sealed.log_next);
+                let obsolete = lock(&store.writer).retire(store, sealed.log_next);
+                for segment in obsolete {
+                    // What cannot be removed now is an orphan, which the next open removes.
+                    let _ = store.env.vfs.remove(&log_file_name(segment));
+                }
             }
             JobTarget::Compact { plan, fresh } => {
                 self.change(store, None, |levels| plan.change(levels, written, *fresh))?;
@@ -61,6 +70,20 @@ impl TableSet {
         }
         job.merge.release();
         Ok(())
+    }
+
+    /// In a store that is asked for keys, loads the filters and indexes of large tables before a get has to.
+    fn open_for_gets(&self, tables: &[Arc<TableHandle>]) {
+        let counts = self.cache.context().counters.counts();
+        if counts.filter_checks + counts.searches == 0 {
+            return;
+        }
+        for table in tables {
+            if table.meta().bytes >= OPENED_AHEAD_BYTES_MIN {
+                // What fails here fails again for the get, which reports it.
+                let _ = table.reader();
+            }
+        }
     }
 
     /// Carries out a plan that only moves or drops tables.
@@ -128,13 +151,11 @@ impl TableSet {
 
     /// Removes the files of tables that nobody reads any more.
     pub(super) fn bury(&self, env: &StoreEnv) {
-        lock(&self.graveyard).retain(|table| {
-            if Arc::strong_count(table) > 1 {
-                return true;
-            }
+        let unread = |table: &mut Arc<TableHandle>| Arc::strong_count(table) == 1;
+        let dead: Vec<_> = lock(&self.graveyard).extract_if(.., unread).collect();
+        for table in dead {
             // What cannot be removed now is an orphan, which the next open removes.
             let _ = env.vfs.remove(&table_file_name(table.meta().id));
-            false
-        });
+        }
     }
 }

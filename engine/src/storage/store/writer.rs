@@ -24,8 +24,10 @@ pub(super) struct StoreWriter {
     segments: Vec<FileId>,
     /// Obsolete segments that wait to be overwritten.
     recycled: Vec<String>,
-    /// Closed segments that are not known to be synced, oldest first.
-    unsynced: Vec<SyncHandle>,
+    /// Closed segments that are not known to be synced, and not in tables; oldest first.
+    unsynced: Vec<(FileId, SyncHandle)>,
+    /// The segment that was being written at the last sync.
+    synced_in: Option<FileId>,
     next_sequence: Sequence,
     /// The highest sequence that some writer waits to see synced.
     promised: Sequence,
@@ -52,6 +54,7 @@ impl StoreWriter {
             segments,
             recycled: Vec::new(),
             unsynced: Vec::new(),
+            synced_in: None,
             next_sequence: last + 1,
             promised: 0,
             active,
@@ -136,7 +139,7 @@ impl StoreWriter {
         };
         let id = segment.id();
         let closed = core::mem::replace(&mut self.segment, segment);
-        self.unsynced.push(closed.sync_handle());
+        self.unsynced.push((closed.id(), closed.sync_handle()));
         self.segments.push(id);
         let active = Arc::new(Memtable::new(store.env.options.memtable_bytes));
         let sealed = Arc::new(Sealed {
@@ -168,20 +171,29 @@ impl StoreWriter {
             Err(Error::DiskFull { .. }) if self.segment.written_sequence() >= wanted => {}
             flushed => flushed?,
         }
-        let mut segments = core::mem::take(&mut self.unsynced);
+        self.synced_in = Some(self.segment.id());
+        let mut segments: Vec<_> = self.unsynced.drain(..).map(|(_, file)| file).collect();
         segments.push(self.segment.sync_handle());
         Ok((segments, self.segment.written_sequence()))
     }
 
-    /// Lets go of the log segments before `log_next`, whose writes are all in tables.
-    pub(super) fn retire(&mut self, store: &Store, log_next: FileId) {
+    /// Lets go of the log segments before `log_next`, whose writes are all in tables. Those that are returned are for the
+    /// caller to remove, which takes too long for this lock.
+    ///
+    /// Only a log that is synced gains by a recycled file. One that is not loses: a small write to a page that has left
+    /// the system's cache waits until the disk has read it.
+    pub(super) fn retire(&mut self, store: &Store, log_next: FileId) -> Vec<FileId> {
+        self.unsynced.retain(|(id, _)| *id >= log_next);
         let keep = self.segments.partition_point(|segment| *segment < log_next);
-        for segment in self.segments.drain(..keep) {
+        let (synced, never_synced): (Vec<_>, _) =
+            (self.segments.drain(..keep)).partition(|id| Some(*id) <= self.synced_in);
+        for segment in synced {
             // What cannot be retired now is an orphan, which the next open removes.
             if let Ok(Retired::Kept(name)) = wal::retire(&*store.env.vfs, segment) {
                 self.recycled.push(name);
             }
         }
+        never_synced
     }
 
     /// Says in the log that it ends here.
