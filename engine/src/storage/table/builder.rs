@@ -18,6 +18,10 @@ use crate::{Error, Result};
 
 /// The file is written in pieces of this size, bytes: a call each, and few of them.
 const CHUNK_BYTES: usize = 256 << 10;
+/// A table of more than a few keys gets room for the hashes of many at once. An allocator takes so much (32 MiB) from the
+/// system untouched, and gives it back; of a list that doubles it would keep every size.
+const HASHES_FEW: usize = 1 << 16;
+const HASHES_MANY: usize = 1 << 22;
 
 /// Writes a table. Entries come in their order; [`finish`](Self::finish) makes the file whole and durable.
 /// A builder that is dropped, or that returned an error, leaves a file that is no table.
@@ -126,6 +130,9 @@ impl TableBuilder {
             };
         }
         if new_key {
+            if self.hashes.len() == HASHES_FEW {
+                self.hashes.reserve_exact(HASHES_MANY);
+            }
             self.hashes.push(hash64(entry.key));
         }
         if !self.block.push_within(&entry, self.options.block_bytes) {

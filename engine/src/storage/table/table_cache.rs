@@ -175,6 +175,11 @@ impl TableHandle {
         self.reader().map(ReaderGuard::into_arc)
     }
 
+    /// As [`reader_arc`](Self::reader_arc), for one pass: a table that was not open is closed again with this reader.
+    pub(crate) fn passing_reader(&self) -> Result<Arc<TableReader>> {
+        self.reader.load_full().map_or_else(|| self.read_file(), Ok)
+    }
+
     /// Whether [`reader`](Self::reader) would give `reader`; if so, this counts as asking for it.
     pub(crate) fn is_read_by(&self, reader: &Arc<TableReader>) -> bool {
         let open = self.reader.load();
@@ -192,19 +197,22 @@ impl TableHandle {
         if reader.is_some() {
             return Ok(ReaderGuard { reader });
         }
-        let name = table_file_name(self.meta.id);
-        if !self.cache.vfs.exists(&name)? {
-            return Err(Error::corruption(format!("the table '{name}' is missing")));
-        }
-        let file = self.cache.vfs.open(&name)?;
-        let meta = Some(Arc::clone(&self.meta));
-        let reader = TableReader::open(file, meta, &self.cache.context)?;
+        let reader = self.read_file()?;
         self.asked.store(true, Ordering::Relaxed);
         self.reader.store(Some(Arc::clone(&reader)));
         self.cache.opened(&self.this);
         Ok(ReaderGuard {
             reader: Guard::from_inner(Some(reader)),
         })
+    }
+
+    fn read_file(&self) -> Result<Arc<TableReader>> {
+        let name = table_file_name(self.meta.id);
+        if !self.cache.vfs.exists(&name)? {
+            return Err(Error::corruption(format!("the table '{name}' is missing")));
+        }
+        let file = self.cache.vfs.open(&name)?;
+        TableReader::open(file, Some(Arc::clone(&self.meta)), &self.cache.context)
     }
 }
 
