@@ -33,6 +33,7 @@ fn reopened(folder: &Path, count: u32) -> (u64, u64) {
         let found = store.get(&number.to_be_bytes()).unwrap().unwrap();
         assert_eq!(found, value(number, 1024));
     }
+    store.settle().unwrap();
     (store.stats().memtable_entries, store.stats().flushes)
 }
 

@@ -46,7 +46,7 @@ pub struct LiveStore {
 }
 
 /// Opens the store in the folder `path`, creating both where there is none. Deadlines follow the system's
-/// clock, whatever clock `options` name. Where the log held 4 MiB or more, that is flushed before this returns.
+/// clock, whatever clock `options` name. Where the log held 4 MiB or more, the pool flushes that at once.
 ///
 /// # Errors
 /// As [`Store::open`]; [`Error::InvalidArgument`](crate::Error::InvalidArgument) when another process has it
@@ -67,8 +67,11 @@ pub fn open_with(path: &Path, options: Options, pool: PoolOptions) -> Result<Liv
     };
     let store = Arc::new(Store::open(Arc::new(disk), options)?);
     if store.stats().memtable_bytes >= FLUSH_AT_OPEN_BYTES {
-        // A disk that is full or fails still gives reads; the pool tries again, and the next write is told.
-        let _ = store.flush();
+        // A disk that is full or fails still gives reads, and the next write is told.
+        let _ = match pool.threads {
+            0 => store.flush(),
+            _ => store.seal(),
+        };
     }
     let pool = Pool::start(&store, pool)?;
     Ok(LiveStore {

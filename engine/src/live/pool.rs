@@ -1,4 +1,7 @@
 //! Threads that step a store's upkeep, at a bounded rate.
+//!
+//! By default one flushes and one merges. Two that both merged kept level 0 short, and so rewrote the levels below for
+//! fewer new bytes at a time.
 
 use core::sync::atomic::{AtomicBool, Ordering};
 use core::time::Duration;
@@ -6,7 +9,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 use std::time::Instant;
 
-use crate::storage::{Step, Store};
+use crate::storage::{Duty, Step, Store};
 use crate::{Error, Result};
 
 /// Input bytes of one step: small enough that closing a store takes no time, large enough that taking up a
@@ -22,9 +25,9 @@ pub const POOL_THREADS_MAX: usize = 64;
 /// How a pool works.
 #[derive(Clone, Copy, Debug)]
 pub struct PoolOptions {
-    /// Threads; 0 leaves all upkeep to the writers.
+    /// Threads; 0 leaves all upkeep to the writers. Of several, one only flushes, so that no memtable waits for a merge.
     pub threads: usize,
-    /// Bytes merged in a second, all threads together; flushes count too, but never wait.
+    /// Bytes merged in a second, all threads together; flushes count too, but a thread of their own never waits.
     pub bytes_per_second_max: Option<u64>,
 }
 
@@ -146,9 +149,14 @@ impl Pool {
         };
         for number in 0..options.threads {
             let shared = Arc::clone(&pool.shared);
+            let duty = match (options.threads, number) {
+                (1, _) => Duty::All,
+                (_, 0) => Duty::Flushes,
+                _ => Duty::Merges,
+            };
             let thread = std::thread::Builder::new()
                 .name(format!("kvorum-{number}"))
-                .spawn(move || shared.run())
+                .spawn(move || shared.run(duty))
                 .map_err(|why| Error::invalid(format!("no thread for the pool: {why}")))?;
             pool.threads.push(thread);
         }
@@ -157,18 +165,18 @@ impl Pool {
 }
 
 impl PoolState {
-    fn run(&self) {
+    fn run(&self, duty: Duty) {
         while !self.signal.has_ended() {
             let seen = *self.signal.announced();
-            match self.store.step(STEP_BYTES) {
-                Ok(Step::Worked { bytes }) => self.pay(bytes),
+            match self.store.step_at(duty, STEP_BYTES) {
+                Ok(Step::Worked { bytes }) => self.pay(bytes, duty),
                 Ok(Step::Idle | Step::Busy) => self.signal.rest(LOOK_AGAIN, Some(seen)),
                 Err(_) => self.signal.rest(AFTER_FAILURE, None),
             }
         }
     }
 
-    fn pay(&self, bytes: u64) {
+    fn pay(&self, bytes: u64, duty: Duty) {
         let Some(rate) = &self.rate else { return };
         let wait = {
             let mut tokens = rate.lock().unwrap_or_else(PoisonError::into_inner);
@@ -176,7 +184,9 @@ impl PoolState {
             tokens.spend(bytes, now);
             tokens.ready_at.saturating_duration_since(now)
         };
-        self.signal.rest(wait, None);
+        if duty != Duty::Flushes {
+            self.signal.rest(wait, None);
+        }
     }
 }
 

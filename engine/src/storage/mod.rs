@@ -48,6 +48,7 @@ pub mod table;
 pub mod wal;
 
 pub use options::{Clock, Compaction, Durability, FilterBits, ManualClock, Options};
+pub(crate) use store::Duty;
 pub use store::{
     Condition, Inspection, LevelStats, Range, RepairReport, ScrubReport, Snapshot, Step, Store,
     StoreStats, inspect, repair, scrub,

@@ -122,7 +122,8 @@ pub struct Options {
     /// A memtable is sealed and flushed once it takes this many bytes.
     pub memtable_bytes: usize,
     /// Sealed memtables that wait for their flush; at this many each write does a share of the upkeep, beyond it
-    /// writes wait for the oldest.
+    /// writes wait for the oldest. While another thread flushes they wait a quarter of a memtable before this many, so
+    /// that by default memtables take 1.75 times `memtable_bytes`.
     pub memtables_sealed_max: usize,
     /// Bytes of table blocks kept in memory.
     pub cache_bytes: usize,
@@ -132,11 +133,13 @@ pub struct Options {
     pub tables_open_max: usize,
     /// Bytes of table indexes that stay in memory besides the cache; further ones go through the cache.
     pub index_pin_bytes_max: usize,
-    /// A table's block, bytes before compression.
+    /// A table's block, bytes before compression. Once the tables are twice the cache, blocks of 8 KiB or more are
+    /// written half as long.
     pub block_bytes: usize,
     /// How blocks are compressed from [`compress_from_level`](Self::compress_from_level) down.
     pub compression: Compression,
-    /// The first level that is compressed. The levels above it are small and short-lived.
+    /// The first level that is compressed. The levels above it are small and short-lived; a flush of keys
+    /// behind all others is compressed as the last level is, where it will come to rest.
     pub compress_from_level: u8,
     /// Bloom filters.
     pub filter_bits: FilterBits,

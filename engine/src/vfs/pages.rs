@@ -15,6 +15,8 @@ use core::sync::atomic::AtomicU64;
 
 /// A line of the processor's cache, bytes.
 const LINE_BYTES: usize = 64;
+/// A huge page, bytes.
+pub(crate) const HUGE_PAGE_BYTES: usize = 2 << 20;
 
 /// Words that are zero at first.
 #[derive(Debug)]
@@ -82,7 +84,8 @@ mod linux {
     use core::ptr::NonNull;
     use core::sync::atomic::AtomicU64;
 
-    const HUGE_PAGE_BYTES: usize = 2 << 20;
+    use super::HUGE_PAGE_BYTES;
+
     /// Less is not worth a system call, nor one of the mappings that a process may have.
     const MAPPED_BYTES_MIN: usize = 512 << 10;
 

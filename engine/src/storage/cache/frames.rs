@@ -8,6 +8,9 @@
 //! So a miss clears no memory and copies nothing, and a cache that fills takes one page fault for 256 blocks in place of
 //! two for each; with them a get is 1.3 times as fast and a scan 1.5 times, most of it by the huge pages.
 //!
+//! That one fault takes from 0.1 to 4 ms, so no read should meet it: the first frames lie in small pages, and upkeep
+//! touches the huge ones [ahead](FramePool::prepare) of the reads.
+//!
 //! A frame keeps the size that it was cut with. Where the sizes of blocks shift after all slabs were cut,
 //! those that find no frame go to the allocator: at the worst the cache then takes twice its bytes.
 
@@ -16,10 +19,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use bytes::{Bytes, BytesMut};
 
 use super::packed::{PACKED_BYTES_MAX, STEP_BYTES};
-use crate::vfs::pages::prefer_huge_pages;
+use crate::vfs::pages::{HUGE_PAGE_BYTES, prefer_huge_pages};
 
 /// So large that an allocator takes it from the system untouched, bytes.
 const SLAB_BYTES: usize = 32 << 20;
+/// Huge pages that are touched before a frame is cut from them, at most.
+const PAGES_READY_MAX: usize = 16;
 /// A smaller cache has no frames: the first huge page would be a good part of it.
 pub(super) const FRAMED_CACHE_BYTES_MIN: usize = 16 << 20;
 
@@ -31,10 +36,17 @@ pub(super) struct FramePool(Mutex<FreeFrames>);
 struct FreeFrames {
     /// By size, in steps. The last one in is the first out: the processor may still have it.
     by_size: [Vec<BytesMut>; PACKED_BYTES_MAX / STEP_BYTES + 1],
+    /// What is left of the page that frames are cut from.
+    page: BytesMut,
+    /// Touched, and next to be cut.
+    ready: Vec<BytesMut>,
     /// What is left of the newest slab.
     slab: BytesMut,
     /// Bytes that may still be cut.
     uncut_bytes: usize,
+    /// Pages that were begun: in all, and when upkeep last looked.
+    begun: usize,
+    begun_before: usize,
 }
 
 /// Room for one block. What it holds at first is of no meaning.
@@ -50,8 +62,12 @@ impl FramePool {
     pub(super) fn new(capacity_bytes: usize) -> Arc<Self> {
         Arc::new(Self(Mutex::new(FreeFrames {
             by_size: Default::default(),
+            page: BytesMut::new(),
+            ready: Vec::new(),
             slab: BytesMut::new(),
             uncut_bytes: capacity_bytes,
+            begun: 0,
+            begun_before: 0,
         })))
     }
 
@@ -68,6 +84,17 @@ impl FramePool {
             pool: Some(Arc::clone(self)),
         })
     }
+
+    /// Touches the pages that reads will want next: twice as many as they began since the last call.
+    pub(super) fn prepare(&self) {
+        let wanted = self.free().pages_wanted();
+        for _ in 0..wanted {
+            let mut page = self.free().untouched_page();
+            // Not under the lock. Where the system gives small pages only, these are touched too.
+            page.fill(0);
+            self.free().ready.push(core::hint::black_box(page));
+        }
+    }
 }
 
 impl FreeFrames {
@@ -80,15 +107,43 @@ impl FreeFrames {
 
     fn cut(&mut self, bytes: usize) -> Option<BytesMut> {
         self.uncut_bytes = self.uncut_bytes.checked_sub(bytes)?;
-        if self.slab.len() < bytes {
-            self.slab = BytesMut::zeroed(SLAB_BYTES);
-            prefer_huge_pages(&self.slab);
-            // Frames begin where lines of the processor's cache do.
-            let skipped = self.slab.as_ptr().align_offset(STEP_BYTES);
-            drop(self.slab.split_to(skipped.min(STEP_BYTES)));
+        if self.page.len() < bytes {
+            self.page = match self.ready.pop() {
+                Some(page) => page,
+                None if self.begun == 0 => aligned(HUGE_PAGE_BYTES, STEP_BYTES),
+                None => self.untouched_page(),
+            };
+            self.begun += 1;
         }
-        Some(self.slab.split_to(bytes))
+        Some(self.page.split_to(bytes))
     }
+
+    fn untouched_page(&mut self) -> BytesMut {
+        if self.slab.len() < HUGE_PAGE_BYTES {
+            self.slab = aligned(SLAB_BYTES, HUGE_PAGE_BYTES);
+            prefer_huge_pages(&self.slab);
+        }
+        self.slab.split_to(HUGE_PAGE_BYTES)
+    }
+
+    fn pages_wanted(&mut self) -> usize {
+        let lately = self.begun - core::mem::replace(&mut self.begun_before, self.begun);
+        let is_half_cut =
+            self.begun > 1 || (self.begun == 1 && self.page.len() < HUGE_PAGE_BYTES / 2);
+        let room = self.uncut_bytes.saturating_sub(self.page.len());
+        let wanted = if is_half_cut { (2 * lately).max(2) } else { 0 };
+        let pages = wanted
+            .min(PAGES_READY_MAX)
+            .min(room.div_ceil(HUGE_PAGE_BYTES));
+        pages.saturating_sub(self.ready.len())
+    }
+}
+
+/// So many zeros, from an address that is a multiple of `boundary` on.
+fn aligned(bytes: usize, boundary: usize) -> BytesMut {
+    let mut memory = BytesMut::zeroed(bytes + boundary);
+    let skipped = memory.as_ptr().align_offset(boundary);
+    memory.split_off(skipped.min(boundary)).split_to(bytes)
 }
 
 impl BlockFrame {
@@ -156,6 +211,24 @@ mod tests {
         assert_eq!(value, b"bc"[..]);
         drop(value);
         assert!(pool.take(3).is_some());
+    }
+
+    #[test]
+    fn pages_are_touched_ahead_of_reads_and_never_beyond_the_capacity() {
+        let pool = FramePool::new(5 * HUGE_PAGE_BYTES);
+        let mut frames = Vec::new();
+        let mut ready_after = |more: usize| {
+            frames.extend((0..more).map_while(|_| pool.take(8 << 10)));
+            pool.prepare();
+            pool.free().ready.len()
+        };
+        // A page holds 256.
+        assert_eq!(ready_after(1), 0, "one get is no reason");
+        assert_eq!(ready_after(200), 2);
+        assert_eq!(ready_after(256), 2);
+        assert_eq!(ready_after(512), 1, "the fifth is the last");
+        assert_eq!(ready_after(1_000), 0);
+        assert_eq!(frames.len(), 5 * 256);
     }
 
     #[test]

@@ -32,12 +32,12 @@ use crate::vfs::pages::prefetch;
 pub(crate) const HOT_SLOT_BYTES: usize = 16;
 
 /// Read since the slot was set or the policy last asked.
-const TOUCHED: usize = 1;
+const WAS_READ: usize = 1;
 
 #[derive(Debug)]
 struct HotSlot<B> {
     block: ArcSwapOption<B>,
-    /// Where the block's bytes are, and [`TOUCHED`] in the lowest bit. The address is only ever prefetched, so one that
+    /// Where the block's bytes are, and [`WAS_READ`] in the lowest bit. The address is only ever prefetched, so one that
     /// is out of date does no harm.
     hint: AtomicUsize,
 }
@@ -69,8 +69,8 @@ impl<B> HotSlots<B> {
         guard.as_ref()?;
         let hint = slot.hint.load(Ordering::Relaxed);
         prefetch(core::ptr::without_provenance::<u8>(hint), TOUCHED_BYTES);
-        if touch && hint & TOUCHED == 0 {
-            slot.hint.fetch_or(TOUCHED, Ordering::Relaxed);
+        if touch && hint & WAS_READ == 0 {
+            slot.hint.fetch_or(WAS_READ, Ordering::Relaxed);
         }
         Some(guard)
     }
@@ -90,7 +90,7 @@ impl<B> HotSlots<B> {
     /// Makes block `number` hot. The cache holds it, and its shard is locked.
     pub(super) fn set(&self, number: u32, block: Arc<B>, bytes: &[u8]) {
         if let Some(slot) = self.slots.get(number as usize) {
-            let address = bytes.as_ptr().addr() & !TOUCHED;
+            let address = bytes.as_ptr().addr() & !WAS_READ;
             slot.hint.store(address, Ordering::Relaxed);
             slot.block.store(Some(block));
         }
@@ -107,9 +107,9 @@ impl<B: Send + Sync> Links for HotSlots<B> {
     fn take_touched(&self, number: u32) -> bool {
         // One that is touched between load and store loses a touch, which is no more than a hint.
         self.slots.get(number as usize).is_some_and(|slot| {
-            let touched = slot.hint.load(Ordering::Relaxed) & TOUCHED != 0;
+            let touched = slot.hint.load(Ordering::Relaxed) & WAS_READ != 0;
             if touched {
-                slot.hint.fetch_and(!TOUCHED, Ordering::Relaxed);
+                slot.hint.fetch_and(!WAS_READ, Ordering::Relaxed);
             }
             touched
         })

@@ -216,6 +216,13 @@ impl BlockCache {
         pooled.unwrap_or_else(|| BlockFrame::allocated(len))
     }
 
+    /// Has memory ready for the blocks that will be read next.
+    pub(crate) fn prepare_frames(&self) {
+        if let Some(pool) = &self.frames {
+            pool.prepare();
+        }
+    }
+
     /// As [`insert`](Self::insert), of a block in a frame; returns it.
     pub(crate) fn insert_frame(&self, file: FileId, offset: u64, frame: BlockFrame) -> Bytes {
         let is_packable = frame.as_ref().len() <= PACKED_BYTES_MAX;

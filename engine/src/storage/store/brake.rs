@@ -35,8 +35,21 @@ impl Backlog {
     }
 }
 
+/// Whether the memtables are within a quarter of one of being `memtables_sealed_max` full ones.
+fn is_crowded(store: &Store) -> bool {
+    let (options, view) = (&store.env.options, store.views.load());
+    let is_nearly_full = || view.active.bytes() >= options.memtable_bytes / 4 * 3;
+    !view.sealed.is_empty()
+        && view.sealed.len() + usize::from(is_nearly_full()) >= options.memtables_sealed_max
+}
+
 /// Lets a writer of `bytes` through, after its share of the upkeep where that lags behind.
 pub(super) fn make_room(store: &Store, bytes: usize) -> Result<()> {
+    // Nobody can help a flush that another thread has, and a share of a merge would only take the disk from it.
+    if is_crowded(store) && store.upkeep.wait_for_flush() {
+        store.env.counters.stalls_stop.add(1);
+        while is_crowded(store) && store.upkeep.wait_for_flush() {}
+    }
     match Backlog::of(store) {
         Backlog::None => Ok(()),
         Backlog::Slow => {

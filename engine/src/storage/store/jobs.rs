@@ -17,6 +17,15 @@ use crate::{Error, Result};
 /// Told when work may be due.
 pub(super) type Listener = Box<dyn Fn() + Send + Sync>;
 
+/// Which jobs a caller takes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Duty {
+    /// Any, and flushes first.
+    All,
+    Flushes,
+    Merges,
+}
+
 /// The jobs of a store, and who decides about them.
 pub(super) struct Upkeep {
     picker: Arc<dyn Picker>,
@@ -113,13 +122,24 @@ impl Upkeep {
         }
     }
 
+    /// Waits until a step ends, if another thread is at a flush; whether one was.
+    pub(super) fn wait_for_flush(&self) -> bool {
+        let jobs = lock(&self.jobs);
+        let is_running = jobs.flushing && !jobs.parked.iter().any(UpkeepJob::flushes);
+        if is_running {
+            drop(self.job_done.wait(jobs));
+        }
+        is_running
+    }
+
     /// A job to work on: a parked one, or one that begins now.
-    pub(super) fn take(&self, store: &Store) -> Result<Option<UpkeepJob>> {
+    pub(super) fn take(&self, store: &Store, duty: Duty) -> Result<Option<UpkeepJob>> {
         store.env.check_writable()?;
         loop {
             let mut jobs = lock(&self.jobs);
             // A flush goes first: writers wait for memtables before they wait for runs.
-            if !jobs.flushing
+            if duty != Duty::Merges
+                && !jobs.flushing
                 && let Some(sealed) = store.views.load().sealed.last().cloned()
             {
                 jobs.flushing = true;
@@ -127,10 +147,18 @@ impl Upkeep {
                 drop(jobs);
                 return self.begin_flush(store, sealed).map(Some);
             }
-            let flush = jobs.parked.iter().position(UpkeepJob::flushes);
-            if let Some(job) = jobs.parked.remove(flush.unwrap_or(0)) {
+            let parked = |flushes| jobs.parked.iter().position(|job| job.flushes() == flushes);
+            let next = match duty {
+                Duty::All => parked(true).or_else(|| parked(false)),
+                Duty::Flushes => parked(true),
+                Duty::Merges => parked(false),
+            };
+            if let Some(job) = next.and_then(|at| jobs.parked.remove(at)) {
                 jobs.running += 1;
                 return Ok(Some(job));
+            }
+            if duty == Duty::Flushes {
+                return Ok(None);
             }
             let picked = jobs.decide(store, |levels, state| self.picker.pick(levels, state));
             let Some(plan) = picked.or_else(|| self.pick_for_scans(store, &jobs)) else {
@@ -173,6 +201,7 @@ impl Upkeep {
             let mut jobs = lock(&self.jobs);
             jobs.flushing = false;
             jobs.running -= 1;
+            self.job_done.notify_all();
             return Err(why);
         }
         Ok(UpkeepJob {

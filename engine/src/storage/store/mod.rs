@@ -57,6 +57,7 @@ use view::Views;
 use writer::StoreWriter;
 
 pub use inspect::{Inspection, inspect, scrub};
+pub(crate) use jobs::Duty;
 pub use range::Range;
 pub use repair::{RepairReport, repair};
 pub use scrub::ScrubReport;

@@ -33,7 +33,7 @@ impl MergeSource {
     ) -> Self {
         let read: fn(&Arc<TableHandle>) -> Result<TableCursor> = match fill {
             FillCache::Yes => |table| Ok(TableCursor::new(table.reader_arc()?, FillCache::Yes)),
-            FillCache::No => |table| Ok(TableCursor::new(table.reader_arc()?, FillCache::No)),
+            FillCache::No => |table| Ok(TableCursor::new(table.passing_reader()?, FillCache::No)),
         };
         Self::Run(RunCursor::new(Arc::clone(run), within, read))
     }

@@ -1,6 +1,6 @@
 //! Upkeep, a bounded step at a time: flushes and merges, due or asked for.
 
-use super::jobs::{Listener, RangeJob};
+use super::jobs::{Duty, Listener, RangeJob};
 use super::merge_job::MergeProgress;
 use super::{Store, lock};
 use crate::storage::levels::LEVELS_MAX;
@@ -51,8 +51,18 @@ impl Store {
     /// What the disk reports. The job is dropped and its files are removed; it is picked again later. When the
     /// manifest could not be written the store is poisoned, like after a failed [`sync`](Self::sync).
     pub fn step(&self, budget_bytes: u64) -> Result<Step> {
-        self.tables.bury(&self.env);
-        let Some(mut job) = self.upkeep.take(self)? else {
+        self.step_at(Duty::All, budget_bytes)
+    }
+
+    /// As [`step`](Self::step), at one kind of job.
+    pub(crate) fn step_at(&self, duty: Duty, budget_bytes: u64) -> Result<Step> {
+        if duty != Duty::Flushes {
+            self.tables.bury(&self.env);
+        }
+        if duty != Duty::Merges {
+            self.tables.cache.context().cache.prepare_frames();
+        }
+        let Some(mut job) = self.upkeep.take(self, duty)? else {
             return Ok(match self.upkeep.is_busy() {
                 true => Step::Busy,
                 false => Step::Idle,
@@ -91,16 +101,19 @@ impl Store {
     /// # Errors
     /// As [`sync`](Self::sync) and [`step`](Self::step).
     pub fn flush(&self) -> Result<()> {
-        self.sync()?;
-        {
-            let mut writer = lock(&self.writer);
-            self.env.check_writable()?;
-            writer.seal(self)?;
-        }
+        self.seal()?;
         while !self.views.load().sealed.is_empty() {
             self.step_or_wait()?;
         }
         Ok(())
+    }
+
+    /// Makes the memtable's flush due.
+    pub(crate) fn seal(&self) -> Result<()> {
+        self.sync()?;
+        let mut writer = lock(&self.writer);
+        self.env.check_writable()?;
+        writer.seal(self)
     }
 
     /// Merges everything in `from..to` down to the last level that holds any of it (`None`: to the end),
