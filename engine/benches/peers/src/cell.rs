@@ -141,17 +141,17 @@ impl<E: Engine> Cell<E> {
                 self.read_first()?;
                 let ms = start.elapsed().as_secs_f64() * 1e3;
                 report("close: open and first get", "ms", ms);
-                self.read_random(threads, self.order.entries.div_ceil(5))
+                self.read_random(step, self.order.entries.div_ceil(5))
             }
             Workload::ReadCold => {
                 self.close();
                 process::drop_page_cache(&self.order.dir)?;
                 self.engine()?;
-                self.read_random(threads, self.order.entries.div_ceil(50))
+                self.read_random(step, self.order.entries.div_ceil(50))
             }
             Workload::ReadRandom => {
                 self.warm()?;
-                self.read_random(threads, self.order.entries)
+                self.read_random(step, self.order.entries)
             }
             Workload::ReadMissing => {
                 self.warm()?;

@@ -2,7 +2,7 @@
 //! by the third that kills.
 
 use std::io::Write;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use serde_json::json;
 
@@ -33,8 +33,10 @@ pub fn reopen<E: Engine>(order: &Order) -> Result<()> {
         "ms",
         start.elapsed().as_secs_f64() * 1e3,
     );
+    // What an engine has replayed it may flush in the background.
+    std::thread::sleep(Duration::from_secs(1));
     report(
-        "kill: memory when open",
+        "kill: memory a second later",
         "MiB",
         mebibytes(process::memory_bytes()?),
     );

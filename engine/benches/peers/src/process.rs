@@ -29,6 +29,11 @@ pub fn memory_bytes() -> Result<u64> {
     Ok(field("/proc/self/status", "VmRSS:")? * 1024)
 }
 
+/// How often this thread has given up its core to wait: in a get, for the disk.
+pub fn waits() -> Result<u64> {
+    field("/proc/thread-self/status", "voluntary_ctxt_switches:")
+}
+
 fn field(path: &str, name: &str) -> Result<u64> {
     let text = fs::read_to_string(path)?;
     let value = text

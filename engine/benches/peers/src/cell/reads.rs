@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
-use super::Cell;
 use super::timing::{Pace, Timing, share, timed};
+use super::{Cell, report};
 use crate::engine::{Engine, Reader, Result};
 use crate::keys::{Random, Shuffle, key, missing_key, number};
+use crate::process;
 use crate::values::Checker;
+use crate::workload::Step;
 
 /// Entries a short scan visits.
 const SEEK_ENTRIES: u64 = 10;
@@ -62,7 +64,10 @@ impl<E: Engine> Cell<E> {
         self.seed
     }
 
-    pub(super) fn read_random(&mut self, threads: u64, reads: u64) -> Result<Timing> {
+    /// Under a cap it also counts the gets' waits, which no changing speed of the disk moves.
+    pub(super) fn read_random(&mut self, step: Step, reads: u64) -> Result<Timing> {
+        let threads = step.threads;
+        let counts_waits = threads == 1 && self.order.cap.is_some();
         let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
         let seed = self.new_seed();
         let time = self.order.row_time();
@@ -71,7 +76,7 @@ impl<E: Engine> Cell<E> {
             let mut reader = engine.reader()?;
             let mut random = Random::new(seed + thread);
             let mut checker = Checker::new(value_bytes);
-            let mut missing = 0;
+            let (mut missing, waits_before) = (0, process::waits()?);
             let ops = repeat(share(reads, threads, thread).count(), time, || {
                 let number = random.below(entries);
                 let found = reader.get(&key(number), |value| checker.check(number, value))?;
@@ -79,6 +84,11 @@ impl<E: Engine> Cell<E> {
                 Ok(())
             })?;
             checker.accept(missing)?;
+            if counts_waits {
+                let share = (process::waits()? - waits_before) as f64 / ops as f64;
+                let name = step.workload.as_str();
+                report(&format!("{name}: waits for the disk"), "%", share * 100.0);
+            }
             Ok(ops)
         })
     }
