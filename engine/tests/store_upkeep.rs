@@ -123,19 +123,22 @@ fn a_large_new_table_is_open_before_its_first_get_where_gets_are_made() {
 }
 
 #[test]
-fn a_store_of_more_than_twice_its_cache_reads_half_as_much_for_a_get() {
-    let kibibytes_read = |cache_bytes| {
+fn a_large_store_of_more_than_twice_its_cache_reads_half_as_much_for_a_get() {
+    let kibibytes_read = |(mebibytes, cache_mebibytes): (u32, usize)| {
         let (store, _) = open(Options {
-            cache_bytes,
+            cache_bytes: cache_mebibytes << 20,
+            memtable_bytes: 4 << 20,
+            index_pin_bytes_max: 4 << 20,
             ..plain()
         });
-        fill(&store, shuffled(3_000), Durability::Os);
-        store.compact(b"", None).unwrap();
-        let before = store.stats().reads.block_bytes_read;
-        store.get(&[0; 4]).unwrap().unwrap();
-        (store.stats().reads.block_bytes_read - before).div_ceil(1 << 10)
+        let last = mebibytes << 10;
+        fill(&store, 0..=last, Durability::Os);
+        store.flush().unwrap();
+        // Not the last block, which is short.
+        store.get(&(last - 20).to_be_bytes()).unwrap().unwrap();
+        store.stats().reads.block_bytes_read.div_ceil(1 << 10)
     };
-    assert_eq!([2 << 20, 1 << 20].map(kibibytes_read), [8, 4]);
+    assert_eq!([(70, 32), (70, 40), (8, 1)].map(kibibytes_read), [4, 8, 8]);
 }
 
 #[test]

@@ -133,8 +133,8 @@ pub struct Options {
     pub tables_open_max: usize,
     /// Bytes of table indexes that stay in memory besides the cache; further ones go through the cache.
     pub index_pin_bytes_max: usize,
-    /// A table's block, bytes before compression. Once the tables are twice the cache, blocks of 8 KiB or more are
-    /// written half as long.
+    /// A table's block, bytes before compression. Once the tables pass 64 MiB and twice the cache, blocks of 8 KiB
+    /// or more are written half as long.
     pub block_bytes: usize,
     /// How blocks are compressed from [`compress_from_level`](Self::compress_from_level) down.
     pub compression: Compression,

@@ -23,6 +23,8 @@ use crate::{Error, Result};
 const ENTRY_BYTES: u64 = 16;
 /// A store of more than so many times its cache writes smaller blocks.
 const CACHES_OUTGROWN: u64 = 2;
+/// A smaller store stays in the system's cache, whatever its own; bytes.
+const OUTGROWN_BYTES_MIN: u64 = 64 << 20;
 /// The least that a disk reads, bytes.
 const PAGE_BYTES: usize = 4 << 10;
 
@@ -267,7 +269,7 @@ fn resting_level(store: &Store, memtable: &Arc<Memtable>) -> u8 {
 fn block_bytes(store: &Store) -> usize {
     let options = &store.env.options;
     let cached = (options.cache_bytes as u64).saturating_mul(CACHES_OUTGROWN);
-    let is_outgrown = store.views.load().levels.bytes_total() > cached;
+    let is_outgrown = store.views.load().levels.bytes_total() > cached.max(OUTGROWN_BYTES_MIN);
     match is_outgrown && options.block_bytes >= 2 * PAGE_BYTES {
         true => options.block_bytes / 2,
         false => options.block_bytes,
