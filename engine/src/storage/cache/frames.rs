@@ -14,7 +14,8 @@
 //! A frame keeps the size that it was cut with. Where the sizes of blocks shift after all slabs were cut,
 //! those that find no frame go to the allocator: at the worst the cache then takes twice its bytes.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use core::fmt;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use bytes::{Bytes, BytesMut};
 
@@ -28,9 +29,15 @@ const PAGES_READY_MAX: usize = 16;
 /// A smaller cache has no frames: the first huge page would be a good part of it.
 pub(super) const FRAMED_CACHE_BYTES_MIN: usize = 16 << 20;
 
+/// Told when work may be due.
+pub(crate) type Listener = Arc<dyn Fn() + Send + Sync>;
+
 /// The frames of one cache.
-#[derive(Debug)]
-pub(super) struct FramePool(Mutex<FreeFrames>);
+pub(super) struct FramePool {
+    free: Mutex<FreeFrames>,
+    /// Told when a page was begun.
+    listener: OnceLock<Listener>,
+}
 
 #[derive(Debug)]
 struct FreeFrames {
@@ -60,7 +67,7 @@ pub(crate) struct BlockFrame {
 
 impl FramePool {
     pub(super) fn new(capacity_bytes: usize) -> Arc<Self> {
-        Arc::new(Self(Mutex::new(FreeFrames {
+        let free = Mutex::new(FreeFrames {
             by_size: Default::default(),
             page: BytesMut::new(),
             ready: Vec::new(),
@@ -68,16 +75,29 @@ impl FramePool {
             uncut_bytes: capacity_bytes,
             begun: 0,
             begun_before: 0,
-        })))
+        });
+        let listener = OnceLock::new();
+        Arc::new(Self { free, listener })
+    }
+
+    pub(super) fn announce_to(&self, listener: Listener) {
+        self.listener.get_or_init(|| listener);
     }
 
     fn free(&self) -> MutexGuard<'_, FreeFrames> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.free.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// A frame for `len` bytes, if there is one.
     pub(super) fn take(self: &Arc<Self>, len: usize) -> Option<BlockFrame> {
-        let memory = self.free().take(len.div_ceil(STEP_BYTES).max(1))?;
+        let mut free = self.free();
+        let begun = free.begun;
+        let memory = free.take(len.div_ceil(STEP_BYTES).max(1))?;
+        let has_begun_another = begun > 0 && free.begun > begun;
+        drop(free);
+        if has_begun_another && let Some(listener) = self.listener.get() {
+            listener();
+        }
         Some(BlockFrame {
             memory,
             len,
@@ -94,6 +114,12 @@ impl FramePool {
             page.fill(0);
             self.free().ready.push(core::hint::black_box(page));
         }
+    }
+}
+
+impl fmt::Debug for FramePool {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("FramePool").finish_non_exhaustive()
     }
 }
 
@@ -229,6 +255,15 @@ mod tests {
         assert_eq!(ready_after(512), 1, "the fifth is the last");
         assert_eq!(ready_after(1_000), 0);
         assert_eq!(frames.len(), 5 * 256);
+    }
+
+    #[test]
+    fn upkeep_is_told_of_each_page_but_the_first() {
+        let (pool, told) = (FramePool::new(5 * HUGE_PAGE_BYTES), Arc::new(Mutex::new(0)));
+        let count = Arc::clone(&told);
+        pool.announce_to(Arc::new(move || *count.lock().unwrap() += 1));
+        let _frames: Vec<_> = (0..3 * 256).map(|_| pool.take(8 << 10)).collect();
+        assert_eq!(*told.lock().unwrap(), 2);
     }
 
     #[test]

@@ -43,7 +43,7 @@ use crate::Result;
 use crate::storage::describe::FileId;
 use crate::storage::striped::StripedCounts;
 
-pub(crate) use frames::BlockFrame;
+pub(crate) use frames::{BlockFrame, Listener};
 use frames::{FRAMED_CACHE_BYTES_MIN, FramePool};
 pub(crate) use hot::{HOT_SLOT_BYTES, HotSlots};
 pub(crate) use packed::PACKED_BYTES_MAX;
@@ -214,6 +214,13 @@ impl BlockCache {
     pub(crate) fn frame(&self, len: usize) -> BlockFrame {
         let pooled = self.frames.as_ref().and_then(|pool| pool.take(len));
         pooled.unwrap_or_else(|| BlockFrame::allocated(len))
+    }
+
+    /// Has `listener` told when [`prepare_frames`](Self::prepare_frames) has work.
+    pub(crate) fn announce_to(&self, listener: Listener) {
+        if let Some(pool) = &self.frames {
+            pool.announce_to(listener);
+        }
     }
 
     /// Has memory ready for the blocks that will be read next.

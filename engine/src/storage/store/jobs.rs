@@ -8,14 +8,12 @@ use std::sync::{Arc, Condvar, Mutex, OnceLock, PoisonError};
 use super::merge_job::{MergeJob, MergeProgress};
 use super::view::Sealed;
 use super::{Store, lock};
+use crate::storage::cache::Listener;
 use crate::storage::compact::{
     CompactionPlan, PickState, Picker, RangeClaim, TABLE_BYTES, TableLevels, plan_range,
 };
 use crate::storage::describe::{FileId, RunId};
 use crate::{Error, Result};
-
-/// Told when work may be due.
-pub(super) type Listener = Box<dyn Fn() + Send + Sync>;
 
 /// Which jobs a caller takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,8 +1,11 @@
 //! Upkeep, a bounded step at a time: flushes and merges, due or asked for.
 
-use super::jobs::{Duty, Listener, RangeJob};
+use std::sync::Arc;
+
+use super::jobs::{Duty, RangeJob};
 use super::merge_job::MergeProgress;
 use super::{Store, lock};
+use crate::storage::cache::Listener;
 use crate::storage::levels::LEVELS_MAX;
 use crate::{Error, Result};
 
@@ -26,8 +29,11 @@ impl Store {
     ///
     /// # Errors
     /// [`Error::InvalidArgument`] when there is a listener already.
-    pub fn announce_work_to(&self, listener: Listener) -> Result<()> {
-        self.upkeep.announce_to(listener)
+    pub fn announce_work_to(&self, listener: Box<dyn Fn() + Send + Sync>) -> Result<()> {
+        let listener = Listener::from(listener);
+        self.upkeep.announce_to(Arc::clone(&listener))?;
+        self.tables.cache.context().cache.announce_to(listener);
+        Ok(())
     }
 
     /// Does a share of the upkeep that is due: flushes a sealed memtable, or merges runs; about
