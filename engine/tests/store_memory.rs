@@ -3,9 +3,10 @@
 
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
-use kvorum::live;
-use kvorum::storage::{Durability, Options, Store};
+use kvorum::live::{self, PoolOptions};
+use kvorum::storage::{Durability, Options, Store, StoreStats};
 use kvorum::vfs::{Calls, FaultDisk, MemoryDisk, OsDisk};
 
 fn value(number: u32, bytes: usize) -> Vec<u8> {
@@ -20,28 +21,43 @@ fn fill(store: &Store, count: u32, value_bytes: impl Fn(u32) -> usize) {
     }
 }
 
-/// A store of so many KiB that was never closed, opened again: its memtable's entries, and its flushes.
-fn reopened(folder: &Path, count: u32) -> (u64, u64) {
+/// A store of so many KiB that was never closed, opened again with so many threads: its memtable's entries, and its flushes.
+fn reopened(folder: &Path, count: u32, threads: usize) -> (u64, u64) {
     let disk = Arc::new(OsDisk::open(folder).unwrap());
     fill(
         &Store::open(disk, Options::default()).unwrap(),
         count,
         |_| 1024,
     );
-    let store = live::open(folder, Options::default()).unwrap();
+    let pool = PoolOptions {
+        threads,
+        ..PoolOptions::default()
+    };
+    let store = live::open_with(folder, Options::default(), pool).unwrap();
     for number in 0..count {
         let found = store.get(&number.to_be_bytes()).unwrap().unwrap();
         assert_eq!(found, value(number, 1024));
     }
-    store.settle().unwrap();
+    // The pool has to do it: this thread takes no step. The bound only ends a test that has failed.
+    let is_flushing = |stats: StoreStats| count > 1_000 && stats.flushes == 0;
+    let waits = (0..threads * 30_000).take_while(|_| is_flushing(store.stats()));
+    waits.for_each(|_| std::thread::sleep(Duration::from_millis(1)));
     (store.stats().memtable_entries, store.stats().flushes)
 }
 
 #[test]
 fn a_long_log_is_in_a_table_after_the_open_and_a_short_one_makes_none() {
-    let folder = tempfile::tempdir().unwrap();
-    assert_eq!(reopened(&folder.path().join("long"), 5_000), (0, 1));
-    assert_eq!(reopened(&folder.path().join("short"), 100), (100, 0));
+    for threads in [0, 1, 2] {
+        let folder = tempfile::tempdir().unwrap();
+        assert_eq!(
+            reopened(&folder.path().join("long"), 5_000, threads),
+            (0, 1)
+        );
+        assert_eq!(
+            reopened(&folder.path().join("short"), 100, threads),
+            (100, 0)
+        );
+    }
 }
 
 #[test]
