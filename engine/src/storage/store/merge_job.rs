@@ -6,27 +6,18 @@ use std::sync::Arc;
 
 use super::Store;
 use super::source::MergeSource;
+use super::table_options::{flush_options, table_options};
 use super::view::{Sealed, View};
 use crate::storage::compact::{CompactionPlan, Cutter, older_tables_outside};
-use crate::storage::cursor::EntryCursor as _;
 use crate::storage::describe::{FileId, TableMeta};
 use crate::storage::entry::Entry;
 use crate::storage::levels::SortedRun;
-use crate::storage::memtable::Memtable;
 use crate::storage::merge::{MergeCursor, RangeDeletes, Retain, RetainOptions};
-use crate::storage::options::FilterBits;
-use crate::storage::table::filter::monkey_bits;
-use crate::storage::table::{Compression, FillCache, TableBuilder, TableOptions, table_file_name};
+use crate::storage::table::{FillCache, TableBuilder, TableOptions, table_file_name};
 use crate::{Error, Result};
 
 /// What an entry costs beside its key and value, bytes: for budgets.
 const ENTRY_BYTES: u64 = 16;
-/// A store of more than so many times its cache writes smaller blocks.
-const CACHES_OUTGROWN: u64 = 2;
-/// A smaller store stays in the system's cache, whatever its own; bytes.
-const OUTGROWN_BYTES_MIN: u64 = 64 << 20;
-/// The least that a disk reads, bytes.
-const PAGE_BYTES: usize = 4 << 10;
 
 /// How far a step came.
 #[derive(Clone, Copy, Debug)]
@@ -73,12 +64,8 @@ impl MergeJob {
             retain_options(store, 0),
         );
         let surviving = stream.surviving_range_deletes(&[], None, |_, _| false);
-        let options = TableOptions {
-            compression: compression_at(store, resting_level(store, memtable)),
-            ..table_options(store, 0)
-        };
         Self {
-            output: MergeOutput::new(options, None, surviving),
+            output: MergeOutput::new(flush_options(store, memtable), None, surviving),
             stream,
         }
     }
@@ -249,61 +236,5 @@ fn retain_options(store: &Store, level: u8) -> RetainOptions {
         now_ms: store.env.now_ms(),
         level,
         filter: store.env.options.compaction_filter.clone(),
-    }
-}
-
-/// The level that a flushed table is compressed for. Keys that come in order lie behind all others, and move down to the
-/// last level unread: the flush is the only time that they are written.
-fn resting_level(store: &Store, memtable: &Arc<Memtable>) -> u8 {
-    let mut cursor = memtable.cursor();
-    let first = cursor.seek_first().ok().and(cursor.entry());
-    let levels = &store.views.load().levels;
-    let is_behind_all = |first: Entry<'_>| levels.runs().iter().all(|run| run.end() <= first.key);
-    match first.is_some_and(is_behind_all) {
-        true => levels.deepest().unwrap_or(0),
-        false => 0,
-    }
-}
-
-/// In a store far beyond its cache most gets read their block from the file, and pay for each page of it.
-fn block_bytes(store: &Store) -> usize {
-    let options = &store.env.options;
-    let cached = (options.cache_bytes as u64).saturating_mul(CACHES_OUTGROWN);
-    let is_outgrown = store.views.load().levels.bytes_total() > cached.max(OUTGROWN_BYTES_MIN);
-    match is_outgrown && options.block_bytes >= 2 * PAGE_BYTES {
-        true => options.block_bytes / 2,
-        false => options.block_bytes,
-    }
-}
-
-fn compression_at(store: &Store, level: u8) -> Compression {
-    let options = &store.env.options;
-    match level >= options.compress_from_level {
-        true => options.compression,
-        false => Compression::None,
-    }
-}
-
-/// How a table of `level` is written.
-fn table_options(store: &Store, level: u8) -> TableOptions {
-    let options = &store.env.options;
-    TableOptions {
-        block_bytes: block_bytes(store),
-        compression: compression_at(store, level),
-        bits_per_key: match options.filter_bits {
-            FilterBits::None => 0.0,
-            FilterBits::Uniform(bits) => bits,
-            FilterBits::Monkey(average) => {
-                // The share of a table of `level`, from the levels as they are now.
-                let view = store.views.load();
-                let deepest = view.levels.deepest().unwrap_or(0).max(level);
-                let entries: Vec<u64> = (0..=deepest)
-                    .map(|level| view.levels.entries(level).max(1))
-                    .collect();
-                monkey_bits(&entries, average)[usize::from(level)]
-            }
-        },
-        created_ms: store.env.now_ms(),
-        filter: options.filter.clone(),
     }
 }

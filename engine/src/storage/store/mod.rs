@@ -36,6 +36,7 @@ mod snapshot;
 mod source;
 mod stats;
 mod sync;
+mod table_options;
 #[cfg(test)]
 mod tests;
 mod upkeep;
