@@ -1,7 +1,6 @@
 //! Threads that step a store's upkeep, at a bounded rate.
 //!
-//! By default one flushes and one merges. Two that both merged kept level 0 short, and so rewrote the levels below for
-//! fewer new bytes at a time.
+//! By default one flushes and one merges, so that no memtable waits for a merge.
 
 use core::sync::atomic::{AtomicBool, Ordering};
 use core::time::Duration;
@@ -25,7 +24,7 @@ pub const POOL_THREADS_MAX: usize = 64;
 /// How a pool works.
 #[derive(Clone, Copy, Debug)]
 pub struct PoolOptions {
-    /// Threads; 0 leaves all upkeep to the writers. Of several, one only flushes, so that no memtable waits for a merge.
+    /// Threads; 0 leaves all upkeep to the writers. Of several, one only flushes.
     pub threads: usize,
     /// Bytes merged in a second, all threads together; flushes count too, but a thread of their own never waits.
     pub bytes_per_second_max: Option<u64>,

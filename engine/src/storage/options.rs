@@ -123,7 +123,7 @@ pub struct Options {
     pub memtable_bytes: usize,
     /// Sealed memtables that wait for their flush; at this many each write does a share of the upkeep, beyond it
     /// writes wait for the oldest. While another thread flushes they wait a quarter of a memtable before this many, so
-    /// that by default memtables take 1.75 times `memtable_bytes`.
+    /// that by default memtables take 1.75 times `memtable_bytes`; at 1, they wait for every such flush.
     pub memtables_sealed_max: usize,
     /// Bytes of table blocks kept in memory.
     pub cache_bytes: usize,

@@ -51,7 +51,8 @@ pub struct LeveledOptions {
     /// See [`OVERLAP_TABLES`].
     pub overlap_tables: u64,
     /// Share of tombstones beyond which a table is merged downwards although nothing else asks for it,
-    /// and level 0 where they hide that share of the store; percent, 100 turns it off. Less: space and scans recover sooner from deletes, more bytes written.
+    /// and level 0 where they hide that share of the store; percent, 100 turns it off. Less: space and scans
+    /// recover sooner from deletes, more bytes written.
     pub tombstone_percent: u64,
 }
 
