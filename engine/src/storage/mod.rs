@@ -48,6 +48,7 @@ pub mod table;
 pub mod wal;
 
 pub use options::{Clock, Compaction, Durability, FilterBits, ManualClock, Options};
+#[cfg(feature = "live")]
 pub(crate) use store::Duty;
 pub use store::{
     Condition, Inspection, LevelStats, Range, RepairReport, ScrubReport, Snapshot, Step, Store,

@@ -58,6 +58,7 @@ use view::Views;
 use writer::StoreWriter;
 
 pub use inspect::{Inspection, inspect, scrub};
+#[cfg(feature = "live")]
 pub(crate) use jobs::Duty;
 pub use range::Range;
 pub use repair::{RepairReport, repair};
