@@ -270,7 +270,8 @@ impl Block {
     }
 
     /// An entry's value, to be kept. Only one that is too long for a frame shares the block's memory: who kept a short
-    /// one would keep a part of the cache that the cache does not count.
+    /// one would keep a part of the cache that the cache does not count. Gets of 100 bytes and of 1 KiB are no slower
+    /// for the copy.
     #[inline]
     pub(super) fn shared_value(&self, slot: &EntrySlot) -> Bytes {
         if self.bytes.len() <= PACKED_BYTES_MAX {
