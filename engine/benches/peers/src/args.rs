@@ -79,6 +79,10 @@ pub struct Args {
     #[arg(long)]
     quick: bool,
 
+    /// Split the time of the slowest requests of `overwrite` into work and waits; its puts are slower for it
+    #[arg(long)]
+    waits: bool,
+
     /// Cache of each engine in MiB [default: 512, and 256 in the size `capped`]
     #[arg(long)]
     cache_mib: Option<usize>,
@@ -187,6 +191,7 @@ impl Args {
             memtable_bytes: size.memtable_bytes,
             speed_min: self.speed_min(),
             row_ms: if self.quick { ROW_MS_QUICK } else { ROW_MS },
+            waits: self.waits,
             cap: None,
             steps: steps.to_vec(),
         }

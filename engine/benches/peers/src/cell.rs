@@ -2,6 +2,7 @@
 //! one JSON object a line.
 
 mod reads;
+mod stopwatch;
 mod timing;
 mod writes;
 
@@ -37,6 +38,9 @@ pub struct Order {
     /// How long a row of reads may take, and a row of writes goes on in any case.
     #[arg(long)]
     pub row_ms: u64,
+    /// Whether to say where the time of the slowest requests went.
+    #[arg(long)]
+    pub waits: bool,
     /// The control group to enter.
     #[arg(long)]
     pub cap: Option<PathBuf>,

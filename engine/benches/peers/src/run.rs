@@ -178,6 +178,7 @@ impl Cell<'_> {
             .args(["--speed-min", &order.speed_min.to_string()])
             .args(["--row-ms", &order.row_ms.to_string()])
             .args(["--steps", &steps.join(",")])
+            .args(order.waits.then_some("--waits"))
             .stdin(Stdio::null())
             .stdout(Stdio::piped());
         Ok(child)

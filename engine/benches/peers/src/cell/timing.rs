@@ -90,10 +90,3 @@ impl Pace {
         elapsed < self.time || ops as f64 >= self.speed_min * elapsed.as_secs_f64()
     }
 }
-
-/// The time that the slowest request of a thousand took, in microseconds.
-pub fn slowest_of_a_thousand(mut times: Vec<Duration>) -> f64 {
-    times.sort_unstable();
-    let slow = times.get(times.len() * 999 / 1000);
-    slow.map_or(0.0, |time| time.as_secs_f64() * 1e6)
-}

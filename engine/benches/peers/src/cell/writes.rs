@@ -3,11 +3,12 @@
 use std::fs;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use super::Cell;
 use super::reads::repeat;
-use super::timing::{Pace, Timing, share, slowest_of_a_thousand, timed};
-use super::{Cell, report};
+use super::stopwatch::{self, Spent, report_slowest};
+use super::timing::{Pace, Timing, share, timed};
 use crate::engine::{Batch, Durability, Engine, Result};
 use crate::keys::{Random, Shuffle, Zipf, key};
 use crate::values::{self, Checker};
@@ -107,7 +108,7 @@ impl<E: Engine> Cell<E> {
 
     /// With the time that single requests take meanwhile, when flushes and merges run.
     pub(super) fn overwrite(&mut self, threads: u64) -> Result<Timing> {
-        let entries = self.order.entries;
+        let (entries, in_parts) = (self.order.entries, self.order.waits);
         let shuffle = Shuffle::new(entries, SEED_OVERWRITE);
         let pass = Pass {
             threads,
@@ -119,30 +120,19 @@ impl<E: Engine> Cell<E> {
             if !ops.is_multiple_of(TIMED_EVERY) {
                 return Put::call(ops, put);
             }
-            let start = Instant::now();
-            Put::call(ops, put)?;
-            let time = start.elapsed();
+            let ((), time) = stopwatch::time(in_parts, || Put::call(ops, put))?;
             puts.lock().map_err(|_| "a thread panicked")?.push(time);
             Ok(())
         };
         let (timing, gets) = std::thread::scope(|scope| {
-            let gets = scope.spawn(|| pass.get_now_and_then(engine, &is_over));
+            let gets = scope.spawn(|| pass.get_now_and_then(engine, &is_over, in_parts));
             let timing = pass.put_each(engine, |index| shuffle.at(index), time_some);
             is_over.store(true, Ordering::Relaxed);
             (timing, gets.join())
         });
         let gets = gets.map_err(|_| "the reader panicked")??;
-        let puts = puts.into_inner()?;
-        report(
-            "overwrite: p99.9 of puts",
-            "us",
-            slowest_of_a_thousand(puts),
-        );
-        report(
-            "overwrite: p99.9 of gets",
-            "us",
-            slowest_of_a_thousand(gets),
-        );
+        report_slowest("puts", puts.into_inner()?, in_parts);
+        report_slowest("gets", gets, in_parts);
         timing
     }
 
@@ -282,14 +272,16 @@ impl Pass {
         &self,
         engine: &impl Engine,
         is_over: &AtomicBool,
-    ) -> Result<Vec<Duration>> {
+        in_parts: bool,
+    ) -> Result<Vec<Spent>> {
         let mut random = Random::new(SEED_BESIDE);
         let mut checker = Checker::new(self.value_bytes);
         let (mut times, mut missing) = (Vec::new(), 0);
         while !is_over.load(Ordering::Relaxed) {
-            let (number, start) = (random.below(self.count), Instant::now());
-            let found = engine.get(&key(number), |value| checker.check(number, value))?;
-            times.push(start.elapsed());
+            let number = random.below(self.count);
+            let get = || engine.get(&key(number), |value| checker.check(number, value));
+            let (found, time) = stopwatch::time(in_parts, get)?;
+            times.push(time);
             missing += u64::from(!found);
             std::thread::sleep(GET_PAUSE);
         }
