@@ -10,8 +10,8 @@
 //!
 //! That one fault takes from 0.1 to 4 ms, so no read should meet it: the first frames lie in small pages, and upkeep
 //! touches the huge ones [ahead](FramePool::prepare) of the reads. The first gets of 1 KiB values after a fill are
-//! 1.6 times as fast for the touching; 1.2 times of that is from waking upkeep for it, and the small pages add about a
-//! tenth to those of 100 bytes. Where the system has used the pages a moment ago, touching them ahead buys nothing.
+//! 1.6 times as fast for the touching, 1.2 times for waking upkeep alone; in a store that is only opened and read again
+//! and again neither shows. The small pages take 0.3 ms off the first get, which is within the noise.
 //!
 //! A frame keeps the size that it was cut with. Where the sizes of blocks shift after all slabs were cut,
 //! those that find no frame go to the allocator: at the worst the cache then takes twice its bytes.
