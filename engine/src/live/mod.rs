@@ -33,7 +33,7 @@ pub use pool::{POOL_THREADS_MAX, Pool, PoolOptions};
 pub use text::read_text;
 
 /// From this much on, what the log gave back goes to a table at once, bytes: else it would stay in memory as long as the
-/// store is only read, and be replayed again by the next open. After a kill that leaves 7 MiB in memory for 64.
+/// store is only read, and be replayed again by the next open. After a kill that is 57 MiB less in memory.
 const FLUSH_AT_OPEN_BYTES: u64 = 4 << 20;
 
 /// A store on a real disk with a pool that does its upkeep. It derefs to the [`Store`]. Dropping it closes it;

@@ -35,8 +35,8 @@ impl Backlog {
     }
 }
 
-/// Whether the memtables are within a quarter of one of being `memtables_sealed_max` full ones. Waiting then
-/// keeps the peak of a fill with values of 1 KiB at 123 to 127 MiB; without it, two runs took 118 and 141.
+/// Whether the memtables are within a quarter of one of being `memtables_sealed_max` full ones. With the wait,
+/// four fills with values of 1 KiB peaked at 121 to 127 MiB; in turns with them, without it, at 125 to 137.
 fn is_crowded(store: &Store) -> bool {
     let (options, view) = (&store.env.options, store.views.load());
     let is_nearly_full = || view.active.bytes() >= options.memtable_bytes / 4 * 3;
