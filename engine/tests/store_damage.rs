@@ -418,6 +418,12 @@ fn a_repair_that_is_cut_off_can_be_done_again_and_loses_nothing() {
             }
             let vfs: Arc<dyn Vfs> = Arc::new(memory.clone());
             let opened = open(&memory);
+            if opened.as_ref().is_ok_and(|store| content(store).is_ok()) {
+                assert!(
+                    vfs.exists(kvorum::storage::REPAIRED_FILE).unwrap(),
+                    "{suffix}, cut at call {point}: the store lost data and isn't marked as repaired"
+                );
+            }
             if let Err(why) = &opened {
                 assert_eq!(
                     why.code(),

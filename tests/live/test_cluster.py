@@ -51,7 +51,7 @@ def test_no_node_outlives_its_supervisor(tmp_path: Path, ending: int, code: int)
     assert kvorum(tmp_path, "store verify kvorum-data/n1").returncode == 0
 
 
-def test_a_lost_disk_is_filled_again_and_an_old_copy_is_refused(tmp_path: Path) -> None:
+def test_a_lost_disk_is_filled_again_and_so_is_an_old_copy(tmp_path: Path) -> None:
     store = tmp_path / "kvorum-data/n2"
     with serve(tmp_path, "--faults") as cluster:
         cluster.fault("kill n3")
@@ -64,7 +64,10 @@ def test_a_lost_disk_is_filled_again_and_an_old_copy_is_refused(tmp_path: Path) 
         assert is_filled(cluster.node(3))
     shutil.rmtree(store)
     (tmp_path / "old").rename(store)
-    assert "n2 is an old copy" in kvorum(tmp_path, f"serve --bind {cluster.host}").stderr
+    with serve(tmp_path) as cluster:
+        assert "n2 is an old copy" in cluster.said()
+        eventually(lambda: cluster.node(2).figure("rebuilding") == 0)
+        assert is_filled(cluster.node(2))
 
 
 @pytest.mark.skipif(not FULL, reason="it mounts a tmpfs, which takes root")

@@ -113,6 +113,12 @@ fn tell(
     match news {
         ProcessNews::AllServe => {
             describe(folder, plan, terminal)?;
+            let notices = plan.nodes().filter(|node| folder.pid(*node).is_some());
+            let notices = notices.filter_map(|node| folder.recovery_notice(node));
+            for text in notices.chain(folder.data_loss_warning(plan)) {
+                writeln!(terminal)?;
+                terminal.prose(&text)?;
+            }
             suggest(folder, plan, terminal)?;
         }
         ProcessNews::Ended(node, why, Some(pause)) => {
@@ -126,7 +132,15 @@ fn tell(
                 "{node} was killed. It stays down until you run `kvorum fault restart {node}`."
             ))?;
         }
-        ProcessNews::Back(node) => writeln!(terminal, "{node} is back{}.", process(folder, *node))?,
+        ProcessNews::Back(node) => {
+            if let Some(notice) = folder.recovery_notice(*node) {
+                terminal.prose(&notice)?;
+                if let Some(warning) = folder.data_loss_warning(plan) {
+                    terminal.prose(&warning)?;
+                }
+            }
+            writeln!(terminal, "{node} is back{}.", process(folder, *node))?;
+        }
     }
     terminal.finish()
 }

@@ -86,6 +86,10 @@ impl NodeReading {
 pub fn top(args: &TopArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let (folder, plan) = running(&args.folder)?;
     let mut before = read(&plan);
+    if let Some(warning) = folder.data_loss_warning(&plan) {
+        terminal.prose(&warning)?;
+        writeln!(terminal)?;
+    }
     terminal.title(row(
         "node",
         "state",

@@ -4,7 +4,7 @@ use std::io::Write as _;
 use std::path::Path;
 
 use kvorum::Error;
-use kvorum::storage::{StoreStats, inspect, repair as repair_files, scrub};
+use kvorum::storage::{REPAIRED_FILE, StoreStats, inspect, repair as repair_files, scrub};
 
 use super::stats::level_table;
 use super::{command_line, open, readable, refused, refused_by_holder, repair_hint, writable};
@@ -125,6 +125,12 @@ pub(super) fn repair(path: &Path, terminal: &mut Terminal) -> Result<Exit, Stop>
         writeln!(
             terminal,
             "The damaged files were kept, with the suffix .damaged."
+        )?;
+    }
+    if path.join(REPAIRED_FILE).exists() && path.join("../cluster").is_file() {
+        terminal.prose(
+            "This store belongs to a live cluster. If the cluster has other nodes, they will refill this node \
+             before it votes again.",
         )?;
     }
     writeln!(

@@ -6,6 +6,8 @@
 //! lock        held by the supervisor       n1.pid     there while the node serves
 //! lives/n1    how often the node has started: apart from its store, so that the loss of that is noticed
 //! ```
+//!
+//! The `recovery` module describes the files that reveal a lost, rolled-back or foreign store.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, TryLockError};
@@ -150,7 +152,7 @@ impl ClusterFolder {
     }
 }
 
-fn failed<E: core::fmt::Display>(path: &Path) -> impl Fn(E) -> Error {
+pub(super) fn failed<E: core::fmt::Display>(path: &Path) -> impl Fn(E) -> Error {
     move |why| Error::io(format!("{}: {why}", path.display()))
 }
 
@@ -159,22 +161,22 @@ fn read(path: &Path) -> Result<String> {
 }
 
 /// Whole or not at all, also across a power cut.
-fn replace(path: &Path, text: &str) -> Result<()> {
+pub(super) fn replace(path: &Path, text: &str) -> Result<()> {
     let write = || {
         let draft = path.with_extension("new");
         let mut file = File::create(&draft)?;
         file.write_all(text.as_bytes())?;
-        file.sync_all()?;
+        kvorum::vfs::sync_all(&file)?;
         fs::rename(draft, path)?;
         path.parent().map_or(Ok(()), sync_folder)
     };
     write().map_err(failed(path))
 }
 
-fn sync_folder(folder: &Path) -> io::Result<()> {
+pub(super) fn sync_folder(folder: &Path) -> io::Result<()> {
     // Windows opens no folder as a file.
     if cfg!(unix) {
-        File::open(folder)?.sync_all()?;
+        kvorum::vfs::sync_all(&File::open(folder)?)?;
     }
     Ok(())
 }

@@ -8,28 +8,46 @@ use kvorum::blocking::PlacementKind;
 use kvorum::causal::Hlc;
 use kvorum::live::{Pool, PoolOptions, SystemClock};
 use kvorum::membership::{Swim, SwimSettings};
-use kvorum::node::{Boot, HintWindow, Keyspace, Parts, Recovered, Replica, Shape, read_topology};
-use kvorum::storage::{Options, Store};
-use kvorum::vfs::OsDisk;
+use kvorum::node::{
+    Boot, Content, HintWindow, Keyspace, Parts, Recovered, Replica, Shape, StoreOp, read_topology,
+};
+use kvorum::storage::{Options, REPAIRED_FILE, Store};
+use kvorum::vfs::{OsDisk, Vfs as _};
 use kvorum::{Error, NodeId, Result};
 
-use super::FileBudget;
-use crate::cluster::{ClusterFolder, LivePlan};
+use super::disk::LiveDisk;
+use super::refill::{PendingRefill, run};
+use super::{FileBudget, log};
+use crate::cluster::{ClusterFolder, HighWaterMark, LivePlan};
 
 /// Less than a store alone takes: several share the machine, and a restart reads as much of its log.
 const MEMTABLE_BYTES: usize = 32 << 20;
 const CACHE_BYTES: usize = 64 << 20;
 
-/// Starts the error of a node whose store is damaged or unreadable. The supervisor then starts the others without it.
+/// Starts the error of a node whose store is damaged, unreadable or foreign. The supervisor then starts the others
+/// without it.
 pub(crate) const CANNOT_OPEN_STORE: &str = "cannot open the store";
 
-/// Opens a node's disk, and counts one more life.
+// The ways in which a store can lack data. Each completes the sentence "The store ...".
+const EMPTY: &str = "is empty, although its node has run before";
+const REPAIRED: &str = "was repaired, so it may lack writes that its node acknowledged";
+const OLD_COPY: &str = "is an old copy, or has lost its latest writes";
+const PARTLY_REFILLED: &str = "is only partly refilled";
+
+/// A node's store, and what was found in it.
+struct OpenedStore {
+    replica: Replica,
+    recovered: Recovered,
+    pool: Pool,
+}
+
+/// Opens a node's store, starts a refill if the store has lost data, and begins the next incarnation.
 pub(super) fn open(
     folder: &ClusterFolder,
     plan: &LivePlan,
     id: NodeId,
     files: FileBudget,
-) -> Result<(Boot, Replica, Pool)> {
+) -> Result<(Boot, LiveDisk)> {
     let options = Options {
         clock: Arc::new(SystemClock),
         memtable_bytes: MEMTABLE_BYTES,
@@ -37,22 +55,71 @@ pub(super) fn open(
         tables_open_max: files.tables,
         ..Options::default()
     };
-    let explain = |error, store| explain_failure(error, store, folder, plan, id);
-    let opened =
-        OsDisk::open(folder.store(id)).and_then(|disk| Store::open(Arc::new(disk), options));
-    let store = Arc::new(opened.map_err(|error| explain(error, None))?);
-    let explain = |error| explain(error, Some(&store));
-    let pool = Pool::start(&store, PoolOptions::default())?;
     let (config, settings) = (&plan.config, plan.config.settings());
     let placement = config.place(PlacementKind::Ring, config.members())?;
-    let mut shape = Shape::founding(Arc::clone(&placement));
-    if let Some(topology) = read_topology(&store).map_err(explain)? {
-        shape = shape.of(topology)?;
+    let founding = Shape::founding(Arc::clone(&placement));
+    let keys = Keyspace::new(placement, Arc::clone(&settings.tables), None).shaped(founding);
+    let open = || open_store(folder, plan, id, &keys, options.clone());
+    let (mut opened, recovery) = (open()?, folder.recovery(id));
+    let has_peers = config.nodes > 1;
+
+    let loss = find_loss(folder, id, &opened, has_peers)?;
+    let mut notice = loss.map(|loss| format!("The store {} {loss}.", folder.store(id).display()));
+    if let Some(notice) = &mut notice {
+        let is_irreplaceable = recovery.start_refill(plan)?;
+        if has_peers {
+            notice.push_str(" The node doesn't vote or count toward reads until all the other nodes have refilled it.");
+        }
+        if matches!(loss, Some(REPAIRED | OLD_COPY)) && !is_irreplaceable {
+            // See the `refill` module for why the old data isn't used.
+            opened.replica.store().close()?;
+            drop(opened);
+            let aside = recovery.set_store_aside()?;
+            *notice = format!(
+                "{notice} The previous contents are in {}, which you can remove after the refill.",
+                aside.display()
+            );
+            opened = open()?;
+        }
+        let content = match has_peers {
+            true => Content::Rebuilding,
+            false => Content::Whole,
+        };
+        run(&mut opened.replica, StoreOp::SetContent(content))?;
+        opened.replica.sync()?;
+        opened.recovered.content = Some(content);
+        let disk = OsDisk::open(folder.store(id))?;
+        if disk.exists(REPAIRED_FILE)? {
+            disk.remove(REPAIRED_FILE)?;
+            disk.sync_dir()?;
+        }
+        log(notice);
     }
-    let keys = Keyspace::new(placement, Arc::clone(&settings.tables), None);
-    let (mut replica, mut recovered) =
-        Replica::open(Arc::clone(&store), id, keys.shaped(shape.clone())).map_err(explain)?;
+    recovery.set_notice(notice.as_deref())?;
+    if let Some(warning) = folder.data_loss_warning(plan) {
+        log(warning);
+    }
+    let refill = (has_peers && loss.is_some()).then(|| PendingRefill {
+        id,
+        files: recovery.clone(),
+        keys,
+        options,
+        has_salvaged: false,
+    });
+    if refill.is_none() {
+        recovery.finish_refill()?;
+    }
+
+    let OpenedStore {
+        mut replica,
+        mut recovered,
+        pool,
+    } = opened;
     let incarnation = next_life(folder, id, &mut replica, &mut recovered)?;
+    let mark = recovery.start_marking(HighWaterMark {
+        incarnation,
+        sequence: replica.store().visible(),
+    })?;
     let parts = Parts {
         clock: Box::new(Hlc::starting_after(recovered.stamp)),
         detector: Box::new(detector(plan, id, incarnation)),
@@ -60,18 +127,77 @@ pub(super) fn open(
         hints: Box::new(HintWindow(settings.hint_window)),
         whole: None,
     };
-    Ok((
-        Boot {
-            id,
-            incarnation,
-            settings,
-            parts,
-            recovered,
-            shape,
-        },
+    let boot = Boot {
+        id,
+        incarnation,
+        settings,
+        parts,
+        recovered,
+        shape: replica.shape().clone(),
+    };
+    Ok((boot, LiveDisk::new(replica, pool, plan.sync, mark, refill)))
+}
+
+fn open_store(
+    folder: &ClusterFolder,
+    plan: &LivePlan,
+    id: NodeId,
+    keys: &Keyspace,
+    options: Options,
+) -> Result<OpenedStore> {
+    let (path, recovery) = (folder.store(id), folder.recovery(id));
+    let explain = |error, store| explain_failure(error, store, folder, plan, id);
+    let reject = |error, store| match error {
+        Error::InvalidArgument { detail } => Error::io(format!(
+            "{CANNOT_OPEN_STORE} {}: {detail}. Put the store of {id} back, or move this folder away to give {id} an \
+             empty store",
+            path.display()
+        )),
+        other => explain(other, store),
+    };
+    recovery
+        .check_identity(plan)
+        .map_err(|error| reject(error, None))?;
+    let opened = OsDisk::open(&path).and_then(|disk| Store::open(Arc::new(disk), options));
+    let store = Arc::new(opened.map_err(|error| explain(error, None))?);
+    let pool = Pool::start(&store, PoolOptions::default())?;
+    let mut shape = keys.shape().clone();
+    if let Some(topology) = read_topology(&store).map_err(|error| explain(error, Some(&store)))? {
+        shape = shape.of(topology)?;
+    }
+    let (replica, recovered) = Replica::open(Arc::clone(&store), id, keys.shaped(shape))
+        .map_err(|error| reject(error, Some(&store)))?;
+    recovery.write_identity(plan)?;
+    Ok(OpenedStore {
         replica,
+        recovered,
         pool,
-    ))
+    })
+}
+
+/// Says why the store may lack writes that this node has acknowledged, if it may.
+fn find_loss(
+    folder: &ClusterFolder,
+    id: NodeId,
+    opened: &OpenedStore,
+    has_peers: bool,
+) -> Result<Option<&'static str>> {
+    if folder.store(id).join(REPAIRED_FILE).exists() {
+        return Ok(Some(REPAIRED));
+    }
+    let lived = folder.lives(id)?;
+    let Some(incarnation) = opened.recovered.life else {
+        return Ok((lived > 0).then_some(EMPTY));
+    };
+    let reached = HighWaterMark {
+        incarnation,
+        sequence: opened.replica.store().visible(),
+    };
+    if incarnation < lived || Some(reached) < folder.recovery(id).mark()? {
+        return Ok(Some(OLD_COPY));
+    }
+    let is_whole = opened.recovered.content == Some(Content::Whole);
+    Ok((has_peers && !is_whole).then_some(PARTLY_REFILLED))
 }
 
 /// Names the store and its damaged files in an error, and says how to recover.
@@ -95,7 +221,8 @@ fn explain_failure(
                     "No other node has this data. Run `kvorum store repair {path}` to keep what is still readable"
                 ),
                 _ => format!(
-                    "If the other nodes are healthy, remove {path}, and they will rebuild it"
+                    "If the other nodes are healthy, remove {path}, and they will rebuild it. Otherwise, run \
+                     `kvorum store repair {path}` to keep what is still readable"
                 ),
             };
             Error::io(format!(
@@ -116,12 +243,6 @@ fn next_life(
     recovered: &mut Recovered,
 ) -> Result<u32> {
     let lived = folder.lives(id)?;
-    if recovered.life.is_some_and(|life| life < lived) {
-        return Err(Error::io(format!(
-            "{} is an old copy that lacks what {id} has acknowledged since; remove it, and the other nodes will rebuild it",
-            folder.store(id).display()
-        )));
-    }
     if lived == 0 && recovered.content.is_none() {
         recovered.content = Some(replica.format()?);
     }

@@ -9,7 +9,8 @@ use kvorum::node::{Disk, Replica, StoreOp, StoreResult};
 use kvorum::{Error, Result};
 
 use super::log;
-use crate::cluster::SyncWhen;
+use super::refill::PendingRefill;
+use crate::cluster::{HighWaterFile, SyncWhen};
 
 const SYNC_EVERY: Duration = Duration::from_secs(1);
 /// A full disk is logged again only after this long without a rejected write.
@@ -20,6 +21,9 @@ pub(super) struct LiveDisk {
     pool: Option<Pool>,
     replica: Replica,
     when: SyncWhen,
+    mark: HighWaterFile,
+    is_mark_failing: bool,
+    refill: Option<PendingRefill>,
     /// By when what is written has to be synced.
     pub(super) sync_due: Option<Instant>,
     /// The node keeps it within its limit of operations under way.
@@ -30,11 +34,20 @@ pub(super) struct LiveDisk {
 }
 
 impl LiveDisk {
-    pub(super) fn new(replica: Replica, pool: Pool, when: SyncWhen) -> Self {
+    pub(super) fn new(
+        replica: Replica,
+        pool: Pool,
+        when: SyncWhen,
+        mark: HighWaterFile,
+        refill: Option<PendingRefill>,
+    ) -> Self {
         Self {
             pool: Some(pool),
             replica,
             when,
+            mark,
+            is_mark_failing: false,
+            refill,
             sync_due: None,
             queue: Vec::new(),
             syncs: 0,
@@ -47,9 +60,14 @@ impl LiveDisk {
     /// # Errors
     /// When the disk has failed. Nobody may be told anything then: only the next life finds out what it holds.
     pub(super) fn work(&mut self, done: &mut Vec<(OpId, StoreResult)>) -> Result<()> {
-        let mut has_changed = false;
+        let (mut has_changed, mut is_refilled) = (false, false);
         for (id, op) in self.queue.drain(..) {
+            if let Some(refill) = &mut self.refill {
+                refill.prepare_for(&op, &mut self.replica)?;
+            }
+            let ends_refill = PendingRefill::ends_with(&op);
             let (result, disk) = self.replica.execute(op);
+            is_refilled |= ends_refill && matches!(result, StoreResult::Done);
             if let StoreResult::Failed(why) | StoreResult::Undurable(why) = &result
                 && self.replica.store().is_poisoned()
             {
@@ -75,15 +93,35 @@ impl LiveDisk {
                 false
             }
         };
-        if is_due {
+        if is_due || is_refilled {
             self.replica.sync()?;
             (self.sync_due, self.syncs) = (None, self.syncs + 1);
+        }
+        if has_changed {
+            self.advance_mark();
+        }
+        if let Some(refill) = self.refill.take_if(|_| is_refilled) {
+            refill.files.finish_refill()?;
         }
         Ok(())
     }
 
+    /// Records the latest write outside the store before it is acknowledged, so that any older copy of the store is
+    /// detected. A failure only weakens that detection, so the node keeps serving.
+    fn advance_mark(&mut self) {
+        let result = self.mark.advance(self.replica.store().visible());
+        if let Err(why) = &result
+            && !self.is_mark_failing
+        {
+            log(format_args!("cannot update the high-water mark: {why}"));
+        }
+        self.is_mark_failing = result.is_err();
+    }
+
     pub(super) fn close(&mut self) -> Result<()> {
         self.pool = None;
-        self.replica.store().close()
+        self.replica.store().close()?;
+        let synced = self.mark.sync();
+        synced.map_err(|why| Error::io(format!("cannot sync the high-water mark: {why}")))
     }
 }

@@ -10,8 +10,10 @@ mod disk;
 pub mod frame;
 mod link;
 mod peer;
+mod refill;
 mod resources;
 mod timers;
+mod uptime;
 
 use core::cell::{Cell, Ref, RefCell};
 use core::time::Duration;
@@ -36,6 +38,7 @@ use link::{LinkFault, PeerLink};
 pub(crate) use peer::hear_peer;
 pub(crate) use resources::{FILES_WANTED, FileBudget};
 use timers::TimerQueue;
+use uptime::UptimeClock;
 
 /// A request's number has its node's life above these bits: a peer's late answer to an earlier life finds nothing.
 const REQUEST_BITS: u32 = 44;
@@ -59,7 +62,7 @@ pub(crate) struct LiveNode {
     links: BTreeMap<NodeId, Rc<PeerLink>>,
     asked: RefCell<BTreeMap<RequestId, oneshot::Sender<Result<Answer>>>>,
     last_request: Cell<u64>,
-    started: Instant,
+    uptime: UptimeClock,
     clock: Cell<Now>,
     clock_off_ms: Cell<i64>,
     wants_turn: Cell<bool>,
@@ -70,7 +73,7 @@ impl LiveNode {
     /// Begins the node's next life.
     pub(crate) fn boot(folder: &ClusterFolder, plan: LivePlan, id: NodeId) -> Result<Self> {
         let files = FileBudget::claim();
-        let (boot, replica, pool) = boot::open(folder, &plan, id, files)?;
+        let (boot, disk) = boot::open(folder, &plan, id, files)?;
         let (life, mut out) = (boot.incarnation, Outbox::default());
         let now = Now {
             mono: Mono(0),
@@ -82,10 +85,10 @@ impl LiveNode {
             life,
             files,
             folder: folder.clone(),
-            started: Instant::now(),
+            uptime: UptimeClock::start(),
             node: Node::boot(boot, now, &mut out).into(),
             out: out.into(),
-            disk: LiveDisk::new(replica, pool, plan.sync).into(),
+            disk: disk.into(),
             timers: RefCell::default(),
             links: peers.map(|peer| (peer, Rc::default())).collect(),
             asked: RefCell::default(),
@@ -142,7 +145,7 @@ impl LiveNode {
             .timers
             .borrow()
             .next_due()
-            .map(|due| self.started + due);
+            .map(|due| Instant::now() + due.saturating_sub(self.uptime.elapsed()));
         let due = timer.into_iter().chain(self.disk.borrow().sync_due).min();
         due.unwrap_or_else(|| Instant::now() + self.plan.config.gossip)
     }
@@ -159,7 +162,7 @@ impl LiveNode {
     pub(crate) fn read_clock(&self) -> Now {
         let off_us = self.clock_off_ms.get().saturating_mul(1000);
         let wall_us = (since_1970().as_micros() as u64).saturating_add_signed(off_us);
-        let mono = Mono(nanos(self.started.elapsed()));
+        let mono = Mono(nanos(self.uptime.elapsed()));
         self.clock.set(Now {
             mono,
             wall: Wall(wall_us / 1000),
@@ -263,6 +266,11 @@ impl LiveNode {
     /// Whether there is a connection to a member, or it is this one.
     pub(crate) fn reaches(&self, node: NodeId) -> bool {
         self.links.get(&node).is_none_or(|link| link.is_connected())
+    }
+
+    /// Whether the cluster may have lost acknowledged writes, and the operator hasn't dismissed the warning.
+    pub(crate) fn warns_of_data_loss(&self) -> bool {
+        self.folder.data_loss_warning(&self.plan).is_some()
     }
 
     /// What the driver has counted.

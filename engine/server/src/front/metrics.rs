@@ -69,7 +69,7 @@ fn counters(front: &FrontEnd) -> Vec<(&'static str, u64)> {
         .collect()
 }
 
-fn gauges(front: &FrontEnd) -> [(&'static str, u64); 8] {
+fn gauges(front: &FrontEnd) -> [(&'static str, u64); 9] {
     let (node, core) = (&front.node, front.node.core());
     [
         ("life", node.life.into()),
@@ -78,6 +78,7 @@ fn gauges(front: &FrontEnd) -> [(&'static str, u64); 8] {
         ("members_up", members_up(node).len() as u64),
         ("hints", core.hint_counts().map(|(_, count)| count).sum()),
         ("rebuilding", core.is_rebuilding().into()),
+        ("possible_data_loss", node.warns_of_data_loss().into()),
         ("peer_queue_bytes", node.queued_bytes() as u64),
         ("unread_reply_bytes", front.unread.borrow().bytes() as u64),
     ]

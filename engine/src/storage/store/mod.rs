@@ -61,7 +61,7 @@ pub use inspect::{Inspection, inspect, scrub};
 #[cfg(feature = "live")]
 pub(crate) use jobs::Duty;
 pub use range::Range;
-pub use repair::{RepairReport, repair};
+pub use repair::{REPAIRED_FILE, RepairReport, repair};
 pub use scrub::ScrubReport;
 pub use snapshot::Snapshot;
 pub use stats::{LevelStats, StoreStats};

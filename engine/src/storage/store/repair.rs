@@ -17,6 +17,10 @@ use crate::storage::wal::{self, OnDamage, Recovery, log_file_id};
 use crate::vfs::Vfs;
 use crate::{Error, Result};
 
+/// The empty file that [`repair`] leaves in a store that it changed. Such a store may lack acknowledged writes, so a
+/// replica must not vote with it. The store itself ignores this file.
+pub const REPAIRED_FILE: &str = "REPAIRED";
+
 /// What a repair saved and what it gave up.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -34,7 +38,7 @@ pub struct RepairReport {
 }
 
 /// Makes the folder `vfs` hold a store that opens, from the files that are whole. Nothing that is damaged is removed,
-/// it is renamed; a store that is whole stays as it is.
+/// it is renamed; a store that is whole stays as it is. A store that was changed gets a [`REPAIRED_FILE`].
 ///
 /// # Errors
 /// [`Error::InvalidArgument`] while the store is open, where there is none, and for a manifest in a newer format:
@@ -86,11 +90,13 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
                 // Nothing is damaged: a torn tail is what a crash leaves, and the next open passes over it.
                 return Ok(report);
             }
+            mark_repaired(&**vfs)?;
             let behind = log.segments.last().map_or(1, |last| last + 1);
             edit.next_file = edit.next_file.max(Some(behind));
             edit.log_min = edit.log_min.or(log.segments.first().copied());
         }
         Err(Error::Corruption { .. }) => {
+            mark_repaired(&**vfs)?;
             recovery.on_damage = OnDamage::DropRest;
             let log = wal::recover(&**vfs, recovery, |_, _| Ok(()))?;
             report.log_bytes_lost = log.torn_bytes;
@@ -116,6 +122,12 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
     }
     vfs.sync_dir()?;
     Ok(report)
+}
+
+/// Call this before the store can open without the lost data, so that an interrupted repair leaves the file too.
+fn mark_repaired(vfs: &dyn Vfs) -> Result<()> {
+    vfs.open(REPAIRED_FILE)?.sync()?;
+    vfs.sync_dir()
 }
 
 /// The description of table `id`, if all of it can be read and it is as the manifest says.
