@@ -1,6 +1,7 @@
 """Moves between keys neither lose nor duplicate data, and WATCH detects every change to a watched key."""
 
 import itertools
+import shutil
 import threading
 import time
 from collections import Counter
@@ -12,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from servers import Served, Wire, eventually, serve
+from servers import Served, Wire, eventually, kvorum, serve
 
 
 @pytest.fixture(scope="module")
@@ -66,6 +67,39 @@ def test_renaming_a_key_under_plain_sets_never_copies_a_value(cluster: Served) -
     assert len(set(found)) == len(found)
 
 
+def test_renamenx_onto_an_existing_key_changes_nothing(cluster: Served) -> None:
+    node, source_writer, destination_writer = (cluster.node(number) for number in (1, 2, 3))
+    assert (node("set taken:from 0 ex 1000"), node("set taken:to 1000000")) == ("+OK", "+OK")
+    replies: dict[str, list[str]] = {"taken:from": [], "taken:to": []}
+    # The writes invalidate the two reads of RENAMENX, so it has to lock the keys and then abort.
+    with repeating(
+        lambda: replies["taken:from"].append(source_writer("incr taken:from")),
+        lambda: replies["taken:to"].append(destination_writer("incr taken:to")),
+    ):
+        eventually(lambda: all(replies.values()))
+        assert {node("renamenx taken:from taken:to") for _ in range(60)} == {":0"}
+    for key, start in (("taken:from", 0), ("taken:to", 1_000_000)):
+        counts = [int(reply[1:]) for reply in replies[key] if not reply.startswith("-AMBIGUOUS")]
+        assert counts == sorted(set(counts))
+        assert start + len(counts) <= counts[-1] <= int(node("get", key)[1:]) <= start + len(replies[key])
+    assert 800 < int(node("ttl taken:from")[1:]) <= 1000
+    assert node("ttl taken:to") == ":-1"
+
+
+def test_only_one_of_several_concurrent_renamenx_commands_wins(cluster: Served) -> None:
+    nodes = [cluster.node(number) for number in (1, 2, 3)]
+    with ThreadPoolExecutor(3) as pool:
+        for race in range(20):
+            sources, prize = [f"racer:{race}:{number}" for number in range(3)], f"prize:{race}"
+            assert {node("set", source, source) for node, source in zip(nodes, sources)} == {"+OK"}
+            futures = [pool.submit(node, "renamenx", source, prize) for node, source in zip(nodes, sources)]
+            replies = [future.result() for future in futures]
+            assert sorted(replies) == [":0", ":0", ":1"]
+            winner = sources[replies.index(":1")]
+            left = ["_$" if source == winner else f"${source}" for source in sources]
+            assert nodes[0]("mget", prize, *sources)[1:] == [f"${winner}", *left]
+
+
 def test_only_one_of_several_workers_claims_each_job(cluster: Served) -> None:
     jobs = [f"job{number}" for number in range(40)]
     assert cluster.node(1)("sadd todo", *jobs) == ":40"
@@ -116,6 +150,41 @@ def test_a_crash_during_a_move_neither_loses_nor_duplicates_data(tmp_path: Path)
                     assert [value for value in values if value != "_$"] == [f"${pair}" for pair in pairs]
                     present = [f"${key}" for key, value in zip(keys, values) if value != "_$"]
                     assert sorted(survivor("keys *")[1:]) == sorted(present)
+
+
+def test_a_crash_during_a_move_leaves_no_hidden_copy_of_the_value(tmp_path: Path) -> None:
+    pairs, secret = range(16), "moved-secret"
+
+    def stored(text: str) -> int:
+        """Counts the text in the commit records. A running node locks its store, so this reads a copy."""
+        shutil.rmtree(tmp_path / "copy", ignore_errors=True)
+        shutil.copytree(tmp_path / "kvorum-data/n1", tmp_path / "copy")
+        dump = kvorum(tmp_path, "store dump copy --prefix \\xf3\\x00{move}")
+        assert dump.returncode == 0, dump.stderr
+        return dump.stdout.count(text)
+
+    def move_back_and_forth(node: Wire, pair: int) -> None:
+        with suppress(OSError):
+            node.pipeline([["rename", f"a{pair}", f"b{pair}"], ["rename", f"b{pair}", f"a{pair}"]])
+
+    with serve(tmp_path, "--nodes 1 --table cas timeout=2s") as cluster:
+        assert {cluster.node(1)("set", f"a{pair}", f"{secret}{pair}") for pair in pairs} == {"+OK"}
+        abandoned: set[str] = set()
+
+        def crash_and_sweep() -> bool:
+            with repeating(*(partial(move_back_and_forth, cluster.node(1), pair) for pair in pairs)):
+                time.sleep(0.2)
+                with cluster.killed(1):
+                    time.sleep(0.1)
+                    abandoned.update(text for text in (secret, "pending") if stored(text))
+            # No client touches the keys until the records are gone, so the sweep has to finish the moves.
+            eventually(lambda: stored(secret) == stored("pending") == 0)
+            values = cluster.node(1)("mget", *(f"{side}{pair}" for pair in pairs for side in "ab"))[1:]
+            assert [value for value in values if value != "_$"] == [f"${secret}{pair}" for pair in pairs]
+            return len(abandoned) == 2
+
+        # Repeat until the crashes have left both a committed record and a pending one.
+        eventually(crash_and_sweep)
 
 
 def transaction(node: Wire, key: str) -> Any:

@@ -16,7 +16,7 @@ use tokio::time::{sleep, timeout};
 use crate::cluster::ClusterFolder;
 use crate::driver::frame::MAGIC;
 use crate::driver::{FILES_WANTED, LiveNode, hear_peer, log};
-use crate::front::{FrontEnd, TOO_MANY_CLIENTS, reject_client, serve_client};
+use crate::front::{FrontEnd, TOO_MANY_CLIENTS, reject_client, serve_client, sweep_move_records};
 use crate::limits::{CLIENTS_MAX, SILENCE_MAX};
 
 /// After the system has refused a connection, as for want of file descriptors.
@@ -50,6 +50,9 @@ pub fn run_node(folder: &ClusterFolder, id: NodeId) -> Result<()> {
             ));
         }
         spawn_local(accept(listener, Rc::clone(&front)));
+        if front.node.plan.has_registers() {
+            spawn_local(sweep_move_records(Rc::clone(&front)));
+        }
         let driven = Rc::clone(&front);
         let ended = tokio::select! {
             failed = spawn_local(async move { driven.node.drive().await }) => Err(failed.unwrap_or(Error::Closed)),

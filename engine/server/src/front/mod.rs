@@ -30,6 +30,7 @@ use core::cell::RefCell;
 
 use crate::driver::LiveNode;
 pub(crate) use connection::{TOO_MANY_CLIENTS, reject_client, serve_client};
+pub(crate) use moves::sweep_move_records;
 
 /// What all connections of a node share.
 #[derive(Debug)]

@@ -7,9 +7,12 @@
 //!
 //! As in Percolator (Peng and Dabek 2010), any command that finds a lock can finish the move, so a crash neither loses
 //! nor duplicates data. If the move stays pending for too long, that command aborts it by deleting the record.
+//! A record that its move failed to delete is removed later by [`sweep_move_records`].
 //!
 //! Record names are reused, but a register's versions never are. A move whose record was created at version `v` is
 //! pending at `v` and committed at `v + 1`. In any other state, the move was aborted or has no locks left.
+
+mod sweep;
 
 use core::cell::{Cell, RefCell};
 use core::time::Duration;
@@ -30,11 +33,14 @@ use crate::commands::CommandCall;
 use crate::driver::LiveNode;
 use crate::keys::{KeyGroup, LOCK_PREFIX, SetMembers};
 use crate::resp::Resp;
+pub(crate) use sweep::sweep_move_records;
 
 /// A key that starts with this hash tag is stored in the register `{move}`, so longer names are free for records.
 const RECORD_TAG: &str = "{move}";
 /// The number of record names that a node picks from at first. The range doubles after each collision.
 const RECORD_NAMES: u64 = 64;
+/// The value of a record whose move is pending.
+const PENDING: &[u8] = b"pending";
 /// The number of mutexes that the keys of a node's moves are hashed to.
 const STRIPES: usize = 1 << 10;
 /// The shortest pause between two reads of a pending record.
@@ -47,6 +53,8 @@ const PAUSE_MAX: Duration = Duration::from_millis(16);
 pub(super) struct Moves {
     running: Cell<usize>,
     rng: RefCell<Rng>,
+    /// The names of the records that belong to running moves.
+    reserved: RefCell<BTreeSet<Bytes>>,
     /// Moves on the same register take turns here, which is much cheaper than competing for its lock.
     stripes: Vec<Mutex<()>>,
 }
@@ -56,12 +64,22 @@ impl Moves {
         Self {
             running: Cell::new(0),
             rng: Rng::from_seed(node.now().wall.0).into(),
+            reserved: RefCell::default(),
             stripes: (0..STRIPES).map(|_| Mutex::new(())).collect(),
         }
     }
 
     pub(super) fn are_running(&self) -> bool {
         self.running.get() > 0
+    }
+}
+
+/// Keeps the sweep away from a record until it is dropped.
+struct RecordReservation<'a>(&'a Moves, Bytes);
+
+impl Drop for RecordReservation<'_> {
+    fn drop(&mut self) {
+        self.0.reserved.borrow_mut().remove(&self.1);
     }
 }
 
@@ -78,29 +96,55 @@ struct CommitRecord {
 }
 
 impl CommitRecord {
-    async fn create(front: &FrontEnd, until: Mono) -> Result<Self> {
+    async fn create(front: &FrontEnd, until: Mono) -> Result<(Self, RecordReservation<'_>)> {
         let (node, mut names) = (&front.node, RECORD_NAMES);
         loop {
             let number = front.moves.rng.borrow_mut().below(names);
             let name = Bytes::from(format!("{RECORD_TAG}{}:{number}", node.id.0));
-            match swap(node, &name, 0, Some("pending".into()), None, until).await {
-                Ok(version) => return Ok(Self { name, version }),
-                Err(Error::Conflict { .. }) => names = names.saturating_mul(2),
-                Err(why) => return Err(why),
+            if front.moves.reserved.borrow_mut().insert(name.clone()) {
+                let reservation = RecordReservation(&front.moves, name.clone());
+                match swap(node, &name, 0, Some(PENDING.into()), None, until).await {
+                    Ok(version) => return Ok((Self { name, version }, reservation)),
+                    Err(Error::Conflict { .. }) => {}
+                    Err(why) => return Err(why),
+                }
             }
+            names = names.saturating_mul(2);
         }
+    }
+
+    /// Encodes a committed record: the names of both registers, and then the destination's new value.
+    fn encode_committed(names: &[Bytes; 2], value: &[u8]) -> Bytes {
+        let mut out = Vec::new();
+        for name in names {
+            put_slice(&mut out, name);
+        }
+        out.extend_from_slice(value);
+        out.into()
+    }
+
+    fn decode_committed(stored: &Bytes) -> Result<([Bytes; 2], Bytes)> {
+        let mut input = Reader::new(stored);
+        let names = [input.slice(KEY_BYTES_MAX)?, input.slice(KEY_BYTES_MAX)?];
+        Ok((
+            names.map(|name| stored.slice_ref(name)),
+            stored.slice_ref(input.rest()),
+        ))
     }
 
     /// Returns the destination's new value if the move committed. A move that is pending at `abort_at` is aborted.
     async fn outcome(&self, node: &LiveNode, abort_at: Mono, until: Mono) -> Result<Option<Bytes>> {
         let mut pause = PAUSE_MIN;
         loop {
-            let mut seen = table::read(node, &self.name, until).await?;
+            let seen = table::read(node, &self.name, until).await?;
             if seen.version != self.version {
-                return Ok(seen
+                let committed = seen
                     .values
-                    .pop()
-                    .filter(|_| seen.version == self.version + 1));
+                    .first()
+                    .filter(|_| seen.version == self.version + 1);
+                return committed
+                    .map(|stored| Ok(Self::decode_committed(stored)?.1))
+                    .transpose();
             }
             if node.now().mono < abort_at {
                 tokio::time::sleep(pause).await;
@@ -284,7 +328,7 @@ async fn attempt(front: &FrontEnd, call: &CommandCall, until: Mono) -> Result<Op
         return Ok(Some(reply));
     }
 
-    let Some(record) = retryable(CommitRecord::create(front, until).await)? else {
+    let Some((record, _reservation)) = retryable(CommitRecord::create(front, until).await)? else {
         return Ok(None);
     };
     let mut held = Vec::new();
@@ -298,7 +342,9 @@ async fn attempt(front: &FrontEnd, call: &CommandCall, until: Mono) -> Result<Op
         node,
         &record.name,
         record.version,
-        value.clone(),
+        value
+            .as_ref()
+            .map(|value| CommitRecord::encode_committed(&names, value)),
         None,
         table::deadline(node),
     )
