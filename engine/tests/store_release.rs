@@ -36,8 +36,12 @@ fn lines(pairs: &Pairs) -> String {
 }
 
 #[test]
-fn a_store_of_format_1_opens_whole_and_goes_on() {
-    for (name, closed) in [("format-1-closed", true), ("format-1-killed", false)] {
+fn a_store_of_every_released_format_opens_complete_and_accepts_writes() {
+    for (name, closed) in [
+        ("format-1-closed", true),
+        ("format-1-killed", false),
+        ("format-2-killed", false),
+    ] {
         let (files, shown) = kept(name);
         let disk = disk_of(&files);
         let vfs: Arc<dyn Vfs> = Arc::new(disk.clone());

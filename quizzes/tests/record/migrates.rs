@@ -21,6 +21,21 @@ const V3: &[u8] = include_bytes!("../fixtures/record-v3.sqlite");
 /// What that release exported of it.
 const V3_LINES: &str = include_str!("../fixtures/record-v3.jsonl");
 
+/// Written by release 53f1c7c with these commands, where every question was answered with `1`:
+///
+/// ```text
+/// kvorum quiz --lesson 2 --count 4 --seed 3
+/// kvorum quiz --lesson 3 --count 3 --seed 5
+/// kvorum quiz --exam --count 2 --seed 1
+/// kvorum quiz --poll --lesson 4
+/// kvorum plan --interview 2027-03-01 --minutes 40
+/// kvorum progress reset --lesson 3
+/// ```
+const RELEASE_53F1C7C: &[u8] = include_bytes!("../fixtures/record-53f1c7c.sqlite");
+
+/// The output of that release's `kvorum progress export`.
+const RELEASE_53F1C7C_LINES: &str = include_str!("../fixtures/record-53f1c7c.jsonl");
+
 fn in_v1(at_ms: i64) -> Attempt {
     let item = "0c2d8d1e-8f0b-4b3e-9f5e-2f6f0a1b7c11";
     Attempt {
@@ -105,6 +120,26 @@ fn a_record_and_an_export_of_release_0_1_0_open_whole() {
 }
 
 #[test]
+fn a_progress_database_of_release_53f1c7c_opens_complete_and_accepts_answers() {
+    let (folder, path) = placed(RELEASE_53F1C7C, 3);
+    let record = Record::open(&path).unwrap();
+    assert_eq!(record.count().unwrap(), 10);
+    assert_eq!(exported(&record), RELEASE_53F1C7C_LINES);
+
+    // The scores that the release stored must equal those that are computed from its answers today.
+    let imported = Record::open(&folder.path().join("other.sqlite")).unwrap();
+    let taken = imported
+        .import(&mut RELEASE_53F1C7C_LINES.as_bytes())
+        .unwrap();
+    assert_eq!((taken.answers, taken.marks), (10, 2));
+    assert_eq!(record.learner().unwrap(), imported.learner().unwrap());
+
+    record.append(&in_v1(9)).unwrap();
+    drop(record);
+    assert_eq!(Record::open(&path).unwrap().count().unwrap(), 11);
+}
+
+#[test]
 fn a_climbed_record_has_the_schema_of_a_new_one() {
     let folder = TempDir::new().unwrap();
     let climbed = folder.path().join("climbed.sqlite");
@@ -118,7 +153,7 @@ fn a_climbed_record_has_the_schema_of_a_new_one() {
         let rows = select.query_map([], |row| row.get(0)).unwrap();
         rows.collect::<Result<_, _>>().unwrap()
     };
-    for older in [V1, V2, V3] {
+    for older in [V1, V2, V3, RELEASE_53F1C7C] {
         fs::write(&climbed, older).unwrap();
         assert_eq!(schema(&climbed), schema(&fresh));
     }
