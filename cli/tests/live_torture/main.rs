@@ -1,6 +1,8 @@
-//! Real processes under kill -9, SIGSTOP, cut links and wrong clocks, judged by the simulator's checker.
+//! Runs clients against real processes under crashes, pauses, partitions, clock skew and lost stores. The history must
+//! be linearizable, and no acknowledged write may be lost or duplicated.
 //!
-//! `SEED=` gives the same faults, though not the same timing. `MINUTES=60` goes on for so long, a new cluster each round.
+//! `SEED` repeats a round's faults, but not their timing. `MINUTES` keeps starting new rounds for that long, each with a
+//! new cluster. `KVORUM` is the absolute path of another executable to test.
 #![cfg(target_os = "linux")]
 #![expect(
     clippy::disallowed_methods,
@@ -8,17 +10,21 @@
     reason = "a test of real processes"
 )]
 
+#[path = "../command/mod.rs"]
 mod command;
+mod stores;
+mod workloads;
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::io::{BufRead as _, BufReader};
 use std::net::{Ipv4Addr, SocketAddr};
-use std::process::Child;
-use std::sync::Mutex;
+use std::process::{Child, Command, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard};
 use std::thread::{scope, sleep};
 use std::time::{Duration, Instant};
 
-use command::Place;
+use command::{Place, Ran};
 use kvorum::base::rng::Rng;
 use kvorum::base::time::{Mono, nanos};
 use kvorum::check::{Asked, History, Operation, Outcome, Promise, linearizable};
@@ -28,9 +34,13 @@ use kvorum_server::cluster::ClusterFolder;
 use kvorum_server::resp::{Resp, RespClient};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use stores::{StoreLoss, copy_folder};
+use workloads::{REQUIRED_COUNTS, WORKLOADS, WriteJournal, effect_of};
 
 const CLIENTS: u32 = 6;
-const FAULTS: usize = 16;
+/// A round has this many other faults after each kind of store loss, and before the first one.
+const FAULTS_PER_LOSS: usize = 4;
+const FIRST_PORT: u16 = 7500;
 /// Clients go on to a new key after so many requests, which keeps the checker's search short.
 const REQUESTS_PER_KEY: usize = 60;
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -42,23 +52,48 @@ struct Ordeal {
     nodes: u64,
     began: Instant,
     history: Mutex<History>,
-    /// What `APPEND` was given, and whether that took effect, where its reply tells.
-    appended: Mutex<Vec<(String, Option<bool>)>>,
+    journal: Mutex<WriteJournal>,
+    was_clock_skewed: AtomicBool,
+    /// How often each kind of check or fault has happened.
+    counts: Mutex<BTreeMap<String, usize>>,
+    /// The examples of each kind of violation.
+    violations: Mutex<BTreeMap<String, Vec<String>>>,
+}
+
+fn kvorum_command(place: &Place, args: &[&str]) -> Command {
+    let Some(other) = std::env::var_os("KVORUM") else {
+        return place.command(args);
+    };
+    let mut command = Command::new(other);
+    command
+        .args(args)
+        .current_dir(place.folder())
+        .stdout(Stdio::piped());
+    command
+}
+
+#[track_caller]
+fn wait_until(what: &str, mut holds: impl FnMut() -> bool) {
+    let until = Instant::now() + PATIENCE;
+    while !holds() {
+        assert!(Instant::now() < until, "timed out waiting until {what}");
+        sleep(Duration::from_millis(20));
+    }
 }
 
 impl Ordeal {
     fn begin(test: u8, nodes: u64, options: &str) -> Self {
         let [low, high, ..] = std::process::id().to_le_bytes();
         let (place, host) = (Place::new(), Ipv4Addr::new(127, high | 128, low, test));
-        let line =
-            format!("serve --faults --bind {host} --nodes {nodes} --restart-after 200ms {options}");
-        let mut supervisor = place
-            .command(&line.split(' ').collect::<Vec<_>>())
+        let line = format!(
+            "serve --faults --bind {host} --port {FIRST_PORT} --nodes {nodes} --restart-after 200ms {options}"
+        );
+        let mut supervisor = kvorum_command(&place, &line.split(' ').collect::<Vec<_>>())
             .spawn()
             .unwrap();
         let mut said = BufReader::new(supervisor.stdout.take().unwrap()).lines();
         assert!(said.any(|line| line.unwrap().starts_with("Ready")));
-        let (history, appended) = Default::default();
+        let (history, journal, was_clock_skewed, counts, violations) = Default::default();
         Self {
             place,
             supervisor,
@@ -66,13 +101,48 @@ impl Ordeal {
             nodes,
             began: Instant::now(),
             history,
-            appended,
+            journal,
+            was_clock_skewed,
+            counts,
+            violations,
         }
+    }
+
+    fn journal(&self) -> MutexGuard<'_, WriteJournal> {
+        self.journal.lock().unwrap()
+    }
+
+    fn count(&self, event: &str) {
+        *self
+            .counts
+            .lock()
+            .unwrap()
+            .entry(event.to_owned())
+            .or_default() += 1;
+    }
+
+    /// Records a violation. The round continues, so that its report shows every kind that occurred.
+    fn violated(&self, kind: &str, example: String) {
+        let mut violations = self.violations.lock().unwrap();
+        let examples = violations.entry(kind.to_owned()).or_default();
+        if examples.is_empty() {
+            eprintln!("{:.1?} VIOLATION: {kind}: {example}", self.began.elapsed());
+        }
+        examples.push(example);
+    }
+
+    fn info(&self, node: NodeId) -> Option<BTreeMap<String, String>> {
+        self.connect(node)?.info().ok()
+    }
+
+    #[track_caller]
+    fn kvorum(&self, args: &[&str]) -> Ran {
+        Ran::of(kvorum_command(&self.place, args).output().unwrap()).ends_with(0)
     }
 
     fn connect(&self, node: NodeId) -> Option<RespClient> {
         RespClient::connect(
-            SocketAddr::from((self.host, 7378 + node.0 as u16)),
+            SocketAddr::from((self.host, FIRST_PORT - 1 + node.0 as u16)),
             PATIENCE,
         )
         .ok()
@@ -83,11 +153,13 @@ impl Ordeal {
     }
 
     fn fault(&self, words: &str) {
-        self.place.run(&["fault", words]).ends_with(0);
+        eprintln!("{:.1?} {words}", self.began.elapsed());
+        self.kvorum(&["fault", words]);
     }
 
     fn signal(&self, node: NodeId, signal: Signal) {
         if let Some(pid) = self.folder().pid(node) {
+            eprintln!("{:.1?} {signal} {node}", self.began.elapsed());
             // It may be dead already.
             let _ = kill(Pid::from_raw(pid as i32), signal);
         }
@@ -105,14 +177,29 @@ impl Ordeal {
             4 => self.fault(&format!("isolate {one}")),
             5 => self.fault(&format!("oneway {one} {other}")),
             6 => self.fault(&format!("slow {one} 20ms")),
-            7 => self.fault(&format!(
-                "clock {one} {}",
-                ["+30s", "-30s", "+1h"][rng.index(3)]
-            )),
+            7 => {
+                self.was_clock_skewed.store(true, Ordering::SeqCst);
+                self.fault(&format!(
+                    "clock {one} {}",
+                    ["+30s", "-30s", "+1h"][rng.index(3)]
+                ));
+            }
             _ => self.fault("heal"),
         }
         sleep(Duration::from_millis(rng.between(100, 700)));
         self.signal(one, Signal::SIGCONT);
+    }
+
+    /// Injects every kind of store loss once, in random order, with other faults in between.
+    fn inject_faults(&self, mut rng: Rng) {
+        let mut losses = StoreLoss::ALL.to_vec();
+        loop {
+            (0..FAULTS_PER_LOSS).for_each(|_| self.strike(&mut rng));
+            if losses.is_empty() {
+                return;
+            }
+            self.lose_store(losses.swap_remove(rng.index(losses.len())), &mut rng);
+        }
     }
 
     /// A `GET` or a `SET`, written down as one of a plain register: clients are told no versions. True where it succeeds.
@@ -169,13 +256,20 @@ impl Ordeal {
             let value = format!("{client}.{number},");
             let has_succeeded = match rng.below(5) {
                 0 | 1 => self.recorded(client, via, &mut connection, &["get", &key]),
-                2 | 3 => self.recorded(client, via, &mut connection, &["set", &key, &value]),
+                2 => self.recorded(client, via, &mut connection, &["set", &key, &value]),
+                // This TTL is longer than any clock skew, so the key must behave like one without a TTL.
+                3 => self.recorded(
+                    client,
+                    via,
+                    &mut connection,
+                    &["set", &key, &value, "ex", "86400"],
+                ),
                 _ => {
-                    let effect = match outcome(connection.call(&["append", "log", &value])) {
-                        Err(Error::Ambiguous { .. }) => None,
-                        told => Some(told.is_ok()),
-                    };
-                    self.appended.lock().unwrap().push((value, effect));
+                    let effect =
+                        effect_of(&reply(connection.call(&["append", "log", &value])), |_| {
+                            true
+                        });
+                    self.journal().appended.push((value, effect));
                     effect == Some(true)
                 }
             };
@@ -203,24 +297,21 @@ impl Ordeal {
             });
         }
         let history = self.history.lock().unwrap();
-        linearizable(&history).unwrap();
-        let log = self
-            .insist(|node| outcome(node.call(&["get", "log"])).ok())
-            .values
-            .concat();
-        let mut found = BTreeSet::new();
-        for value in str::from_utf8(&log).unwrap().split_inclusive(',') {
-            assert!(found.insert(value), "{value} was appended twice");
+        if let Err(why) = linearizable(&history) {
+            self.violated("the history is not linearizable", format!("{why:?}"));
         }
-        let mut acknowledged = history
+        self.check_conservation();
+        let acknowledged = history
             .operations()
             .iter()
             .filter_map(Operation::answer)
-            .count();
-        for (value, effect) in self.appended.lock().unwrap().iter() {
-            assert_ne!(*effect, Some(!found.contains(&**value)), "{value}");
-            acknowledged += usize::from(*effect == Some(true));
-        }
+            .count()
+            + self
+                .journal()
+                .appended
+                .iter()
+                .filter(|(_, effect)| *effect == Some(true))
+                .count();
         for node in 1..=self.nodes {
             let log = self.place.read(&format!("kvorum-data/n{node}.log"));
             assert!(
@@ -228,6 +319,12 @@ impl Ordeal {
                 "{log}"
             );
         }
+        let violations = self.violations.lock().unwrap();
+        let kinds: BTreeMap<_, _> = violations
+            .iter()
+            .map(|(kind, examples)| (kind, examples.len()))
+            .collect();
+        assert!(kinds.is_empty(), "violations: {kinds:#?}");
         acknowledged
     }
 }
@@ -236,11 +333,19 @@ impl Drop for Ordeal {
     fn drop(&mut self) {
         kill(Pid::from_raw(self.supervisor.id() as i32), Signal::SIGTERM).unwrap();
         self.supervisor.wait().unwrap();
+        if std::thread::panicking() {
+            let name = format!("live-torture-{}", self.host);
+            let kept = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+            if copy_folder(&self.folder().0, &kept) {
+                eprintln!("the cluster's stores and logs are in {}", kept.display());
+            }
+        }
     }
 }
 
-fn outcome(reply: std::io::Result<Resp>) -> kvorum::Result<Answer> {
-    match reply {
+/// Sorts failures by whether the command may have taken effect. Any other error reply fails the test.
+fn reply(received: std::io::Result<Resp>) -> kvorum::Result<Resp> {
+    match received {
         Err(why) => Err(Error::Ambiguous {
             detail: why.to_string(),
         }),
@@ -249,11 +354,17 @@ fn outcome(reply: std::io::Result<Resp>) -> kvorum::Result<Answer> {
             Some("AMBIGUOUS") => Err(Error::Ambiguous { detail }),
             _ => panic!("{detail}"),
         },
-        Ok(Resp::Bulk(value)) => Ok(Answer {
+        Ok(other) => Ok(other),
+    }
+}
+
+fn outcome(received: std::io::Result<Resp>) -> kvorum::Result<Answer> {
+    match reply(received)? {
+        Resp::Bulk(value) => Ok(Answer {
             values: vec![value],
             ..Answer::default()
         }),
-        Ok(_) => Ok(Answer::default()),
+        _ => Ok(Answer::default()),
     }
 }
 
@@ -262,30 +373,49 @@ fn registers_are_linearizable_and_nothing_acknowledged_is_lost() {
     let number = |name| std::env::var(name).ok().map(|text| text.parse().unwrap());
     let until = Instant::now() + Duration::from_mins(number("MINUTES").unwrap_or(0));
     let (mut acknowledged, mut rounds) = (0, 0);
-    while acknowledged < 1000 || Instant::now() < until {
+    let losses = StoreLoss::ALL.map(|loss| format!("stores {loss:?}"));
+    let required = REQUIRED_COUNTS.map(str::to_owned).into_iter().chain(losses);
+    let mut counts: BTreeMap<String, usize> = required.map(|event| (event, 0)).collect();
+    let mut is_covered = false;
+    while !is_covered || Instant::now() < until {
         let seed = number("SEED").unwrap_or(1) + rounds;
         eprintln!("replay with SEED={seed}");
         let (mut rng, nodes) = (Rng::from_seed(seed), [5, 3][seed as usize % 2]);
-        let ordeal = &Ordeal::begin(1, nodes, "timeout=300ms");
+        // Short intervals make the nodes purge deleted and expired keys during the faults.
+        let ordeal = &Ordeal::begin(
+            1,
+            nodes,
+            "--table cas timeout=300ms grace=1s purgeevery=500ms",
+        );
         scope(|threads| {
-            let mut own = rng.fork();
-            let faults = &threads.spawn(move || (0..FAULTS).for_each(|_| ordeal.strike(&mut own)));
+            let own = rng.fork();
+            let faults = &threads.spawn(move || ordeal.inject_faults(own));
             scope(|clients| {
                 for client in 0..CLIENTS {
                     let own = rng.fork();
                     clients.spawn(move || ordeal.be_client(client, own, || faults.is_finished()));
                 }
+                for (client, steps) in (CLIENTS..).zip(WORKLOADS.repeat(2)) {
+                    let own = rng.fork();
+                    clients.spawn(move || {
+                        ordeal.run_workload(client, steps, own, || faults.is_finished())
+                    });
+                }
             });
         });
-        ordeal.fault("heal");
+        ordeal.wait_for_refill();
         (acknowledged, rounds) = (acknowledged + ordeal.judge(), rounds + 1);
+        for (event, count) in &*ordeal.counts.lock().unwrap() {
+            *counts.entry(event.clone()).or_default() += count;
+        }
+        is_covered = acknowledged >= 1000 && counts.values().all(|count| *count > 0);
         assert!(
-            rounds < 10 || acknowledged >= 1000,
-            "hardly anything succeeds"
+            rounds < 10 || is_covered,
+            "too few requests succeed: {acknowledged}, {counts:#?}"
         );
     }
     println!(
-        "{rounds} clusters, {FAULTS} faults and heals each, {acknowledged} acknowledged requests"
+        "{rounds} clusters, {acknowledged} acknowledged reads, writes and appends, {counts:#?}"
     );
 }
 
