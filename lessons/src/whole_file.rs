@@ -95,32 +95,12 @@ impl WholeFile {
         if let Some(there) = self.there {
             part.as_file().set_permissions(there.permissions())?;
         }
-        sync(part.as_file())?;
+        kvorum::vfs::sync_all(part.as_file())?;
         let named = match self.existing {
             Existing::Replaced => part.persist(&self.place),
             Existing::Kept => part.persist_noclobber(&self.place),
         };
         named.map(drop).map_err(|refused| refused.error)
-    }
-}
-
-/// Flushes a file to storage.
-fn sync(file: &File) -> io::Result<()> {
-    let synced = file.sync_all();
-    #[cfg(unix)]
-    let synced = synced.or_else(|error| fsync_if_unsupported(file, error));
-    synced
-}
-
-/// On macOS, `sync_all` uses `F_FULLFSYNC`, which SMB shares and some other file systems don't support. A plain `fsync`
-/// is the most that they offer. Any other error may mean that data was lost, so it is never retried.
-#[cfg(unix)]
-fn fsync_if_unsupported(file: &File, error: io::Error) -> io::Result<()> {
-    use rustix::io::Errno;
-    let unsupported = [Errno::NOTSUP, Errno::OPNOTSUPP, Errno::NOTTY, Errno::INVAL];
-    match Errno::from_io_error(&error) {
-        Some(code) if unsupported.contains(&code) => Ok(rustix::fs::fsync(file)?),
-        _ => Err(error),
     }
 }
 
@@ -134,21 +114,4 @@ fn beside(place: &Path) -> io::Result<NamedTempFile> {
         .parent()
         .filter(|folder| !folder.as_os_str().is_empty());
     part.tempfile_in(folder.unwrap_or(Path::new(".")))
-}
-
-#[cfg(all(test, unix))]
-mod tests {
-    use rustix::io::Errno;
-
-    use super::fsync_if_unsupported;
-
-    #[test]
-    fn only_an_unsupported_full_sync_falls_back_to_fsync() {
-        let file = tempfile::tempfile().unwrap();
-        fsync_if_unsupported(&file, Errno::NOTSUP.into()).unwrap();
-        for code in [Errno::IO, Errno::NOSPC] {
-            let error = fsync_if_unsupported(&file, code.into()).unwrap_err();
-            assert_eq!(Errno::from_io_error(&error), Some(code));
-        }
-    }
 }

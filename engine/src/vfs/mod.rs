@@ -47,7 +47,7 @@ use crate::{Error, Result};
 pub use fault::{Call, CallFault, Calls, FaultAt, FaultDisk};
 pub use memory::{Crash, MemoryDisk, Names, Syncs, Unsynced};
 #[cfg(feature = "live")]
-pub use os::OsDisk;
+pub use os::{OsDisk, sync_all, sync_data};
 pub use scratch::ScratchDisk;
 
 /// A folder of files, and of folders that are reached as a [`Vfs`] of their own. Names are flat: not empty,

@@ -6,7 +6,7 @@
 //! | [`File::read_at`] | `pread`, until the buffer is full or the file ends |
 //! | [`File::sync`] | `fdatasync`: the length is synced where it changed, the times never |
 //! | [`Vfs::sync_dir`] | `fsync` of the folder |
-//! | both, on Apple's systems | `fcntl` with `F_FULLFSYNC`, by the standard library: `fsync` leaves the bytes in the drive's cache there |
+//! | both, on Apple's systems | `fcntl` with `F_FULLFSYNC`, by the standard library: `fsync` leaves the bytes in the drive's cache there. Plain `fsync` is used only if the file system doesn't support `F_FULLFSYNC`, as on SMB shares. |
 //! | [`File::advise`] | on Linux `posix_fadvise` |
 //! | [`Vfs::link`] | `link` |
 //! | [`Vfs::lock`] | `flock` of the file `LOCK`, which the system releases when the process dies |
@@ -18,6 +18,7 @@
 mod advice;
 mod file;
 mod positioned;
+mod sync;
 #[cfg(test)]
 mod tests;
 
@@ -31,6 +32,7 @@ use crate::vfs::{File, Lock, Vfs};
 use crate::{Error, Result};
 
 use file::OsFile;
+pub use sync::{sync_all, sync_data};
 
 /// What the lock's file may say of its holder, bytes.
 const HOLDER_BYTES_MAX: u64 = 64;
@@ -321,7 +323,7 @@ fn make_folder(path: &Path) -> Result<()> {
 )]
 fn sync_folder(path: &Path) -> Result<()> {
     fs::File::open(path)
-        .and_then(|folder| folder.sync_all())
+        .and_then(|folder| sync_all(&folder))
         .map_err(|error| report(&error, "sync the folder", path))
 }
 

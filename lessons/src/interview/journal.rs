@@ -102,7 +102,7 @@ impl Journal {
             .append(true)
             .open(self.path(ENTRIES))?;
         file.write_all(line.as_bytes())?;
-        file.sync_data()
+        kvorum::vfs::sync_data(&file)
     }
 
     /// Writes a file in the folder, over one of that name.

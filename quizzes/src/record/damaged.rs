@@ -123,7 +123,7 @@ fn keep(from: &Path, to: &Path) -> io::Result<()> {
     match fs::hard_link(from, to) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => {
             fs::copy(from, to)?;
-            fs::OpenOptions::new().read(true).open(to)?.sync_all()
+            kvorum::vfs::sync_all(&fs::OpenOptions::new().read(true).open(to)?)
         }
         other => other,
     }

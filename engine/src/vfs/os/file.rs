@@ -119,7 +119,7 @@ impl File for OsFile {
     }
 
     fn sync(&self) -> Result<()> {
-        let synced = self.opened.file.sync_data();
+        let synced = super::sync_data(&self.opened.file);
         synced.map_err(|error| self.opened.failed(&error, "sync"))
     }
 
