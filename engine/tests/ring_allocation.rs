@@ -123,6 +123,16 @@ fn no_share_is_off_by_a_tenth_while_a_cluster_grows() {
 }
 
 #[test]
+fn a_ring_too_large_for_the_full_search_is_still_even() {
+    for zones in [1, 3] {
+        let growth = Growth::new(zones, Weights::Alike, 1);
+        let members = (1..=120).map(|node| growth.member(node)).collect();
+        let ring = Ring::allocated(members, 64, COPIES, 1).unwrap();
+        assert!(copies_off(&ring) < 0.03 && primaries_off(&ring) < 0.07);
+    }
+}
+
+#[test]
 fn random_tokens_would_be_further_off() {
     let growth = Growth::new(1, Weights::Alike, 1);
     let members = (1..=30).map(|node| growth.member(node)).collect();

@@ -80,6 +80,9 @@ impl Ring {
     /// figures that hold for it stand in [`with`](Self::with). `copies` is the number of copies of each key
     /// whose shares are to be even.
     ///
+    /// Up to 2,048 tokens, the search compares every segment for each new token. In a larger ring it compares a
+    /// fixed number of segments, so the time per token stops growing. Both searches are deterministic.
+    ///
     /// # Errors
     /// As [`Ring::new`], and for 0 copies, or more than [`ALLOCATION_TOKENS_MAX`] tokens.
     pub fn allocated(

@@ -57,7 +57,7 @@ impl SegmentTable {
             count,
             &ZoneRule::of(members),
             listed,
-            |segment, list, _, _| {
+            |segment, list| {
                 lists[segment * listed..][..listed].copy_from_slice(&list[..listed]);
             },
         );

@@ -82,9 +82,7 @@ impl ZoneRule {
     }
 }
 
-/// Calls `segment` for each token of a ring, the last first, with the token's number, the members of its
-/// list, the token at which the walk meets each member first, and the one at which it ends; both counted on
-/// past the last token. A walk that finds too few comes back to where it began.
+/// Calls `segment` for each token of a ring, the last first, with the token's number and the members of its list.
 ///
 /// `owners` are the tokens' members in ring order, `members` how many there are.
 pub(super) fn sweep(
@@ -92,29 +90,23 @@ pub(super) fn sweep(
     members: usize,
     rule: &ZoneRule,
     wanted: usize,
-    mut segment: impl FnMut(usize, &[MemberIndex], &[usize], usize),
+    mut segment: impl FnMut(usize, &[MemberIndex]),
 ) {
     let mut order: Vec<MemberIndex> = Vec::with_capacity(members);
-    let mut next = vec![usize::MAX; members];
     // Once around without a list, so that the last token's walk knows what follows it.
-    for (token, owner) in owners.iter().enumerate().rev() {
+    for owner in owners.iter().rev() {
         to_front(&mut order, *owner);
-        next[usize::from(*owner)] = token + owners.len();
     }
     let mut list = Indices::new();
     for (token, owner) in owners.iter().enumerate().rev() {
         to_front(&mut order, *owner);
-        next[usize::from(*owner)] = token;
-        let looked_at = rule.take(order.iter().copied(), wanted, &mut list);
-        let end = match looked_at {
-            Some(count) => next[usize::from(order[count - 1])],
-            None => token + owners.len(),
-        };
-        segment(token, &list, &next, end);
+        rule.take(order.iter().copied(), wanted, &mut list);
+        segment(token, &list);
     }
 }
 
-fn to_front(order: &mut Vec<MemberIndex>, member: MemberIndex) {
+/// Makes `member` the first that a walk meets.
+pub(super) fn to_front(order: &mut Vec<MemberIndex>, member: MemberIndex) {
     match order.iter().position(|other| *other == member) {
         Some(place) => order[..=place].rotate_right(1),
         None => order.insert(0, member),

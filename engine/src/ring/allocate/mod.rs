@@ -11,6 +11,9 @@
 //! copies, its part of the first owners, and how even the segments stay, which later joins need. Then all tokens
 //! of the joiner are taken up and put down again, one by one, [`PASSES`] times.
 //!
+//! Comparing every segment for every token takes quadratic time. So once a join takes the ring past
+//! [`FULL_SEARCH_TOKENS_MAX`] tokens, the search compares only [`SAMPLED_SEGMENTS`] segments for each token.
+//!
 //! The idea is that of Cassandra's `ReplicationAwareTokenAllocator` (CASSANDRA-7032), which tries the middle of
 //! each segment; the search is Kvorum's own. It is the same on every machine: whole numbers, and of binary64 only
 //! sums, products, quotients and comparisons, which IEEE 754 rounds the same everywhere.
@@ -22,12 +25,19 @@ use super::Token;
 use super::members::MemberList;
 use super::sweep::MemberIndex;
 use crate::NodeId;
-use layout::{Cut, RingLayout};
+use layout::RingLayout;
 
 pub(super) use fair::fair_copies;
 
 /// How often the joiner's tokens are placed anew after the first time.
 const PASSES: usize = 2;
+
+/// The largest ring, in tokens, in which every segment is compared. It covers 128 nodes with the default 16 tokens each.
+/// Changing this limit or the next changes the tokens that a seed produces.
+const FULL_SEARCH_TOKENS_MAX: usize = 2048;
+
+/// How many segments are compared for each token in a larger ring.
+const SAMPLED_SEGMENTS: u32 = 256;
 
 /// A token in the middle of the unit that the search looks at.
 fn token(position: u32) -> Token {
@@ -52,28 +62,26 @@ pub(super) fn choose(
     let cuts = tokens
         .iter()
         .map(|(token, node)| ((token.0 >> 32) as u32, number(*node)));
-    let mut layout = RingLayout::new(members, cuts.collect(), copies);
+    let mut layout = RingLayout::new(members, cuts, copies, joiner);
+    let is_sampled = tokens.len() + count as usize > FULL_SEARCH_TOKENS_MAX;
+    let place = |layout: &mut RingLayout, part: f64, previous: Option<usize>| {
+        let best = match is_sampled {
+            true => layout.best_sampled(part, SAMPLED_SEGMENTS, previous),
+            false => layout.best(part),
+        };
+        layout.insert(best);
+    };
     for index in 1..=count {
-        let part = f64::from(index) / f64::from(count);
-        layout.insert(layout.best(joiner, part), joiner);
+        place(&mut layout, f64::from(index) / f64::from(count), None);
     }
     for _ in 0..PASSES {
-        for cut in own(&layout, joiner) {
-            layout.remove(cut);
-            layout.insert(layout.best(joiner, 1.0), joiner);
+        for position in layout.own() {
+            // The token's previous segment is always a candidate, so an unlucky sample can't make the ring worse.
+            let previous = layout.remove(position);
+            place(&mut layout, 1.0, Some(previous));
         }
     }
-    own(&layout, joiner)
-        .into_iter()
-        .map(|(position, _)| token(position))
-        .collect()
-}
-
-fn own(layout: &RingLayout, joiner: MemberIndex) -> Vec<Cut> {
-    let cuts = layout.cuts().iter();
-    cuts.filter(|(_, member)| *member == joiner)
-        .copied()
-        .collect()
+    layout.own().into_iter().map(token).collect()
 }
 
 /// The tokens of a ring's first node: as even as a ruler's marks, each shifted by up to half of what is between
