@@ -19,6 +19,8 @@ use crate::terminal::{COMMAND, Terminal};
 
 /// The name that texts give it.
 const WRITTEN: &str = "kvorum";
+/// A launcher that can't set the first argument, such as the JAR on Windows, passes the name in this variable.
+const NAME_VARIABLE: &str = "KVORUM_COMMAND_NAME";
 /// Columns of a command in a list, at least.
 const COMMAND_COLUMNS: usize = 26;
 /// Columns that what a command does is laid out for, at least: a longer command has a line of its own.
@@ -33,6 +35,8 @@ static COMMANDS: LazyLock<Vec<String>> = LazyLock::new(|| {
 
 /// The command is started by this text; where a shell finds `kvorum`, by that.
 pub(crate) fn begin(started_by: &OsStr) {
+    let given = std::env::var_os(NAME_VARIABLE).filter(|name| !name.is_empty());
+    let started_by = given.as_deref().unwrap_or(started_by);
     let text = started_by.to_string_lossy();
     let name = match on_path(WRITTEN) {
         Some(_) => WRITTEN.to_owned(),

@@ -24,6 +24,18 @@ fn from_jar(place: &Place, args: &[&str]) -> Ran {
 }
 
 #[test]
+fn a_launcher_can_pass_the_display_name_in_the_environment() {
+    let place = Place::new();
+    let mut command = place.command(&["hunt"]);
+    command
+        .env("PATH", place.folder())
+        .env("KVORUM_COMMAND_NAME", JAR);
+    Ran::of(command.output().unwrap())
+        .ends_with(0)
+        .says(&format!("{JAR} hunt start 1"));
+}
+
+#[test]
 fn its_messages_name_commands_that_can_be_typed() {
     let place = Place::new();
     let cases: [(&[&str], i32, &str); 10] = [

@@ -21,10 +21,10 @@ public final class Main {
     /** How long the command may take to exit by itself after Ctrl-C, and again after it is asked to stop. */
     private static final long EXIT_WAIT_SECONDS = 3;
 
-    /** Its file in the JAR. */
-    static final String PROGRAM = NativeLoader.PLATFORM.startsWith("windows") ? "kvorum.exe" : "kvorum";
+    private static final boolean IS_WINDOWS = NativeLoader.PLATFORM.startsWith("windows");
 
-    private static final Path BASH = Path.of("/bin/bash");
+    /** Its file in the JAR. */
+    static final String PROGRAM = IS_WINDOWS ? "kvorum.exe" : "kvorum";
 
     private Main() {}
 
@@ -64,13 +64,11 @@ public final class Main {
      */
     static int runBeside(Path program, Path java, String... arguments) {
         List<String> line = new ArrayList<>();
-        if (Files.isExecutable(program) && Files.isExecutable(BASH)) {
-            // The command's messages refer to it by its first argument, which ProcessBuilder can't set.
-            line.addAll(List.of(BASH.toString(), "-c", "exec -a \"$0\" \"$@\"", startedBy(java)));
-        }
         line.add(program.toString());
         line.addAll(List.of(arguments));
         ProcessBuilder command = new ProcessBuilder(line).inheritIO();
+        // The command's messages would otherwise name its temporary file.
+        command.environment().put("KVORUM_COMMAND_NAME", startedBy(java));
         command.environment().put("KVORUM_JAVA", java.toString());
         command.environment().put("KVORUM_JAR", jar());
         try {
@@ -123,12 +121,16 @@ public final class Main {
             return "kvorum";
         }
         boolean isOnPath = Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, "java")));
-        return (isOnPath ? "java" : quoted(java.toString())) + " -jar " + quoted(jar);
+                .anyMatch(folder -> new File(folder, IS_WINDOWS ? "java.exe" : "java").canExecute());
+        return (isOnPath ? "java" : quoted(java.toString(), IS_WINDOWS)) + " -jar " + quoted(jar, IS_WINDOWS);
     }
 
     /** A word as a shell takes it. */
-    private static String quoted(String word) {
+    static String quoted(String word, boolean isWindows) {
+        if (isWindows) {
+            // cmd.exe has no single quotes, and a Windows path can't contain a double quote.
+            return word.matches("[\\w/\\\\.:+-]+") ? word : '"' + word + '"';
+        }
         return word.matches("[\\w/._+,:@%-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 }

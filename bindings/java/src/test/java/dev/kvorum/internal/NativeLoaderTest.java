@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -120,5 +121,20 @@ class NativeLoaderTest {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         assertEquals(0, Main.runBeside(java, java, "--version"));
         assertEquals(3, Main.runBeside(Path.of("/nowhere/kvorum"), java));
+    }
+
+    @Test
+    void theCommandGetsItsDisplayNameFromTheEnvironment() {
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        Path shell = Path.of("/bin/sh");
+        assumeTrue(Files.isExecutable(shell));
+        assertEquals(0, Main.runBeside(shell, java, "-c", "test -n \"$KVORUM_COMMAND_NAME\""));
+    }
+
+    @Test
+    void pathsAreQuotedForThePlatformsShell() {
+        assertEquals("C:\\tools\\kvorum.jar", Main.quoted("C:\\tools\\kvorum.jar", true));
+        assertEquals("\"C:\\my tools\\kvorum.jar\"", Main.quoted("C:\\my tools\\kvorum.jar", true));
+        assertEquals("'/my tools/kvorum.jar'", Main.quoted("/my tools/kvorum.jar", false));
     }
 }
