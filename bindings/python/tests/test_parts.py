@@ -357,6 +357,48 @@ def test_an_exception_ends_the_request_keeps_its_traceback_and_the_cluster_goes_
         assert cluster.get("cart").value == b"milk"
 
 
+class RejectsOneKey:
+    """Places every key on the last members, but raises for the key "bad" while there are at least ``members_min``."""
+
+    def __init__(self, members_min: int) -> None:
+        self.members_min = members_min
+
+    def owners(self, key: bytes, copies: int, members: list[Member]) -> list[str]:
+        if key == b"bad" and len(members) >= self.members_min:
+            raise ValueError("no place for it")
+        return [member.node for member in members][-copies:]
+
+
+def test_a_placement_that_raises_for_one_key_fails_only_the_requests_for_that_key() -> None:
+    with kvorum.Cluster(nodes=5, seed=7, placement=RejectsOneKey(1)) as cluster:
+        for _ in range(2):
+            in_flight = cluster.start.put("good", "1")
+            with pytest.raises(kvorum.PartFailed, match="no place for it"):
+                cluster.start.put("bad", "1")
+            in_flight.result()
+            with pytest.raises(kvorum.PartFailed, match="no place for it"):
+                cluster.owners("bad")
+            cluster.run_for(5)
+            assert cluster.get("good").values
+        assert not any(cluster.peek(f"n{number}", "bad") for number in range(1, 6))
+
+
+def test_background_work_reports_a_placement_failure_for_a_stored_key_once() -> None:
+    with kvorum.Cluster(nodes=5, seed=7, placement=RejectsOneKey(6)) as cluster:
+        cluster.put("bad", "1")
+        failures = 0
+        cluster.script("start move: join n6")
+        for _ in range(30):
+            try:
+                cluster.run_for(1)
+            except kvorum.PartFailed:
+                failures += 1
+        assert failures == 1
+        cluster.put("good", "1")
+        with pytest.raises(kvorum.PartFailed, match="no place for it"):
+            cluster.get("bad")
+
+
 @pytest.mark.parametrize(
     "answer", [None, 7, "n1", ["n1"], ["n1", "n1", "n2"], ["n1", "n2", "n9"], [1, 2, 3], {"n1", "n2", "n3"}]
 )

@@ -151,7 +151,33 @@ def test_a_cluster_gives_a_script_that_does_the_same_again() -> None:
         [line for line in str(trace).splitlines() if " note " not in line] for trace in (report.trace, cluster.trace)
     )
     assert again == before
+    assert report.trace.hash == cluster.trace.hash
     assert at > 0
+
+
+def test_a_replay_keeps_the_hash_with_notes_odd_durations_and_partial_scans() -> None:
+    with kvorum.Cluster(nodes=5, seed=7, delay_max=1 / 70) as cluster:
+        cluster.table("sessions", ttl=100 / 3)
+        cluster.note("a note that the script leaves out")
+        for key in ("a.", "b..c", "d"):
+            cluster.put(key, "1", ttl=70 / 3, timeout=1 / 3)
+        cluster.put("a", "1", table="sessions")
+        cluster.pause("n5", 1 / 7)
+        cluster.run_for(1 / 3)
+        assert len(cluster.scan(limit=1)) == 1
+        assert len(cluster.scan("b..c", limit=1)) == 1
+        cluster.get("d")
+    assert kvorum.run_script(cluster.to_script()).trace.hash == cluster.trace.hash
+
+
+def test_a_replay_waits_for_a_request_that_a_scheduled_fault_interrupted() -> None:
+    with kvorum.Cluster(nodes=5, seed=7) as cluster:
+        cluster.script("at 1ms kill n5")
+        cluster.kill("n5")
+        with pytest.raises(kvorum.InvalidArgument, match="n5"):
+            cluster.put("a", "1")
+        cluster.get("a")
+    assert kvorum.run_script(cluster.to_script()).trace.hash == cluster.trace.hash
 
 
 def test_a_failed_check_tells_what_shows_it_and_the_trace_outlives_the_cluster() -> None:

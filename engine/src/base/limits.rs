@@ -27,7 +27,7 @@ pub const NODES_MAX: u32 = 128;
 pub const TOKENS_PER_NODE_MAX: u32 = 1 << 10;
 /// Tokens of a whole ring: 16 MiB of them.
 pub const RING_TOKENS_MAX: u64 = 1 << 20;
-/// Tokens of a ring for which more are allocated: a search looks at each of them for each token of a joiner.
+/// Tokens of a ring whose tokens are allocated. Each join surveys all of them.
 pub const ALLOCATION_TOKENS_MAX: u64 = 1 << 13;
 /// Partitions of a ring that is cut into equal ones.
 pub const PARTITIONS_MAX: u32 = 1 << 14;
@@ -104,8 +104,18 @@ pub const TOPOLOGY_EPOCH_MAX: u64 = 1 << 56;
 pub const BALLOT_ROUND_MAX: u64 = 1 << 56;
 /// Messages of epochs to come that a node keeps until it has adopted their document; later ones are lost.
 pub const PARKED_MESSAGES_MAX: usize = 1 << 10;
-/// Registers that a node begins to forget at one look, and how many a look goes through.
+/// The number of registers that a node purges concurrently while it keeps up with its clients.
 pub const COLLECTED_AT_ONCE: usize = 16;
+/// The number of registers that a node purges concurrently when it has fallen behind.
+pub const COLLECTED_AT_ONCE_MAX: usize = 1 << 9;
+/// The maximum number of purged registers that wait to be erased. Further ones are erased without a delay.
+pub const ERASES_DELAYED_MAX: usize = 1 << 12;
+/// The number of registers whose stale replicas a node updates concurrently.
+pub const CATCH_UPS_AT_ONCE: usize = 1 << 6;
+/// The maximum number of registers that wait to have their stale replicas updated.
+pub const CATCH_UP_QUEUE_MAX: usize = 1 << 14;
+/// The pause after a page of keys that had nothing to purge, in milliseconds.
+pub const PURGE_PAGE_PAUSE_MS: u64 = 10;
 /// Registers that one look for deleted ones goes through.
 pub const REGISTERS_LOOKED_AT: usize = 1 << 10;
 /// Conditions of one change of a register.
@@ -133,7 +143,7 @@ pub const SCAN_KEYS_MAX: usize = 1 << 10;
 /// Bytes of one page of a range scan, and of the cells that one node sends for it; what is larger goes alone.
 pub const SCAN_BYTES_MAX: usize = 1 << 22;
 /// Tombstones of one round of purging.
-pub const PURGE_KEYS_MAX: usize = 1 << 8;
+pub const PURGE_KEYS_MAX: usize = 1 << 13;
 /// Keys that one look for tombstones goes through.
 pub const PURGE_KEYS_LOOKED_AT: usize = 1 << 12;
 /// The last repair epoch: what claims to be later is not believed.

@@ -61,6 +61,18 @@ pub fn clock(at: Mono) -> String {
     }
 }
 
+/// A duration in microseconds that a script parses back exactly: `250us`, `333333.333us`.
+pub(crate) struct ExactMicros(pub(crate) Duration);
+
+impl fmt::Display for ExactMicros {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.0.subsec_nanos() % 1_000 {
+            0 => write!(f, "{}us", self.0.as_micros()),
+            ns => write!(f, "{}.{ns:03}us", self.0.as_micros()),
+        }
+    }
+}
+
 /// A duration as people write it: `250us`, `1.5ms`, `2s`, `3m`.
 #[derive(Clone, Copy, Debug)]
 pub struct Pretty(pub Duration);

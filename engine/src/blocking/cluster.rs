@@ -12,7 +12,7 @@ use super::sessions::Sessions;
 use super::tickets::Tickets;
 use crate::base::limits::RUN_SECONDS_MAX;
 use crate::base::stop::Stop;
-use crate::base::time::Mono;
+use crate::base::time::{ExactMicros, Mono};
 use crate::check::History;
 use crate::node::{AdminCommand, TableId, Tables};
 use crate::ring::Placement;
@@ -57,6 +57,8 @@ pub struct Cluster {
     pub(super) lost: BTreeMap<NodeId, Mono>,
     /// The nodes whose disk lied, or lost a bit.
     pub(super) spoiled: BTreeSet<NodeId>,
+    /// The tables that a client has scanned. The history doesn't record scans.
+    pub(super) scanned: BTreeSet<TableId>,
     pub(super) tickets: Tickets,
     pub(super) journal: Journal,
     pub(super) planned: PlannedActs,
@@ -176,6 +178,7 @@ impl Cluster {
             sessions: Sessions::default(),
             lost: BTreeMap::new(),
             spoiled: BTreeSet::new(),
+            scanned: BTreeSet::new(),
             tickets: Tickets::default(),
             journal: Journal::default(),
             planned: PlannedActs::default(),
@@ -382,9 +385,9 @@ impl Cluster {
         self.trace().hash()
     }
 
-    /// Puts a remark into the trace, for the reader of its picture.
+    /// Puts a remark into the trace, for the reader of its picture. It doesn't change the trace hash.
     pub fn note(&mut self, text: &str) {
-        self.world.note(text);
+        self.world.annotate(text);
     }
 
     pub(crate) fn world_mut(&mut self) -> &mut World {
@@ -407,7 +410,7 @@ fn of_one(verb: &str, node: Option<NodeId>) -> String {
 fn table_text(name: &str, conflict: Conflict, replication: usize, ttl: Option<Duration>) -> String {
     let named = Conflict::NAMED.iter().find(|(_, known)| *known == conflict);
     let conflict = named.map_or("", |(name, _)| name);
-    let ttl = ttl.map_or_else(String::new, |ttl| format!(" ttl={}us", ttl.as_micros()));
+    let ttl = ttl.map_or_else(String::new, |ttl| format!(" ttl={}", ExactMicros(ttl)));
     format!("table {name} conflict={conflict} replication={replication}{ttl}")
 }
 

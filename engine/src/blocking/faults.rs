@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use super::cluster::Cluster;
-use crate::base::time::{Mono, clock};
+use crate::base::time::{ExactMicros, Mono, clock};
 use crate::sim::{ClockFault, DiskFault, FaultCounts, LinkConfig, NetworkConfig};
 use crate::{Error, NodeId, Result};
 
@@ -35,7 +35,7 @@ impl Cluster {
     /// [`InvalidArgument`](crate::Error::InvalidArgument) when there is no such node, or it is down.
     pub fn pause(&mut self, node: NodeId, span: Duration) -> Result<()> {
         self.journal
-            .note_line(|| format!("pause {node} {}us", span.as_micros()));
+            .note_line(|| format!("pause {node} {}", ExactMicros(span)));
         self.world.pause(node, span)
     }
 

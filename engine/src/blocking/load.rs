@@ -162,7 +162,7 @@ impl LoadPlan {
             super::planned::run_until(cluster, at.max(cluster.now()))?;
             match client.start(cluster, self).0 {
                 Ok(ticket) => tickets.push_back(ticket),
-                Err(Error::Closed) => return Err(Error::Closed),
+                Err(error @ (Error::Closed | Error::PartFailed { .. })) => return Err(error),
                 Err(_) => refused += 1,
             }
             // What has ended is not kept until the last was sent: there may be more than can be waited for.

@@ -79,10 +79,17 @@ impl Cluster {
     /// The nodes that hold a key, the preferred one first.
     #[must_use]
     pub fn owners(&self, key: &[u8]) -> Vec<NodeId> {
-        let copies = self
-            .world
-            .shape()
-            .copies(&crate::node::full_key(0, key), self.config.replication);
+        self.owners_of_full(&full_key(0, key))
+    }
+
+    /// The owners of a key that includes its table. A custom placement that failed for the key is called again.
+    pub(super) fn owners_of_full(&self, full: &[u8]) -> Vec<NodeId> {
+        let key = crate::node::client_key(full);
+        if let Some(parts) = self.world.own_parts() {
+            parts.retry_placement(key);
+        }
+        let replication = self.tables.of(full).replication;
+        let copies = self.world.shape().copies(full, replication);
         self.placement.owners(key, copies)
     }
 
@@ -142,10 +149,7 @@ impl Cluster {
     /// # Errors
     /// As [`Cluster::holds_registers`].
     pub fn owners_in(&self, key: &[u8], table: Option<&str>) -> Result<Vec<NodeId>> {
-        let full = full_key(self.table(table)?, key);
-        let replication = self.tables.of(&full).replication;
-        let copies = self.world.shape().copies(&full, replication);
-        Ok(self.placement.owners(key, copies))
+        Ok(self.owners_of_full(&full_key(self.table(table)?, key)))
     }
 
     /// What each owner of a register has promised and accepted, as it stands on its disk.

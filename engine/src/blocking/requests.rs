@@ -304,11 +304,8 @@ impl Cluster {
         };
         let to = to.map(|to| full_key(table, to));
         let kind = RequestKind::Scan { to, limit };
-        // A script reads all pages by one line.
-        let first = cursor
-            .is_none()
-            .then(|| self.journal.noted(&kind, || options.for_write()));
-        let noted = first.flatten();
+        // Each page is its own entry, because the caller may stop early or do something else between pages.
+        let noted = self.journal.noted(&kind, || options.for_write());
         let key = from.clone();
         let ticket = self.start_full(from, kind, terms, None, None)?;
         self.journal.note_asked(ticket, client_key(&key), noted);

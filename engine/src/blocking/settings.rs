@@ -10,7 +10,7 @@ use crate::base::limits::{
     MEMTABLE_BYTES_MAX, MEMTABLE_BYTES_MIN, NODES_MAX, RUN_SECONDS_MAX, TTL_MS_MAX,
 };
 use crate::base::mutant::Mutant;
-use crate::base::time::nanos;
+use crate::base::time::{ExactMicros, nanos};
 use crate::membership::Health;
 use crate::node::{Hedge, Hints, Level, Purge, Quorum, ReadRepair, Reads};
 use crate::sim::DetectorKind;
@@ -334,6 +334,6 @@ fn span_text(span: Duration, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     match UNITS.iter().find(|(unit, _)| ns.is_multiple_of(*unit)) {
         _ if ns == 0 => f.write_str("0"),
         Some((unit, name)) => write!(f, "{}{name}", ns / unit),
-        None => write!(f, "{}us", ns / 1_000),
+        None => write!(f, "{}", ExactMicros(span)),
     }
 }

@@ -69,6 +69,11 @@ impl Cluster {
             return Err(Error::Overloaded { detail });
         }
         let via = self.via(terms.via)?;
+        if self.world.own_parts().is_some() && !matches!(kind, RequestKind::Scan { .. }) {
+            // Reject a key that a custom placement can't place. In flight, it would fail whichever call is waiting.
+            self.owners_of_full(&key);
+            self.world.running()?;
+        }
         let session = terms
             .session
             .map(|name| self.sessions.number(name))
@@ -79,6 +84,9 @@ impl Cluster {
         let floor = floor.unwrap_or_default();
         let kind = after_session(kind, session.is_some(), &floor);
         let asked = asked(&kind);
+        if matches!(kind, RequestKind::Scan { .. }) {
+            self.scanned.extend(key.first());
+        }
         let expires = kind.writes() && (ttl.is_some() || self.tables.of(&key).ttl.is_some());
         // What of it the context has seen, the history does not hold.
         let by_context = matches!(kind, RequestKind::Remove { .. });
@@ -190,6 +198,8 @@ impl Cluster {
             if let Err(error) = &stepped
                 && *error != Error::Closed
             {
+                // A replay must wait here too, because time has passed.
+                self.journal.note_told(ticket, &Context::default());
                 self.give_up(ticket);
             }
             assert!(stepped?, "an open request always has its deadline to come");
@@ -216,6 +226,11 @@ impl Cluster {
             };
             if let Some(place) = open.place {
                 self.history.close(place, ended.at, &ended.result);
+                if let Err(Error::Ambiguous { detail }) = &ended.result
+                    && detail.ends_with(crate::sim::COORDINATOR_CRASHED)
+                {
+                    self.history.mark_lost_coordinator(place);
+                }
             }
             if let (Some(session), Ok(answer)) = (open.session, &ended.result) {
                 self.sessions.saw(session, &open.key, &answer.context);

@@ -63,6 +63,11 @@ impl Caller {
         }
     }
 
+    /// Whether the run is being stopped, in which case the object isn't called.
+    pub(super) fn is_stopped(&self) -> bool {
+        self.stop.is_stopped()
+    }
+
     /// The same of a method that tells nothing.
     pub(super) fn tell(&self, method: &'static str, arguments: &[PartValue]) {
         self.ask(method, arguments, "nothing", |_| Some(()));

@@ -105,6 +105,7 @@ pub const PARTS: &[PartKind] = &[
 pub struct ObjectParts {
     objects: BTreeMap<&'static str, Arc<dyn PartObject>>,
     stop: Stop,
+    unplaced: placement::UnplacedKeys,
 }
 
 impl ObjectParts {
@@ -114,6 +115,7 @@ impl ObjectParts {
         Self {
             objects: BTreeMap::new(),
             stop,
+            unplaced: placement::UnplacedKeys::default(),
         }
     }
 
@@ -157,7 +159,11 @@ impl ObjectParts {
 
 impl OwnParts for ObjectParts {
     fn placement(&self, _node: NodeId, members: &[Member]) -> Option<Arc<dyn Placement>> {
-        placement::place(&self.get("placement")?, members)
+        placement::place(&self.get("placement")?, &self.unplaced, members)
+    }
+
+    fn retry_placement(&self, key: &[u8]) {
+        self.unplaced.forget(key);
     }
 
     fn clock(&self, _node: NodeId, seen: Stamp) -> Option<Box<dyn StampClock>> {

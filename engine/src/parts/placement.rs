@@ -1,7 +1,7 @@
 //! Which nodes own a key, as an object says.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use super::call::Caller;
 use super::value::PartValue;
@@ -12,18 +12,61 @@ use crate::{NodeId, Result};
 /// The lists that were given, by key and length. An answer depends on its arguments alone, so each is asked for once.
 type Known = Mutex<BTreeMap<(Box<[u8]>, usize), Vec<NodeId>>>;
 
+/// For each key, the replication factors and member lists for which the object failed.
+type FailedCalls = BTreeMap<Box<[u8]>, Vec<(usize, Vec<Member>)>>;
+
+/// The failures that were already reported, shared by all nodes.
+///
+/// Background work asks about a stored key again and again. Reporting each failure would interrupt requests for other
+/// keys, so the built-in placement answers instead until a client next uses the key.
+#[derive(Clone, Debug, Default)]
+pub(super) struct UnplacedKeys(Arc<Mutex<FailedCalls>>);
+
+impl UnplacedKeys {
+    fn lock(&self) -> MutexGuard<'_, FailedCalls> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn contains(&self, key: &[u8], copies: usize, members: &[Member]) -> bool {
+        let is_same = |call: &(usize, Vec<Member>)| call.0 == copies && call.1 == members;
+        self.lock()
+            .get(key)
+            .is_some_and(|calls| calls.iter().any(is_same))
+    }
+
+    fn insert(&self, key: &[u8], copies: usize, members: &[Member]) {
+        let mut failed = self.lock();
+        if failed.len() >= OWNER_LISTS_MAX {
+            failed.clear();
+        }
+        failed
+            .entry(key.into())
+            .or_default()
+            .push((copies, members.to_vec()));
+    }
+
+    pub(super) fn forget(&self, key: &[u8]) {
+        self.lock().remove(key);
+    }
+}
+
 #[derive(Debug)]
 struct OwnPlacement {
     caller: Caller,
+    unplaced: UnplacedKeys,
     /// The members, and a list that makes sense where the object gave none.
     members: Rendezvous,
     known: Known,
 }
 
 /// The placement of `members`; none where they make none.
-pub(super) fn place(caller: &Caller, members: &[Member]) -> Option<Arc<dyn Placement>> {
+pub(super) fn place(
+    caller: &Caller,
+    unplaced: &UnplacedKeys,
+    members: &[Member],
+) -> Option<Arc<dyn Placement>> {
     let members = Rendezvous::new(members.to_vec()).ok()?;
-    Some(Arc::new(OwnPlacement::of(caller.clone(), members)))
+    Some(Arc::new(OwnPlacement::of(caller, unplaced, members)))
 }
 
 /// A member, as parts see it.
@@ -34,9 +77,10 @@ fn member(member: &Member) -> PartValue {
 }
 
 impl OwnPlacement {
-    fn of(caller: Caller, members: Rendezvous) -> Self {
+    fn of(caller: &Caller, unplaced: &UnplacedKeys, members: Rendezvous) -> Self {
         Self {
-            caller,
+            caller: caller.clone(),
+            unplaced: unplaced.clone(),
             members,
             known: Known::default(),
         }
@@ -78,8 +122,12 @@ impl Placement for OwnPlacement {
         if let Some(list) = known().get(&asked) {
             return list.clone();
         }
+        if self.caller.is_stopped() || self.unplaced.contains(key, copies, self.members()) {
+            return self.members.owners(key, copies);
+        }
         // The object is asked with nothing locked: it may take long.
         let Some(list) = self.ask(key, copies) else {
+            self.unplaced.insert(key, copies, self.members());
             return self.members.owners(key, copies);
         };
         let mut known = known();
@@ -94,7 +142,8 @@ impl Placement for OwnPlacement {
         let mut members = self.members().to_vec();
         members.push(member);
         Ok(Box::new(Self::of(
-            self.caller.clone(),
+            &self.caller,
+            &self.unplaced,
             Rendezvous::new(members)?,
         )))
     }
@@ -103,6 +152,6 @@ impl Placement for OwnPlacement {
         // Says so where it cannot leave.
         let rest = self.members.without(node)?;
         let members = Rendezvous::new(rest.members().to_vec())?;
-        Ok(Box::new(Self::of(self.caller.clone(), members)))
+        Ok(Box::new(Self::of(&self.caller, &self.unplaced, members)))
     }
 }

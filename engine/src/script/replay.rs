@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 
 use super::syntax::written;
+use crate::base::time::ExactMicros;
 use crate::blocking::{ClusterConfig, Context, Journal, JournalDeed, PutOptions, SETTINGS, Ticket};
 use crate::crdt::Change;
 use crate::node::{Condition, Edit, Level, RequestKind};
@@ -28,7 +29,7 @@ pub fn replay(config: &ClusterConfig, journal: &Journal) -> String {
                 names.started.insert(*ticket);
                 lines.push(format!("start {}: {line}", ticket.name()));
             }
-            JournalDeed::Ran(span) => lines.push(format!("run {}us", span.as_micros())),
+            JournalDeed::Ran(span) => lines.push(format!("run {}", ExactMicros(*span))),
             JournalDeed::Told(ticket, context) => {
                 let waits = names.started.contains(ticket);
                 if waits {
@@ -133,10 +134,12 @@ impl Names {
             RequestKind::Remove { part, .. } => changed(&key, part),
             RequestKind::Scan { to, limit } => {
                 let to = to.as_ref().map_or(&[][..], |to| &to[1..]);
-                format!(
-                    "scan {} limit={limit}",
-                    written(&[start, b"..", to].concat())
-                )
+                // A dot in the first key could be mistaken for the range's separator.
+                let range = match start.contains(&b'.') {
+                    true => format!("{} from={key}", written(&[b"..", to].concat())),
+                    false => written(&[start, b"..", to].concat()),
+                };
+                format!("scan {range} limit={limit} pages=1")
             }
             RequestKind::Cas { conditions, edit } => {
                 let edit = match edit {
@@ -173,7 +176,7 @@ impl Names {
         }
         for (name, span) in [("timeout", options.timeout), ("ttl", options.ttl)] {
             if let Some(span) = span {
-                add(name, format!("{}us", span.as_micros()));
+                add(name, ExactMicros(span).to_string());
             }
         }
         for (name, text) in [("table", &options.table), ("session", &options.session)] {

@@ -265,8 +265,13 @@ impl Session {
         let conflict = cluster.conflict(request.options.table.as_deref())?;
         let read = request.options.for_read();
         match &request.action {
-            Action::Scan { from, to, limit } => {
-                let rows = scan(cluster, from, to.as_deref(), *limit, &read)?;
+            Action::Scan {
+                from,
+                to,
+                limit,
+                pages,
+            } => {
+                let rows = scan(cluster, from, to.as_deref(), *limit, *pages, &read)?;
                 Ok(Printed::values(conflict, |write| listed(&rows, write)))
             }
             Action::GetMany(keys) => {
@@ -396,16 +401,17 @@ fn is_an_answer(code: Code) -> bool {
 /// Keys with their values.
 type Rows = Vec<(Bytes, Vec<Bytes>)>;
 
-/// Reads a whole range, page by page, `limit` keys at a time.
+/// Reads a range in pages of `limit` keys, and stops after `pages` pages.
 fn scan(
     cluster: &mut Cluster,
     from: &[u8],
     to: Option<&[u8]>,
     limit: usize,
+    pages: usize,
     get: &GetOptions,
 ) -> Result<Rows> {
     let (mut rows, mut cursor) = (Vec::new(), None);
-    loop {
+    for _ in 0..pages {
         let page = cluster.scan(from, to, limit, cursor.as_ref(), get)?;
         rows.extend(page.rows);
         if rows.len() > SCRIPT_NAMES_MAX {
@@ -415,9 +421,10 @@ fn scan(
         }
         match page.cursor {
             Some(next) => cursor = Some(next),
-            None => return Ok(rows),
+            None => break,
         }
     }
+    Ok(rows)
 }
 
 /// `a=1, b=2|3`.

@@ -153,7 +153,9 @@ pub const VERBS: &[Verb] = &[
         "scan [FROM..TO] [prefix=P]",
         "reads a range of keys in order from all nodes, page by page",
     )
-    .options(&["prefix", "limit", "read", "timeout", "table", "client"])
+    .options(&[
+        "prefix", "from", "limit", "pages", "read", "timeout", "table", "client",
+    ])
     .links(VIA),
     verb("mget K [K ...]", "reads several keys at once")
         .options(READ)
@@ -290,6 +292,8 @@ pub const VERBS: &[Verb] = &[
         "causal",
         "no-resurrection",
         "applied-once",
+        "stays-absent",
+        "unambiguous",
         "bounded",
         "owners",
         "stat",

@@ -75,6 +75,11 @@ pub struct WorldConfig {
     pub parts: Option<Arc<dyn OwnParts>>,
 }
 
+fn one_line_note(text: &str) -> EventKind {
+    let text = text.replace(char::is_control, "\u{fffd}");
+    EventKind::Note { text }
+}
+
 /// How a request ended.
 #[derive(Clone, Debug)]
 pub struct EndedRequest {
@@ -227,6 +232,11 @@ impl World {
         &self.trace
     }
 
+    /// The custom parts, if there are any.
+    pub(crate) fn own_parts(&self) -> Option<&dyn OwnParts> {
+        self.config.parts.as_deref()
+    }
+
     /// Ends the world, and hands out what happened in it.
     #[must_use]
     pub fn into_trace(self) -> Trace {
@@ -235,8 +245,12 @@ impl World {
 
     /// Puts a remark into the trace, on one line: it cannot pass for an event of its own.
     pub fn note(&mut self, text: &str) {
-        let text = text.replace(char::is_control, "\u{fffd}");
-        self.trace.push(self.now, EventKind::Note { text });
+        self.trace.push(self.now, one_line_note(text));
+    }
+
+    /// Like [`note`](Self::note), for text that only describes the run and so must not change its hash.
+    pub(crate) fn annotate(&mut self, text: &str) {
+        self.trace.push_unhashed(self.now, one_line_note(text));
     }
 
     /// Hands a client's request to a node; a paused one gets it when it goes on. `text` and `render` make its

@@ -26,6 +26,8 @@ pub(in crate::script) enum Action {
         from: Vec<u8>,
         to: Option<Vec<u8>>,
         limit: usize,
+        /// The most pages to read.
+        pages: usize,
     },
     GetMany(Vec<Vec<u8>>),
     PutMany(Vec<(Vec<u8>, Vec<u8>)>),
@@ -159,7 +161,7 @@ fn plain(words: &mut LineWords<'_>, group: usize) -> Parsed<Vec<Vec<u8>>> {
     Ok(all)
 }
 
-/// `scan`, `scan FROM..TO`, `scan prefix=P`; `limit=`.
+/// `scan`, `scan FROM..TO`, `scan prefix=P`; `from=`, `limit=`, `pages=`.
 fn scan(words: &mut LineWords<'_>) -> Parsed<Action> {
     let (mut from, mut to) = (Vec::new(), None);
     if words.goes_on() {
@@ -179,8 +181,21 @@ fn scan(words: &mut LineWords<'_>) -> Parsed<Action> {
         from = prefix.value.bytes.clone();
         to = after_prefix(&from);
     }
+    if let Some(first) = words.assignment("from") {
+        from = first.value.bytes.clone();
+    }
     let limit = words.setting("limit", count)?.unwrap_or(SCAN_KEYS_USUAL);
-    Ok(Action::Scan { from, to, limit })
+    let at_least_one = |text: &str| match count(text)? {
+        0 => Err("a scan reads at least 1 page".to_owned()),
+        pages => Ok(pages),
+    };
+    let pages = words.setting("pages", at_least_one)?.unwrap_or(usize::MAX);
+    Ok(Action::Scan {
+        from,
+        to,
+        limit,
+        pages,
+    })
 }
 
 /// The first key behind all that begin with `prefix`; none when there is none.

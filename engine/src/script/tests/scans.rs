@@ -28,6 +28,18 @@ fn registers_are_scanned_as_others_are() {
 }
 
 #[test]
+fn a_scan_can_start_at_any_key_and_stop_after_some_pages() {
+    goes(
+        "cluster nodes=3 seed=1
+         put a..b 1
+         put c 2
+         put d 3
+         scan limit=1 pages=2          -> a..b=1, c=2
+         scan ..d from=a..c            -> c=2",
+    );
+}
+
+#[test]
 fn a_table_of_registers_beside_others_is_scanned_by_itself() {
     goes(
         "cluster nodes=3 seed=1

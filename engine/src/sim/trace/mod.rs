@@ -158,6 +158,11 @@ impl Trace {
         self.bytes.clear();
         encode::event(at, &what, &mut self.bytes);
         self.hash = hash64_with(self.hash, &self.bytes);
+        self.push_unhashed(at, what);
+    }
+
+    /// Records an event without changing the hash.
+    pub(super) fn push_unhashed(&mut self, at: Mono, what: EventKind) {
         self.count += 1;
         if let Some(film) = &mut self.film {
             film.event(at, &what);
@@ -168,7 +173,8 @@ impl Trace {
     }
 
     /// The chained XXH3 of every event's bytes: 16 hexadecimal digits, equal for equal runs. The hash of an
-    /// event has the hash of all before it as its seed.
+    /// event has the hash of all before it as its seed. Script lines and the user's notes are left out, so the hash
+    /// doesn't depend on whether a script or a program drove the run.
     #[must_use]
     pub fn hash(&self) -> String {
         format!("{:016x}", self.hash)

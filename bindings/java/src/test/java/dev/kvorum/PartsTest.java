@@ -461,6 +461,23 @@ class PartsTest {
     }
 
     @Test
+    void aPlacementThatThrowsForOneKeyFailsNoOtherKey() {
+        Placement part = (key, copies, members) -> {
+            if (key[0] == 'b') {
+                throw new IllegalStateException("no place for it");
+            }
+            return List.of("n1", "n2", "n3");
+        };
+        try (Cluster cluster = Cluster.start(ClusterConfig.defaults().withPlacement(part))) {
+            assertThrows(PartFailedException.class, () -> cluster.put("bad", "1"));
+            cluster.put("good", "1");
+            cluster.runFor(Duration.ofSeconds(5));
+            assertEquals(List.of("1"), cluster.get("good").strings());
+            assertThrows(PartFailedException.class, () -> cluster.get("bad"));
+        }
+    }
+
+    @Test
     void anAnswerThatMakesNoSenseIsToldWithWhatWasWanted() {
         Placement part = (key, copies, members) -> List.of("n1");
         try (Cluster cluster = Cluster.start(ClusterConfig.defaults().withPlacement(part))) {

@@ -120,6 +120,18 @@ class TogetherTest {
     }
 
     @Test
+    void theScriptOfARunReplaysWithTheSameHash() {
+        try (Cluster cluster = Cluster.start()) {
+            cluster.note("a note that the script leaves out");
+            cluster.put("cart", "milk");
+            cluster.runFor(Duration.ofSeconds(1).dividedBy(3));
+            cluster.get("cart");
+            assertEquals(
+                    cluster.trace().hash(), Scenario.run(cluster.toScript()).traceHash());
+        }
+    }
+
+    @Test
     void aFailedCheckTellsWhatShowsIt() {
         ClusterConfig config = ClusterConfig.defaults()
                 .withSeed(5)
