@@ -70,7 +70,7 @@ fn empty(file: &str) -> ScriptError {
 
 fn show(args: &RunArgs, file: &str, report: &Report, terminal: &mut Terminal) -> Result<(), Stop> {
     for step in &report.steps {
-        if !args.check {
+        if !args.check || step.ok && step.note().is_some() {
             show_step(terminal, step)?;
         } else if !step.ok {
             let source = printable(&step.source);
@@ -78,6 +78,8 @@ fn show(args: &RunArgs, file: &str, report: &Report, terminal: &mut Terminal) ->
         }
         if !step.ok {
             show_failure(terminal, file, step)?;
+        }
+        if !step.ok || step.note().is_some() {
             show_detail(terminal, step)?;
         }
     }

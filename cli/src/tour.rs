@@ -98,6 +98,8 @@ fn execute(
     show_step(terminal, &step)?;
     if !step.ok {
         show_failure(terminal, FILE, &step)?;
+    }
+    if !step.ok || step.note().is_some() {
         show_detail(terminal, &step)?;
     }
     Ok(step.ok)

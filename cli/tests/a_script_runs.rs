@@ -145,3 +145,22 @@ fn svg_writes_the_diagram() {
         .says("diagram run.svg");
     assert!(place.read("run.svg").contains("<svg"));
 }
+
+#[test]
+fn a_check_that_passes_shows_what_it_skipped() {
+    const NOTE: &str = "not checked: registers with a TTL (key lock)";
+    let place = Place::new();
+    place.write(
+        "lock.kv",
+        "cluster conflict=cas\nput lock ann if=absent ttl=5s\nexpect linearizable -> ok\n",
+    );
+    place.run(&["run", "lock.kv"]).ends_with(0).says(NOTE);
+    place
+        .run(&["run", "lock.kv", "--check"])
+        .ends_with(0)
+        .says(NOTE);
+    let json = place.run(&["run", "lock.kv", "--json"]).ends_with(0);
+    let json: Value = serde_json::from_str(&json.out).unwrap();
+    assert_eq!(json["steps"][2]["printed"], "ok");
+    assert_eq!(json["steps"][2]["detail"], NOTE);
+}

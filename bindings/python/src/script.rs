@@ -27,7 +27,7 @@ pub struct Step {
     expected: Option<String>,
     /// False where ``expected`` differs from ``printed``, or an ``expect`` failed.
     ok: bool,
-    /// The error's text, where the line gave an error.
+    /// The error's text if the line gave an error, or what a check that passed has skipped.
     detail: Option<String>,
     /// What the picture of a ``show`` line shows.
     title: Option<String>,
@@ -47,8 +47,10 @@ impl Step {
 
     fn __repr__(&self) -> String {
         let verdict = if self.ok { "" } else { ", not as expected" };
+        let note = self.detail.as_ref().filter(|_| self.printed == "ok");
+        let note = note.map_or_else(String::new, |note| format!(" ({note})"));
         format!(
-            "<kvorum.Step {}: {} -> {}{verdict}>",
+            "<kvorum.Step {}: {} -> {}{note}{verdict}>",
             self.line, self.source, self.printed
         )
     }

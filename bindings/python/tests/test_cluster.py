@@ -472,3 +472,17 @@ def test_representations_name_what_they_show() -> None:
         assert repr(cluster.get("cart")) == "<kvorum.Read [b'milk']>"
         assert repr(cluster.trace).startswith("<kvorum.Trace of ")
         assert repr(cluster.ring) == "<kvorum.Ring of 5 nodes, 80 tokens>"
+
+
+def test_a_check_that_passes_says_what_it_skipped(caplog: pytest.LogCaptureFixture) -> None:
+    with Cluster(seed=7) as cluster:
+        cluster.put("cart", "milk")
+        cluster.check_no_lost_writes()
+        assert cluster.skipped("no-lost-writes") == []
+        assert caplog.messages == []
+        cluster.put("session", "ann", ttl=5)
+        cluster.check_no_lost_writes()
+        assert cluster.skipped("no-lost-writes") == ["writes with a TTL (key session)"]
+        assert caplog.messages == ["no-lost-writes: ok, but not checked: writes with a TTL (key session)"]
+        with pytest.raises(kvorum.InvalidArgument, match="use one of: converged"):
+            cluster.skipped("everything")

@@ -52,6 +52,9 @@ pub fn steps_html(steps: &[Step]) -> String {
         if !verdict.is_empty() {
             html.push_str(&format!(" <span class=\"verdict\">{verdict}</span>"));
         }
+        if let Some(note) = step.note() {
+            html.push_str(&format!("<div class=\"detail\">{}</div>", escape(note)));
+        }
         if let Some(picture) = &step.picture {
             html.push_str(&figure(&picture.svg, &picture.title));
         }
@@ -105,4 +108,20 @@ fn highlighted_line(line: &str) -> String {
         ));
     }
     html
+}
+
+#[cfg(test)]
+mod tests {
+    use kvorum::script::{RunOptions, run};
+
+    use super::steps_html;
+
+    #[test]
+    fn a_lab_shows_what_a_check_skipped() {
+        let script = "cluster conflict=cas\nput <b> v if=absent ttl=5s\nexpect linearizable";
+        let report = run("lab.kv", script, &RunOptions::default()).unwrap();
+        let html = steps_html(&report.steps);
+        let note = "not checked: registers with a TTL (key &lt;b&gt;)";
+        assert!(html.contains(note), "{html}");
+    }
 }

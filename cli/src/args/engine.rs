@@ -84,7 +84,7 @@ With --json, the output has these fields:
                   source    the line as written
                   printed   the actual result
                   expected  the expected result (after `->`), or null
-                  detail    the error message, or null
+                  detail    the error message, what a check skipped, or null
                   ok        false if the line failed
 If the script is invalid, the output has an `error` field instead of `steps`.
 That field contains the line, the column and a message. In this case, `passed`

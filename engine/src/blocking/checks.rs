@@ -11,11 +11,11 @@ use crate::base::hash::hash64_with;
 use crate::base::time::Wall;
 use crate::causal::Cell;
 use crate::check::{
-    self, Concurrent, Disks, History, LimitedFigure, StandingKey, Stands, StreamFigures, Survivors,
-    Tombstones, Verdict, Violation,
+    self, Concurrent, Disks, History, LimitedFigure, RegisterReplicas, SkippedKeys, StandingKey,
+    Stands, StreamFigures, Survivors, Tombstones, Verdict, Violation,
 };
 use crate::node::{
-    Acceptor, Level, Policy, Purge, RegisterState, StampedBy, Table, TableId, client_key,
+    Acceptor, Level, Policy, Purge, RegisterState, StampedBy, Table, TableId, client_key, full_key,
 };
 use crate::{NodeId, Result};
 
@@ -24,12 +24,15 @@ const CHECKED_PAGE: usize = 2;
 /// How long the reads of a check may take.
 const CHECKED_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// The rule that a check reports when it can't read the disks, and so reaches no verdict.
+pub(crate) const DISKS_UNREADABLE: &str = "disks can be read";
+
 /// One table, and what a run did to it.
-struct CheckedTable<'a> {
-    table: &'a Table,
-    history: &'a History,
+pub(super) struct CheckedTable<'a> {
+    pub(super) table: &'a Table,
+    pub(super) history: &'a History,
     disks: Disks,
-    survivors: &'a Survivors,
+    pub(super) survivors: &'a Survivors,
 }
 
 /// A read that every owner must answer.
@@ -43,7 +46,8 @@ fn of_all_owners() -> GetOptions {
 
 impl Cluster {
     /// Whether all owners of every key hold the same versions of it, no hint waits, and no node is short of data
-    /// after it lost its disk.
+    /// after it lost its disk. The replicas of a register must have the same value, version and deadline, or all have
+    /// no value.
     ///
     /// # Errors
     /// In words, where they differ.
@@ -60,7 +64,35 @@ impl Cluster {
         let disks = self.disks()?;
         let hints = self.stats().hints;
         let copies = |key: &Bytes| self.copies_of(key);
-        check::converged(&disks, &*self.placement, &copies, &hints)
+        check::converged(&disks, &*self.placement, &copies, &hints)?;
+        let registers = self.register_replicas().map_err(unreadable)?;
+        registers.iter().try_for_each(RegisterReplicas::converged)
+    }
+
+    /// Every register that any member stores, with the state of each of its replicas.
+    fn register_replicas(&self) -> Result<Vec<RegisterReplicas>> {
+        let mut held: BTreeMap<Bytes, BTreeMap<NodeId, Acceptor>> = BTreeMap::new();
+        for member in self.topology().everybody() {
+            for (key, acceptor) in self.world.acceptors(member.node)? {
+                // Acceptors also store the topology, which belongs to no table.
+                let table = key.first().and_then(|id| self.tables.get(*id));
+                if table.is_some_and(Table::is_of_registers) {
+                    held.entry(key).or_default().insert(member.node, acceptor);
+                }
+            }
+        }
+        let register = |(key, mut held): (Bytes, BTreeMap<NodeId, Acceptor>)| {
+            let owners = self
+                .placement
+                .owners(client_key(&key), self.copies_of(&key));
+            let replicas = owners.iter().map(|node| {
+                let acceptor = held.remove(node).unwrap_or_default();
+                Ok((*node, acceptor, self.world.wall(*node)?))
+            });
+            let replicas = replicas.collect::<Result<_>>()?;
+            Ok(RegisterReplicas { key, replicas })
+        };
+        held.into_iter().map(register).collect()
     }
 
     /// How many copies of keys, on all disks, lack something that another owner of the key holds.
@@ -70,12 +102,9 @@ impl Cluster {
     pub fn copies_behind(&self) -> Result<u64> {
         let copies = |key: &Bytes| self.copies_of(key);
         let resolve = |key: &Bytes| self.tables.of(key).resolve();
-        Ok(check::behind(
-            &self.read_disks()?,
-            &*self.placement,
-            &copies,
-            &resolve,
-        ))
+        let cells = check::behind(&self.read_disks()?, &*self.placement, &copies, &resolve);
+        let registers = self.register_replicas()?;
+        Ok(cells + registers.iter().map(RegisterReplicas::behind).sum::<u64>())
     }
 
     /// Whether every put and delete acknowledged at a majority is still there, or was superseded knowingly.
@@ -121,7 +150,7 @@ impl Cluster {
     }
 
     /// Of each register the state that was accepted last, over the disks of all members.
-    fn registers(&self) -> Result<BTreeMap<Bytes, RegisterState>> {
+    pub(super) fn registers(&self) -> Result<BTreeMap<Bytes, RegisterState>> {
         let mut latest: BTreeMap<Bytes, Acceptor> = BTreeMap::new();
         for member in self.topology().everybody() {
             for (key, acceptor) in self.world.acceptors(member.node)? {
@@ -159,6 +188,23 @@ impl Cluster {
     /// As [`Cluster::check_linearizable`].
     pub fn check_linearizable_key(&self, key: &Bytes) -> Verdict {
         check::linearizable_key(&self.history, key)
+    }
+
+    /// Checks that a timed-out write or an expired value never appears in a register after a serial request found it
+    /// absent. See [`check::stays_absent`].
+    ///
+    /// # Errors
+    /// The first value that did.
+    pub fn check_stays_absent(&self) -> Verdict {
+        check::stays_absent(&self.history)
+    }
+
+    /// Checks that no write ended with [`Ambiguous`](crate::Error::Ambiguous).
+    ///
+    /// # Errors
+    /// The first write that did.
+    pub fn check_unambiguous(&self) -> Verdict {
+        check::unambiguous(&self.history)
     }
 
     /// Whether no session saw its own past undone.
@@ -276,6 +322,14 @@ impl Cluster {
     /// # Errors
     /// As [`Cluster::check_scan`]; [`InvalidArgument`](crate::Error::InvalidArgument) where there is no such table.
     pub fn check_scan_table(&mut self, table: Option<&str>) -> Result<Verdict> {
+        Ok(self.check_scan_with_skips(table)?.0)
+    }
+
+    /// Like [`Cluster::check_scan_table`], and also lists what the check skipped, as [`Cluster::skipped`] does.
+    ///
+    /// # Errors
+    /// As [`Cluster::check_scan_table`].
+    pub fn check_scan_with_skips(&mut self, table: Option<&str>) -> Result<(Verdict, Vec<String>)> {
         let id = self.table(table)?;
         let of_registers = self.tables.get(id).is_some_and(Table::is_of_registers);
         let options = GetOptions {
@@ -286,14 +340,23 @@ impl Cluster {
         let before = self.stands(id)?;
         let (mut rows, mut cursor) = (Vec::new(), None);
         loop {
-            let page = self.scan(b"", None, CHECKED_PAGE, cursor.as_ref(), &options)?;
+            // This scan is checked below, so other checks need not report it as skipped.
+            let scanned = self.scanned.clone();
+            let page = self.scan(b"", None, CHECKED_PAGE, cursor.as_ref(), &options);
+            self.scanned = scanned;
+            let page = page?;
             rows.extend(page.rows);
             match page.cursor {
                 Some(next) => cursor = Some(next),
                 None => break,
             }
         }
-        Ok(check::scanned(&rows, &before, &self.stands(id)?))
+        let after = self.stands(id)?;
+        let mut skipped = SkippedKeys::default();
+        for key in check::changed_during_scan(&before, &after) {
+            skipped.add("keys that changed during the scan", &full_key(id, key));
+        }
+        Ok((check::scanned(&rows, &before, &after), skipped.phrases()))
     }
 
     /// What stands of each key of a table, over the disks of all members, by the clock of whoever scans.
@@ -368,7 +431,11 @@ impl Cluster {
     }
 
     /// Judges table by table; what a verdict names are places in the whole history.
-    fn each_table(&self, disks: &Disks, check: impl Fn(&CheckedTable<'_>) -> Verdict) -> Verdict {
+    pub(super) fn each_table(
+        &self,
+        disks: &Disks,
+        mut check: impl FnMut(&CheckedTable<'_>) -> Verdict,
+    ) -> Verdict {
         let survivors = self.survivors();
         for id in 0..self.conflicts.len() as TableId {
             let Some(table) = self.tables.get(id) else {
@@ -427,7 +494,7 @@ impl Cluster {
         if running.into_iter().any(crate::node::Node::is_own) {
             let words = "this looks at what the built-in nodes keep on their disks, and these are your own: ask whether \
                          the run is linearizable, or keeps its sessions";
-            return Err(Violation::new("disks can be read", words));
+            return Err(Violation::new(DISKS_UNREADABLE, words));
         }
         self.read_disks().map_err(unreadable)
     }
@@ -441,7 +508,7 @@ impl Cluster {
 }
 
 fn unreadable(error: crate::Error) -> Violation {
-    Violation::new("disks can be read", error.to_string())
+    Violation::new(DISKS_UNREADABLE, error.to_string())
 }
 
 /// A verdict on one table, its operations at their places in the whole history.

@@ -18,11 +18,13 @@ mod requests;
 mod reshape;
 mod sessions;
 mod settings;
+mod skipped;
 mod start;
 #[cfg(test)]
 mod tests;
 mod tickets;
 
+pub(crate) use checks::DISKS_UNREADABLE;
 pub use cluster::{Cluster, EndedRun};
 pub use config::{ClusterConfig, PlacementKind, owners_needed};
 pub use explain::FailedCheck;
@@ -33,3 +35,5 @@ pub use look::{ClusterStats, sample_keys};
 pub use options::{Context, Cursor, GetOptions, PutOptions, Read, Scan, Ticket};
 pub use policy::Conflict;
 pub use settings::{SETTINGS, Setting, SettingChoice, SettingValue};
+pub use skipped::CheckKind;
+pub(crate) use skipped::skipped_note;

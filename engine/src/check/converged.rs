@@ -7,8 +7,9 @@ use bytes::Bytes;
 use super::words::{shown, shown_key};
 use super::{Disks, Verdict, Violation};
 use crate::NodeId;
+use crate::base::time::Wall;
 use crate::causal::{Cell, Resolve};
-use crate::node::client_key;
+use crate::node::{Acceptor, RegisterState, client_key};
 use crate::ring::Placement;
 
 const RULE: &str = "convergence";
@@ -86,6 +87,69 @@ pub fn behind(
         count += owners.iter().filter(|owner| *held(owner) != all).count() as u64;
     }
     count
+}
+
+/// One register, as each of its replicas stores it.
+pub(crate) struct RegisterReplicas {
+    pub(crate) key: Bytes,
+    /// Each replica, its acceptor state and the time on its clock.
+    pub(crate) replicas: Vec<(NodeId, Acceptor, Wall)>,
+}
+
+impl RegisterReplicas {
+    /// The replica that accepted the highest ballot, and the replicas that differ from it.
+    ///
+    /// Ballots aren't compared, because a read may write the same state again under a new ballot. All registers
+    /// without a value are equal, because each replica purges its tombstone separately.
+    fn stale(&self) -> impl Iterator<Item = [(NodeId, &RegisterState, Wall); 2]> {
+        let newest = self
+            .replicas
+            .iter()
+            .max_by_key(|(_, acceptor, _)| acceptor.accepted);
+        let pairs = newest.into_iter().flat_map(|newest| {
+            self.replicas.iter().map(move |other| {
+                [newest, other].map(|(node, acceptor, now)| (*node, &acceptor.state, *now))
+            })
+        });
+        pairs.filter(|[(_, newest, newest_now), (_, other, other_now)]| {
+            let equal = newest.value == other.value
+                && newest.version == other.version
+                && newest.deadline == other.deadline;
+            let absent =
+                newest.value_at(*newest_now).is_none() && other.value_at(*other_now).is_none();
+            !equal && !absent
+        })
+    }
+
+    /// How many replicas differ from the newest one.
+    pub(crate) fn behind(&self) -> u64 {
+        self.stale().count() as u64
+    }
+
+    /// Checks that all replicas have the same value, version and deadline.
+    pub(crate) fn converged(&self) -> Verdict {
+        let Some([(first, newest, first_now), (second, other, second_now)]) = self.stale().next()
+        else {
+            return Ok(());
+        };
+        let words = format!(
+            "{first} and {second} differ on key {}: {} against {}",
+            shown_key(&self.key),
+            described(newest, first_now),
+            described(other, second_now),
+        );
+        Err(Violation::new(RULE, words))
+    }
+}
+
+fn described(state: &RegisterState, now: Wall) -> String {
+    let Some(value) = state.value_at(now) else {
+        return "nothing".to_owned();
+    };
+    let expiry = state.deadline.map_or_else(String::new, |deadline| {
+        format!(" (expires in {}ms)", deadline.0 - now.0)
+    });
+    format!("{} at version {}{expiry}", shown(value), state.version)
 }
 
 fn told(cell: &Cell) -> String {

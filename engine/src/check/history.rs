@@ -5,6 +5,7 @@
 //! an answer and the next call, so that time alone would make two requests overlap that did not.
 
 use core::fmt;
+use std::collections::BTreeSet;
 
 use bytes::Bytes;
 
@@ -263,6 +264,8 @@ pub struct History {
     bytes: usize,
     /// How often half of the keys were left out.
     halvings: u32,
+    /// The call events of the writes whose coordinator crashed before it answered.
+    orphaned: BTreeSet<u64>,
 }
 
 /// What of a run its history has left out.
@@ -323,6 +326,7 @@ impl History {
         let mut places = Vec::new();
         let mut part = Self {
             halvings: self.halvings,
+            orphaned: self.orphaned.clone(),
             ..Self::default()
         };
         for (place, operation) in self.operations.iter().enumerate() {
@@ -370,17 +374,15 @@ impl History {
         keep(&mut self.operations, &kept);
         keep(&mut self.events, &kept);
         keep(&mut self.numbers, &kept);
+        let calls = self.events.iter().map(|(call, _)| *call);
+        self.orphaned = calls.filter(|call| self.orphaned.contains(call)).collect();
         self.bytes = self.operations.iter().map(Operation::bytes).sum();
     }
 
     /// Records how the request of a number ended. Past [`HISTORY_BYTES_MAX`] the next [`History::open`] makes room: the
     /// overrun is at most the answers of what is open.
     pub fn close(&mut self, number: usize, at: Mono, result: &Result<Answer>) {
-        let place = match self.halvings {
-            0 => Some(number),
-            _ => self.numbers.binary_search(&number).ok(),
-        };
-        if let Some(place) = place
+        if let Some(place) = self.place_of(number)
             && let Some(operation) = self.operations.get_mut(place)
         {
             operation.ended = Some(at);
@@ -398,6 +400,25 @@ impl History {
             self.events[place].1 = self.recorded;
             self.recorded += 1;
         }
+    }
+
+    fn place_of(&self, number: usize) -> Option<usize> {
+        match self.halvings {
+            0 => Some(number),
+            _ => self.numbers.binary_search(&number).ok(),
+        }
+    }
+
+    /// Records that the coordinator of the request with this number crashed before it answered.
+    pub(crate) fn mark_lost_coordinator(&mut self, number: usize) {
+        if let Some(place) = self.place_of(number) {
+            self.orphaned.insert(self.events[place].0);
+        }
+    }
+
+    /// Whether an operation ended because its coordinator crashed.
+    pub(super) fn lost_coordinator(&self, place: usize) -> bool {
+        self.orphaned.contains(&self.events[place].0)
     }
 
     /// When an operation was asked; `place` is one that [`History::open`] returned.

@@ -25,19 +25,13 @@ pub fn changes_kept(
 ) -> Verdict {
     for (key, places) in places_by_key(history) {
         let operation = |place: usize| &history[place];
-        let version = |place: usize| operation(place).answer().map(|answer| answer.version);
-        let mut changes = places.clone();
-        changes.retain(|place| matches!(operation(*place).asked, Asked::Cas { .. }));
-        let promised = changes.iter().copied().filter(|place| {
-            version(*place).is_some() && survivors.promised(operation(*place), replication)
-        });
-        let Some(latest) = promised.max_by_key(|place| version(*place)) else {
+        let Some((wanted, latest)) = latest_durable(history, &places, replication, survivors)
+        else {
             continue;
         };
         let state = held.get(key).cloned().unwrap_or_default();
-        let wanted = version(latest).unwrap_or(0);
         // A register without a value may be forgotten, with its version.
-        let may_be_forgotten = changes.iter().any(|place| {
+        let may_be_forgotten = places.iter().any(|place| {
             let operation = operation(*place);
             let deletes = matches!(
                 &operation.asked,
@@ -65,6 +59,41 @@ pub fn changes_kept(
         }
     }
     Ok(())
+}
+
+/// The version and place of a register's latest change that must survive.
+fn latest_durable(
+    history: &History,
+    places: &[usize],
+    replication: usize,
+    survivors: &Survivors,
+) -> Option<(u64, usize)> {
+    let durable = places.iter().filter_map(|place| {
+        let change = &history[*place];
+        let version = change.answer()?.version;
+        let counts =
+            matches!(change.asked, Asked::Cas { .. }) && survivors.promised(change, replication);
+        counts.then_some((version, *place))
+    });
+    durable.max()
+}
+
+/// The registers whose latest acknowledged change is no longer on any disk. [`changes_kept`] accepts this only if the
+/// register may have been purged, so it can't tell whether the change was lost first.
+pub(super) fn unverifiable<'a>(
+    history: &'a History,
+    held: &BTreeMap<Bytes, node::RegisterState>,
+    replication: usize,
+    survivors: &Survivors,
+) -> Vec<&'a Bytes> {
+    let keys = places_by_key(history)
+        .into_iter()
+        .filter_map(|(key, places)| {
+            let (wanted, latest) = latest_durable(history, &places, replication, survivors)?;
+            let state = held.get(key).cloned().unwrap_or_default();
+            (state.version < wanted && !is_what_it_put(&history[latest], &state)).then_some(key)
+        });
+    keys.collect()
 }
 
 fn is_what_it_put(change: &Operation, state: &node::RegisterState) -> bool {

@@ -15,10 +15,13 @@
 //! | [`overwritten_stays_gone`] | an overwritten value never returns | Lloyd et al. 2011 |
 //! | [`deleted_stays_gone`] | a deleted value never returns | Cassandra's tombstones |
 //! | [`parts_are_kept`], [`removed_parts_stay_gone`] | the same of elements, fields and registers | Shapiro et al. 2011 |
+//! | [`stays_absent`] | a timed-out or expired value doesn't appear after a read missed it | |
+//! | [`unambiguous`] | no write has an unknown outcome | |
 //! | [`converged`] | replicas are equal, hints are delivered | Terry et al. 1995 |
 //! | [`scanned`] | a scan shows what stands there | |
 //! | [`stream_bounded`], [`within_limits`] | repair sends what differs, limits hold | |
 
+mod absent;
 mod bounded;
 mod causal;
 mod converged;
@@ -34,16 +37,19 @@ mod removals;
 mod resurrection;
 mod scan;
 mod session;
+mod skipped;
 mod survivors;
 #[cfg(test)]
 mod tests;
 mod words;
 
+pub use absent::{stays_absent, unambiguous};
 pub use bounded::{
     EXCHANGE_OVERHEAD_BYTES, LimitedFigure, STREAM_FACTOR, StreamFigures, stream_bounded,
     within_limits,
 };
 pub use causal::overwritten_stays_gone;
+pub(crate) use converged::RegisterReplicas;
 pub use converged::{behind, converged};
 pub use export::{Row, rows};
 pub use history::{
@@ -55,8 +61,10 @@ pub use lost::no_lost_writes;
 pub use once::{applied_once, counted_once};
 pub use parts::{parts_are_kept, removed_parts_stay_gone};
 pub use resurrection::deleted_stays_gone;
+pub(crate) use scan::changed_during_scan;
 pub use scan::{StandingKey, Stands, scanned};
 pub use session::sessions;
+pub(crate) use skipped::{SkippedKeys, TableHistory};
 pub use survivors::{Concurrent, Survivors, Tombstones};
 pub use words::{cas_told, shown_key};
 

@@ -24,6 +24,15 @@ pub struct StandingKey {
 /// What stands of each key of a table.
 pub type Stands = BTreeMap<Bytes, StandingKey>;
 
+/// The keys that [`scanned`] skips, because they changed while the scan ran.
+pub(crate) fn changed_during_scan<'a>(
+    before: &'a Stands,
+    after: &'a Stands,
+) -> impl Iterator<Item = &'a Bytes> {
+    let keys = before.keys().chain(after.keys());
+    keys.filter(|key| before.get(*key) != after.get(*key))
+}
+
 /// Whether a scan of a whole table, whose rows these are in its order, shows each key once and in order, with what
 /// stood there `before` it began and still stood `after` it.
 ///

@@ -84,13 +84,20 @@ pub struct Step {
     pub expected: Option<String>,
     /// False where `expected` differs from `printed`, or an `expect` failed.
     pub ok: bool,
-    /// The error's text, where the line gave an error.
+    /// The error's text if the line gave an error, or the [note](Step::note) of a check that passed.
     pub detail: Option<String>,
     /// The picture of a `show` line.
     pub picture: Option<Picture>,
 }
 
 impl Step {
+    /// What a check that printed `ok` has to add, such as the keys that it skipped. Show it beside the result: `ok`
+    /// without a note means that everything was checked.
+    #[must_use]
+    pub fn note(&self) -> Option<&str> {
+        self.detail.as_deref().filter(|_| self.printed == "ok")
+    }
+
     /// Where it is not as it should be, in what.
     #[must_use]
     pub fn verdict(&self) -> String {

@@ -10,6 +10,10 @@ use crate::base::id::RequestId;
 use crate::base::limits::RUN_SECONDS_MAX;
 use crate::{Error, NodeId, Result};
 
+/// How the error ends that a client gets when its coordinator crashes during a write.
+pub(crate) const COORDINATOR_CRASHED: &str =
+    "crashed during the write; the write may still take effect";
+
 impl World {
     /// Stops a node at once. Its open requests end: writes as ambiguous, reads as unavailable.
     ///
@@ -54,9 +58,7 @@ impl World {
         for (id, writes) in open {
             let error = if writes {
                 Error::Ambiguous {
-                    detail: format!(
-                        "{node} crashed during the write; the write may still take effect"
-                    ),
+                    detail: format!("{node} {COORDINATOR_CRASHED}"),
                 }
             } else {
                 Error::Unavailable {

@@ -44,6 +44,7 @@ mod world;
 pub use clock::{ClockFault, DRIFT_PPM_MAX, MachineClock};
 pub use counts::{FaultCounts, FaultKind};
 pub use disks::DiskFault;
+pub(crate) use faults::COORDINATOR_CRASHED;
 pub use network::{Delay, LinkConfig, NetworkConfig};
 pub use parts::{DetectorStart, OwnParts, WholeStart};
 pub use post::{Post, Posted};

@@ -232,6 +232,7 @@ fn use_cluster(
         | Op::CheckCausal
         | Op::CheckNoResurrection
         | Op::CheckTopology
+        | Op::Skipped
         | Op::Stats => inspect(op, cluster, request),
         Op::ClusterRing | Op::PlacementSvg => placement(op, cluster, request),
         op if op.is_of_trace() => picture_of(op, cluster.trace(), request),
@@ -337,6 +338,12 @@ fn inspect(op: Op, cluster: &Cluster, request: &mut Request<'_>) -> Result<Respo
             let counters: Vec<(&str, u64)> = cluster.stats().total.named().collect();
             response.list(counters, |response, (name, count)| {
                 response.text(name).number(count)
+            })
+        }
+        Op::Skipped => {
+            let check = request.text("check", TEXT_BYTES_MAX)?.parse()?;
+            response.list(cluster.skipped(check), |response, what| {
+                response.text(&what)
             })
         }
         Op::CheckConverged => judged(response, cluster, cluster.check_converged())?,

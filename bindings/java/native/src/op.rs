@@ -72,6 +72,7 @@ operations! {
     CheckCausal = "CHECK_CAUSAL",
     CheckNoResurrection = "CHECK_NO_RESURRECTION",
     CheckTopology = "CHECK_TOPOLOGY",
+    Skipped = "SKIPPED",
     Stats = "STATS",
     TraceHash = "TRACE_HASH",
     TraceCount = "TRACE_COUNT",

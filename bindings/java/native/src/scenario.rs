@@ -35,7 +35,7 @@ pub(crate) fn run(request: &mut Request<'_>) -> Result<Response, Failure> {
     Ok(response)
 }
 
-/// The fields of `dev.kvorum.Step`.
+/// The fields of `dev.kvorum.Step`, followed by the note that Java logs.
 pub(crate) fn write_step(response: Response, step: &Step) -> Response {
     response
         .number(step.line as u64)
@@ -47,6 +47,7 @@ pub(crate) fn write_step(response: Response, step: &Step) -> Response {
         .option(step.picture.as_ref(), |response, picture| {
             response.text(&picture.title).text(&picture.svg)
         })
+        .option(step.note(), Response::text)
 }
 
 pub(crate) fn write_error(response: Response, error: &ScriptError) -> Response {

@@ -747,6 +747,11 @@ class Cluster:
         """
     def check_no_resurrection(self) -> None:
         """Raises CheckFailed when a deleted value returned."""
+    def skipped(self, check: str) -> list[str]:
+        """Lists what a check would skip if it ran now, such as registers with a TTL. ``check`` is the check's
+        name in a script, such as "linearizable". A check that passes but skips something also logs a warning
+        to the "kvorum" logger.
+        """
     def check_topology(self) -> None:
         """Raises CheckFailed when two nodes ever believed in different owners for one epoch."""
     def stats(self) -> dict[str, int]:
@@ -852,7 +857,7 @@ class Step:
         """False where ``expected`` differs from ``printed``, or an ``expect`` failed."""
     @property
     def detail(self) -> str | None:
-        """The error's text, where the line gave an error."""
+        """The error's text if the line gave an error, or what a check that passed has skipped."""
     @property
     def title(self) -> str | None:
         """What the picture of a ``show`` line shows."""

@@ -132,11 +132,27 @@ impl Cluster {
         outcome.map_err(|failure| self.raised.explain(py, failure))
     }
 
-    fn check(&self, py: Python<'_>, check: fn(&blocking::Cluster) -> Verdict) -> PyResult<()> {
-        self.with(py, |cluster| {
-            check(cluster)
-                .map_err(|violation| Failure::Check(Box::new(FailedCheck::of(cluster, &violation))))
-        })
+    /// Runs the check with this name, and logs what it skipped.
+    fn check(
+        &self,
+        py: Python<'_>,
+        name: &str,
+        check: fn(&blocking::Cluster) -> Verdict,
+    ) -> PyResult<()> {
+        let note = self.with(py, |cluster| {
+            check(cluster).map_err(|violation| {
+                Failure::Check(Box::new(FailedCheck::of(cluster, &violation)))
+            })?;
+            Ok(cluster.skipped_note(name.parse()?))
+        })?;
+        // A program may turn Python warnings into errors, and a check that passes must not raise.
+        if let Some(note) = note {
+            let logger = py
+                .import("logging")?
+                .call_method1("getLogger", ("kvorum",))?;
+            logger.call_method1("warning", ("%s: ok, but %s", name, note))?;
+        }
+        Ok(())
     }
 
     fn lock(&self) -> MutexGuard<'_, Option<Box<Session>>> {
@@ -282,34 +298,49 @@ impl Cluster {
     /// Raises CheckFailed unless every replica of every key holds the same versions, no hint waits, and
     /// no node is short of data after it lost its disk.
     fn check_converged(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(py, blocking::Cluster::check_converged)
+        self.check(py, "converged", blocking::Cluster::check_converged)
     }
 
     /// Raises CheckFailed unless every write acknowledged at a quorum is still there, or was superseded
     /// knowingly.
     fn check_no_lost_writes(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(py, blocking::Cluster::check_no_lost_writes)
+        self.check(
+            py,
+            "no-lost-writes",
+            blocking::Cluster::check_no_lost_writes,
+        )
     }
 
     /// Raises CheckFailed unless each key of plain values behaved as one register.
     fn check_linearizable(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(py, blocking::Cluster::check_linearizable)
+        self.check(py, "linearizable", blocking::Cluster::check_linearizable)
     }
 
     /// Raises CheckFailed when an overwritten value returned, or a strict read missed what was
     /// acknowledged before it.
     fn check_causal(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(py, blocking::Cluster::check_causal)
+        self.check(py, "causal", blocking::Cluster::check_causal)
     }
 
     /// Raises CheckFailed when a deleted value returned.
     fn check_no_resurrection(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(py, blocking::Cluster::check_no_resurrection)
+        self.check(
+            py,
+            "no-resurrection",
+            blocking::Cluster::check_no_resurrection,
+        )
+    }
+
+    /// Lists what a check would skip if it ran now, such as registers with a TTL. ``check`` is the check's
+    /// name in a script, such as "linearizable". A check that passes but skips something also logs a warning
+    /// to the "kvorum" logger.
+    fn skipped(&self, py: Python<'_>, check: &str) -> PyResult<Vec<String>> {
+        self.with(py, |cluster| Ok(cluster.skipped(check.parse()?)))
     }
 
     /// Raises CheckFailed when two nodes ever believed in different owners for one epoch.
     fn check_topology(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(py, blocking::Cluster::check_topology)
+        self.check(py, "topology", blocking::Cluster::check_topology)
     }
 
     /// The nodes, "n1" first.

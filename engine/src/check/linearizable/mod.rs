@@ -113,14 +113,28 @@ pub fn judge(history: &History, key: &Bytes) -> Judgement {
     judge_places(history, key, &places)
 }
 
+/// Why the check skips a key.
+pub(super) struct UncheckedKey {
+    /// The reason, as the end of a sentence about one key.
+    predicate: &'static str,
+    /// The reason, as a name for all such keys.
+    pub(super) keys: &'static str,
+}
+
 /// Why a key is not judged.
-fn passed_over(history: &History, places: &[usize]) -> Option<&'static str> {
+pub(super) fn passed_over(history: &History, places: &[usize]) -> Option<UncheckedKey> {
     let operations = || places.iter().map(|place| &history[*place]);
     if operations().any(|operation| matches!(operation.asked, Asked::Update(_))) {
-        return Some("takes updates of a data type and is no register");
+        return Some(UncheckedKey {
+            predicate: "takes updates of a data type and is no register",
+            keys: "CRDTs",
+        });
     }
     let expires = operations().any(|operation| operation.expires);
-    (expires && is_agreed(history, places)).then_some("is compared and set, and expires")
+    (expires && is_agreed(history, places)).then_some(UncheckedKey {
+        predicate: "is compared and set, and expires",
+        keys: "registers with a TTL",
+    })
 }
 
 fn judge_places(history: &History, key: &Bytes, places: &[usize]) -> Judgement {
@@ -135,7 +149,7 @@ fn is_agreed(history: &History, places: &[usize]) -> bool {
 
 fn judge_within(history: &History, key: &Bytes, places: &[usize], budget: Budget) -> Judgement {
     if let Some(why) = passed_over(history, places) {
-        return Judgement::NotDecided(format!("not decided: {} {why}", shown_key(key)));
+        return Judgement::NotDecided(format!("not decided: {} {}", shown_key(key), why.predicate));
     }
     let (found, broken) = match is_agreed(history, places) {
         true => search_agreed(history, places, &budget),

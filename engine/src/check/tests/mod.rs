@@ -1,5 +1,6 @@
 //! The checks find what they are for, and say it.
 
+mod absent;
 mod bounded;
 mod causal;
 mod converged;

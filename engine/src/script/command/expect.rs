@@ -9,8 +9,8 @@ use super::super::values::{count, duration};
 use super::SAMPLE_KEYS_USUAL;
 use super::words::{LineWords, Parsed, one_of};
 use crate::base::time::{Pretty, nanos};
-use crate::blocking::{Cluster, GetOptions};
-use crate::check::{Verdict, Violation};
+use crate::blocking::{CheckKind, Cluster, DISKS_UNREADABLE, GetOptions, skipped_note};
+use crate::check::{NOT_DECIDED, Verdict};
 use crate::draw::timeline_text;
 use crate::node::{Node, Stats, full_key};
 use crate::{Error, NodeId, Result};
@@ -25,18 +25,23 @@ const FIGURES: &[&str] = &["balance", "behind"];
 /// A check that a line names.
 pub(in crate::script) struct Expectation {
     name: &'static str,
-    /// Whether it goes by what clients were told, of which a long run leaves some out.
-    by_requests: bool,
     check: ClusterCheck,
 }
 
 /// Looks at a cluster, and says what does not hold.
-type ClusterCheck = Box<dyn FnOnce(&mut Cluster) -> Result<core::result::Result<(), Refutation>>>;
+type ClusterCheck = Box<dyn FnOnce(&mut Cluster) -> Result<CheckOutcome>>;
+
+/// What a check skipped if it passed, or why it failed.
+type CheckOutcome = core::result::Result<Vec<String>, Refutation>;
 
 /// What does not hold, in words, with a picture where operations show it.
 struct Refutation {
     words: String,
     picture: Option<String>,
+    /// True if the check failed because it couldn't reach a verdict.
+    undecided: bool,
+    /// What a negated check skipped. It isn't part of `words`, because scripts compare those.
+    note: Option<String>,
 }
 
 impl From<String> for Refutation {
@@ -44,6 +49,8 @@ impl From<String> for Refutation {
         Self {
             words,
             picture: None,
+            undecided: false,
+            note: None,
         }
     }
 }
@@ -52,19 +59,26 @@ impl Expectation {
     /// Looks, and prints `ok` or what does not hold.
     pub(in crate::script) fn judge(self, cluster: &mut Cluster) -> Result<Printed> {
         let verdict = (self.check)(cluster)?;
-        let left_out = cluster.history().left_out().filter(|_| self.by_requests);
-        let left_out = left_out.map(|left_out| left_out.to_string());
         let unheard = || match self.name {
             "no-lost-writes" => unheard(cluster),
             _ => None,
         };
         Ok(match verdict {
-            Ok(()) => Printed {
-                detail: left_out.or_else(unheard),
-                ..Printed::text("ok")
-            },
-            Err(Refutation { words, picture }) => Printed {
+            Ok(skipped) => {
+                let notes = skipped_note(&skipped).into_iter().chain(unheard());
+                Printed {
+                    detail: notes.reduce(|first, second| format!("{first}. {second}")),
+                    ..Printed::text("ok")
+                }
+            }
+            Err(Refutation {
+                words,
+                picture,
+                note,
+                ..
+            }) => Printed {
                 held: false,
+                detail: note,
                 ..Printed::text(match picture {
                     Some(picture) => format!("failed: {words}\n{}", picture.trim_end()),
                     None => format!("failed: {words}"),
@@ -83,66 +97,109 @@ fn unheard(cluster: &Cluster) -> Option<String> {
 }
 
 /// A checker's verdict, with the operations that it names drawn.
-fn verdict(check: impl FnOnce(&mut Cluster) -> Result<Verdict> + 'static) -> ClusterCheck {
-    let explained = |cluster: &Cluster, violation: Violation| Refutation {
+fn outcome(
+    cluster: &Cluster,
+    verdict: Verdict,
+    skipped: impl FnOnce() -> Vec<String>,
+) -> CheckOutcome {
+    verdict.map(|()| skipped()).map_err(|violation| Refutation {
         words: violation.to_string(),
         picture: (!violation.operations.is_empty())
             .then(|| timeline_text(cluster.history(), &violation.operations, TEXT_COLUMNS)),
-    };
-    Box::new(move |cluster| {
-        let verdict = check(cluster)?;
-        Ok(verdict.map_err(|violation| explained(cluster, violation)))
+        undecided: [NOT_DECIDED, DISKS_UNREADABLE].contains(&violation.rule),
+        note: None,
     })
 }
 
-fn simple(check: fn(&Cluster) -> Verdict) -> ClusterCheck {
-    verdict(move |cluster| Ok(check(cluster)))
+fn verdict(
+    kind: CheckKind,
+    check: impl FnOnce(&mut Cluster) -> Result<Verdict> + 'static,
+) -> ClusterCheck {
+    Box::new(move |cluster| {
+        let verdict = check(cluster)?;
+        Ok(outcome(cluster, verdict, || cluster.skipped(kind)))
+    })
+}
+
+fn simple(kind: CheckKind, check: fn(&Cluster) -> Verdict) -> ClusterCheck {
+    verdict(kind, move |cluster| Ok(check(cluster)))
+}
+
+/// `expect linearizable [K] [table=T]`.
+fn linearizable(words: &mut LineWords<'_>, table: Option<String>) -> Parsed<ClusterCheck> {
+    let key = match words.left() {
+        0 => None,
+        _ => Some(words.bytes("a key")?),
+    };
+    if key.is_none() && table.is_none() {
+        return Ok(simple(CheckKind::Linearizable, Cluster::check_linearizable));
+    }
+    Ok(Box::new(move |cluster| {
+        let id = cluster.table(table.as_deref())?;
+        let key = key.map(|key| full_key(id, &key));
+        let verdict = match &key {
+            Some(key) => cluster.check_linearizable_key(key),
+            None => cluster.check_linearizable_table(&table.unwrap_or_default())?,
+        };
+        let skipped = || cluster.skipped_by_linearizable(Some(id), key.as_ref());
+        Ok(outcome(cluster, verdict, skipped))
+    }))
+}
+
+/// `expect not CHECK`. One violation is proof, so it doesn't matter what else the check skipped.
+fn negated(denied: Expectation) -> ClusterCheck {
+    Box::new(move |cluster| {
+        Ok(match (denied.check)(cluster)? {
+            Ok(skipped) => Err(Refutation {
+                note: skipped_note(&skipped),
+                .."it holds".to_owned().into()
+            }),
+            Err(failed) if failed.undecided => Ok(vec![format!(
+                "whether there is a violation, because the check reached no verdict ({})",
+                failed.words
+            )]),
+            Err(_) => Ok(Vec::new()),
+        })
+    })
 }
 
 pub(super) fn expectation(words: &mut LineWords<'_>) -> Parsed<Expectation> {
     let name = words.fixed("a check")?;
     let table = words.text("table");
     let within = |words: &LineWords<'_>| words.setting("within", duration);
-    let mut by_requests = matches!(
-        name,
-        "no-lost-writes"
-            | "linearizable"
-            | "sessions"
-            | "causal"
-            | "no-resurrection"
-            | "applied-once"
-    );
     let check: ClusterCheck = match name {
         "converged" => {
             let within = within(words)?.unwrap_or_default();
-            verdict(move |cluster| converged(cluster, within))
-        }
-        "no-lost-writes" => simple(Cluster::check_no_lost_writes),
-        "linearizable" if words.left() > 0 => {
-            let key = words.bytes("a key")?;
-            verdict(move |cluster| {
-                let key = full_key(cluster.table(table.as_deref())?, &key);
-                Ok(cluster.check_linearizable_key(&key))
+            verdict(CheckKind::Converged, move |cluster| {
+                converged(cluster, within)
             })
         }
-        "linearizable" => match table {
-            Some(table) => verdict(move |cluster| cluster.check_linearizable_table(&table)),
-            None => simple(Cluster::check_linearizable),
-        },
-        "sessions" => simple(Cluster::check_sessions),
-        "causal" => simple(Cluster::check_causal),
-        "no-resurrection" => simple(Cluster::check_no_resurrection),
-        "applied-once" => simple(Cluster::check_applied_once),
-        "bounded" => simple(Cluster::check_bounded),
-        "topology" => simple(Cluster::check_topology),
+        "no-lost-writes" => simple(CheckKind::NoLostWrites, Cluster::check_no_lost_writes),
+        "linearizable" => linearizable(words, table)?,
+        "sessions" => simple(CheckKind::Sessions, Cluster::check_sessions),
+        "causal" => simple(CheckKind::Causal, Cluster::check_causal),
+        "no-resurrection" => simple(CheckKind::NoResurrection, Cluster::check_no_resurrection),
+        "applied-once" => simple(CheckKind::AppliedOnce, Cluster::check_applied_once),
+        "stays-absent" => simple(CheckKind::StaysAbsent, Cluster::check_stays_absent),
+        "unambiguous" => simple(CheckKind::Unambiguous, Cluster::check_unambiguous),
+        "bounded" => simple(CheckKind::Bounded, Cluster::check_bounded),
+        "topology" => simple(CheckKind::Topology, Cluster::check_topology),
         "moved" => {
             let within = within(words)?.unwrap_or_default();
-            verdict(move |cluster| cluster.run_until_moved(within))
+            verdict(CheckKind::Moved, move |cluster| {
+                cluster.run_until_moved(within)
+            })
         }
-        "scan" => verdict(move |cluster| cluster.check_scan_table(table.as_deref())),
+        "scan" => Box::new(move |cluster| {
+            let (verdict, skipped) = cluster.check_scan_with_skips(table.as_deref())?;
+            Ok(outcome(cluster, verdict, || skipped))
+        }),
         "available" => {
             let key = words.bytes("a key")?;
-            verdict(move |cluster| cluster.check_available(table.as_deref(), &key))
+            Box::new(move |cluster| {
+                let verdict = cluster.check_available(table.as_deref(), &key)?;
+                Ok(outcome(cluster, verdict, Vec::new))
+            })
         }
         "owners" => owners(words)?,
         "version" => version(words, table)?,
@@ -163,23 +220,9 @@ pub(super) fn expectation(words: &mut LineWords<'_>) -> Parsed<Expectation> {
             let message = "'not' can appear only once, before a check";
             return Err(words.place.error(twice.column, message));
         }
-        _ => {
-            let denied = expectation(words)?;
-            by_requests = denied.by_requests;
-            Box::new(move |cluster| {
-                let holds = (denied.check)(cluster)?.is_ok();
-                Ok(match holds {
-                    true => Err("it holds".to_owned().into()),
-                    false => Ok(()),
-                })
-            })
-        }
+        _ => negated(expectation(words)?),
     };
-    Ok(Expectation {
-        name,
-        by_requests,
-        check,
-    })
+    Ok(Expectation { name, check })
 }
 
 /// Lets time pass until the replicas agree, up to `within`.
@@ -200,7 +243,7 @@ fn owners(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
     Ok(Box::new(move |cluster| {
         let owners = cluster.owners(&key);
         let told = || format!("owners are {}", names(&owners)).into();
-        Ok((owners == expected).then_some(()).ok_or_else(told))
+        Ok((owners == expected).then(Vec::new).ok_or_else(told))
     }))
 }
 
@@ -227,7 +270,7 @@ fn version(words: &mut LineWords<'_>, table: Option<String>) -> Parsed<ClusterCh
         };
         let found: u64 = cluster.get(&key, &options)?.version;
         let told = || format!("{} is at version {found}", written(&key)).into();
-        Ok((found == version).then_some(()).ok_or_else(told))
+        Ok((found == version).then(Vec::new).ok_or_else(told))
     }))
 }
 
@@ -249,7 +292,11 @@ fn member(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
                 return Ok(Err(words.into()));
             }
         }
-        Ok(Ok(()))
+        let mut down = cluster.nodes();
+        down.retain(|node| via.is_none() && *node != of && !cluster.is_up(*node));
+        let skipped = (!down.is_empty())
+            .then(|| format!("the views of nodes that are down ({})", names(&down)));
+        Ok(Ok(skipped.into_iter().collect()))
     }))
 }
 
@@ -284,13 +331,17 @@ enum FigureBound {
 
 impl FigureBound {
     /// Whether a figure is within it; otherwise these words say what it is.
-    fn holds(self, found: f64, words: String) -> core::result::Result<(), Refutation> {
+    fn holds(self, found: f64, words: String) -> CheckOutcome {
         let holds = match self {
             Self::Below(bound) => found < bound,
             Self::Above(bound) => found > bound,
             Self::Exactly(bound) => found == bound,
         };
-        if holds { Ok(()) } else { Err(words.into()) }
+        if holds {
+            Ok(Vec::new())
+        } else {
+            Err(words.into())
+        }
     }
 }
 
@@ -337,7 +388,11 @@ fn stat(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
             let via = words.via()?;
             Box::new(move |cluster| {
                 let found = counted_by(cluster, via, name)?;
-                Ok(bound.holds(found as f64, format!("{name} is {found}")))
+                let outcome = bound.holds(found as f64, format!("{name} is {found}"));
+                Ok(outcome.map(|none| match via {
+                    Some(_) => none,
+                    None => cluster.skipped_down("the statistics"),
+                }))
             })
         }
     })

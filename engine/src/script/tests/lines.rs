@@ -104,6 +104,8 @@ const WORK: &[&str] = &[
     "put k v\nexpect causal -> ok",
     "put k v\ndelete k\nexpect no-resurrection -> ok",
     "put k v token=1\nput k v token=1 via n2\nexpect applied-once -> ok",
+    "cluster conflict=cas\nget k\nput k v if=absent\nget k\nexpect stays-absent -> ok",
+    "put k v\nexpect unambiguous -> ok",
     "load 100\nexpect bounded -> ok",
     "cluster nodes=1\nexpect owners k n1 -> ok",
     "run 5s\nexpect member n3 alive via n1 -> ok",

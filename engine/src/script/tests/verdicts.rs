@@ -139,3 +139,242 @@ fn a_value_that_expires_leaves_a_register_whole() {
          expect not linearizable",
     );
 }
+
+#[test]
+fn a_check_that_passes_says_what_it_skipped() {
+    let ttl = "put k v ttl=1s";
+    let lock = "put k v if=absent ttl=1s";
+    let local = "put k v if=absent\nget k read=local_serial";
+    let many = "add a x\nadd b x\nadd c x\nadd d x\nadd e x";
+    let wiped = "put k v write=1\nwipe n3\nrestart n3";
+    let purged = "put k v if=any\nput k w if=any ttl=1s\nrun 10m";
+    let crashed = "start w: put k v if=any via n1\nkill n1\nwait w -> error ambiguous";
+    for (conflict, lines, check, skipped) in [
+        ("cas", lock, "linearizable", "registers with a TTL (key k)"),
+        (
+            "cas",
+            local,
+            "linearizable k",
+            "whether local_serial reads were up to date (key k)",
+        ),
+        (
+            "orset",
+            many,
+            "linearizable",
+            "CRDTs (keys a, b, c and 2 more)",
+        ),
+        (
+            "lww",
+            ttl,
+            "linearizable",
+            "whether values expired on time (key k)",
+        ),
+        (
+            "lww",
+            "put k v\nscan",
+            "linearizable",
+            "the results of scans",
+        ),
+        ("lww", ttl, "no-lost-writes", "writes with a TTL (key k)"),
+        (
+            "lww",
+            wiped,
+            "no-lost-writes",
+            "writes that may have been only on lost or damaged disks (key k)",
+        ),
+        (
+            "cas",
+            purged,
+            "no-lost-writes",
+            "registers that may have been purged (key k); writes with a TTL (key k)",
+        ),
+        ("gcounter", "incr k", "no-lost-writes", "counters (key k)"),
+        (
+            "orset",
+            "add k v\nremove k v",
+            "no-lost-writes",
+            "CRDT removals (key k)",
+        ),
+        (
+            "orset",
+            "add k v session=s",
+            "sessions",
+            "the order of CRDT updates (key k)",
+        ),
+        ("cas", lock, "causal", "compare-and-set registers (key k)"),
+        ("siblings", ttl, "causal", "writes with a TTL (key k)"),
+        (
+            "lww",
+            ttl,
+            "no-resurrection",
+            "whether expired values reappeared (key k)",
+        ),
+        (
+            "cas",
+            "delete k if=any",
+            "no-resurrection",
+            "compare-and-set registers (key k)",
+        ),
+        (
+            "cas",
+            "incr k",
+            "applied-once",
+            "compare-and-set registers (key k)",
+        ),
+        (
+            "map",
+            "set k a:b",
+            "applied-once",
+            "CRDTs other than counters (key k)",
+        ),
+        (
+            "cas",
+            "incr k",
+            "stays-absent",
+            "registers that were incremented (key k)",
+        ),
+        (
+            "lww",
+            ttl,
+            "stays-absent",
+            "keys that aren't compare-and-set registers (key k)",
+        ),
+        (
+            "cas",
+            crashed,
+            "stays-absent",
+            "unacknowledged writes that are in flight, have an idempotency key or lost their coordinator (key k)",
+        ),
+        (
+            "lww",
+            "kill n2",
+            "converged",
+            "the hints of nodes that are down (n2)",
+        ),
+        (
+            "lww",
+            "kill n2",
+            "bounded",
+            "the queues and repair traffic of nodes that are down (n2)",
+        ),
+        (
+            "lww",
+            "kill n2",
+            "moved",
+            "the epoch of nodes that are down (n2)",
+        ),
+        (
+            "lww",
+            "kill n2",
+            "stat writes is 0",
+            "the statistics of nodes that are down (n2)",
+        ),
+        (
+            "lww",
+            "kill n2",
+            "member n3 alive",
+            "the views of nodes that are down (n2)",
+        ),
+    ] {
+        let script = format!(
+            "cluster nodes=3 conflict={conflict} purge=safe seed=1\n{lines}\nexpect {check} -> ok"
+        );
+        assert_eq!(
+            holds(&script),
+            Some(format!("not checked: {skipped}")),
+            "{script}"
+        );
+    }
+}
+
+#[test]
+fn a_check_that_skips_nothing_has_no_note() {
+    let plain =
+        "cluster nodes=3 seed=1\nput k v session=s\nget k session=s\ndelete k\nrun 1s\nexpect scan";
+    for check in [
+        "converged",
+        "no-lost-writes",
+        "linearizable",
+        "sessions",
+        "causal",
+        "no-resurrection",
+        "applied-once",
+        "unambiguous",
+        "bounded",
+        "topology",
+        "moved",
+        "scan",
+    ] {
+        assert_eq!(holds(&format!("{plain}\nexpect {check}")), None, "{check}");
+    }
+    let tables = "cluster nodes=3 conflict=cas seed=1
+                  table locks conflict=cas
+                  table seats conflict=cas
+                  put k v if=absent
+                  put k v if=absent table=seats
+                  put k v if=absent ttl=1s table=locks";
+    for check in ["linearizable k", "linearizable table=seats", "stays-absent"] {
+        assert_eq!(holds(&format!("{tables}\nexpect {check}")), None, "{check}");
+    }
+}
+
+#[test]
+fn a_negated_check_says_when_it_reached_no_verdict() {
+    let note = holds("cluster conflict=cas\nput k v if=absent ttl=1s\nexpect not linearizable k");
+    assert!(note.unwrap().contains("reached no verdict"));
+}
+
+#[test]
+fn a_register_has_not_converged_while_a_replica_is_stale() {
+    for (before, missed) in [
+        ("get k", "put k v if=any"),
+        ("put k v if=any", "put k w if=any"),
+        // Only the version differs.
+        ("put k v if=any", "put k v if=any"),
+        ("put k v if=any", "delete k if=any"),
+    ] {
+        holds(&format!(
+            "cluster nodes=3 conflict=cas repair=off seed=1
+             {before}
+             run 1s
+             expect converged
+             isolate n3
+             {missed} via n1 -> ok
+             run 1s
+             heal
+             expect not converged
+             expect stat behind is 1
+             put k last if=any via n1
+             run 1s
+             expect converged
+             expect stat behind is 0"
+        ));
+    }
+}
+
+#[test]
+fn registers_without_a_value_have_converged() {
+    for missed in [
+        "put k v if=any via n1\ndelete k if=any via n1",
+        "put k v if=any ttl=500ms via n1",
+        "put k v if=exists via n1 -> error conflict",
+    ] {
+        holds(&format!(
+            "cluster nodes=3 conflict=cas repair=off purge=off seed=1
+             isolate n3
+             {missed}
+             run 1s
+             expect converged"
+        ));
+    }
+}
+
+#[test]
+fn a_write_that_timed_out_is_ambiguous() {
+    holds(
+        "cluster nodes=3 seed=1
+         isolate n1
+         put k v via n1 -> error ambiguous
+         expect not unambiguous",
+    );
+}

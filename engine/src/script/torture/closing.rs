@@ -101,6 +101,7 @@ fn closing(lines: &[String]) -> Vec<String> {
         );
         // What these reads were told counts, too.
         closing.push(format!("expect linearizable table={REGISTERS}"));
+        closing.push("expect stays-absent".to_owned());
     }
     closing.extend((0..5).map(|key| format!("expect available k{key}")));
     closing.push("expect scan".to_owned());

@@ -6,7 +6,7 @@ use super::moves::Moves;
 use super::registers::{BURSTS, REGISTERS, Registers};
 use super::requests::Requests;
 use super::settings::{Mix, ScenarioKind, is_of_registers, settings};
-use super::{Plan, ambush, types};
+use super::{Plan, ambush, episodes, types};
 use crate::base::mutant::Mutant;
 use crate::base::rng::Rng;
 
@@ -41,6 +41,14 @@ pub(super) fn lines(rng: &mut Rng, plan: &Plan, cluster: String, mix: &Mix) -> V
     if mix.registers {
         lines.push(format!("table {REGISTERS} conflict=cas"));
     }
+    if mix.kind == ScenarioKind::Healthy {
+        lines.extend(episodes::healthy_client(
+            rng,
+            plan.nodes as usize,
+            plan.steps,
+        ));
+        return lines;
+    }
     let mut down = vec![false; plan.nodes as usize];
     let mut requests = Requests::default();
     let mut moves = Moves::new(plan.nodes as usize);
@@ -57,6 +65,10 @@ pub(super) fn lines(rng: &mut Rng, plan: &Plan, cluster: String, mix: &Mix) -> V
         if mix.wipe && kept.is_multiple_of(COPIED_EVERY) {
             let node = mix.wiped_only.unwrap_or_else(|| rng.index(down.len()));
             lines.push(format!("disk n{} backup", node + 1));
+        }
+        if mix.registers && plan.mutant.is_none() && rng.chance(episodes::EPISODE_PROBABILITY) {
+            lines.extend(episodes::draw(rng, mix, &down, kept));
+            continue;
         }
         if mix.registers && rng.chance(BURSTS) {
             lines.extend(registers.burst(rng, mix, &down));

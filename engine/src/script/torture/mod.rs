@@ -10,6 +10,7 @@ mod ambush;
 mod closing;
 mod contended;
 mod draw;
+mod episodes;
 mod moves;
 mod ordeal;
 mod registers;

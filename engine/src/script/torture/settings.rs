@@ -14,6 +14,8 @@ pub(super) enum ScenarioKind {
     HintsAlone,
     /// One writer a key, reads that repair before they answer, no message lost: every key is a register.
     Register,
+    /// One client uses expiring registers, and there are no faults, so no result may be ambiguous.
+    Healthy,
 }
 
 /// The faults of one scenario, each on or off.
@@ -83,6 +85,13 @@ impl Mix {
 
     /// Leaves out what the kind of scenario does not bear.
     fn tamed(mut self) -> Self {
+        if self.kind == ScenarioKind::Healthy {
+            return Self {
+                kind: self.kind,
+                registers: true,
+                ..Self::default()
+            };
+        }
         if self.kind != ScenarioKind::Any {
             (self.kill, self.wipe, self.disk, self.ttl) = (false, false, false, false);
         }
@@ -97,8 +106,9 @@ impl Mix {
     /// that a majority loses its disks. Bugs of other parts are hunted without either, where they show; registers share
     /// no time with requests that may wait for ever.
     fn with_agreement(mut self, rng: &mut Rng, plan: &Plan) -> Self {
+        // Registers have no hints, so their replicas converge only in scenarios that run repair.
         self.registers |=
-            plan.mutant.is_none() && self.kind != ScenarioKind::Register && rng.chance(0.6);
+            plan.mutant.is_none() && self.kind == ScenarioKind::Any && rng.chance(0.65);
         self.moves = match plan.mutant {
             Some(mutant) => is_of_moves(mutant),
             None => self.kind != ScenarioKind::HintsAlone && rng.chance(0.65),
@@ -187,6 +197,7 @@ pub(super) fn settings(rng: &mut Rng, seed: u64, plan: &Plan) -> (String, Mix) {
         None => match rng.below(20) {
             0..=1 => ScenarioKind::HintsAlone,
             2..=3 => ScenarioKind::Register,
+            4 => ScenarioKind::Healthy,
             _ => ScenarioKind::Any,
         },
     };
@@ -268,7 +279,7 @@ fn upkeep(rng: &mut Rng, kind: ScenarioKind, mutant: Option<Mutant>) -> String {
     };
     let purge = match (kind, mutant) {
         (ScenarioKind::HintsAlone, _) => "off",
-        (_, Some(Mutant::PurgeEarly)) => "safe",
+        (ScenarioKind::Healthy, _) | (_, Some(Mutant::PurgeEarly)) => "safe",
         _ => pick(rng, &["off", "safe", "safe"]),
     };
     format!(

@@ -476,7 +476,7 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
      * @throws CheckFailedException naming one that does not
      */
     public void checkConverged() {
-        call(Op.CHECK_CONVERGED);
+        check(Op.CHECK_CONVERGED, "converged");
     }
 
     /**
@@ -485,7 +485,7 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
      * @throws CheckFailedException naming one that was lost
      */
     public void checkNoLostWrites() {
-        call(Op.CHECK_NO_LOST_WRITES);
+        check(Op.CHECK_NO_LOST_WRITES, "no-lost-writes");
     }
 
     /**
@@ -494,7 +494,7 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
      * @throws CheckFailedException naming one that did not
      */
     public void checkLinearizable() {
-        call(Op.CHECK_LINEARIZABLE);
+        check(Op.CHECK_LINEARIZABLE, "linearizable");
     }
 
     /**
@@ -503,7 +503,7 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
      * @throws CheckFailedException naming one that did
      */
     public void checkCausal() {
-        call(Op.CHECK_CAUSAL);
+        check(Op.CHECK_CAUSAL, "causal");
     }
 
     /**
@@ -512,7 +512,7 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
      * @throws CheckFailedException naming one that did
      */
     public void checkNoResurrection() {
-        call(Op.CHECK_NO_RESURRECTION);
+        check(Op.CHECK_NO_RESURRECTION, "no-resurrection");
     }
 
     /**
@@ -521,7 +521,31 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
      * @throws CheckFailedException naming an epoch in which they did
      */
     public void checkTopology() {
-        call(Op.CHECK_TOPOLOGY);
+        check(Op.CHECK_TOPOLOGY, "topology");
+    }
+
+    /**
+     * Lists what a check would skip if it ran now, such as registers with a TTL. A check that passes but skips
+     * something also logs a warning to the {@code dev.kvorum} logger.
+     *
+     * @param check the check's name in a script, such as {@code linearizable} or {@code no-lost-writes}
+     * @return one phrase per reason, or an empty list if the check covers the whole run
+     */
+    public List<String> skipped(String check) {
+        Objects.requireNonNull(check, "check");
+        return handle.call(Op.SKIPPED, handle.request().text(check)).list(Response::text);
+    }
+
+    private void check(Op op, String name) {
+        call(op);
+        List<String> skipped = skipped(name);
+        if (!skipped.isEmpty()) {
+            logNote(name, "not checked: " + String.join("; ", skipped));
+        }
+    }
+
+    static void logNote(String check, String note) {
+        System.getLogger("dev.kvorum").log(System.Logger.Level.WARNING, check + ": ok, but " + note);
     }
 
     /**

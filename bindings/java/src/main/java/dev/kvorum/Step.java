@@ -44,7 +44,7 @@ public record Step(
     }
 
     static Step read(Response response) {
-        return new Step(
+        Step step = new Step(
                 response.small(),
                 response.text(),
                 response.option(Response::text),
@@ -52,5 +52,7 @@ public record Step(
                 response.option(Response::text),
                 response.flag(),
                 response.option(fields -> new Picture(fields.text(), fields.text())));
+        response.option(Response::text).ifPresent(note -> Cluster.logNote(step.source(), note));
+        return step;
     }
 }

@@ -320,6 +320,15 @@ class ClusterTest {
     }
 
     @Test
+    void aCheckThatPassesSaysWhatItSkipped() {
+        assertEquals(List.of(), cluster.skipped("converged"));
+        cluster.kill(cluster.nodes().get(1));
+        cluster.checkConverged();
+        assertEquals(List.of("the hints of nodes that are down (n2)"), cluster.skipped("converged"));
+        assertThrows(InvalidArgumentException.class, () -> cluster.skipped("everything"));
+    }
+
+    @Test
     void theNodesCountWhatTheyDo() {
         cluster.put("cart", "milk");
         cluster.get("cart");

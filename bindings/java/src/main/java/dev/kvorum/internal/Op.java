@@ -55,6 +55,7 @@ public enum Op {
     CHECK_CAUSAL,
     CHECK_NO_RESURRECTION,
     CHECK_TOPOLOGY,
+    SKIPPED,
     STATS,
     TRACE_HASH,
     TRACE_COUNT,

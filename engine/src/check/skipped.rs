@@ -1,0 +1,208 @@
+//! What the history-based checks skip, so that a passing check can say how much it covered.
+//!
+//! Each check skips requests for which it can prove nothing. The functions here name those requests, using the same
+//! predicates as the checks themselves.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bytes::Bytes;
+
+use super::history::{Asked, Effect, History, Operation, Promise};
+use super::survivors::Survivors;
+use super::words::shown_key;
+use super::{absent, kept, linearizable, places_by_key};
+use crate::node::{Edit, Level, Policy, RegisterState};
+
+/// How many keys a note lists by name for one reason.
+const NAMED_KEYS_MAX: usize = 3;
+
+/// The keys that a check skipped in whole or in part, by reason.
+#[derive(Debug, Default)]
+pub(crate) struct SkippedKeys(BTreeMap<&'static str, BTreeSet<Bytes>>);
+
+impl SkippedKeys {
+    pub(crate) fn add(&mut self, reason: &'static str, key: &Bytes) {
+        self.0.entry(reason).or_default().insert(key.clone());
+    }
+
+    /// One phrase per reason, such as `CRDTs (keys a, b, c and 2 more)`.
+    pub(crate) fn phrases(&self) -> Vec<String> {
+        let phrase = |(reason, keys): (&&str, &BTreeSet<Bytes>)| {
+            let named: Vec<String> = keys.iter().take(NAMED_KEYS_MAX).map(shown_key).collect();
+            let noun = if keys.len() == 1 { "key" } else { "keys" };
+            let more = match keys.len() - named.len() {
+                0 => String::new(),
+                more => format!(" and {more} more"),
+            };
+            format!("{reason} ({noun} {}{more})", named.join(", "))
+        };
+        self.0.iter().map(phrase).collect()
+    }
+
+    /// Adds what [`linearizable`](super::linearizable()) skips, among the keys that `selected` accepts.
+    pub(crate) fn linearizable(&mut self, history: &History, selected: impl Fn(&Bytes) -> bool) {
+        let by_key = places_by_key(history).into_iter();
+        for (key, places) in by_key.filter(|(key, _)| selected(key)) {
+            if let Some(why) = linearizable::passed_over(history, &places) {
+                self.add(why.keys, key);
+                continue;
+            }
+            for operation in places.iter().map(|place| &history[*place]) {
+                if operation.expires && operation.effect() != Effect::Never {
+                    self.add("whether values expired on time", key);
+                } else if is_local_read(operation) {
+                    self.add("whether local_serial reads were up to date", key);
+                }
+            }
+        }
+    }
+
+    /// Adds what [`stays_absent`](super::stays_absent) skips.
+    pub(crate) fn stays_absent(&mut self, history: &History) {
+        for (key, places) in places_by_key(history) {
+            if let Some(reason) = absent::skips_key(history, &places) {
+                self.add(reason, key);
+                continue;
+            }
+            for place in places {
+                if is_local_read(&history[place]) {
+                    self.add("local_serial reads", key);
+                } else if absent::may_apply_later(history, place) {
+                    let reason = "unacknowledged writes that are in flight, have an idempotency key or lost their coordinator";
+                    self.add(reason, key);
+                }
+            }
+        }
+    }
+
+    /// Adds the registers for which [`changes_kept`](super::changes_kept) can't tell a purge from a lost write.
+    pub(crate) fn purged_registers(
+        &mut self,
+        table: &TableHistory<'_>,
+        held: &BTreeMap<Bytes, RegisterState>,
+    ) {
+        for key in kept::unverifiable(table.history, held, table.replication, table.survivors) {
+            self.add("registers that may have been purged", key);
+        }
+    }
+
+    /// Adds the reason that `skips` gives for each acknowledged request of a table.
+    pub(crate) fn requests<'a>(&mut self, table: &TableHistory<'a>, skips: SkipRule<'a>) {
+        let operations = table.history.operations().iter();
+        for operation in operations.filter(|operation| operation.answer().is_some()) {
+            if let Some(reason) = skips(table, operation) {
+                self.add(reason, &operation.key);
+            }
+        }
+    }
+}
+
+fn is_local_read(operation: &Operation) -> bool {
+    !operation.writes() && operation.level == Level::LocalSerial && operation.answer().is_some()
+}
+
+/// Says why a check skips an acknowledged request, if it does.
+pub(crate) type SkipRule<'a> = fn(&TableHistory<'a>, &Operation) -> Option<&'static str>;
+
+/// The requests for one table, and the facts that decide which of them a check skips.
+pub(crate) struct TableHistory<'a> {
+    history: &'a History,
+    policy: &'a Policy,
+    replication: usize,
+    survivors: &'a Survivors,
+    /// The keys for which any write had a TTL.
+    expiring: BTreeSet<&'a Bytes>,
+}
+
+const REGISTERS: &str = "compare-and-set registers";
+const EXPIRING_CRDTS: &str = "CRDTs with a TTL";
+
+impl<'a> TableHistory<'a> {
+    pub(crate) fn new(
+        history: &'a History,
+        policy: &'a Policy,
+        replication: usize,
+        survivors: &'a Survivors,
+    ) -> Self {
+        let expiring = history.operations().iter().filter(|one| one.expires);
+        Self {
+            history,
+            policy,
+            replication,
+            survivors,
+            expiring: expiring.map(|operation| &operation.key).collect(),
+        }
+    }
+
+    /// Why an acknowledged write is allowed to be missing, if it is.
+    fn not_durable(&self, write: &Operation) -> Option<&'static str> {
+        if !write.writes() || self.survivors.promised(write, self.replication) {
+            return None;
+        }
+        Some(match write.promise {
+            _ if write.expires => "writes with a TTL",
+            Promise::None => "removals that passed a context",
+            Promise::Strict | Promise::Sloppy => {
+                "writes that may have been only on lost or damaged disks"
+            }
+        })
+    }
+
+    pub(crate) fn no_lost_writes(&self, operation: &Operation) -> Option<&'static str> {
+        match self.policy {
+            _ if !operation.writes() => None,
+            Policy::Crdt(kind) if kind.counts() => Some("counters"),
+            Policy::Crdt(_) if self.expiring.contains(&operation.key) => Some(EXPIRING_CRDTS),
+            Policy::Crdt(_) if removes(operation) => Some("CRDT removals"),
+            _ => self.not_durable(operation),
+        }
+    }
+
+    pub(crate) fn sessions(&self, operation: &Operation) -> Option<&'static str> {
+        operation.session?;
+        match (self.policy, &operation.asked) {
+            (Policy::Cas, _) => Some(REGISTERS),
+            (_, Asked::Update(_)) => Some("the order of CRDT updates"),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn causal(&self, operation: &Operation) -> Option<&'static str> {
+        match self.policy {
+            Policy::Cas => Some(REGISTERS),
+            _ => self.not_durable(operation),
+        }
+    }
+
+    pub(crate) fn no_resurrection(&self, operation: &Operation) -> Option<&'static str> {
+        match self.policy {
+            _ if operation.expires => Some("whether expired values reappeared"),
+            _ if !removes(operation) => None,
+            Policy::Cas => Some(REGISTERS),
+            Policy::Crdt(_) if self.expiring.contains(&operation.key) => Some(EXPIRING_CRDTS),
+            Policy::Crdt(_) if operation.promise == Promise::Sloppy => {
+                Some("CRDT removals that used a sloppy quorum")
+            }
+            _ => self.not_durable(operation),
+        }
+    }
+
+    pub(crate) fn applied_once(&self, operation: &Operation) -> Option<&'static str> {
+        match self.policy {
+            _ if !operation.writes() => None,
+            Policy::Cas => Some(REGISTERS),
+            Policy::Crdt(kind) if kind.counts() => self.not_durable(operation),
+            Policy::Crdt(_) => Some("CRDTs other than counters"),
+            _ => None,
+        }
+    }
+}
+
+fn removes(operation: &Operation) -> bool {
+    match &operation.asked {
+        Asked::Delete { .. } => true,
+        Asked::Update(change) => change.removes(),
+        Asked::Cas { edit, .. } => *edit == Edit::Delete,
+        Asked::Get | Asked::Put { .. } => false,
+    }
+}
