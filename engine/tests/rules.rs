@@ -153,6 +153,41 @@ fn with_the_grace_as_the_only_gate_a_deleted_value_comes_back() {
     );
 }
 
+// Background work keeps pace with the clients.
+
+#[test]
+fn thousands_of_expired_keys_are_freed_in_one_pass() {
+    for (conflict, condition) in [("cas", "if=any"), ("lww", ""), ("siblings", "")] {
+        let mut scenario = Scenario::new(&format!(
+            "cluster nodes=3 conflict={conflict} grace=1s purgeevery=1m delay=1ms seed=5"
+        ));
+        // The keys that stay fill the first pages of the scan.
+        for number in 0..4500 {
+            scenario.goes_on(&format!("put a{number} v {condition}"));
+            scenario.goes_on(&format!("put b{number} v ttl=1s {condition}"));
+        }
+        // The nodes start their first passes between 60 and 100 seconds after they boot.
+        scenario.goes_on("run 85s");
+        let world = scenario.cluster().world();
+        for node in [1, 2, 3].map(NodeId) {
+            let stored = world.cells(node).unwrap().len() + world.acceptors(node).unwrap().len();
+            assert_eq!(stored, 4500, "{conflict} on {node}");
+        }
+    }
+}
+
+#[test]
+fn anti_entropy_updates_a_register_replica_that_missed_more_than_a_page_of_writes() {
+    let mut scenario = Scenario::new("cluster nodes=3 conflict=cas delay=1ms seed=5\nkill n1");
+    for number in 0..1500 {
+        scenario.goes_on(&format!("put k{number} v if=any via n2"));
+    }
+    scenario.goes_on("restart n1\nrun 5s\nexpect converged");
+    let held = scenario.cluster().world().acceptors(NodeId(1)).unwrap();
+    let values = held.iter().filter(|(_, held)| held.state.value.is_some());
+    assert_eq!(values.count(), 1500);
+}
+
 // A time to live is fixed once, as a deadline that travels as data.
 
 /// n2's clock runs 30 s ahead of n1's, n3's as much behind.

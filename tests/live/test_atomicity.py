@@ -245,3 +245,29 @@ def test_renaming_a_key_as_it_expires_never_destroys_a_later_write(cluster: Serv
             assert writer("set", destination, "new") == "+OK"
             renamed.result()
             assert writer("get", destination) == "$new", number
+
+
+@pytest.mark.parametrize("key", ["session", "{user}:session"])
+def test_an_expired_key_does_not_come_back_through_a_slower_clock(tmp_path: Path, key: str) -> None:
+    with serve(tmp_path, "--table cas --faults") as served:
+        slow, fast = served.node(1), served.node(2)
+        slow("set {user}:name ada")
+        served.fault("clock n2 +20s")
+        eventually(lambda: int(fast("time")[1][1:]) - int(slow("time")[1][1:]) > 15)
+        slow(f"set {key} 1 ex 10")
+        assert fast(f"exists {key}") == ":0"
+        assert slow(f"exists {key}") == ":0"
+        assert slow("exists {user}:name") == ":1"
+
+
+def test_a_read_settles_a_write_that_timed_out(tmp_path: Path) -> None:
+    with serve(tmp_path, "--table cas --faults") as served:
+        first, second = served.node(1), served.node(2)
+        first("set seat free")
+        served.fault("isolate n1")
+        assert "AMBIGUOUS" in str(first("set seat taken"))
+        assert second("get seat") == "$free"
+        served.fault("heal")
+        served.fault("isolate n3")
+        eventually(lambda: first("get seat").startswith("$"))
+        assert first("get seat") == "$free"

@@ -129,7 +129,7 @@ fn the_forms_are_those_of_their_version() {
     }
     assert_eq!(
         (WIRE_VERSION, labels.len(), hash64(&all)),
-        (1, 58, 8_168_875_918_604_192_713),
+        (2, 58, 12_400_567_402_532_169_986),
         "other forms are another version"
     );
 }

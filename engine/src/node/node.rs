@@ -327,6 +327,7 @@ impl Node {
                 self.registers.look_for_dead(cx);
                 self.purge.schedule(cx);
             }
+            Alarm::Purge(PurgeAlarm::Resume) => self.purge.resume(cx),
             Alarm::Purge(PurgeAlarm::Round(epoch)) => self.purge.on_round_deadline(cx, epoch),
             Alarm::Topology(alarm) => self.on_topology_alarm(alarm),
             Alarm::Gossip => self.gossip.on_alarm(cx, hints),
@@ -354,6 +355,7 @@ impl Node {
                 PartEvent::Rebuilt => self.look_at_move(),
                 PartEvent::Gained(since) => self.on_gained(since),
                 PartEvent::TimeKnown => self.trust_clock(),
+                PartEvent::RegistersDiffer(keys) => self.registers.catch_up(&mut self.cx, keys),
             }
         }
     }

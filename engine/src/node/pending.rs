@@ -93,4 +93,6 @@ pub(super) enum PartEvent {
     Gained(u64),
     /// The node knows what time it is.
     TimeKnown,
+    /// Anti-entropy found that two replicas differ on these registers.
+    RegistersDiffer(Vec<bytes::Bytes>),
 }

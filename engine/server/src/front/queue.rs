@@ -196,7 +196,9 @@ async fn carry_out(front: &FrontEnd, name: &Bytes, batch: &[WaitingStep]) -> Res
             &mut keys,
             seen.as_ref().map(WatchedVersion::of).transpose()?,
         );
-        if !batch.iter().any(|waiting| waiting.step.writes()) {
+        // A read removes an expired key before it replies, or a node with a slower clock would still return the key.
+        let must_expire = keys.holds_expired_key && node.plan.has_registers();
+        if !must_expire && !batch.iter().any(|waiting| waiting.step.writes()) {
             return Ok(replies);
         }
         let after = keys.encode(name);

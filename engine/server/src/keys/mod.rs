@@ -56,6 +56,8 @@ pub(crate) struct KeyGroup {
     pub(crate) rng: Rng,
     /// Whether a key was set. That is a write also where it has the value that it had.
     pub(crate) was_set: bool,
+    /// Whether the stored register holds a key that has expired.
+    pub(crate) holds_expired_key: bool,
 }
 
 impl KeyGroup {
@@ -65,6 +67,7 @@ impl KeyGroup {
             now_ms: now.wall.0 as i64,
             rng: Rng::from_seed(now.mono.0),
             was_set: false,
+            holds_expired_key: false,
         }
     }
 
@@ -82,6 +85,8 @@ impl KeyGroup {
                 let value = RedisValue::decode(&mut input, stored)?;
                 if deadline_ms.is_none_or(|ms| ms > group.now_ms) {
                     group.join(key, KeyEntry { value, deadline_ms });
+                } else {
+                    group.holds_expired_key = true;
                 }
             }
         }

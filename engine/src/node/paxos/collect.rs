@@ -18,18 +18,11 @@ use bytes::Bytes;
 
 use super::ballot::Ballot;
 use super::state::RegisterState;
-use super::{PaxosMessage, RegisterProposer, RegisterStep};
+use super::{PaxosMessage, RegisterProposer};
 use crate::base::codec::{Reader, put_varint};
-use crate::base::id::Nodes;
-use crate::base::limits::{
-    COLLECTED_AT_ONCE, IDEMPOTENCY_WINDOW_MS, REGISTER_OPS_REMEMBERED, REGISTERS_LOOKED_AT,
-};
-use crate::base::mutant::Mutant;
+use crate::base::limits::{IDEMPOTENCY_WINDOW_MS, REGISTER_OPS_REMEMBERED};
 use crate::base::time::Wall;
 use crate::node::context::NodeContext;
-use crate::node::replica::{RegisterOp, StoreOp};
-use crate::node::settings::Purge;
-use crate::node::table::Table;
 use crate::{NodeId, Result};
 
 /// What an owner remembers of the registers that it has forgotten: the greatest of what it knew of each.
@@ -98,42 +91,6 @@ impl RegisterState {
 }
 
 impl RegisterProposer {
-    /// Looks for registers that were deleted, part of the disk at a time.
-    pub(in crate::node) fn look_for_dead(&mut self, cx: &mut NodeContext) {
-        let mut tables = (0..cx.tables.len()).filter_map(|id| cx.tables.get(id as u8));
-        if cx.settings.purge == Purge::Safe && tables.any(Table::is_of_registers) {
-            let after = self.looked_until.take();
-            let op = RegisterOp::Dead(after, REGISTERS_LOOKED_AT, cx.now.wall);
-            cx.store_in_epoch(StoreOp::Register(op), RegisterStep::LookedForDead);
-        }
-    }
-
-    /// The disk has looked through its registers, and found these without a value. Whose first owner this node is
-    /// begins to be forgotten.
-    pub(super) fn on_dead(&mut self, cx: &mut NodeContext, dead: Vec<(Bytes, RegisterState)>) {
-        let moving = cx.shape.topology.coming.is_some() || !cx.is_member();
-        if cx.settings.purge != Purge::Safe || cx.rebuilding || moving {
-            return;
-        }
-        let (mut begun, now) = (0, cx.now.wall.0);
-        let grace_ms = u64::try_from(cx.settings.grace.as_millis()).unwrap_or(u64::MAX);
-        for (key, state) in dead {
-            let first = cx.owners(&key).first() == Some(&cx.id);
-            let since = state.dead_since(cx.now.wall);
-            let old = since.is_some_and(|since| now >= since.0.saturating_add(grace_ms));
-            if self.has_work_on(&key) || !first || !old || begun >= COLLECTED_AT_ONCE {
-                continue;
-            }
-            begun += 1;
-            if cx.settings.has(Mutant::EraseAtOnce) {
-                let all: Nodes = cx.acceptors(&key).all().collect();
-                self.erase(cx, &all, &key, Ballot::NONE);
-            } else {
-                self.start_collection(cx, &key);
-            }
-        }
-    }
-
     /// Every owner has accepted the tombstone under this ballot.
     pub(super) fn erase(
         &mut self,

@@ -28,12 +28,15 @@ pub enum PaxosMessage {
     Blank(u64, Ballot),
     /// To an acceptor: what do you hold?
     Query(RequestId, Bytes),
-    /// From an acceptor: this, accepted under the first ballot; the second is the greatest that it knows to be chosen.
+    /// The reply to a query in wire version 1, which [`Report`](Self::Report) replaces. Nodes ignore it.
     Holds(RequestId, Ballot, Ballot, Box<RegisterState>),
     /// To an acceptor: every one has accepted a tombstone under this ballot; forget the register.
     Erase(Bytes, Ballot),
     /// To an acceptor: a majority has accepted this ballot.
     Chosen(Bytes, Ballot),
+    /// The reply to a query: the node's acceptor state, and a ballot of its current incarnation. Every proposal for the
+    /// key that this incarnation has abandoned had a lower round than that ballot.
+    Report(RequestId, Box<Acceptor>, Ballot),
 }
 
 impl PaxosMessage {
@@ -58,6 +61,8 @@ impl PaxosMessage {
             Self::Holds(.., state) => {
                 says("this is the state that I have accepted").with(CarriedState::Register(state))
             }
+            Self::Report(_, acceptor, _) => says("this is the state that I have accepted")
+                .with(CarriedState::Register(&acceptor.state)),
             Self::Erase(key, _) => says(format!("purge {}", named(key))),
             Self::Chosen(key, ballot) => {
                 says(format!("ballot {ballot} is chosen for {}", named(key)))
@@ -78,6 +83,12 @@ impl PaxosMessage {
             | Self::Accept(_, _, one, other, _)
             | Self::Refused(_, one, other)
             | Self::Holds(_, one, other, _) => one.round.max(other.round),
+            Self::Report(_, acceptor, abandoned) => {
+                let ballots = [acceptor.promised, acceptor.accepted, acceptor.chosen];
+                ballots
+                    .iter()
+                    .fold(abandoned.round, |round, ballot| round.max(ballot.round))
+            }
             Self::Query(..) => 0,
         }
     }
@@ -93,7 +104,7 @@ impl PaxosMessage {
             Self::Refused(..) => "refused",
             Self::Blank(..) => "blank",
             Self::Query(..) => "query",
-            Self::Holds(..) => "holds",
+            Self::Holds(..) | Self::Report(..) => "holds",
             Self::Erase(..) => "erase",
             Self::Chosen(..) => "chosen",
         }
@@ -112,6 +123,7 @@ wire::enums! {
         7 Holds(id, accepted, chosen, state),
         8 Erase(key, ballot),
         9 Chosen(key, ballot),
+        10 Report(id, acceptor, abandoned),
     }
 }
 

@@ -19,6 +19,7 @@
 //! |---|---|
 //! | [`Ballot`], [`RegisterState`], [`Acceptor`], [`Acceptors`] | the protocol's own, without a node |
 //! | `collect`, [`Floor`] | forgetting registers that were deleted |
+//! | `background` | schedules purges of deleted registers, and brings stale replicas up to date |
 //! | `serial` | a client's request, from its beginning to its end |
 //! | `proposer` | the proposals of one node |
 //! | this file | the way between proposers and acceptors; what an acceptor refuses |
@@ -29,6 +30,7 @@
 
 mod acceptor;
 mod acceptors;
+mod background;
 mod ballot;
 mod collect;
 mod message;
@@ -51,6 +53,8 @@ pub use collect::Floor;
 pub use message::PaxosMessage;
 pub(super) use page::{RegisterPage, agreed_value};
 pub(super) use proposer::RegisterProposer;
+use proposer::key_slot;
+use request::QueryReply;
 pub use state::{Condition, DoneOperation, Edit, OperationId, RegisterState};
 
 use super::context::NodeContext;
@@ -71,8 +75,8 @@ pub(super) enum PaxosStep {
     Promise(u64, Ballot),
     /// A state under this ballot.
     Accept(u64, Ballot),
-    /// A read.
-    Query(RequestId),
+    /// A read, with the [`key_slot`] of its key.
+    Query(RequestId, u16),
     /// Nobody waits.
     Learn,
 }
@@ -93,6 +97,10 @@ pub(super) enum RegisterAlarm {
     QueryUnanswered(RequestId),
     /// A back-off is over, or acceptors are silent.
     Proposal(u64),
+    /// The pause between two pages of the search for deleted registers is over.
+    NextPage,
+    /// The oldest delayed erase is due.
+    Erase,
 }
 
 impl RegisterProposer {
@@ -120,15 +128,27 @@ impl RegisterProposer {
                 self.vote(cx, from, &key, op, PaxosStep::Promise(number, ballot));
             }
             PaxosMessage::Accept(number, key, ballot, next, state) => {
+                if state.value.is_none() && from != cx.id {
+                    self.on_tombstone(&key, next, &state);
+                }
                 if cx.settings.has(Mutant::EagerAccept) && cx.votes_on(&key) {
                     self.say(cx, from, PaxosMessage::Accepted(number, ballot));
                 }
                 let op = RegisterOp::Accept(key.clone(), ballot, next, state);
                 self.vote(cx, from, &key, op, PaxosStep::Accept(number, ballot));
             }
+            // This node stores no copy of the register. The reader only asks which proposals it has abandoned.
+            PaxosMessage::Query(id, key) if !cx.acceptors(&key).contains(cx.id) => {
+                let abandoned = self.abandoned_below(cx, key_slot(&key));
+                self.say(
+                    cx,
+                    from,
+                    PaxosMessage::Report(id, Box::default(), abandoned),
+                );
+            }
             PaxosMessage::Query(id, key) => {
                 let op = RegisterOp::Query(key.clone());
-                self.vote(cx, from, &key, op, PaxosStep::Query(id));
+                self.vote(cx, from, &key, op, PaxosStep::Query(id, key_slot(&key)));
             }
             PaxosMessage::Erase(key, ballot) => {
                 let op = RegisterOp::Erase(key.clone(), ballot);
@@ -146,9 +166,18 @@ impl RegisterProposer {
             PaxosMessage::Refused(number, ballot, promised) => {
                 self.on_refused(cx, from, number, (ballot, promised));
             }
-            PaxosMessage::Holds(id, accepted, chosen, state) => {
-                self.on_holds(cx, from, id, (accepted, chosen, state));
+            PaxosMessage::Report(id, acceptor, abandoned) => {
+                self.on_report(
+                    cx,
+                    id,
+                    QueryReply {
+                        from,
+                        acceptor,
+                        abandoned,
+                    },
+                );
             }
+            PaxosMessage::Holds(..) => {}
         }
     }
 
@@ -185,13 +214,7 @@ impl RegisterProposer {
                 let voted = result.voted();
                 voted.map(|(verdict, acceptor)| self.on_voted(cx, (to, step), verdict, *acceptor))
             }
-            RegisterStep::LookedForDead => {
-                let found = result.dead_registers();
-                found.map(|(dead, next)| {
-                    self.looked_until = next;
-                    self.on_dead(cx, dead);
-                })
-            }
+            RegisterStep::LookedForDead => self.on_dead(cx, result.dead_registers()),
         };
         if let Err(error) = done {
             cx.note_disk(&error);
@@ -203,6 +226,8 @@ impl RegisterProposer {
             RegisterAlarm::Deadline(id) => self.on_deadline(cx, id),
             RegisterAlarm::QueryUnanswered(id) => self.on_silence(cx, id),
             RegisterAlarm::Proposal(number) => self.on_timer(cx, number),
+            RegisterAlarm::NextPage => self.read_next_page(cx),
+            RegisterAlarm::Erase => self.erase_oldest(cx),
         }
     }
 
@@ -225,9 +250,8 @@ impl RegisterProposer {
             (PaxosStep::Accept(number, ballot), Vote::Taken) => {
                 PaxosMessage::Accepted(number, ballot)
             }
-            (PaxosStep::Query(id), _) => {
-                let (accepted, chosen) = (acceptor.accepted, acceptor.chosen);
-                PaxosMessage::Holds(id, accepted, chosen, Box::new(acceptor.state))
+            (PaxosStep::Query(id, slot), _) => {
+                PaxosMessage::Report(id, Box::new(acceptor), self.abandoned_below(cx, slot))
             }
             (PaxosStep::Learn, _) => return,
         };

@@ -23,16 +23,17 @@ use smallvec::SmallVec;
 
 use super::RegisterAlarm;
 use super::acceptors::Acceptors;
+use super::background::BackgroundWork;
 use super::ballot::Ballot;
 use super::message::PaxosMessage;
 use super::page::RegisterPage;
 use super::request::RegisterRequest;
 use super::state::RegisterState;
 use crate::NodeId;
-use crate::base::hash::hash64_with;
+use crate::base::hash::{hash64, hash64_with};
 use crate::base::id::{Nodes, RequestId, TimerId};
 use crate::base::limits::{BALLOT_ROUND_MAX, REGISTER_BATCH_MAX, REGISTERS_PREPARED_MAX};
-use crate::base::time::nanos;
+use crate::base::time::{Wall, nanos};
 use crate::node::context::NodeContext;
 use crate::node::requests::RequestMap;
 
@@ -44,6 +45,12 @@ const PATIENCE_MAX: Duration = Duration::from_millis(400);
 const BACK_OFF: Duration = Duration::from_millis(4);
 /// The longest back-off of all.
 const BACK_OFF_MAX: Duration = Duration::from_millis(256);
+
+/// Maps a key to one of 65,536 slots, which bounds the memory used to track abandoned proposals. A collision only
+/// costs a read one extra Paxos round.
+pub(super) fn key_slot(key: &[u8]) -> u16 {
+    hash64(key) as u16
+}
 
 /// How far a proposal has come.
 #[derive(Debug)]
@@ -109,6 +116,8 @@ impl Proposal {
 struct Prepared {
     ballot: Ballot,
     state: Box<RegisterState>,
+    /// The earliest time at which the register could have become deleted or expired.
+    maybe_dead_since: Wall,
 }
 
 /// See the module.
@@ -125,8 +134,9 @@ pub(in crate::node) struct RegisterProposer {
     next_number: u64,
     /// Requests of this node's own.
     pub(super) own_requests: u64,
-    /// Where the next look for deleted registers begins.
-    pub(super) looked_until: Option<Bytes>,
+    pub(super) background: BackgroundWork,
+    /// For each [`key_slot`], a round above every proposal that timed out after it was sent.
+    abandoned: BTreeMap<u16, u64>,
     /// Changes that this life has taken, for their names.
     pub(super) operations: u64,
     /// The greatest round that this node has used or heard of.
@@ -135,9 +145,9 @@ pub(in crate::node) struct RegisterProposer {
 }
 
 impl RegisterProposer {
-    /// Requests under way.
+    /// Returns the number of client requests in progress.
     pub(in crate::node) fn len(&self) -> usize {
-        self.requests.len() + self.pages.len()
+        self.requests.len() + self.pages.len() - self.background.in_flight()
     }
 
     /// New ballots begin behind this round, as far as that leaves room for later ones.
@@ -148,6 +158,49 @@ impl RegisterProposer {
     /// Whether there is work on a register.
     pub(super) fn has_work_on(&self, key: &Bytes) -> bool {
         self.numbers.contains_key(key)
+    }
+
+    /// Records that a change of `key` timed out after it was sent, so that an acceptor may still hold or receive it.
+    pub(super) fn note_abandoned(&mut self, key: &[u8]) {
+        self.abandoned.insert(key_slot(key), self.round);
+    }
+
+    /// Returns a ballot of this incarnation whose round is above every proposal that it abandoned in this slot.
+    pub(super) fn abandoned_below(&self, cx: &NodeContext, slot: u16) -> Ballot {
+        Ballot {
+            round: self.abandoned.get(&slot).copied().unwrap_or(0),
+            node: cx.id.0,
+            life: cx.ballot_life(),
+        }
+    }
+
+    /// Handles another node's proposal of a state without a value, which may be the first step of a purge.
+    ///
+    /// A purge needs every acceptor to accept the tombstone, so an acceptor always sees it first. That lets it tell
+    /// whether the purge can erase the record of a change that it is still retrying.
+    pub(super) fn on_tombstone(&mut self, key: &Bytes, next: Ballot, state: &RegisterState) {
+        // After the purge, the acceptors reject lower ballots for every new key.
+        self.round = self.round.max(next.round);
+        let work = self
+            .numbers
+            .get(key)
+            .and_then(|number| self.work.get(number));
+        for id in work.iter().flat_map(|work| &work.current) {
+            if let Some(request) = self.requests.get_mut(id) {
+                request.may_be_purged |= request.may_be_in(state);
+            }
+        }
+    }
+
+    /// Returns whether a cached ballot is worth using to skip the prepare phase.
+    fn is_usable(&self, cx: &NodeContext, key: &Bytes, prepared: &Prepared) -> bool {
+        // Reads keep running full rounds until a ballot above the abandoned ones is chosen.
+        if prepared.ballot.round < self.abandoned_below(cx, key_slot(key)).round {
+            return false;
+        }
+        // A node that isn't an acceptor doesn't see purges. If one rejected its proposal, the outcome would be unknown.
+        let age_ms = cx.now.wall.0.saturating_sub(prepared.maybe_dead_since.0);
+        u128::from(age_ms) < cx.settings.grace.as_millis() || cx.acceptors(key).contains(cx.id)
     }
 
     fn keep_prepared(&mut self, key: &Bytes, prepared: Prepared) {
@@ -255,7 +308,7 @@ impl RegisterProposer {
             return self.end_work(cx, number);
         }
         match self.take_prepared(&key) {
-            Some(prepared) if !collects => {
+            Some(prepared) if !collects && self.is_usable(cx, &key, &prepared) => {
                 let state = *prepared.state;
                 self.ask_to_accept(cx, number, prepared.ballot, state, None);
             }
@@ -382,6 +435,7 @@ impl RegisterProposer {
     pub(in crate::node) fn restart_proposals(&mut self, cx: &mut NodeContext) {
         self.prepared.clear();
         self.prepared_order.clear();
+        self.background.to_erase.clear();
         let numbers: Vec<u64> = self.work.keys().copied().collect();
         for number in numbers {
             let Some(key) = self.work.get(&number).map(|work| work.key.clone()) else {
@@ -391,6 +445,12 @@ impl RegisterProposer {
             cx.stats.paxos_lost += 1;
             if let Some(work) = self.work.get_mut(&number) {
                 work.acceptors = acceptors;
+                // In the new epoch, a purge may happen without this node.
+                for id in &work.current {
+                    if let Some(request) = self.requests.get_mut(id) {
+                        request.may_be_purged |= request.sent.is_some();
+                    }
+                }
             }
             self.prepare(cx, number);
         }

@@ -5,6 +5,7 @@ use core::time::Duration;
 use bytes::Bytes;
 use smallvec::SmallVec;
 
+use super::acceptor::Acceptor;
 use super::ballot::Ballot;
 use super::state::{self, Condition, Edit, OperationId, RegisterState};
 use crate::base::id::{Nodes, RequestId, TimerId};
@@ -21,6 +22,8 @@ pub(super) enum RegisterWant {
     Read,
     /// To forget it, of this node's own accord, where it has no value.
     Collect,
+    /// Anti-entropy: to bring every replica up to date, if their states differ.
+    CatchUp,
     /// To change it, where the conditions hold.
     Change {
         conditions: Vec<Condition>,
@@ -33,8 +36,14 @@ pub(super) enum RegisterWant {
     },
 }
 
-/// Of whom: under which ballot it has accepted its state, and the greatest that it knows to be chosen.
-type Holding = (NodeId, Ballot, Ballot, Box<RegisterState>);
+/// A node's reply to a query.
+#[derive(Debug)]
+pub(super) struct QueryReply {
+    pub(super) from: NodeId,
+    pub(super) acceptor: Box<Acceptor>,
+    /// See [`PaxosMessage::Report`](super::PaxosMessage::Report).
+    pub(super) abandoned: Ballot,
+}
 
 /// See the module.
 #[derive(Debug)]
@@ -50,10 +59,15 @@ pub(super) struct RegisterRequest {
     pub(super) scans: Option<(RequestId, usize)>,
     pub(super) timer: TimerId,
     /// What acceptors hold, while a read asks; who was asked.
-    pub(super) replies: SmallVec<[Holding; 3]>,
+    pub(super) replies: SmallVec<[QueryReply; 3]>,
     pub(super) asked: Nodes,
-    /// The version that this change would have made in a proposal that was sent. It may have taken effect.
+    /// When a read stops waiting for those replies.
+    pub(super) query_due: Mono,
+    /// The lowest version that this change would have created in a proposal that was sent. If it is set, the change
+    /// may have taken effect.
     pub(super) sent: Option<u64>,
+    /// Whether the register may have been purged since then, together with the record of this change.
+    pub(super) may_be_purged: bool,
     /// How it ends, once the round's state is chosen.
     pub(super) outcome: Option<Result<Answer>>,
 }
@@ -87,7 +101,9 @@ impl RegisterRequest {
             timer,
             replies: SmallVec::new(),
             asked: Nodes::new(),
+            query_due: deadline.0,
             sent: None,
+            may_be_purged: false,
             outcome: None,
         }
     }
@@ -104,20 +120,17 @@ impl RegisterRequest {
     /// What it is called, if it is a change.
     pub(super) fn operation(&self) -> Option<OperationId> {
         match &self.want {
-            RegisterWant::Read | RegisterWant::Collect => None,
+            RegisterWant::Read | RegisterWant::Collect | RegisterWant::CatchUp => None,
             RegisterWant::Change { operation, .. } => Some(*operation),
         }
     }
 
-    /// Whether the state has to be accepted even where nothing changes.
-    ///
-    /// A change that fails may stand in a former proposal, its own or, of a retry, another node's. An acceptor may hold
-    /// that one still, and whoever finds it there would finish it; once something was accepted under a greater ballot,
-    /// nobody does. And a tombstone goes to every owner before any of them forgets it.
-    pub(super) fn insists(&self) -> bool {
-        let carried =
-            self.sent.is_some() || self.operation().is_some_and(OperationId::is_of_client);
-        carried && matches!(self.outcome, Some(Err(_))) || self.may_erase()
+    /// Returns whether `state` contains this change, or may contain it without a record of it.
+    pub(super) fn may_be_in(&self, state: &RegisterState) -> bool {
+        let sent = self.sent.zip(self.operation());
+        sent.is_some_and(|(sent, operation)| {
+            state.find(operation).is_some() || state.has_evicted_since(sent)
+        })
     }
 
     /// Carries it out on a state, and notes how it ends if the state that comes out is chosen.
@@ -132,7 +145,7 @@ impl RegisterRequest {
             return state;
         }
         let (operation, conditions, edit, deadline) = match &self.want {
-            RegisterWant::Read => {
+            RegisterWant::Read | RegisterWant::CatchUp => {
                 self.outcome = Some(Ok(told(&state, now)));
                 return state;
             }
@@ -142,7 +155,7 @@ impl RegisterRequest {
                     version: u64::from(dead),
                     ..Answer::default()
                 }));
-                return if dead { state.buried() } else { state };
+                return state;
             }
             RegisterWant::Change {
                 conditions,
@@ -165,13 +178,16 @@ impl RegisterRequest {
             }));
             return state;
         }
-        if let Some(sent) = self.sent
-            && state.version.saturating_sub(sent) >= REGISTER_OPS_REMEMBERED as u64
-        {
+        // A purge raises the version by at least this much: see `Floor::under`.
+        let purged = |sent: u64| {
+            self.may_be_purged
+                && state.version.saturating_sub(sent) >= REGISTER_OPS_REMEMBERED as u64
+        };
+        if self.may_be_in(&state) || self.sent.is_some_and(purged) {
             self.outcome = Some(Err(Error::Ambiguous {
                 detail: format!(
                     "cannot tell whether this change took effect, because the key has had {REGISTER_OPS_REMEMBERED} \
-                     later changes; read before you retry"
+                     later changes or was purged; read before you retry"
                 ),
             }));
             return state;
@@ -190,7 +206,7 @@ impl RegisterRequest {
                     Edit::Add(_) => edited.value.clone().into_iter().collect(),
                     Edit::Put(_) | Edit::Delete => Vec::new(),
                 };
-                self.sent = Some(self.sent.unwrap_or(0).max(edited.version));
+                self.sent = Some(self.sent.unwrap_or(u64::MAX).min(edited.version));
                 self.outcome = Some(Ok(Answer {
                     values,
                     version: edited.version,

@@ -2,17 +2,24 @@
 //!
 //! | read | what happens |
 //! |---|---|
-//! | a majority has accepted one ballot | its state is chosen: the client is answered, after one round trip |
+//! | a majority has accepted one ballot, and no change that timed out can replace it | the client gets that state |
 //! | LOCAL_SERIAL: a majority of the owners in this zone has answered, and the newest state there is known to be chosen | the client is answered; others may have chosen a newer one |
 //! | otherwise | the read takes part in a proposal like a change, and so finishes the one that it found, or voids it |
+//!
+//! A read also settles every change that timed out before it began: afterward, that change has either taken effect or
+//! never will. Such a change needed promises from a majority, so the read finds one of them. The exception is the
+//! ballot that acceptors promise in advance to the last proposer. Only that node knows whether it used the ballot, so
+//! the read also waits for its reply. If that node is down or has restarted, the read runs a full round.
 
 use core::time::Duration;
 
 use bytes::Bytes;
 
+use super::acceptor::Acceptor;
 use super::ballot::Ballot;
-use super::request::{RegisterRequest, RegisterWant, told};
-use super::state::{Edit, OperationId, RegisterState};
+use super::proposer::key_slot;
+use super::request::{QueryReply, RegisterRequest, RegisterWant, told};
+use super::state::{Edit, OperationId};
 use super::{PaxosMessage, QUERY_PATIENCE, RegisterAlarm, RegisterProposer};
 use crate::base::id::{Nodes, RequestId};
 use crate::base::mutant::Mutant;
@@ -24,8 +31,18 @@ use crate::node::pending::PartEvent;
 use crate::node::request::expiry;
 use crate::{Error, NodeId, Result};
 
-/// How long a register may take to be forgotten; it is tried again later.
-const COLLECTED_WITHIN: Duration = Duration::from_secs(1);
+/// The timeout of one purge or catch-up. A later pass tries again.
+const BACKGROUND_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// What a read does next, given the replies so far.
+enum ReadProgress {
+    Wait,
+    /// Ask this node, which isn't an acceptor, whether it has abandoned a proposal.
+    Ask(NodeId),
+    /// Run a full Paxos round.
+    Propose,
+    Done(Answer),
+}
 
 impl RegisterProposer {
     pub(in crate::node) fn start(
@@ -93,15 +110,25 @@ impl RegisterProposer {
         self.query(cx, id);
     }
 
-    /// Begins to forget a register.
-    pub(super) fn start_collection(&mut self, cx: &mut NodeContext, key: &Bytes) {
+    /// Starts a purge or a catch-up of a register.
+    pub(super) fn start_background(
+        &mut self,
+        cx: &mut NodeContext,
+        key: &Bytes,
+        want: RegisterWant,
+    ) {
         let id = self.own_request(cx);
-        let until = cx.now.mono.after(COLLECTED_WITHIN);
+        let until = cx.now.mono.after(BACKGROUND_TIMEOUT);
         let timer = cx.arm(until, RegisterAlarm::Deadline(id));
-        let span = (until, COLLECTED_WITHIN);
-        let serial = RegisterRequest::new(key, RegisterWant::Collect, Level::Serial, span, timer);
+        let serial =
+            RegisterRequest::new(key, want, Level::Serial, (until, BACKGROUND_TIMEOUT), timer);
+        let collects = serial.collects();
         self.requests.insert(id, serial);
-        self.propose_for(cx, id, key);
+        if collects {
+            self.propose_for(cx, id, key);
+        } else {
+            self.query(cx, id);
+        }
     }
 
     /// Gives a document up.
@@ -152,15 +179,12 @@ impl RegisterProposer {
         let Some(serial) = self.requests.get(&id) else {
             return;
         };
-        let (key, level, until) = (serial.key.clone(), serial.level, serial.until);
+        let (key, level) = (serial.key.clone(), serial.level);
         let acceptors = cx.acceptors(&key);
         let zone = cx.zone_of(cx.id);
         let near = |node: &NodeId| level != Level::LocalSerial || cx.zone_of(*node) == zone;
         let asked: Nodes = acceptors.all().filter(near).collect();
-        let wait = cx.peers.percentile99().max(QUERY_PATIENCE);
-        if cx.now.mono.after(wait) < until {
-            cx.arm(cx.now.mono.after(wait), RegisterAlarm::QueryUnanswered(id));
-        }
+        self.arm_query_timer(cx, id);
         if let Some(serial) = self.requests.get_mut(&id) {
             serial.replies.clear();
             serial.asked.clone_from(&asked);
@@ -170,62 +194,122 @@ impl RegisterProposer {
         }
     }
 
-    pub(super) fn on_holds(
-        &mut self,
-        cx: &mut NodeContext,
-        from: NodeId,
-        id: RequestId,
-        (accepted, chosen, state): (Ballot, Ballot, Box<RegisterState>),
-    ) {
+    /// Limits how long a read waits for replies before it runs a full round.
+    fn arm_query_timer(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(serial) = self.requests.get_mut(&id) else {
             return;
         };
-        let known = serial.replies.iter().any(|(node, ..)| *node == from);
-        if known || !serial.asked.contains(&from) {
+        serial.query_due = cx
+            .now
+            .mono
+            .after(cx.peers.percentile99().max(QUERY_PATIENCE));
+        if serial.query_due < serial.until {
+            cx.arm(serial.query_due, RegisterAlarm::QueryUnanswered(id));
+        }
+    }
+
+    pub(super) fn on_report(&mut self, cx: &mut NodeContext, id: RequestId, reply: QueryReply) {
+        let Some(serial) = self.requests.get_mut(&id) else {
+            return;
+        };
+        let known = serial.replies.iter().any(|other| other.from == reply.from);
+        if known || !serial.asked.contains(&reply.from) {
             return;
         }
-        serial.replies.push((from, accepted, chosen, state));
+        serial.replies.push(reply);
         let (all, key) = (
             serial.replies.len() == serial.asked.len(),
             serial.key.clone(),
         );
-        match self.known_chosen(cx, id, &key) {
-            Some(state) => {
-                let answer = told(&state, cx.now.wall);
-                self.end_serial(cx, id, Ok(answer));
+        let Some(serial) = self.requests.get(&id) else {
+            return;
+        };
+        match self.read_progress(cx, serial) {
+            ReadProgress::Done(answer) => self.end_serial(cx, id, Ok(answer)),
+            ReadProgress::Ask(node) => {
+                if let Some(serial) = self.requests.get_mut(&id) {
+                    serial.asked.push(node);
+                }
+                // The second round trip gets a timeout of its own.
+                self.arm_query_timer(cx, id);
+                cx.send(node, PaxosMessage::Query(id, key));
             }
-            None if all => self.queue_read(cx, id, &key),
-            None => {}
+            ReadProgress::Wait if !all => {}
+            ReadProgress::Wait | ReadProgress::Propose => self.queue_read(cx, id, &key),
         }
     }
 
-    /// The state that a read's replies show to be chosen, and none newer to be for all that they tell.
-    fn known_chosen(&self, cx: &NodeContext, id: RequestId, key: &Bytes) -> Option<RegisterState> {
-        let serial = self.requests.get(&id)?;
-        let replies = &serial.replies;
-        let (_, highest, _, state) = replies.iter().max_by_key(|(_, accepted, ..)| *accepted)?;
-        if serial.level == Level::LocalSerial {
-            let told = replies.iter().any(|(_, _, chosen, _)| chosen == highest);
-            let enough = replies.len() * 2 > serial.asked.len();
-            return (enough && (told || highest.is_none())).then(|| (**state).clone());
+    fn read_progress(&self, cx: &NodeContext, serial: &RegisterRequest) -> ReadProgress {
+        if matches!(serial.want, RegisterWant::CatchUp) {
+            return match serial.replies.len() == serial.asked.len() {
+                _ if replicas_differ(serial) => ReadProgress::Propose,
+                true => ReadProgress::Done(Answer::default()),
+                false => ReadProgress::Wait,
+            };
         }
-        let acceptors = cx.acceptors(key);
-        if highest.is_none() {
-            // Of owners that know nothing one may have forgotten more than another.
-            let newest = replies.iter().max_by_key(|(_, _, _, state)| state.version);
-            let enough = acceptors.majority(replies.iter().map(|(node, ..)| *node));
-            return newest
-                .filter(|_| enough)
-                .map(|(.., state)| (**state).clone());
+        let (acceptors, now) = (cx.acceptors(&serial.key), cx.now.wall);
+        let replies = || {
+            serial
+                .replies
+                .iter()
+                .filter(|reply| acceptors.contains(reply.from))
+        };
+        let Some(newest) = replies()
+            .map(|reply| &reply.acceptor)
+            .max_by_key(|acceptor| acceptor.accepted)
+        else {
+            return ReadProgress::Wait;
+        };
+        let done_if = |enough: bool| match enough {
+            true => ReadProgress::Done(told(&newest.state, now)),
+            false => ReadProgress::Wait,
+        };
+        if serial.level == Level::LocalSerial {
+            let chosen = replies().any(|reply| reply.acceptor.chosen == newest.accepted);
+            let enough = serial.replies.len() * 2 > serial.asked.len();
+            return done_if(enough && (chosen || newest.accepted.is_none()));
         }
         if cx.settings.has(Mutant::LeaveProposal) {
-            let enough = acceptors.majority(replies.iter().map(|(node, ..)| *node));
-            return enough.then(|| (**state).clone());
+            return done_if(acceptors.majority(replies().map(|reply| reply.from)));
         }
-        let accepted = replies
-            .iter()
-            .map(|(node, accepted, ..)| (*node, *accepted));
-        acceptors.agreed(accepted).map(|_| (**state).clone())
+        // Find a ballot that a majority has accepted without promising anything since. No newer state was chosen when
+        // the read began, even if a later reply shows one.
+        let holding = |ballot: Ballot| {
+            let quiet = replies().filter(move |reply| {
+                let Acceptor {
+                    accepted, promised, ..
+                } = *reply.acceptor;
+                accepted == ballot && (promised == ballot || promised == ballot.next())
+            });
+            quiet.map(|reply| reply.from)
+        };
+        let mut candidates = replies().map(|reply| &reply.acceptor);
+        let Some(chosen) =
+            candidates.find(|acceptor| acceptors.majority(holding(acceptor.accepted)))
+        else {
+            return ReadProgress::Wait;
+        };
+        if chosen.accepted.is_none() {
+            return ReadProgress::Done(Answer::default());
+        }
+        if chosen.state.holds_expired_value(now) {
+            return ReadProgress::Propose;
+        }
+        let proposer = chosen.accepted.proposer();
+        let abandoned = match serial.replies.iter().find(|reply| reply.from == proposer) {
+            _ if proposer == cx.id => self.abandoned_below(cx, key_slot(&serial.key)),
+            Some(reply) => reply.abandoned,
+            None if cx.is_dead(proposer) || !cx.shape.topology.knows(proposer) => {
+                return ReadProgress::Propose;
+            }
+            None if serial.asked.contains(&proposer) => return ReadProgress::Wait,
+            None => return ReadProgress::Ask(proposer),
+        };
+        if abandoned.life == chosen.accepted.life && abandoned.round <= chosen.accepted.round {
+            ReadProgress::Done(told(&chosen.state, now))
+        } else {
+            ReadProgress::Propose
+        }
     }
 
     /// Acceptors are silent, or differ: the read takes part in a proposal.
@@ -239,10 +323,16 @@ impl RegisterProposer {
 
     pub(in crate::node) fn on_silence(&mut self, cx: &mut NodeContext, id: RequestId) {
         let waits = self.requests.get(&id);
-        let Some(serial) = waits.filter(|serial| !serial.asked.is_empty()) else {
+        let Some(serial) =
+            waits.filter(|serial| !serial.asked.is_empty() && serial.query_due <= cx.now.mono)
+        else {
             return;
         };
-        let replied = |node: &NodeId| serial.replies.iter().any(|(other, ..)| other == node);
+        if matches!(serial.want, RegisterWant::CatchUp) && serial.replies.len() > 1 {
+            // The replicas that answered agree, and a round would not reach the others.
+            return self.end_serial(cx, id, Ok(Answer::default()));
+        }
+        let replied = |node: &NodeId| serial.replies.iter().any(|reply| reply.from == *node);
         let silent: Nodes = serial
             .asked
             .iter()
@@ -277,7 +367,8 @@ impl RegisterProposer {
                 Some(row) => self.on_row_read(cx, row, result),
                 None if serial.decides => cx.raise(PartEvent::Decided(id, Box::new(result))),
                 // Nobody waits for what a node does by itself.
-                None if serial.collects() => {}
+                None if serial.collects() => self.on_purge_ended(cx, result.is_ok()),
+                None if matches!(serial.want, RegisterWant::CatchUp) => self.on_catch_up_ended(cx),
                 None => cx.answer(Client::Here, id, result),
             }
         }
@@ -301,6 +392,9 @@ impl RegisterProposer {
                 ),
             },
         };
+        if serial.sent.is_some() {
+            self.note_abandoned(&key);
+        }
         self.leave_work(cx, id, &key);
         cx.stats.timeouts += 1;
         self.end_serial(cx, id, Err(error));
@@ -316,6 +410,13 @@ impl RegisterProposer {
             }
         }
     }
+}
+
+/// Returns whether two of the replicas that have replied accepted different ballots.
+fn replicas_differ(serial: &RegisterRequest) -> bool {
+    let mut ballots = serial.replies.iter().map(|reply| reply.acceptor.accepted);
+    let first = ballots.next();
+    ballots.any(|ballot| Some(ballot) != first)
 }
 
 /// When the value of a change expires.

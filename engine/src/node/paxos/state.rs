@@ -21,6 +21,13 @@ pub struct OperationId {
 }
 
 impl OperationId {
+    /// Marks the entry that stands for all changes that were evicted from a register's list of recent changes.
+    const EVICTED: Self = Self {
+        node: u32::MAX,
+        life: 0,
+        number: 0,
+    };
+
     /// The one that its client has named by an idempotency key, whichever nodes take it.
     pub(super) const fn of_client(key: u64) -> Self {
         Self {
@@ -28,10 +35,6 @@ impl OperationId {
             life: 0,
             number: key,
         }
-    }
-
-    pub(super) const fn is_of_client(self) -> bool {
-        self.node == 0
     }
 }
 
@@ -79,7 +82,8 @@ pub struct RegisterState {
     pub version: u64,
     /// When the value expires.
     pub deadline: Option<Wall>,
-    /// The latest changes, the oldest first, without those of which their proposer has told its client.
+    /// The most recent changes, oldest first, except those that their proposer has already answered. Once the list has
+    /// overflowed, its first entry is a marker that holds the version of the last evicted change.
     pub done: SmallVec<[DoneOperation; 2]>,
 }
 
@@ -103,6 +107,17 @@ impl RegisterState {
     pub fn find(&self, operation: OperationId) -> Option<DoneOperation> {
         let mut done = self.done.iter();
         done.find(|done| done.operation == operation).copied()
+    }
+
+    /// Returns whether a change that created `version` or a later one was evicted from the list of recent changes.
+    pub(super) fn has_evicted_since(&self, version: u64) -> bool {
+        self.find(OperationId::EVICTED)
+            .is_some_and(|evicted| evicted.version >= version)
+    }
+
+    /// Returns whether the state still holds a value whose TTL has passed. A node with a slower clock would return it.
+    pub(super) fn holds_expired_value(&self, now: Wall) -> bool {
+        self.value.is_some() && self.value_at(now).is_none()
     }
 
     /// Forgets changes that nobody will look for again.
@@ -171,8 +186,11 @@ impl RegisterState {
                 detail: "the register has no further version".to_owned(),
             })?;
         let mut done = self.done.clone();
-        if done.len() >= REGISTER_OPS_REMEMBERED {
-            done.remove(0);
+        let markers = usize::from(self.has_evicted_since(0));
+        if done.len() - markers >= REGISTER_OPS_REMEMBERED {
+            done.drain(..markers);
+            done[0].operation = OperationId::EVICTED;
+            done[0].sum = None;
         }
         done.push(DoneOperation {
             operation,
@@ -227,7 +245,8 @@ impl RegisterState {
             }
         };
         let count = reader.varint()?;
-        if count > REGISTER_OPS_REMEMBERED as u64 {
+        // One more entry is the marker for evicted changes.
+        if count > REGISTER_OPS_REMEMBERED as u64 + 1 {
             return Err(Error::corruption(format!(
                 "a register that remembers {count} changes, the limit is {REGISTER_OPS_REMEMBERED}"
             )));

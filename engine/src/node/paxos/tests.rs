@@ -64,8 +64,11 @@ fn scan(one: &mut One, id: u64) -> RequestId {
 
 /// Two of the three owners answer a read alike.
 fn majority_holds(one: &mut One, read: RequestId, held: &Acceptor) -> Heard {
-    let state = Box::new(held.state.clone());
-    let holds = PaxosMessage::Holds(read, held.accepted, held.chosen, state);
+    let abandoned = Ballot {
+        round: 0,
+        ..held.accepted
+    };
+    let holds = PaxosMessage::Report(read, Box::new(held.clone()), abandoned);
     one.peer(1, holds.clone().into());
     one.peer(2, holds.into())
 }

@@ -20,6 +20,9 @@
 //!
 //! What is left of a purged key on a node that missed the last message is the tombstone alone: it spreads again,
 //! and goes in a later round.
+//!
+//! Every `purge_every`, a node starts a pass over all of its keys, one page at a time. It runs a round whenever it has
+//! gathered a full batch of tombstones, and at the end of the pass, so the purge rate grows with the backlog.
 
 mod message;
 #[cfg(test)]
@@ -40,8 +43,10 @@ use super::settings::Purge;
 use super::write::WriteCoordinator;
 use crate::NodeId;
 use crate::base::id::TimerId;
-use crate::base::limits::{PURGE_KEYS_LOOKED_AT, PURGE_KEYS_MAX, REPAIR_EPOCH_MAX};
-use crate::base::time::Wall;
+use crate::base::limits::{
+    PURGE_KEYS_LOOKED_AT, PURGE_KEYS_MAX, PURGE_PAGE_PAUSE_MS, REPAIR_EPOCH_MAX,
+};
+use crate::base::time::{Mono, Wall};
 
 /// How long all nodes together may take for one round.
 const ROUND_PATIENCE: Duration = Duration::from_secs(2);
@@ -62,6 +67,8 @@ pub(super) enum PurgeStep {
 #[derive(Clone, Copy, Debug)]
 pub(super) enum PurgeAlarm {
     Look,
+    /// A pause in the pass over the keys is over.
+    Resume,
     /// Not all nodes have answered in this round.
     Round(u64),
 }
@@ -108,7 +115,14 @@ pub(super) struct Purger {
     watch: Option<PurgeWatch>,
     /// Where the next look for tombstones begins.
     after: Option<Bytes>,
+    /// Whether the pass is waiting for a page or for the end of a pause.
     looking: bool,
+    /// The tombstones that the pass has gathered for the next round.
+    batch: Vec<Tombstone>,
+    /// Whether the pass has taken more than one page.
+    is_long: bool,
+    /// Until when another node's round may be running. Two rounds at the same time abort each other.
+    other_round_until: Option<Mono>,
     turns: u64,
     /// The epoch of the last round that this life has led.
     led: u64,
@@ -130,12 +144,17 @@ impl Purger {
         cx.arm(cx.now.mono.after(wait), PurgeAlarm::Look);
     }
 
-    /// Looks for tombstones that are old enough, part of the disk at a time.
+    /// Starts a pass over the keys, unless one is running.
     pub(super) fn start(&mut self, cx: &mut NodeContext) {
-        // Nobody knows of every copy while ranges move.
-        let moving = cx.shape.topology.coming.is_some() || !cx.is_member();
-        if self.round.is_some() || self.looking || cx.rebuilding || moving {
-            return;
+        if self.round.is_none() && !self.looking {
+            self.is_long = false;
+            self.read_page(cx);
+        }
+    }
+
+    fn read_page(&mut self, cx: &mut NodeContext) {
+        if !may_purge(cx) {
+            return self.batch.clear();
         }
         self.looking = true;
         let op = StoreOp::Dead {
@@ -144,6 +163,59 @@ impl Purger {
             now: cx.now.wall,
         };
         cx.store(op, PurgeStep::Looked);
+    }
+
+    fn on_page(&mut self, cx: &mut NodeContext, mut old: Vec<Tombstone>, next: Option<Bytes>) {
+        self.is_long |= next.is_some();
+        self.after = next;
+        if cx.settings.purge != Purge::Grace {
+            old.retain(|(key, _)| cx.owners(key).first() == Some(&cx.id));
+        }
+        let found_none = old.is_empty();
+        self.batch.append(&mut old);
+        if found_none && self.after.is_some() {
+            self.pause(cx);
+        } else {
+            self.resume(cx);
+        }
+    }
+
+    fn pause(&mut self, cx: &mut NodeContext) {
+        self.looking = true;
+        let pause = Duration::from_millis(PURGE_PAGE_PAUSE_MS);
+        cx.arm(cx.now.mono.after(pause), PurgeAlarm::Resume);
+    }
+
+    /// Takes the next step of the pass: it reads a page, or purges the batch.
+    pub(super) fn resume(&mut self, cx: &mut NodeContext) {
+        self.looking = false;
+        if self.after.is_some() && self.batch.len() + PURGE_KEYS_LOOKED_AT <= PURGE_KEYS_MAX {
+            return self.read_page(cx);
+        }
+        if self.batch.is_empty() || !may_purge(cx) {
+            return self.batch.clear();
+        }
+        // Short passes stay apart by their schedule. Long ones overlap, so their rounds take turns.
+        if self.is_long
+            && self
+                .other_round_until
+                .is_some_and(|until| cx.now.mono < until)
+        {
+            return self.pause(cx);
+        }
+        let batch = core::mem::take(&mut self.batch);
+        if cx.settings.purge == Purge::Grace {
+            self.remove(cx, batch);
+            self.continue_pass(cx);
+        } else {
+            self.propose(cx, batch);
+        }
+    }
+
+    fn continue_pass(&mut self, cx: &mut NodeContext) {
+        if self.after.is_some() {
+            self.pause(cx);
+        }
     }
 
     /// Takes what the disk gave; `work` is what this node is doing meanwhile.
@@ -158,9 +230,8 @@ impl Purger {
         self.looking &= !looked;
         let done = match step {
             PurgeStep::Looked => result.dead().map(|(cells, next)| {
-                self.after = next;
                 let old = old_enough(cx, cells);
-                self.propose(cx, old);
+                self.on_page(cx, old, next);
             }),
             PurgeStep::Compared(leader, epoch, stage) => result
                 .same()
@@ -172,6 +243,9 @@ impl Purger {
             PurgeStep::Gone => result.purged().map(|count| cx.stats.purged += count as u64),
         };
         if let Err(error) = done {
+            if looked {
+                self.batch.clear();
+            }
             cx.note(format!("purge: {error}"));
         }
     }
@@ -187,17 +261,8 @@ impl Purger {
         }
     }
 
-    /// Removes them alone, where the settings say so; otherwise begins a round over those whose first owner this
-    /// node is.
-    fn propose(&mut self, cx: &mut NodeContext, mut old: Vec<Tombstone>) {
-        if cx.settings.purge == Purge::Grace {
-            return self.remove(cx, old);
-        }
-        old.retain(|(key, _)| cx.owners(key).first() == Some(&cx.id));
-        old.truncate(PURGE_KEYS_MAX);
-        if old.is_empty() || self.round.is_some() {
-            return;
-        }
+    /// Starts a round over a batch of tombstones.
+    fn propose(&mut self, cx: &mut NodeContext, old: Vec<Tombstone>) {
         cx.stats.purge_rounds += 1;
         let epoch = self.next_epoch(cx);
         let timer = cx.arm(cx.now.mono.after(ROUND_PATIENCE), PurgeAlarm::Round(epoch));
@@ -286,6 +351,7 @@ impl Purger {
                 self.on_answer(cx, from, epoch, PurgeStage::Confirm, &ok);
             }
             PurgeMessage::Purge(epoch, tombstones) => {
+                self.other_round_until = None;
                 if epoch == cx.repair_epoch.number() && tombstones.len() <= PURGE_KEYS_MAX {
                     self.remove(cx, tombstones);
                 }
@@ -305,6 +371,9 @@ impl Purger {
         }
         if cx.shape.topology.coming.is_some() {
             return;
+        }
+        if from != cx.id {
+            self.other_round_until = Some(cx.now.mono.after(ROUND_PATIENCE));
         }
         self.watch = Some(PurgeWatch {
             leader: from,
@@ -414,12 +483,17 @@ impl Purger {
     pub(super) fn stop(&mut self, cx: &mut NodeContext) {
         self.end_round(cx);
         self.watch = None;
+        self.batch.clear();
         cx.repair_epoch.watched.clear();
     }
 
     fn end_round(&mut self, cx: &mut NodeContext) {
         if let Some(round) = self.round.take() {
             cx.cancel(round.timer);
+            // No round can succeed while a node is down. The next pass continues from here.
+            if !cx.others().any(|node| cx.is_dead(node)) {
+                self.continue_pass(cx);
+            }
         }
     }
 
@@ -432,6 +506,11 @@ impl Purger {
         cx.actor.epoch += 1;
         cx.store(StoreOp::Purge(tombstones), PurgeStep::Gone);
     }
+}
+
+/// Returns whether this node may purge. While ranges move, no node knows about every copy of a key.
+fn may_purge(cx: &NodeContext) -> bool {
+    !cx.rebuilding && cx.shape.topology.coming.is_none() && cx.is_member()
 }
 
 /// The tombstones among dead cells that the grace has passed for.

@@ -11,7 +11,8 @@ use crate::base::limits::{
     REPAIR_BYTES_MAX, REPAIR_KEYS_MAX, REPAIR_LOOKS_MAX, REPAIR_ROOTS_MAX, REPAIR_ROWS_MAX,
 };
 use crate::node::context::NodeContext;
-use crate::node::replica::{KeyDigest, Leaves, OwnerGroup, TreeOp, TreeRow};
+use crate::node::pending::PartEvent;
+use crate::node::replica::{KeyDigest, Leaves, OwnerGroup, TreeOp, TreeRow, is_cell, register_key};
 
 impl Repair {
     pub(super) fn ask_roots(&mut self, cx: &mut NodeContext, peer: NodeId) {
@@ -156,7 +157,17 @@ impl Repair {
             give: self.bucket.available(cx.now.mono),
             want: REPAIR_BYTES_MAX,
         };
-        let diff = diff(mine, theirs, room);
+        let mut diff = diff(mine, theirs, room);
+        // Copying a register could break a promise, so the proposer repairs it with a Paxos round instead.
+        let registers: Vec<Bytes> = [&mut diff.give, &mut diff.want]
+            .into_iter()
+            .flat_map(|keys| keys.extract_if(.., |key| register_key(key).is_some()))
+            .map(|stored| stored.slice(1..))
+            .filter(|key| is_cell(key))
+            .collect();
+        if !registers.is_empty() {
+            cx.raise(PartEvent::RegistersDiffer(registers));
+        }
         let stats = &mut self.stats;
         stats.keys_compared += diff.compared;
         stats.keys_differing += diff.differing;

@@ -10,9 +10,10 @@ use super::Replica;
 use super::cells::{self, StoredCell};
 use super::forest::{Forest, PlaceByPlace};
 use super::hints::{self, HintCount, HintIndex};
-use super::keyspace::{HINTS, Keyspace, METADATA, is_cell};
+use super::keyspace::{HINTS, Keyspace, METADATA, REGISTERS, is_cell};
 use super::metadata::{IDENTITY, LIFE, Metadata};
 use super::op::{Content, StoreOp};
+use super::registers;
 use super::result::StoreResult;
 use crate::causal::Stamp;
 use crate::storage::{Store, WriteBatch};
@@ -151,6 +152,7 @@ impl Survey {
                     found.stamp = found.stamp.max(hint.cell.stamp());
                 }
                 Some(&METADATA) => metadata.take(key, value)?,
+                Some(&REGISTERS) => registers::add_to_trees(&mut forest, keys, &key[1..], value)?,
                 _ if is_cell(key) => {
                     let held = StoredCell::of(value)?;
                     forest.apply(keys, key, None, held.digest);
@@ -177,6 +179,13 @@ pub(super) fn plant(store: &Store, keys: &Keyspace, here: NodeId) -> Result<Fore
     let mut range = cells::range(store, Bound::Unbounded, Bound::Unbounded)?;
     while let Some((key, value)) = range.next()? {
         forest.apply(keys, key, None, StoredCell::of(value)?.digest);
+    }
+    let mut range = store.range(
+        Bound::Included(&[REGISTERS]),
+        Bound::Excluded(&[REGISTERS + 1]),
+    )?;
+    while let Some((key, value)) = range.next()? {
+        registers::add_to_trees(&mut forest, keys, &key[1..], value)?;
     }
     Ok(forest)
 }

@@ -274,6 +274,17 @@ impl Replica {
         self.staged.push(StagedChange { key, old, new });
     }
 
+    /// Has the next commit update the Merkle trees for a register.
+    pub(super) fn stage_digest(&mut self, key: &Bytes, old: Option<u64>, new: Option<u64>) {
+        if old != new {
+            self.staged.push(StagedChange {
+                key: key.clone(),
+                old,
+                new,
+            });
+        }
+    }
+
     fn unstage(&mut self) {
         self.staged.clear();
         if self.batch.record_bytes() > BATCH_BYTES_KEPT {

@@ -131,6 +131,11 @@ fn placed(key: &[u8]) -> &[u8] {
     client_key(key)
 }
 
+/// Returns the full key of a register, if `stored` is the stored key of one.
+pub(in crate::node) fn register_key(stored: &[u8]) -> Option<&[u8]> {
+    stored.strip_prefix(&[REGISTERS])
+}
+
 /// Whether a stored key is a cell's.
 pub(in crate::node) fn is_cell(key: &[u8]) -> bool {
     key.first().is_some_and(|table| *table < RECORDS)

@@ -52,6 +52,7 @@ pub use forest::{DiffRows, Forest, Leaves, MerkleTree, OwnerGroup, PlaceByPlace,
 pub(super) use forest::{FANOUT, leaf_of};
 pub use hints::HintCount;
 pub use keyspace::Keyspace;
+pub(super) use keyspace::register_key;
 pub(super) use keyspace::{REGISTERS, is_cell};
 pub use moving::read_topology;
 pub use op::{

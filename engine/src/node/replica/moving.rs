@@ -122,8 +122,9 @@ impl Replica {
     ) -> Result<(StoreResult, Disk)> {
         for (key, acceptor) in page.registers {
             let mut held = registers::read_acceptor(&self.store, &key, self.metadata.floor)?;
+            let old_digest = registers::digest_of(&held);
             if held.learn(&acceptor) {
-                self.put_acceptor(&key, &held);
+                self.put_acceptor(&key, old_digest, &held);
             }
         }
         let mut floor = self.metadata.floor;
@@ -131,6 +132,8 @@ impl Replica {
         if floor != self.metadata.floor {
             self.put_floor(floor);
         }
+        // The merge below counts the staged changes as cells.
+        self.commit()?;
         if let Some(StreamProgress { since, peer, place }) = &progress {
             let mut value = Vec::new();
             put_varint(&mut value, *since);

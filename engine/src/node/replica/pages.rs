@@ -8,12 +8,15 @@ use bytes::Bytes;
 
 use super::cells::{behind, dead_since, range};
 use super::forest::{Forest, LeafSet, Leaves, leaf_of};
-use super::keyspace::Keyspace;
+use super::keyspace::{Keyspace, RECORDS, REGISTERS, register_key};
 use super::op::{KeyDigest, TreeResult};
+use super::registers::digest_of;
 use super::result::StoreResult;
 use crate::Result;
 use crate::base::time::Wall;
 use crate::causal::Cell;
+use crate::node::paxos::Acceptor;
+use crate::node::topology::is_log_key;
 use crate::storage::Store;
 
 fn as_slice(bound: &Bound<Bytes>) -> Bound<&[u8]> {
@@ -113,27 +116,57 @@ pub(super) fn keys_in(
     }
     let mut any = LeafSet::default();
     sets.values().for_each(|set| any.join(set));
-    let mut range = behind(store, wanted.after, wanted.upto)?;
     let mut keys = Vec::new();
-    let (mut stride, mut upto) = (Stride::default(), wanted.upto.map(Bytes::copy_from_slice));
-    while let Some((key, stored)) = range.next()? {
-        if keys.len() >= wanted.keys_max.max(1) || stride.looks >= wanted.looks_max.max(1) {
-            upto = stride.place();
-            break;
-        }
-        stride.look(key);
-        // Most keys fall out here, by their hash alone.
-        let leaf = leaf_of(key);
-        if !any.contains(leaf) {
+    let (mut stride, upto) = (Stride::default(), wanted.upto.map(Bytes::copy_from_slice));
+    // Registers are listed under their stored keys, which sort after those of all cells.
+    for (first, end) in [(0, RECORDS), (REGISTERS, REGISTERS + 1)] {
+        let (first, end): (&[u8], &[u8]) = (&[first], &[end]);
+        if wanted.after.is_some_and(|after| after >= end)
+            || wanted.upto.is_some_and(|upto| upto < first)
+        {
             continue;
         }
-        let number = forest.number_of(keyspace, key);
-        if sets.get(&number).is_some_and(|set| set.contains(leaf)) {
-            keys.push(KeyDigest {
+        let from = wanted.after.filter(|after| *after >= first);
+        let to = wanted.upto.filter(|upto| *upto < end);
+        let mut range = store.range(
+            from.map_or(Bound::Included(first), Bound::Excluded),
+            to.map_or(Bound::Excluded(end), Bound::Included),
+        )?;
+        while let Some((key, stored)) = range.next()? {
+            let register = register_key(key);
+            if register.is_some_and(is_log_key) {
+                continue;
+            }
+            if keys.len() >= wanted.keys_max.max(1) || stride.looks >= wanted.looks_max.max(1) {
+                return Ok(TreeResult::Keys {
+                    keys,
+                    upto: stride.place(),
+                });
+            }
+            stride.look(key);
+            // Most keys fall out here, by their hash alone.
+            let full = register.unwrap_or(key);
+            let leaf = leaf_of(full);
+            if !any.contains(leaf) {
+                continue;
+            }
+            let number = forest.number_of(keyspace, full);
+            if !sets.get(&number).is_some_and(|set| set.contains(leaf)) {
+                continue;
+            }
+            // Repair sends no register itself, so only its key counts against the rate limit.
+            let (digest, bytes) = match register {
+                Some(_) => (digest_of(&Acceptor::decode(stored)?), key.len()),
+                None => (
+                    Some(Cell::decode(stored)?.digest()),
+                    key.len() + stored.len(),
+                ),
+            };
+            keys.extend(digest.map(|digest| KeyDigest {
                 key: Bytes::copy_from_slice(key),
-                digest: Cell::decode(stored)?.digest(),
-                bytes: key.len() + stored.len(),
-            });
+                digest,
+                bytes,
+            }));
         }
     }
     Ok(TreeResult::Keys { keys, upto })

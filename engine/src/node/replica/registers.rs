@@ -10,11 +10,13 @@ use core::ops::Bound;
 use bytes::Bytes;
 
 use super::Replica;
-use super::keyspace::REGISTERS;
+use super::forest::Forest;
+use super::keyspace::{Keyspace, REGISTERS};
 use super::metadata::FLOOR;
 use super::op::{Disk, RegisterOp};
 use super::result::StoreResult;
 use crate::Result;
+use crate::base::hash::hash64_with;
 use crate::base::time::Wall;
 use crate::node::paxos::{Acceptor, Ballot, Floor, Vote};
 use crate::node::topology::is_log_key;
@@ -34,16 +36,48 @@ pub(super) fn key_of(key: &[u8]) -> Vec<u8> {
 /// # Errors
 /// [`Error::Corruption`](crate::Error::Corruption) when stored bytes make no sense.
 pub fn read_acceptor(store: &Store, key: &[u8], floor: Floor) -> Result<Acceptor> {
+    Ok(with_floor(read_stored(store, key)?, floor))
+}
+
+fn read_stored(store: &Store, key: &[u8]) -> Result<Option<Acceptor>> {
     let stored = store.get(&key_of(key))?;
-    let mut acceptor = match stored {
-        Some(stored) => Acceptor::decode(&stored)?,
-        None => Acceptor::default(),
-    };
+    stored.map(|stored| Acceptor::decode(&stored)).transpose()
+}
+
+/// Applies the floor to a register that may have been purged.
+///
+/// A stored promise was checked against the floor when it was made, and the register hasn't been purged since. Applying
+/// a later floor to it would let purges of other keys reject a proposal between its two phases.
+fn with_floor(stored: Option<Acceptor>, floor: Floor) -> Acceptor {
+    let mut acceptor = stored.unwrap_or_else(|| Acceptor {
+        promised: floor.ballot,
+        ..Acceptor::default()
+    });
     if acceptor.accepted.is_none() {
-        acceptor.promised = acceptor.promised.max(floor.ballot);
         acceptor.state.version = acceptor.state.version.max(floor.version);
     }
-    Ok(acceptor)
+    acceptor
+}
+
+/// Returns the digest of a register in the Merkle trees. A register without a value has none, like one that was purged.
+pub(super) fn digest_of(acceptor: &Acceptor) -> Option<u64> {
+    let state = &acceptor.state;
+    let deadline = state.deadline.map_or(0, |deadline| deadline.0);
+    let seed = hash64_with(state.version, &deadline.to_le_bytes());
+    state.value.as_ref().map(|value| hash64_with(seed, value))
+}
+
+/// Adds a stored register to Merkle trees that are being built.
+pub(super) fn add_to_trees(
+    forest: &mut Forest,
+    keys: &Keyspace,
+    key: &[u8],
+    stored: &[u8],
+) -> Result<()> {
+    if !is_log_key(key) {
+        forest.apply(keys, key, None, digest_of(&Acceptor::decode(stored)?));
+    }
+    Ok(())
 }
 
 /// What an acceptor has promised and accepted of every register of a client, in key order.
@@ -99,8 +133,15 @@ impl Replica {
             (_, None) => unreachable!("only a look has no key"),
         };
         self.keys.check(&key)?;
-        let mut acceptor = read_acceptor(&self.store, &key, self.metadata.floor)?;
+        let stored = read_stored(&self.store, &key)?;
         let asks = matches!(op, RegisterOp::Query(_));
+        let mut floor = self.metadata.floor;
+        if asks {
+            // A reader takes a promise as a sign of an unfinished change, and the floor is not one.
+            floor.ballot = Ballot::NONE;
+        }
+        let mut acceptor = with_floor(stored, floor);
+        let old_digest = if asks { None } else { digest_of(&acceptor) };
         let (verdict, dirty) = match op {
             RegisterOp::Query(_) | RegisterOp::Dead(..) | RegisterOp::Scan { .. } => {
                 (Vote::Taken, false)
@@ -125,7 +166,7 @@ impl Replica {
             RegisterOp::Erase(_, ballot) => return self.erase_register(&key, ballot, acceptor),
         };
         if dirty {
-            self.put_acceptor(&key, &acceptor);
+            self.put_acceptor(&key, old_digest, &acceptor);
         }
         if !asks {
             // Also with nothing to write: a store that is poisoned refuses.
@@ -162,6 +203,7 @@ impl Replica {
         let mut floor = self.metadata.floor;
         floor.raise(Floor::under(acceptor.promised, &acceptor.state));
         self.batch.delete(key_of(key));
+        self.stage_digest(key, digest_of(&acceptor), None);
         self.put_floor(floor);
         self.commit()?;
         Ok((
@@ -198,7 +240,7 @@ impl Replica {
             let full = Bytes::copy_from_slice(&key[1..]);
             let state = Acceptor::decode(stored)?.state;
             if !is_log_key(&full) && state.dead_since(now).is_some() {
-                dead.push((full.clone(), state));
+                dead.push((full.clone(), state.buried()));
             }
             last = Some(full);
         }
@@ -231,7 +273,15 @@ impl Replica {
         Ok(StoreResult::Registers { registers, more })
     }
 
-    pub(super) fn put_acceptor(&mut self, key: &Bytes, acceptor: &Acceptor) {
+    pub(super) fn put_acceptor(
+        &mut self,
+        key: &Bytes,
+        old_digest: Option<u64>,
+        acceptor: &Acceptor,
+    ) {
+        if !is_log_key(key) {
+            self.stage_digest(key, old_digest, digest_of(acceptor));
+        }
         acceptor.encode(&mut self.scratch);
         self.batch.put(key_of(key), &self.scratch);
     }

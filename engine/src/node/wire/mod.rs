@@ -12,7 +12,7 @@ use crate::Result;
 use crate::base::codec::Reader;
 
 /// The version of the forms, those in this module and each part's own.
-pub const WIRE_VERSION: u32 = 1;
+pub const WIRE_VERSION: u32 = 2;
 
 /// What can be sent.
 pub(super) trait Wire: Sized {

@@ -85,7 +85,12 @@ impl RegisterProposer {
         let accepted = promises
             .iter()
             .map(|(node, accepted, _)| (*node, *accepted));
-        let chosen = work.acceptors.agreed(accepted);
+        // A client's register always gets a second phase, even for a read or a failed condition. Otherwise a change that
+        // timed out could stay on a minority of the acceptors and take effect later (CASSANDRA-12126).
+        let chosen = work
+            .acceptors
+            .agreed(accepted)
+            .filter(|_| is_log_key(&work.key));
         let found = promises
             .iter()
             .find(|(_, accepted, _)| *accepted == highest);
@@ -136,7 +141,7 @@ impl RegisterProposer {
 
     /// Phase 2: carries the requests of the round out on `base`, and asks for the state that they make to be
     /// accepted. Where they change nothing and `base` is known to be `chosen`, under a ballot before this one, there is
-    /// nothing to ask, unless one of them insists.
+    /// nothing to ask.
     pub(super) fn ask_to_accept(
         &mut self,
         cx: &mut NodeContext,
@@ -149,7 +154,13 @@ impl RegisterProposer {
             return;
         };
         let ids = work.current.clone();
-        let mut state = base.clone();
+        let is_acceptor = work.acceptors.contains(cx.id);
+        // The round makes an expiry permanent, so the value can't come back through a node with a slower clock.
+        let mut state = if base.holds_expired_value(cx.now.wall) {
+            base.buried()
+        } else {
+            base
+        };
         let (me, life) = (cx.id.0, cx.actor.incarnation);
         let current = |operation| {
             let mut requests = ids.iter().filter_map(|id| self.requests.get(id));
@@ -163,11 +174,10 @@ impl RegisterProposer {
             state.forget(|_| true);
         }
         let base = state.clone();
-        let mut insists = false;
         for id in ids {
             if let Some(serial) = self.requests.get_mut(&id) {
                 state = serial.carry_out(state, cx.now.wall);
-                insists |= serial.insists();
+                serial.may_be_purged |= !is_acceptor && serial.sent.is_some();
             }
         }
         let next = ballot.next();
@@ -176,7 +186,11 @@ impl RegisterProposer {
             return;
         };
         let (key, all): (Bytes, Nodes) = (work.key.clone(), work.acceptors.all().collect());
-        let unchanged = chosen.filter(|_| state == base && !insists);
+        let unchanged = chosen.filter(|_| state == base);
+        if state.value.is_none() {
+            // A key that was never written needs a deletion time too, or it would never be purged.
+            state.deadline.get_or_insert(cx.now.wall);
+        }
         work.unheard = 0;
         work.phase = ProposalPhase::Accepting {
             ballot,
@@ -252,6 +266,7 @@ impl RegisterProposer {
         }
         let prepared = Prepared {
             ballot: next,
+            maybe_dead_since: state.deadline.map_or(cx.now.wall, |at| at.min(cx.now.wall)),
             state,
         };
         let collected = collects
@@ -262,7 +277,7 @@ impl RegisterProposer {
             });
         if collected {
             let all: Nodes = acceptors.all().collect();
-            self.erase(cx, &all, &key, ballot);
+            self.erase_soon(cx, &all, &key, ballot);
         } else if !is_log_key(&key) {
             self.keep_prepared(&key, prepared);
         }
