@@ -75,10 +75,10 @@ fn one_node_shows_what_is_durable_and_a_restart_takes_nothing_back() {
         ..
     } in &KINDS
     {
-        // Of a register its owners' votes are awaited, and one with such a disk gives none.
-        let told = match *conflict {
-            "cas" => "",
-            _ => "-> error io",
+        // A register's write times out instead of failing. Reads can't settle it without the disk, so they fail too.
+        let (told, read) = match *conflict {
+            "cas" => ("", "error unavailable"),
+            _ => ("-> error io", *once),
         };
         let report = goes(
             &format!(
@@ -87,9 +87,9 @@ fn one_node_shows_what_is_durable_and_a_restart_takes_nothing_back() {
                  get K             -> {once}
                  disk n1 failsync
                  {then}            {told}
-                 get K             -> {once}
+                 get K             -> {read}
                  {then}            {told}
-                 get K             -> {once}
+                 get K             -> {read}
                  kill n1
                  restart n1
                  get K
