@@ -1,4 +1,4 @@
-//! A position in a sorted sequence of entries: what the memtable, a table, a run and a merge have in common.
+//! The cursor trait for iterating over sorted entries, implemented for memtables, SSTables, sorted runs and merges.
 
 use bytes::Bytes;
 
@@ -8,51 +8,54 @@ use crate::storage::entry::{Entry, Sequence};
 #[cfg(test)]
 pub(super) mod tests;
 
-/// A seek, cut where it would wait for memory: a stage asks for what the next one reads, and returns. A merge takes all
-/// its cursors through one stage before the next, so that they wait side by side and not one after another.
+/// One stage of a seek that is split up to hide CPU cache misses.
+///
+/// Each stage prefetches the memory that the next stage reads, and then returns. A merging cursor runs one stage on all
+/// its children before starting the next, so that their cache misses overlap.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SeekStage {
-    /// Finds the block in the index.
+    /// Looks up the data block in the SSTable's index.
     Block,
-    /// Finds the entry in the block.
+    /// Searches for the entry within the data block.
     Entry,
-    /// Stands on it.
+    /// Positions the cursor on the entry, completing the seek.
     Stand,
 }
 
 impl SeekStage {
-    /// All, in their order.
+    /// All seek stages, in the order in which they must run.
     pub const ALL: [Self; 3] = [Self::Block, Self::Entry, Self::Stand];
 }
 
-/// A position in entries sorted as [`order`](crate::storage::entry::order) says. It stands on an entry or on
-/// none (before the first, after the last, or not placed yet: all the same to the caller). After an error it
-/// stands on none.
+/// A bidirectional cursor over entries sorted by [`order`](crate::storage::entry::order).
+///
+/// A cursor is either positioned on an entry or invalid. It is invalid before its first seek, after moving past either
+/// end, and after an error; callers can't distinguish these cases.
 pub trait EntryCursor {
-    /// Moves to the first entry.
+    /// Moves the cursor to the first entry.
     ///
     /// # Errors
-    /// What reading the entry's block reports; the same for every move.
+    /// Returns an error if the entry's block can't be read. The same applies to every method that moves the cursor.
     fn seek_first(&mut self) -> Result<()>;
 
-    /// Moves to the last entry.
+    /// Moves the cursor to the last entry.
     ///
     /// # Errors
-    /// As [`seek_first`](Self::seek_first).
+    /// Same as [`seek_first`](Self::seek_first).
     fn seek_last(&mut self) -> Result<()>;
 
-    /// Moves to the first entry at or after `(key, sequence)`: the newest version of `key` that is not newer
-    /// than `sequence`, or else the first entry of the next key.
+    /// Moves the cursor to the first entry at or after `(key, sequence)`. That is the newest version of `key` with a
+    /// sequence number of at most `sequence` or, if there is none, the first entry of the next key.
     ///
     /// # Errors
-    /// As [`seek_first`](Self::seek_first).
+    /// Same as [`seek_first`](Self::seek_first).
     fn seek(&mut self, key: &[u8], sequence: Sequence) -> Result<()>;
 
-    /// A part of a [`seek`](Self::seek). All [`SeekStage`]s follow each other, with the same place and no other move
-    /// between.
+    /// Runs one stage of a [`seek`](Self::seek). The caller must run all [`SeekStage`]s in order, with the same `key`
+    /// and `sequence`, and must not move the cursor in between.
     ///
     /// # Errors
-    /// As [`seek_first`](Self::seek_first).
+    /// Same as [`seek_first`](Self::seek_first).
     fn seek_stage(&mut self, stage: SeekStage, key: &[u8], sequence: Sequence) -> Result<()> {
         match stage {
             SeekStage::Block | SeekStage::Entry => Ok(()),
@@ -60,27 +63,28 @@ pub trait EntryCursor {
         }
     }
 
-    /// Moves to the last entry (the oldest version) of the last key before `key`.
+    /// Moves the cursor to the oldest version of the greatest key that is less than `key`.
     ///
     /// # Errors
-    /// As [`seek_first`](Self::seek_first).
+    /// Same as [`seek_first`](Self::seek_first).
     fn seek_before(&mut self, key: &[u8]) -> Result<()>;
 
-    /// Moves one entry on. Only when it stands on an entry.
+    /// Moves the cursor to the next entry. The cursor must be positioned on an entry.
     ///
     /// # Errors
-    /// As [`seek_first`](Self::seek_first).
+    /// Same as [`seek_first`](Self::seek_first).
     fn next(&mut self) -> Result<()>;
 
-    /// Moves one entry back. Only when it stands on an entry.
+    /// Moves the cursor to the previous entry. The cursor must be positioned on an entry.
     ///
     /// # Errors
-    /// As [`seek_first`](Self::seek_first).
+    /// Same as [`seek_first`](Self::seek_first).
     fn prev(&mut self) -> Result<()>;
 
-    /// The entry it stands on.
+    /// Returns the current entry, or `None` if the cursor is not positioned on one.
     fn entry(&self) -> Option<Entry<'_>>;
 
-    /// The value it stands on; a long one shares memory with its block. Only on an entry.
+    /// Returns the current entry's value. A large value shares memory with its block instead of being copied. The
+    /// cursor must be positioned on an entry.
     fn value(&self) -> Bytes;
 }

@@ -1,54 +1,57 @@
-//! What is known of a table without opening it: the manifest stores it, pickers decide by it.
+//! SSTable metadata. It is stored in the manifest, so that compaction pickers can use it without opening the files.
 
 use bytes::Bytes;
 
 use crate::storage::entry::Sequence;
 
-/// The number of a file of the store, unique in it for all time.
+/// The ID of a file in a store. IDs are never reused.
 pub type FileId = u64;
-/// The number of a sorted run, from the same counter as [`FileId`]: in one level the higher is the newer.
+/// The ID of a sorted run, allocated from the same counter as [`FileId`]. Within a level, a higher ID means a newer
+/// run.
 pub type RunId = u64;
 
-/// A sorted table's description.
+/// The metadata of an SSTable.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TableMeta {
-    /// Its file.
+    /// The SSTable's file ID.
     pub id: FileId,
-    /// The file's length, bytes.
+    /// The size of the SSTable file, in bytes.
     pub bytes: u64,
-    /// Keys and values as the writer gave them, before prefixes and compression, bytes.
+    /// The total size of the keys and values before prefix and block compression, in bytes.
     pub raw_bytes: u64,
-    /// Point entries, tombstones included.
+    /// The number of point entries, including tombstones.
     pub entries: u64,
-    /// Point tombstones.
+    /// The number of point tombstones.
     pub deletes: u64,
-    /// Range tombstones.
+    /// The number of range tombstones.
     pub range_deletes: u64,
-    /// The first key that an entry or a range tombstone touches.
+    /// The inclusive lower bound of the SSTable's key range, covering both entries and range tombstones.
     pub smallest: Bytes,
-    /// The end of what it touches, exclusive: the last key followed by a zero byte, or the end of the last
-    /// range tombstone. Two tables are disjoint where one's end is at most the other's smallest.
+    /// The exclusive upper bound of the SSTable's key range: either the last key with a zero byte appended, or the end
+    /// of the last range tombstone. Two SSTables don't overlap if one's `end` is at most the other's `smallest`.
     pub end: Bytes,
-    /// The lowest sequence in it.
+    /// The lowest sequence number in the SSTable.
     pub sequence_min: Sequence,
-    /// The highest sequence in it.
+    /// The highest sequence number in the SSTable.
     pub sequence_max: Sequence,
-    /// When the last of its values expires, ms; [`NEVER_MS`](super::entry::NEVER_MS) when one never does.
+    /// The latest expiration time of any value in the SSTable, in milliseconds since the Unix epoch. It is
+    /// [`NEVER_MS`](super::entry::NEVER_MS) if some value never expires.
     pub deadline_max_ms: u64,
-    /// When it was written, by the store's clock, milliseconds since the Unix epoch.
+    /// The SSTable's creation time according to the store's clock, in milliseconds since the Unix epoch.
     pub created_ms: u64,
-    /// CRC-32 (IEEE) of the file up to its footer, which repeats it under a checksum of its own.
+    /// The CRC-32 (IEEE) of the file, excluding its footer. The footer holds a copy of this value, protected by the
+    /// footer's own checksum.
     pub checksum: u32,
 }
 
 impl TableMeta {
-    /// Whether it touches a key of `from..to` (`to` exclusive).
+    /// Returns whether the SSTable's key range overlaps `from..to` (`to` is exclusive).
     #[must_use]
     pub fn touches(&self, from: &[u8], to: &[u8]) -> bool {
         self.smallest.as_ref() < to && from < self.end.as_ref()
     }
 
-    /// Whether `key` lies in its range.
+    /// Returns whether the SSTable's key range contains `key`.
     #[inline]
     #[must_use]
     pub fn spans(&self, key: &[u8]) -> bool {

@@ -1,73 +1,76 @@
-//! What the memtable, the tables and the merge agree on: an entry, and the order of entries.
+//! The entry type and sort order shared by memtables, SSTables and merges.
 //!
-//! Entries are sorted by key, ascending, and the versions of one key by sequence, descending: the newest
-//! version comes first, and a seek to `(key, snapshot)` stands on the version that the snapshot sees.
+//! Entries are sorted by key in ascending order, and then by sequence number in descending order. The newest version of
+//! a key therefore comes first, and a seek to `(key, snapshot)` finds the version visible to that snapshot.
 
 use core::cmp::Ordering;
 
 use bytes::Bytes;
 
-/// The place of an operation in the order of writes. Each operation of a batch has its own. 0 is older than
-/// every write: a table's bottommost entries carry it once no snapshot tells them apart.
+/// A sequence number, which orders all writes to a store. Each operation in a batch gets its own.
+///
+/// 0 is older than every write. Compaction assigns it to bottommost entries once no snapshot needs their original
+/// numbers.
 pub type Sequence = u64;
 
-/// No write has a higher sequence (2^56 - 1).
+/// The highest sequence number that a write can have (2^56 - 1).
 pub const SEQUENCE_MAX: Sequence = (1 << 56) - 1;
 
-/// The deadline of a value that does not expire, ms.
+/// The expiration time, in milliseconds, that marks a value as never expiring.
 pub const NEVER_MS: u64 = u64::MAX;
 
-/// What an entry says about its key.
+/// The type of an entry: a value or a tombstone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum EntryKind {
-    /// The key has no value: a tombstone.
+    /// A tombstone, which marks the key as deleted.
     Delete = 0,
-    /// The key has this value, until its deadline.
+    /// A value for the key, which is valid until the entry's expiration time.
     Put = 1,
 }
 
-/// One version of a key, borrowed from where it is stored.
+/// One version of a key, borrowed from a memtable or an SSTable block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry<'a> {
-    /// The key.
+    /// The entry's key.
     pub key: &'a [u8],
-    /// Its place in the order of writes.
+    /// The sequence number of the write that created this entry.
     pub sequence: Sequence,
-    /// Whether it is a value or a tombstone.
+    /// Whether the entry is a value or a tombstone.
     pub kind: EntryKind,
-    /// From this moment on (milliseconds since the Unix epoch) it counts as a tombstone; [`NEVER_MS`] for
-    /// most, and for every tombstone.
+    /// The expiration time in milliseconds since the Unix epoch, after which the entry acts as a tombstone. It is
+    /// [`NEVER_MS`] for tombstones and for values without a TTL.
     pub deadline_ms: u64,
-    /// The value; empty for a tombstone.
+    /// The entry's value, which is empty for a tombstone.
     pub value: &'a [u8],
 }
 
-/// What a point lookup found: the newest version that the snapshot sees, tombstones included.
+/// The result of a point lookup: the newest version of the key that is visible to the snapshot, which may be a
+/// tombstone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FoundEntry {
-    /// Its place in the order of writes.
+    /// The sequence number of the write that created this entry.
     pub sequence: Sequence,
-    /// Whether it is a value or a tombstone.
+    /// Whether the entry is a value or a tombstone.
     pub kind: EntryKind,
-    /// See [`Entry::deadline_ms`].
+    /// The expiration time in milliseconds since the Unix epoch, as in [`Entry::deadline_ms`].
     pub deadline_ms: u64,
-    /// The value; a long one shares memory with the block it stands in.
+    /// The entry's value. A large value shares memory with its block instead of being copied.
     pub value: Bytes,
 }
 
-/// A delete of every key in `from..to` that was written before `sequence`.
+/// A range tombstone, which deletes all versions of the keys in `from..to` that are older than `sequence`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RangeDelete {
-    /// The first key.
+    /// The start of the deleted range (inclusive).
     pub from: Bytes,
-    /// The first key that is left alone.
+    /// The end of the deleted range (exclusive).
     pub to: Bytes,
-    /// Its place in the order of writes.
+    /// The sequence number of the write that created this entry.
     pub sequence: Sequence,
 }
 
-/// The order of entries: by key, then newest first.
+/// Compares two entries by key in ascending order, and then by sequence number with the newest first.
 #[inline]
 #[must_use]
 pub fn order(a_key: &[u8], a_sequence: Sequence, b_key: &[u8], b_sequence: Sequence) -> Ordering {

@@ -1,4 +1,4 @@
-//! What the manifest and the segments of the log have in common: how they begin, and what their checksums start from.
+//! The file header format and checksum seeding shared by manifests and WAL segments.
 //!
 //! ```text
 //! header = magic (8 bytes)  version u32  file u64  number u64 ...  checksum u32      little-endian; CRC-32
@@ -9,19 +9,19 @@ use core::ops::RangeInclusive;
 use crate::storage::describe::FileId;
 use crate::{Error, Result};
 
-/// What a kind of file begins with.
+/// The magic bytes and supported format versions of one kind of file.
 pub(super) struct FileFormat {
     pub(super) magic: &'static [u8; 8],
-    /// The kind, for errors.
+    /// The name of this kind of file, for use in error messages.
     pub(super) kind: &'static str,
-    /// The versions that are read; the last one is written.
+    /// The format versions that this build can read. New files are written with the highest one.
     pub(super) versions: RangeInclusive<u32>,
 }
 
-/// A header's length without the numbers, bytes.
+/// The size, in bytes, of the fields that every file header has: the magic, version, file ID and checksum.
 const FIXED_BYTES: usize = 8 + 4 + 8 + 4;
 
-/// The length of a header with so many numbers, bytes.
+/// Returns the size, in bytes, of a file header with `numbers` additional `u64` fields.
 pub(super) const fn header_bytes(numbers: usize) -> usize {
     FIXED_BYTES + 8 * numbers
 }
@@ -38,15 +38,15 @@ pub(super) fn u64_at(bytes: &[u8], at: usize) -> u64 {
     u64::from_le_bytes(number)
 }
 
-/// Where checksums of the file `id` start at this offset. For one offset, files less than 2^32 apart start from
-/// different numbers: the multiplier is odd.
+/// Returns the checksum seed for a record at `offset` in file `id`. The multiplier is odd, so at any given offset, file
+/// IDs with the same upper 32 bits never share a seed.
 pub(super) fn seed(id: FileId, offset: u64) -> u32 {
     let file = (id as u32).wrapping_mul(0x9e37_79b1) ^ (id >> 32) as u32;
     file ^ (offset as u32) ^ (offset >> 32) as u32
 }
 
 impl FileFormat {
-    /// The header of the file `id`.
+    /// Encodes the header of file `id`, with `numbers` as its format-specific fields.
     pub(super) fn encode<const BYTES: usize>(&self, id: FileId, numbers: &[u64]) -> [u8; BYTES] {
         let mut bytes = [0; BYTES];
         bytes[..8].copy_from_slice(self.magic);
@@ -59,12 +59,14 @@ impl FileFormat {
         bytes
     }
 
-    /// The version and the numbers of the file `id`. A file gets its name only once its header is synced, so whatever is
-    /// wrong here is damage, or another program's file.
+    /// Validates the header of file `id`, and returns its format version and format-specific fields.
+    ///
+    /// A file is renamed into place only after its header is fsynced, so an invalid header means corruption or another
+    /// program's file, never a torn write.
     ///
     /// # Errors
-    /// - [`Corruption`](Error::Corruption), saying what is wrong.
-    /// - [`InvalidArgument`](Error::InvalidArgument) when it has a format that this build does not read.
+    /// - [`Corruption`](Error::Corruption) if the header is invalid.
+    /// - [`InvalidArgument`](Error::InvalidArgument) if the file has an unsupported format version.
     pub(super) fn decode<const N: usize>(
         &self,
         id: FileId,

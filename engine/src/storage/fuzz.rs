@@ -1,5 +1,5 @@
-//! Doors for the fuzz targets in `engine/fuzz`: bytes from anywhere come in, and nothing may panic, take memory
-//! out of proportion, or read differently when it is written and read again.
+//! Entry points for the fuzz targets in `engine/fuzz`. For arbitrary input, the decoders must not panic or allocate
+//! excessive memory, and any data they accept must be unchanged by a write and read round trip.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,12 +21,14 @@ use crate::storage::wal::{
 use crate::vfs::{MemoryDisk, Vfs};
 use crate::{Error, Result};
 
-/// A batch of the log as it was replayed: its first sequence and its bytes.
+/// The batches replayed from a WAL, each as its first sequence number and its encoded payload.
 type Replayed = Vec<(Sequence, Vec<u8>)>;
 
-/// The first byte of the input says what the rest is: a segment, the payload of a batch, or frames whose
-/// checksums are put right (each a length byte and so many bytes of payload). From 128 on, the tables are
-/// taken to hold the first 2^32 writes, so that a segment may begin with any of them.
+/// Fuzzes WAL recovery. The first input byte selects how the rest is used: as a segment file, as a batch payload, or as
+/// a list of length-prefixed payloads to wrap in frames with valid checksums.
+///
+/// If the first byte is 128 or more, the first 2^32 writes count as already flushed, so the segment may start at any of
+/// those sequence numbers.
 pub fn log(input: &[u8]) {
     let Some((mode, rest)) = input.split_first() else {
         return;
@@ -39,7 +41,7 @@ pub fn log(input: &[u8]) {
     }
 }
 
-/// `bytes` is segment 1, whole or not.
+/// Stores `bytes`, which may be corrupt, as WAL segment 1, and checks that recovery handles it consistently.
 fn log_file(bytes: &[u8], flushed_sequence: Sequence) {
     let disk = MemoryDisk::new();
     put_file(&disk, &log_file_name(1), bytes);
@@ -59,7 +61,7 @@ fn log_file(bytes: &[u8], flushed_sequence: Sequence) {
     assert!(batches.starts_with(&refusing), "both read the same prefix");
     assert_eq!(recovered.frames, batches.len() as u64);
 
-    // The log goes on in a segment that holds all of it that no table does.
+    // Resuming must copy every recovered, unflushed write to the new segment, so the old segment can be deleted.
     resume(&disk, &recovered, 2).expect("a memory disk has no faults");
     disk.remove(&log_file_name(1)).expect("it is there");
     let (resumed_batches, resumed) = replay(&disk, flushed_sequence, OnDamage::Refuse);
@@ -91,7 +93,7 @@ fn replay(
     (batches, recovered)
 }
 
-/// What was replayed, written to a new log, replays the same.
+/// Writes `batches` to a new WAL, and asserts that replaying it returns the same batches.
 fn check_rewrite(batches: &Replayed) {
     let Some((first_sequence, _)) = batches.first() else {
         return;
@@ -116,7 +118,8 @@ fn check_rewrite(batches: &Replayed) {
     assert_eq!(&again, batches);
 }
 
-/// A segment 1 whose frames hold, whatever their payloads are.
+/// Builds WAL segment 1 from the length-prefixed payloads in `input`. The frames have valid checksums even if their
+/// payloads are malformed.
 fn framed(input: &[u8]) -> Vec<u8> {
     let header = SegmentHeader {
         id: 1,
@@ -140,7 +143,8 @@ fn framed(input: &[u8]) -> Vec<u8> {
     file
 }
 
-/// A payload that is a batch is built again, operation by operation, into a batch that says the same.
+/// If `bytes` is a valid batch, rebuilds it one operation at a time and asserts that the result has the same
+/// operations.
 fn payload(bytes: &[u8]) {
     let Ok(view) = BatchView::validate(bytes) else {
         return;
@@ -162,7 +166,8 @@ fn payload(bytes: &[u8]) {
     assert!(batch.operations().eq(view.operations()));
 }
 
-/// The first byte of the input says what the rest is: a manifest, or an edit.
+/// Fuzzes the manifest. The first input byte selects whether the rest is used as a manifest file or as one encoded
+/// edit.
 pub fn manifest(input: &[u8]) {
     let Some((mode, rest)) = input.split_first() else {
         return;
@@ -193,7 +198,8 @@ pub fn manifest(input: &[u8]) {
     }
 }
 
-/// A manifest that opens says the same every time, and takes an edit.
+/// Asserts that the manifest on `disk` yields the same state when opened and when inspected, and that it accepts a new
+/// edit.
 fn check_state(disk: &MemoryDisk) {
     let opened = Manifest::open(Arc::new(disk.clone()));
     let (mut manifest, state) = opened.expect("it opened before");
@@ -209,7 +215,8 @@ fn check_state(disk: &MemoryDisk) {
     assert_eq!(manifests(disk).map(|ids| ids.len()), Ok(1));
 }
 
-/// The first byte of the input says what the rest is: a table's file, or a recipe of entries for one.
+/// Fuzzes SSTables. The first input byte selects whether the rest is read as an SSTable file, or split into keys from
+/// which an SSTable is built and read back.
 pub fn table(input: &[u8]) {
     let Some((mode, rest)) = input.split_first() else {
         return;
@@ -272,7 +279,7 @@ fn open_table(disk: &MemoryDisk, name: &str) -> Result<Arc<TableReader>> {
     TableReader::open(disk.open(name)?, None, &context)
 }
 
-/// Reads a table that opened, every way there is. Its blocks may be damaged.
+/// Exercises verification, scans in both directions and point lookups on an open SSTable, whose blocks may be corrupt.
 fn read_table(reader: &Arc<TableReader>) {
     let verified = reader.verify(&mut |_| {});
     let mut cursor = TableCursor::new(Arc::clone(reader), FillCache::Yes);

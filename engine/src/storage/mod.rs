@@ -1,4 +1,5 @@
-//! What a node keeps on its disk: a log-structured merge tree, embeddable on its own as a [`Store`].
+//! The storage engine of a node: a log-structured merge tree (LSM tree). It can also be embedded on its own, as a
+//! [`Store`].
 //!
 //! ```
 //! use std::sync::Arc;
@@ -13,21 +14,21 @@
 //! # Ok::<(), kvorum::Error>(())
 //! ```
 //!
-//! | part | what it is | lesson |
+//! | Component | Purpose | Lessons |
 //! |---|---|---|
-//! | [`wal`] | the log: every write first | 1, 5 |
-//! | [`memtable`] | the newest writes, sorted, in memory | 1, 5 |
-//! | [`table`] | an immutable sorted file with an index and a Bloom filter | 5 |
-//! | [`cache`] | table blocks in memory | 5, 9 |
-//! | [`levels`] | which tables there are, newest first | 5 |
-//! | [`compact`] | which of them to merge next | 5 |
-//! | [`merge`] | merging them, and what may be forgotten | 5 |
-//! | [`manifest`] | the log of changes to the levels | 5 |
-//! | [`Store`] | all of it together | 1, 5 |
+//! | [`wal`] | The write-ahead log (WAL), which records every write first | 1, 5 |
+//! | [`memtable`] | A sorted in-memory buffer of recent writes | 1, 5 |
+//! | [`table`] | SSTables: immutable sorted files with an index and a Bloom filter | 5 |
+//! | [`cache`] | The block cache, which keeps SSTable blocks in memory | 5, 9 |
+//! | [`levels`] | The arrangement of SSTables in levels and sorted runs | 5 |
+//! | [`compact`] | Compaction strategies, which pick the SSTables to merge next | 5 |
+//! | [`merge`] | Merging sorted inputs and dropping obsolete versions | 5 |
+//! | [`manifest`] | The log of changes to the set of SSTables | 5 |
+//! | [`Store`] | The key-value API that ties these components together | 1, 5 |
 //!
-//! After O'Neil et al., "The Log-Structured Merge-Tree" (1996), in the form that Bigtable gave it (Chang et al.,
-//! OSDI 2006, section 5.3 and 5.4) and LevelDB and RocksDB made common. The files of a store are described in
-//! `FORMAT.md` beside this module, and what the store costs in `engine/benches/README.md`.
+//! The design follows O'Neil et al., "The Log-Structured Merge-Tree" (1996), in the form introduced by Bigtable (Chang
+//! et al., OSDI 2006, sections 5.3 and 5.4) and popularized by LevelDB and RocksDB. See `FORMAT.md` in this directory
+//! for the file formats, and `engine/benches/README.md` for performance measurements.
 
 pub mod cache;
 pub mod compact;

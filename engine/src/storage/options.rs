@@ -1,4 +1,4 @@
-//! What a store can be told: sizes, durability, compaction, and the parts that can be swapped.
+//! Store configuration: sizes, durability, the compaction strategy and pluggable components.
 
 use core::fmt::Debug;
 use core::sync::atomic::{AtomicU64, Ordering};
@@ -16,7 +16,7 @@ use crate::storage::table::{Compression, FilterChoice};
 use crate::storage::wal::Preallocation;
 use crate::{Error, Result};
 
-/// When a write is acknowledged.
+/// How durable a write must be before the store acknowledges it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Durability {
     /// The write is in the process's memory, so a process crash can lose it.
@@ -28,13 +28,13 @@ pub enum Durability {
     Fsync,
 }
 
-/// The wall clock that deadlines are compared with. A store is given one and reads no other.
+/// The wall clock used to expire values with a TTL. A store reads the time only from the clock in its options.
 pub trait Clock: Debug + Send + Sync {
-    /// The time now.
+    /// Returns the current wall-clock time.
     fn now(&self) -> Wall;
 }
 
-/// A clock that stands where it was put. A store with the default one, at the epoch, expires nothing.
+/// A clock that changes only when it is set. By default it stays at the Unix epoch, so values never expire.
 ///
 /// ```
 /// use kvorum::base::time::Wall;
@@ -48,7 +48,7 @@ pub trait Clock: Debug + Send + Sync {
 pub struct ManualClock(AtomicU64);
 
 impl ManualClock {
-    /// Puts the clock at `wall`.
+    /// Sets the clock's current time to `wall`.
     pub fn set(&self, wall: Wall) {
         self.0.store(wall.0, Ordering::Relaxed);
     }
@@ -60,21 +60,26 @@ impl Clock for ManualClock {
     }
 }
 
-/// How runs are merged.
+/// The compaction strategy, which decides when and how sorted runs are merged.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Compaction {
-    /// One run a level, each ten times the last: few runs to read, more bytes written.
+    /// Leveled compaction: one sorted run per level, each ten times the size of the previous one. It has low read
+    /// amplification and higher write amplification.
     Leveled(LeveledOptions),
-    /// Runs of like size merged together: few bytes written, more runs to read, more space.
+    /// Size-tiered compaction, which merges runs of similar size. It has low write amplification, and higher read and
+    /// space amplification.
     SizeTiered(SizeTieredOptions),
-    /// Tiered above, leveled at the last level (Dayan and Idreos, "Dostoevsky", SIGMOD 2018).
+    /// Lazy leveling: tiered compaction in the upper levels, and leveled compaction in the last one (Dayan and Idreos,
+    /// "Dostoevsky", SIGMOD 2018).
     LazyLeveled(LazyLeveledOptions),
-    /// Nothing merged; the oldest tables dropped by age or total size.
+    /// FIFO compaction, which never merges. It deletes the oldest SSTables based on their age or on the store's total
+    /// size.
     Fifo(FifoOptions),
-    /// Tiered inside windows of time, which then stay as they are: for values that expire.
+    /// Time-window compaction, for values with a TTL. It uses tiered compaction within each time window, and leaves
+    /// past windows alone.
     TimeWindow(TimeWindowOptions),
-    /// A picker of the caller's own.
+    /// A compaction picker supplied by the caller.
     Custom(Arc<dyn Picker>),
 }
 
@@ -91,20 +96,22 @@ impl Compaction {
     }
 }
 
-/// How many bits of Bloom filter a key gets.
+/// The number of Bloom filter bits to allocate per key.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum FilterBits {
-    /// No filter: every lookup searches every run whose range holds the key.
+    /// Don't build Bloom filters. A lookup must then search each run whose key range contains the key.
     None,
-    /// The same at every level.
+    /// Use this many bits per key at every level.
     Uniform(f64),
-    /// This many on average, more where runs are small: the sum of false positives over the levels is least
+    /// Use this many bits per key on average, giving more to smaller levels to minimize the total false positive rate
     /// (Dayan, Athanassoulis, Idreos, "Monkey", SIGMOD 2017).
     Monkey(f64),
 }
 
-/// What a [`Store`](super::Store) is opened with. The defaults suit a server's disk. None of it is kept in the
-/// folder: a store may be opened with other options each time, and what is there changes as it is merged.
+/// The options for opening a [`Store`](super::Store). The defaults are suitable for a server.
+///
+/// Options are not persisted, so a store can be reopened with different ones. Existing SSTables adopt the new settings
+/// as compaction rewrites them.
 ///
 /// ```
 /// use kvorum::storage::compact::SizeTieredOptions;
@@ -119,50 +126,58 @@ pub enum FilterBits {
 /// ```
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// A memtable is sealed and flushed once it takes this many bytes.
+    /// The size, in bytes, at which the active memtable is sealed and queued for flushing.
     pub memtable_bytes: usize,
-    /// Sealed memtables that wait for their flush; at this many each write does a share of the upkeep, beyond it
-    /// writes wait for the oldest. While another thread flushes they wait a quarter of a memtable before this many, so
-    /// that by default memtables take 1.75 times `memtable_bytes`; at 1, they wait for every such flush.
+    /// The maximum number of sealed memtables waiting to be flushed. At this limit, each write first does some flush or
+    /// compaction work. Above it, writes block until the oldest memtable is flushed.
+    ///
+    /// If another thread is already flushing, writes start waiting a quarter of a memtable before the limit. With the
+    /// default of 2, memtables then use 1.75 times `memtable_bytes`. With a limit of 1, writes wait for every such
+    /// flush.
     pub memtables_sealed_max: usize,
-    /// Bytes of table blocks kept in memory.
+    /// The capacity of the block cache, in bytes.
     pub cache_bytes: usize,
-    /// Which blocks leave when the cache is full.
+    /// The eviction policy of the block cache.
     pub cache_policy: CachePolicy,
-    /// Tables whose files are open at a time.
+    /// The maximum number of SSTable files to keep open at once.
     pub tables_open_max: usize,
-    /// Bytes of table indexes that stay in memory besides the cache; further ones go through the cache.
+    /// The memory budget, in bytes, for SSTable indexes that are pinned outside the block cache. Indexes that don't fit
+    /// are read through the cache.
     pub index_pin_bytes_max: usize,
-    /// A table's block, bytes before compression. Once the tables pass 64 MiB and twice the cache, blocks of 8 KiB
-    /// or more are written half as long.
+    /// The size of an SSTable data block before compression, in bytes. A size of 8 KiB or more is halved once the
+    /// SSTables exceed both 64 MiB and twice the block cache's capacity.
     pub block_bytes: usize,
-    /// How blocks are compressed from [`compress_from_level`](Self::compress_from_level) down.
+    /// The block compression algorithm for [`compress_from_level`](Self::compress_from_level) and deeper levels.
     pub compression: Compression,
-    /// The first level that is compressed. The levels above it are small and short-lived; a flush of keys
-    /// behind all others is compressed as the last level is, where it will come to rest.
+    /// The first level whose SSTables are compressed. The levels above it are small and short-lived.
+    ///
+    /// As an exception, a flush whose keys sort after all existing keys uses the last level's setting, because its
+    /// SSTable will move there without being rewritten.
     pub compress_from_level: u8,
-    /// Bloom filters.
+    /// The number of Bloom filter bits per key.
     pub filter_bits: FilterBits,
-    /// Whose they are.
+    /// The filter implementation that SSTables use.
     pub filter: FilterChoice,
-    /// How runs are merged.
+    /// The compaction strategy.
     pub compaction: Compaction,
-    /// What compaction asks about each pair that no snapshot sees.
+    /// An optional filter that compaction calls for each key-value pair that is not visible to any snapshot.
     pub compaction_filter: Option<Arc<dyn CompactionFilter>>,
-    /// Bytes of merging that a scan pays for with each run that it seeks in beyond the first, and sixteen times as many
-    /// where it has to read from a file. A store that is scanned much thus comes to rest at one run, if the
-    /// [`Picker`] has a way; 0 leaves merging to what is written.
+    /// Controls scan-triggered compaction. For each sorted run beyond the first that a scan seeks in, it earns this
+    /// many bytes of compaction work, or 16 times as many if the scan reads from disk.
+    ///
+    /// A heavily scanned store therefore converges to a single run, if the [`Picker`] supports that. 0 disables
+    /// scan-triggered compaction.
     pub seek_merge_bytes: usize,
-    /// Runs in level 0 from which on each write does a share of the merging itself.
+    /// The number of level 0 runs at which writes are throttled, by making each write do some compaction work.
     pub runs_slow: usize,
-    /// Runs in level 0 at which writes wait until there are fewer.
+    /// The number of level 0 runs at which writes block until compaction has reduced that number.
     pub runs_stop: usize,
-    /// The durability of writes that name none.
+    /// The default durability, for writes that don't specify one.
     pub durability: Durability,
-    /// Whether a log segment in which writes are synced one by one has its blocks written before they are
-    /// used, which makes each sync cheaper.
+    /// Whether to preallocate a WAL segment once its writes are being fsynced individually. Preallocation makes each
+    /// fsync cheaper.
     pub log_ahead: Preallocation,
-    /// The clock of deadlines.
+    /// The clock used to expire values with a TTL.
     pub clock: Arc<dyn Clock>,
 }
 
@@ -193,7 +208,7 @@ impl Default for Options {
 }
 
 impl Options {
-    /// A store of a few hundred kilobytes: a node of a simulated cluster, or a test.
+    /// Returns options sized for a store of a few hundred kilobytes, such as a simulated node or a test.
     #[must_use]
     pub fn small() -> Self {
         Self {
@@ -212,7 +227,7 @@ impl Options {
         }
     }
 
-    /// Checks what would make a store useless.
+    /// Returns an error if any option is outside its valid range.
     pub(super) fn check(&self) -> Result<()> {
         between("memtable_bytes", self.memtable_bytes, 1, MEMTABLE_BYTES_MAX)?;
         between("memtables_sealed_max", self.memtables_sealed_max, 1, 64)?;

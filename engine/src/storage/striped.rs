@@ -1,4 +1,5 @@
-//! Counts that many threads add to: each thread in a stripe of its own, as far as they go round.
+//! Striped counters, which reduce contention by giving each thread its own slot. Threads share a stripe only if there
+//! are more threads than stripes.
 
 use core::array;
 use core::cell::Cell;
@@ -7,13 +8,13 @@ use core::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 pub(super) const STRIPES: usize = 16;
 
 thread_local! {
-    /// The stripe that this thread counts in.
+    /// The index of this thread's stripe, or `usize::MAX` if none has been assigned yet.
     static STRIPE: Cell<usize> = const { Cell::new(usize::MAX) };
 }
 
 static STRIPE_NEXT: AtomicUsize = AtomicUsize::new(0);
 
-/// The stripe of this thread.
+/// Returns the calling thread's stripe index, assigning one round-robin on first use.
 #[inline]
 pub(super) fn stripe() -> usize {
     let mut stripe = STRIPE.get();
@@ -24,13 +25,13 @@ pub(super) fn stripe() -> usize {
     stripe
 }
 
-/// On cache lines of its own: a count that two threads share costs either of them a trip to the other's
-/// cache.
+/// One stripe's counters. The alignment gives each stripe its own cache lines, which prevents false sharing between
+/// threads.
 #[derive(Debug)]
 #[repr(align(128))]
 struct Stripe<const N: usize>([AtomicU64; N]);
 
-/// Several counts, by their numbers.
+/// An array of `N` counters, each striped across threads to reduce contention.
 #[derive(Debug)]
 pub(super) struct StripedCounts<const N: usize>([Stripe<N>; STRIPES]);
 
@@ -48,7 +49,8 @@ impl<const N: usize> StripedCounts<N> {
         self.0[stripe()].0[count].fetch_add(more, Ordering::Relaxed);
     }
 
-    /// The sum now. What threads add meanwhile may be in it or not.
+    /// Returns the total of the counter with index `count` across all stripes. Concurrent increments may or may not be
+    /// included.
     pub(super) fn sum(&self, count: usize) -> u64 {
         let stripes = self.0.iter();
         stripes

@@ -1,7 +1,7 @@
-//! A disk around another one that counts the calls it passes on, and fails those it is told to.
+//! A fault-injecting wrapper around another disk. It counts the calls that it forwards, and fails selected ones.
 //!
-//! The first three lines of every test of a store that must survive its disk: a disk, a plan, a workload. The
-//! workload runs once for each number a plan can have, until it runs through without meeting it.
+//! A typical disk failure test creates a disk, schedules a fault, and runs a workload. It repeats this with the fault
+//! at the first call, the second call, and so on, until the workload completes without reaching the fault.
 //!
 //! ```
 //! use kvorum::base::rng::Rng;
@@ -48,8 +48,8 @@ use file::FaultFile;
 pub use plan::{Call, CallFault, Calls, FaultAt};
 use plan::{Plans, refused};
 
-/// A disk that fails as planned. Clones, files and folders inside share the plans and the counts; without a plan
-/// it does what the disk underneath does.
+/// A disk wrapper that injects scheduled faults. Its clones, open files and subdirectories share the same fault rules
+/// and counters. With no faults scheduled, it behaves like the underlying disk.
 #[derive(Clone, Debug)]
 pub struct FaultDisk {
     disk: Arc<dyn Vfs>,
@@ -59,12 +59,13 @@ pub struct FaultDisk {
 #[derive(Debug)]
 struct FaultState {
     plans: Mutex<Plans>,
-    /// The disk underneath, where a failed sync can drop what it should have written.
+    /// The underlying disk, if it is a `MemoryDisk`. It is used to make an injected fsync failure lose the unsynced
+    /// data.
     memory: Option<MemoryDisk>,
     before_sync: BeforeSync,
 }
 
-/// Takes the name of a file that is about to be synced.
+/// A callback that receives the name of a file that is about to be fsynced.
 type SyncHook = Box<dyn Fn(&str) + Send + Sync>;
 
 #[derive(Default)]
@@ -81,7 +82,7 @@ impl FaultState {
         lock(&self.plans).meet(call)
     }
 
-    /// A sync of either kind.
+    /// Runs the file or directory fsync `sync`, or injects `fault` if there is one.
     fn sync(
         &self,
         fault: Option<CallFault>,
@@ -101,13 +102,13 @@ impl FaultState {
 }
 
 impl FaultDisk {
-    /// A disk around `disk`.
+    /// Wraps `disk`, with no faults scheduled.
     #[must_use]
     pub fn new(disk: Arc<dyn Vfs>) -> Self {
         Self::with(disk, None)
     }
 
-    /// A disk around a disk in memory, whose failed syncs lose what they should have written.
+    /// Wraps an in-memory disk. Unlike with `new`, an injected fsync failure also loses the unsynced data.
     #[must_use]
     pub fn over_memory(disk: &MemoryDisk) -> Self {
         Self::with(Arc::new(disk.clone()), Some(disk.clone()))
@@ -125,63 +126,64 @@ impl FaultDisk {
         }
     }
 
-    /// Plans a fault: of the `calls` from now on that it can strike, it strikes those that `when` says. Where
-    /// several plans meet in one call, the oldest strikes.
+    /// Schedules `fault` to be injected. Starting now, the disk counts the `calls` that the fault applies to, and
+    /// `when` selects which of them fail. If several faults trigger on the same call, the one scheduled first wins.
     pub fn fail(&self, fault: CallFault, calls: Calls, when: FaultAt) {
         lock(&self.shared.plans).add(fault, calls, when);
     }
 
-    /// Leaves room for so many more bytes in files; past them, writes take what fits and answer
-    /// [`Error::DiskFull`](crate::Error::DiskFull), and no name is created. Removing files does not help:
-    /// [`free_space`](Self::free_space) does.
+    /// Limits the free space to `bytes` bytes. Once it is used up, writes store as much as fits and return
+    /// [`Error::DiskFull`](crate::Error::DiskFull), and no files can be created. Removing files doesn't free space;
+    /// call [`free_space`](Self::free_space) to lift the limit.
     pub fn limit_room(&self, bytes: u64) {
         lock(&self.shared.plans).limit_room(bytes);
     }
 
-    /// Has `hook` called before each sync of a file, with the file's name: it may wait, as a slow disk does.
+    /// Registers `hook` to be called with the file's name before each file fsync. The hook can block to simulate a slow
+    /// disk.
     ///
     /// # Panics
-    /// The second time.
+    /// Panics if a hook is already registered.
     pub fn before_sync(&self, hook: impl Fn(&str) + Send + Sync + 'static) {
         let set = self.shared.before_sync.0.set(Box::new(hook));
         assert!(set.is_ok(), "one hook is called before syncs");
     }
 
-    /// Ends every [`CallFault::Full`] and the limit on room.
+    /// Cancels all scheduled [`CallFault::Full`] faults and removes the free space limit.
     pub fn free_space(&self) {
         lock(&self.shared.plans).free_space();
     }
 
-    /// Ends every plan and turns the power on.
+    /// Cancels all scheduled faults, removes the free space limit, and restores power.
     pub fn heal(&self) {
         lock(&self.shared.plans).heal();
     }
 
-    /// Whether a [`CallFault::PowerLoss`] has struck.
+    /// Returns whether a [`CallFault::PowerLoss`] has been injected and not yet healed.
     #[must_use]
     pub fn is_down(&self) -> bool {
         lock(&self.shared.plans).is_down()
     }
 
-    /// Calls that a fault has struck, those while the power was off among them.
+    /// Returns the number of calls that had a fault injected, including those made while the power was off.
     #[must_use]
     pub fn strikes(&self) -> u64 {
         lock(&self.shared.plans).strikes
     }
 
-    /// Calls so far, of these kinds, struck or not.
+    /// Returns the number of calls so far that match `calls`, whether or not they failed.
     #[must_use]
     pub fn calls(&self, calls: Calls) -> u64 {
         lock(&self.shared.plans).count(calls)
     }
 
-    /// Bytes that appends and writes have put into files.
+    /// Returns the total number of bytes written to files.
     #[must_use]
     pub fn bytes_written(&self) -> u64 {
         lock(&self.shared.plans).bytes_written
     }
 
-    /// Bytes that reads have given.
+    /// Returns the total number of bytes read from files.
     #[must_use]
     pub fn bytes_read(&self) -> u64 {
         lock(&self.shared.plans).bytes_read

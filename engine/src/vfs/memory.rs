@@ -1,20 +1,20 @@
-//! A disk in memory that can lose power.
+//! An in-memory disk that can simulate power failures.
 //!
-//! Each folder and each file exist twice: as the running system sees them, and as the platter holds them.
-//! A crash throws the first away and rebuilds it from the second, plus whatever part of the unsynced work
-//! the seeded draws let through.
+//! Each file and directory has two states: the cached state that the running system sees, and the durable state on the
+//! simulated disk. A crash discards the cached state and rebuilds it from the durable state, plus a subset of the
+//! unsynced changes chosen by a seeded random number generator.
 //!
-//! | written | on the platter until it is synced |
+//! | Unsynced change | Possible state after a crash |
 //! |---|---|
-//! | bytes at a file's end | any of their pages of 4 KiB, or none |
-//! | bytes over synced ones | the old content of any of the sectors of 512 bytes they touch |
-//! | a truncation | the bytes it cut, or not |
-//! | names | the table of names without any of the pending changes |
+//! | Append | Any subset of the appended 4 KiB pages survives |
+//! | Overwrite | Any of the affected 512-byte sectors may have its old contents |
+//! | Truncation | The truncated bytes may come back |
+//! | Directory change | Any of the pending changes may be lost |
 //!
-//! A sync that fails leaves its pages as they are, and marks them as written all the same: only another write to a
-//! page brings it to the platter.
+//! A failed fsync doesn't write its pages, but still marks them clean. Such a page reaches the disk only if it is
+//! written to again.
 //!
-//! Appends and syncs copy nothing but the bytes appended: a test may make thousands of these disks.
+//! An append copies only the new bytes, and an fsync copies nothing, so a test can afford thousands of these disks.
 
 mod crash;
 mod device;
@@ -38,8 +38,8 @@ use device::{Device, Synced};
 use file::MemoryFile;
 use folder::{MemoryFolder, SharedFolder, SharedInode};
 
-/// A handle on a disk in memory. Clones are handles on the same disk, which outlives the stores on it: the
-/// simulator kills a node, lets its disk [`crash`](Self::crash), and opens a new store on what is left.
+/// A handle to an in-memory disk. Clones refer to the same disk, which outlives any store opened on it. The simulator
+/// can therefore kill a node, [`crash`](Self::crash) its disk, and open a new store on the data that survived.
 ///
 /// ```
 /// use kvorum::vfs::{MemoryDisk, Vfs};
@@ -53,22 +53,24 @@ use folder::{MemoryFolder, SharedFolder, SharedInode};
 pub struct MemoryDisk {
     folder: SharedFolder,
     device: Arc<Device>,
-    /// The life of the disk that this handle belongs to; a handle on the whole disk belongs to all of them.
+    /// The disk generation in which this subdirectory handle was opened; a crash or wipe invalidates it. It is `None`
+    /// for the root directory, whose handles stay valid.
     life: Option<u64>,
 }
 
-/// Whether a sync that reports success has written.
+/// Whether a simulated fsync that reports success actually makes data durable.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Syncs {
-    /// It has.
+    /// A successful fsync makes the data durable.
     #[default]
     Honest,
-    /// It has not, as on a disk whose cache has no battery and says that it has one. A later honest sync
-    /// writes what is still there to write.
+    /// An fsync reports success without making the data durable, like a drive that falsely claims to have a
+    /// battery-backed cache. A later honest fsync still persists the data.
     Lying,
 }
 
-/// A panic elsewhere leaves the disk's tables whole: each change under a lock is one step.
+/// Locks `mutex`, ignoring poisoning. Every update under these locks is a single step, so a panic in another thread
+/// can't leave the disk's state inconsistent.
 pub(in crate::vfs) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -80,15 +82,16 @@ impl Default for MemoryDisk {
 }
 
 impl MemoryDisk {
-    /// An empty disk without a limit.
+    /// Creates an empty disk with unlimited capacity.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// An empty disk with room for so many bytes in files. A write past it takes what fits and answers
-    /// [`Error::DiskFull`], and so does the creation of a file when no byte is free. Removing and truncating
-    /// make room at once.
+    /// Creates an empty disk that can hold `bytes` bytes of file data.
+    ///
+    /// A write that exceeds the capacity stores as much as fits and returns [`Error::DiskFull`]. Creating a file on a
+    /// full disk returns the same error. Removing or truncating a file frees space immediately.
     #[must_use]
     pub fn with_capacity_bytes(bytes: u64) -> Self {
         Self {
@@ -98,13 +101,13 @@ impl MemoryDisk {
         }
     }
 
-    /// Gives the disk another capacity. Files that are there already stay, even past it.
+    /// Changes the disk's capacity. Existing files are kept even if they exceed the new capacity.
     pub fn set_capacity_bytes(&self, bytes: u64) {
         self.device.set_capacity_bytes(bytes);
     }
 
-    /// [`crash_with`](Self::crash_with), at its most random: any of the unsynced pages
-    /// ([`Unsynced::Random`]), any of the name changes ([`Names::Reordered`]).
+    /// Simulates a power failure by calling [`crash_with`](Self::crash_with) with the most random settings. Any subset
+    /// of the unsynced pages ([`Unsynced::Random`]) and directory changes ([`Names::Reordered`]) may survive.
     pub fn crash(&self, rng: &mut Rng) {
         let crash = Crash {
             unsynced: Unsynced::Random,
@@ -113,9 +116,10 @@ impl MemoryDisk {
         self.crash_with(crash, rng);
     }
 
-    /// Cuts the power and turns it on again. What was synced stays; of the rest, what `crash` and the draws
-    /// of `rng` leave, and that is then synced. Locks are free again. Handles from before, on files and on
-    /// folders inside, answer [`Error::Closed`].
+    /// Simulates a power failure and restart. Fsynced data always survives. `crash` and `rng` decide which unsynced
+    /// changes survive, and those become durable.
+    ///
+    /// All locks are released, and existing file and subdirectory handles return [`Error::Closed`] from then on.
     pub fn crash_with(&self, crash: Crash, rng: &mut Rng) {
         let mut folder = lock(&self.folder);
         self.device.end_life();
@@ -125,8 +129,8 @@ impl MemoryDisk {
         *folder = after;
     }
 
-    /// Takes the disk away and puts an empty one in its place. Handles from before, on files and on folders
-    /// inside, answer [`Error::Closed`].
+    /// Erases all data, as if the disk were replaced with an empty one. Existing file and subdirectory handles return
+    /// [`Error::Closed`] from then on.
     pub fn wipe(&self) {
         let mut folder = lock(&self.folder);
         self.device.end_life();
@@ -134,20 +138,21 @@ impl MemoryDisk {
         *folder = MemoryFolder::default();
     }
 
-    /// Makes the next sync, of a file or of a folder, report an error. As on real systems, the pages that
-    /// it should have written count as written: they read well until the crash, and a later sync that succeeds does
-    /// not bring them to the disk. Another write to such a page does.
+    /// Makes the next file or directory fsync fail.
+    ///
+    /// As on a real system, the dirty pages are marked clean without being written. They remain readable until a crash,
+    /// but a later successful fsync won't persist such a page unless it has been written to again.
     pub fn fail_next_sync(&self) {
         self.device.fail_next_sync();
     }
 
-    /// Makes syncs honest, as they are at first, or lying.
+    /// Sets whether fsyncs really make data durable (the default) or only pretend to.
     pub fn set_syncs(&self, behaviour: Syncs) {
         self.device.set_syncs(behaviour);
     }
 
-    /// Flips one bit of the files in this folder, drawn from all of theirs, as the running system sees it and
-    /// as the platter holds it. False, and nothing happens, where they are empty.
+    /// Simulates bit rot by flipping one random bit among the files in this directory, in both the cached and the
+    /// durable copy. Returns false, and does nothing, if all files are empty.
     pub fn flip_bit(&self, rng: &mut Rng) -> bool {
         let folder = lock(&self.folder);
         let files = folder.now.files.values();
@@ -164,13 +169,14 @@ impl MemoryDisk {
         false
     }
 
-    /// Bytes in all files of the disk, as the running system sees them.
+    /// Returns the total size of all files on the disk in bytes, including unsynced data.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.device.used_bytes()
     }
 
-    /// Bytes in all files that a crash cannot take: synced, in files whose names are synced.
+    /// Returns the number of bytes that are guaranteed to survive a crash: fsynced data in files whose directory
+    /// entries are also fsynced.
     #[must_use]
     pub fn synced_bytes(&self) -> u64 {
         let mut files = BTreeMap::new();
@@ -178,7 +184,7 @@ impl MemoryDisk {
         files.values().map(|file| lock(file).durable_len()).sum()
     }
 
-    /// Syncs of files and of folders that succeeded since the disk was made.
+    /// Returns the number of successful file and directory fsyncs since the disk was created.
     #[must_use]
     pub fn syncs(&self) -> u64 {
         self.device.sync_count()

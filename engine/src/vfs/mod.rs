@@ -1,17 +1,17 @@
-//! Files, as storage sees them: a flat folder behind one trait.
+//! The virtual file system: a trait for a flat directory of files, through which the storage engine does all its I/O.
 //!
-//! What a store may rely on is what POSIX promises and no more. Written bytes are readable at once but
-//! survive a power cut only after [`File::sync`]; of those that were not synced any page may be there, and an earlier
-//! one not. A file's name is a matter of its own: creating, linking, removing and renaming survive only after
-//! [`Vfs::sync_dir`]. [`MemoryDisk`] keeps both promises to the letter and not a bit better, so a store that forgets
-//! a sync loses data in the simulator first.
+//! A store may rely only on what POSIX guarantees. Written bytes can be read immediately, but they survive a power
+//! failure only after [`File::sync`]. Any subset of the unsynced pages may survive, in any order. Directory entries are
+//! made durable separately: creates, links, removes and renames survive only after [`Vfs::sync_dir`]. [`MemoryDisk`]
+//! provides exactly these guarantees and no more, so a missing fsync loses data in the simulator before it does in
+//! production.
 //!
-//! | disk | what it is |
+//! | Implementation | Description |
 //! |---|---|
-//! | [`MemoryDisk`] | in memory; can lose power, keep what it was told to sync, and run full |
-//! | [`FaultDisk`] | around another disk; counts calls, and fails the ones it is told to |
-//! | [`ScratchDisk`] | over another disk, of which nothing changes: what is written goes to memory |
-//! | [`OsDisk`] | a folder of the operating system, with the feature `live` |
+//! | [`MemoryDisk`] | An in-memory disk that can simulate power failures, dishonest fsyncs and running out of space |
+//! | [`FaultDisk`] | A wrapper around another disk that counts calls and injects faults |
+//! | [`ScratchDisk`] | An overlay that leaves another disk unchanged and keeps new files in memory |
+//! | [`OsDisk`] | A real directory; requires the `live` feature |
 //!
 //! ```
 //! use kvorum::base::rng::Rng;
@@ -50,160 +50,165 @@ pub use memory::{Crash, MemoryDisk, Names, Syncs, Unsynced};
 pub use os::OsDisk;
 pub use scratch::ScratchDisk;
 
-/// A folder of files, and of folders that are reached as a [`Vfs`] of their own. Names are flat: not empty,
-/// without `/`, `\` and NUL, at most 255 bytes, neither `.` nor `..` nor `LOCK`. Every call refuses another
-/// name with [`InvalidArgument`](crate::Error::InvalidArgument) and changes nothing.
+/// A directory of files. Each subdirectory is accessed through its own [`Vfs`].
 ///
-/// Beside the errors named below, every call reports what the disk reports: [`Io`](crate::Error::Io), or
-/// [`DiskFull`](crate::Error::DiskFull) where it needs room.
+/// File names are not paths. A name must have 1 to 255 bytes, must not contain `/`, `\` or NUL, and must not be `.`,
+/// `..` or `LOCK`. Every method rejects an invalid name with [`InvalidArgument`](crate::Error::InvalidArgument) and
+/// changes nothing.
+///
+/// In addition to the errors listed below, every method can return [`Io`](crate::Error::Io), and those that need disk
+/// space can return [`DiskFull`](crate::Error::DiskFull).
 pub trait Vfs: Debug + Send + Sync {
-    /// Opens a file for reading and writing; creates it, empty, when there is none.
+    /// Opens a file for reading and writing, creating an empty one if it doesn't exist.
     ///
     /// # Errors
-    /// What the disk reports.
+    /// Returns an error if the disk operation fails.
     fn open(&self, name: &str) -> Result<Box<dyn File>>;
 
-    /// Whether a file has this name.
+    /// Returns whether a file with this name exists.
     ///
     /// # Errors
-    /// What the disk reports.
+    /// Returns an error if the disk operation fails.
     fn exists(&self, name: &str) -> Result<bool>;
 
-    /// The names of all files, sorted; folders are left out.
+    /// Returns the names of all files in sorted order, excluding subdirectories.
     ///
     /// # Errors
-    /// What the disk reports.
+    /// Returns an error if the disk operation fails.
     fn list(&self) -> Result<Vec<String>>;
 
-    /// Removes a name. Handles that are open on the file stay usable until they are dropped.
+    /// Unlinks a file. Handles that are already open remain usable until they are dropped.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) when no file has the name; nothing changes.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument), without changing anything, if the file doesn't
+    /// exist.
     fn remove(&self, name: &str) -> Result<()>;
 
-    /// Gives the file `from` the name `to`, in place of what had that name. At no moment, and after no
-    /// crash, is there neither the old `to` nor the new. Open handles follow the file, not the name.
+    /// Atomically renames the file `from` to `to`, replacing any existing file. Even after a crash, `to` refers to
+    /// either the old file or the new one. Open handles keep referring to the same file.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) when there is no `from`; nothing changes.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument), without changing anything, if `from` doesn't exist.
     fn rename(&self, from: &str, to: &str) -> Result<()>;
 
-    /// Gives the file `from` a second name, `to` in the folder `folder`, which is created when there is none.
-    /// Both names then have equal rights: the bytes go when the last one does. The new name survives a power
-    /// cut once [`sync_dir`](Self::sync_dir) of that folder has returned, the folder's own once that of this
-    /// one has.
+    /// Creates a hard link to the file `from`, named `to`, in the directory `folder`. The directory is created if
+    /// needed. The file's data is deleted only when its last link is removed.
+    ///
+    /// The link is durable after [`sync_dir`](Self::sync_dir) on that directory. A newly created directory also needs
+    /// `sync_dir` on this one.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) when there is no `from`, when there is a `to`
-    /// already, or when one file system cannot hold both; no name changes.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if `from` doesn't exist, `to` already exists, or the
+    /// two are on different file systems. No link is created.
     fn link(&self, from: &str, folder: &str, to: &str) -> Result<()>;
 
-    /// Opens a folder inside this one; creates it when there is none. [`OsDisk`] takes an absolute path too.
+    /// Opens a subdirectory, creating it if it doesn't exist. [`OsDisk`] also accepts an absolute path.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) when a file has the name.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if `name` is an existing file.
     fn folder(&self, name: &str) -> Result<Arc<dyn Vfs>>;
 
-    /// Holds the folder, without those inside it, until the lock is dropped or its holder dies. The lock binds
-    /// nobody but those who ask for it: one store at a time asks.
+    /// Takes an advisory lock on this directory, so that only one store uses it at a time. The lock doesn't cover
+    /// subdirectories. It is released when the guard is dropped or the process exits.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) when it is held already, in this process or another.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the lock is already held, by this process or
+    /// another.
     fn lock(&self) -> Result<Box<dyn Lock>>;
 
-    /// Makes every create, link, remove and rename so far survive a power cut. The bytes inside the files are
-    /// [`File::sync`]'s part.
+    /// Fsyncs the directory, making all earlier creates, links, removes and renames durable. File contents need a
+    /// separate [`File::sync`].
     ///
     /// # Errors
-    /// What the disk reports; then what survives is unknown, and asking again does not help.
+    /// Returns an error if the fsync fails. It is then unknown which changes are durable, and retrying doesn't help.
     fn sync_dir(&self) -> Result<()>;
 }
 
-/// The hold on a folder; dropping it lets go.
+/// A guard for a directory lock. Dropping it releases the lock.
 pub trait Lock: Debug + Send + Sync {}
 
-/// What is to come for a file. It changes no byte and promises nothing.
+/// A hint about how a file will be read, as in `posix_fadvise`. It affects only performance and may be ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum FileAdvice {
-    /// It is read here and there: what lies behind a read is of no use.
+    /// The file will be read at random offsets, so readahead is not useful.
     Random,
-    /// These bytes will be read: the disk may begin.
+    /// A byte range will be read soon, so the OS can start prefetching it.
     ReadSoon {
-        /// Where they begin.
+        /// The file offset at which the range starts.
         offset: u64,
-        /// How many.
+        /// The length of the range, in bytes.
         bytes: u64,
     },
 }
 
-/// One open file. Any number of handles may read and [`sync`](Self::sync) at once; those that change the file
-/// are one, or clones of one ([`try_clone`](Self::try_clone)), and its user orders their calls.
+/// An open file. Any number of handles may read and [`sync`](Self::sync) concurrently. All writes must go through one
+/// handle or its clones ([`try_clone`](Self::try_clone)), and the caller must serialize them.
 pub trait File: Debug + Send + Sync {
-    /// Adds `bytes` at the end.
+    /// Appends `bytes` to the end of the file.
     ///
     /// # Errors
-    /// What the disk reports; then any part of `bytes` may stand at the end.
+    /// Returns an error if the write fails. Part of `bytes` may still have been appended.
     fn append(&mut self, bytes: &[u8]) -> Result<()>;
 
-    /// Puts `bytes` at `offset`, over what is there, and makes the file longer where they reach past its end.
-    /// A power cut before the next [`sync`](Self::sync) leaves each overwritten sector of 512 bytes as it was
-    /// or as it became.
+    /// Writes `bytes` at `offset`, overwriting existing data and extending the file if needed. If the power fails
+    /// before the next [`sync`](Self::sync), each overwritten 512-byte sector has either its old or its new contents.
     ///
     /// # Errors
-    /// - [`InvalidArgument`](crate::Error::InvalidArgument) when `offset` lies past the end; nothing changes.
-    /// - What the disk reports; then any part of `bytes` may stand there.
+    /// - [`InvalidArgument`](crate::Error::InvalidArgument) if `offset` is past the end of the file. Nothing is
+    ///   written.
+    /// - Any disk error. Part of `bytes` may still have been written.
     fn write_at(&mut self, offset: u64, bytes: &[u8]) -> Result<()>;
 
-    /// Fills `buffer` from `offset` and returns how many bytes it took. Fewer than `buffer` holds are a sign
-    /// of the file's end, not a proof: [`read_exact_at`](Self::read_exact_at) tells the two apart.
+    /// Reads from `offset` into `buffer`, and returns the number of bytes read. A short read usually means the end of
+    /// the file, but not always; use [`read_exact_at`](Self::read_exact_at) to tell the difference.
     ///
     /// # Errors
-    /// What the disk reports.
+    /// Returns an error if the read fails.
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> Result<usize>;
 
-    /// The length, bytes.
+    /// Returns the length of the file, in bytes.
     ///
     /// # Errors
-    /// What the disk reports.
+    /// Returns an error if the disk operation fails.
     fn len(&self) -> Result<u64>;
 
-    /// Whether the file has no bytes.
+    /// Returns whether the file is empty.
     ///
     /// # Errors
-    /// What the disk reports.
+    /// Returns an error if the disk operation fails.
     fn is_empty(&self) -> Result<bool> {
         Ok(self.len()? == 0)
     }
 
-    /// Cuts the file to its first `len` bytes; a shorter file stays as it is.
+    /// Truncates the file to `len` bytes. A file that is already shorter is left unchanged.
     ///
     /// # Errors
-    /// What the disk reports.
+    /// Returns an error if the disk operation fails.
     fn truncate(&mut self, len: u64) -> Result<()>;
 
-    /// Makes every byte written before the call survive a power cut, through whichever handle it came.
+    /// Fsyncs the file, so that all bytes written before this call, through any handle, survive a power failure.
     ///
     /// # Errors
-    /// What the disk reports. The operating system may have dropped the bytes that it failed to write, so
-    /// a second call that succeeds proves nothing (Rebello et al., "Can Applications Recover from fsync
-    /// Failures?", 2020).
+    /// Returns an error if the fsync fails. The OS may then have discarded the dirty pages, so a successful retry
+    /// doesn't prove that they are durable (Rebello et al., "Can Applications Recover from fsync Failures?", 2020).
     fn sync(&self) -> Result<()>;
 
-    /// A second handle on the file, so that one thread can sync or read while another appends.
+    /// Returns another handle to the same file, so that one thread can fsync or read while another appends.
     ///
     /// # Errors
-    /// What the disk reports.
+    /// Returns an error if the disk operation fails.
     fn try_clone(&self) -> Result<Box<dyn File>>;
 
-    /// Says what is to come. A disk may take no notice, as all but that of Linux do.
+    /// Hints how the file will be read. Only `OsDisk` on Linux uses the hint; other implementations ignore it.
     fn advise(&self, _advice: FileAdvice) {}
 
-    /// Fills all of `buffer` from `offset`.
+    /// Reads exactly `buffer.len()` bytes, starting at `offset`.
     ///
     /// # Errors
-    /// - [`Corruption`](crate::Error::Corruption) when the file ends before; `buffer` holds what there was.
-    /// - [`Io`](crate::Error::Io) when the disk gives fewer bytes than the file has.
+    /// - [`Corruption`](crate::Error::Corruption) if the file ends too early. `buffer` then holds the bytes that were
+    ///   available.
+    /// - [`Io`](crate::Error::Io) if a read returns no data before the end of the file.
     fn read_exact_at(&self, offset: u64, buffer: &mut [u8]) -> Result<()> {
         let mut filled = 0;
         while filled < buffer.len() {
@@ -227,10 +232,10 @@ pub trait File: Debug + Send + Sync {
         Ok(())
     }
 
-    /// The whole file.
+    /// Reads the entire file into memory.
     ///
     /// # Errors
-    /// As [`read_exact_at`](Self::read_exact_at), when the file is cut while it is read.
+    /// Same as [`read_exact_at`](Self::read_exact_at), for example if the file is truncated during the read.
     fn read_all(&self) -> Result<Vec<u8>> {
         let len = usize::try_from(self.len()?)
             .map_err(|_| Error::invalid("a file longer than this machine's memory"))?;
@@ -240,7 +245,7 @@ pub trait File: Debug + Send + Sync {
     }
 }
 
-/// The error of a write that would leave a hole.
+/// Returns the error for a write that starts past the end of the file, which would leave a hole.
 fn past_the_end(name: &str, offset: u64, len: u64) -> Error {
     Error::invalid(format!(
         "write to '{name}' at byte {offset}, past its end at {len}"

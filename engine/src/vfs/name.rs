@@ -1,13 +1,15 @@
-//! Which names a file or a folder may have, whatever disk it lies on.
+//! The rules for file and directory names, shared by all `Vfs` implementations.
 
 use crate::{Error, Result};
 
-/// The name that [`Vfs::lock`](crate::vfs::Vfs::lock) takes for itself on a real disk, and no file may have.
+/// The name of the lock file that [`Vfs::lock`](crate::vfs::Vfs::lock) uses on a real disk. No other file may have this
+/// name.
 pub(super) const LOCK_NAME: &str = "LOCK";
-/// The longest name that the usual file systems take, bytes.
+/// The maximum length of a file name on common file systems, in bytes.
 pub(super) const NAME_BYTES_MAX: usize = 255;
 
-/// Refuses what is no flat name, or would lead out of the folder.
+/// Returns an error if `name` is not a valid file name, for example because it is a path, is reserved, or would escape
+/// the directory.
 pub(super) fn check_name(name: &str) -> Result<()> {
     let wrong = if name.is_empty() {
         "is empty"

@@ -1,18 +1,18 @@
-//! A folder of the operating system.
+//! The `Vfs` implementation backed by a real directory.
 //!
-//! | call | system call on Unix |
+//! | Method | System call on Unix |
 //! |---|---|
-//! | [`File::append`], [`File::write_at`] | `pwrite`: the handle knows where the file ends, so that log segments can be written in place |
-//! | [`File::read_at`] | `pread`, until the buffer is full or the file ends |
-//! | [`File::sync`] | `fdatasync`: the length is synced where it changed, the times never |
-//! | [`Vfs::sync_dir`] | `fsync` of the folder |
-//! | both, on Apple's systems | `fcntl` with `F_FULLFSYNC`, by the standard library: `fsync` leaves the bytes in the drive's cache there |
-//! | [`File::advise`] | on Linux `posix_fadvise` |
+//! | [`File::append`], [`File::write_at`] | `pwrite`. The handle tracks the end of the file, so that WAL segments can be overwritten in place. |
+//! | [`File::read_at`] | `pread`, repeated until the buffer is full or the file ends |
+//! | [`File::sync`] | `fdatasync`, which persists a changed file length but not timestamps |
+//! | [`Vfs::sync_dir`] | `fsync` on the directory |
+//! | Both syncs, on Apple platforms | `fcntl` with `F_FULLFSYNC`, through the standard library, because `fsync` there leaves data in the drive's cache |
+//! | [`File::advise`] | `posix_fadvise`, on Linux only |
 //! | [`Vfs::link`] | `link` |
-//! | [`Vfs::lock`] | `flock` of the file `LOCK`, which the system releases when the process dies |
+//! | [`Vfs::lock`] | `flock` on the file `LOCK`, which the OS releases when the process exits |
 //!
-//! `ENOSPC` and `EDQUOT` are [`Error::DiskFull`], every other failure is [`Error::Io`] with the operation, the
-//! path and the system's words.
+//! `ENOSPC` and `EDQUOT` map to [`Error::DiskFull`]. Other I/O failures map to [`Error::Io`], with the operation, the
+//! path and the OS error message.
 
 #[cfg(target_os = "linux")]
 mod advice;
@@ -32,10 +32,10 @@ use crate::{Error, Result};
 
 use file::OsFile;
 
-/// What the lock's file may say of its holder, bytes.
+/// The maximum number of bytes to read from the lock file, which contains the process ID of the lock's holder.
 const HOLDER_BYTES_MAX: u64 = 64;
 
-/// A folder on a real disk.
+/// A `Vfs` backed by a directory on a real disk.
 ///
 /// ```
 /// use kvorum::vfs::{OsDisk, Vfs};
@@ -53,7 +53,7 @@ pub struct OsDisk {
     access: Access,
 }
 
-/// What may be done to a folder.
+/// Whether a directory was opened read-write or read-only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Access {
     Write,
@@ -61,11 +61,11 @@ enum Access {
 }
 
 impl OsDisk {
-    /// The folder at `path`. It is created when there is none, with those above it, and the new names survive
-    /// a power cut.
+    /// Opens the directory at `path`, creating it and its parents if needed. Newly created directories are made
+    /// durable.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when something else has that name; what the system reports.
+    /// Returns [`Error::InvalidArgument`] if `path` exists but is not a directory, or any error from the OS.
     pub fn open(path: impl AsRef<Path>) -> Result<Self> {
         let path = path.as_ref();
         let path =
@@ -77,12 +77,13 @@ impl OsDisk {
         })
     }
 
-    /// The folder at `path`, which must be there, to be read and no more: it works where nothing may be written. Every
-    /// call that would change something is refused with [`Error::InvalidArgument`], and so is opening a file that is
-    /// not there. It is locked only against stores that write.
+    /// Opens the existing directory at `path` read-only, which works without write permission.
+    ///
+    /// Operations that would modify the directory, including opening a file that doesn't exist, fail with
+    /// [`Error::InvalidArgument`]. The directory lock is taken in shared mode, so it conflicts only with writers.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such folder; what the system reports.
+    /// Returns [`Error::InvalidArgument`] if the directory doesn't exist, or any error from the OS.
     pub fn read_only(path: impl AsRef<Path>) -> Result<Self> {
         let path = path.as_ref();
         let path =
@@ -107,7 +108,7 @@ impl OsDisk {
         }
     }
 
-    /// Where the folder is.
+    /// Returns the absolute path of the directory.
     #[must_use]
     pub fn path(&self) -> &Path {
         &self.path
@@ -118,7 +119,7 @@ impl OsDisk {
         Ok(self.path.join(name))
     }
 
-    /// The path of a file that is there.
+    /// Returns the path of the file `name`, or an error if it doesn't exist or is not a regular file.
     fn existing(&self, name: &str) -> Result<PathBuf> {
         let path = self.file_path(name)?;
         match fs::symlink_metadata(&path) {
@@ -152,7 +153,7 @@ impl OsDisk {
         }
         let mut file = match options.open(&path) {
             Ok(file) => file,
-            // Whoever writes here makes the file first, so nobody does.
+            // A writer always creates the lock file first, so if it is missing, no writer has the directory open.
             Err(error) if self.access == Access::Read && error.kind() == ErrorKind::NotFound => {
                 return Ok(OsLock(None));
             }
@@ -166,7 +167,8 @@ impl OsDisk {
             Ok(()) => {}
             Err(TryLockError::WouldBlock) => {
                 let mut holder = String::new();
-                // Whoever holds it may be about to write its number: the refusal does not depend on it.
+                // The process ID only improves the error message, so ignore read errors. The holder may not have
+                // written it yet.
                 let _ = file.take(HOLDER_BYTES_MAX).read_to_string(&mut holder);
                 let holder = match holder.trim() {
                     "" => "another process".to_owned(),
@@ -211,7 +213,7 @@ impl Vfs for OsDisk {
         let mut names = Vec::new();
         for entry in fs::read_dir(&self.path).map_err(failed)? {
             let entry = entry.map_err(failed)?;
-            // A name that no call takes is none of this folder's files.
+            // Skip names that the other `Vfs` methods would reject, such as `LOCK`.
             let name = entry.file_name().into_string().ok();
             if let Some(name) = name.filter(|name| check_name(name).is_ok())
                 && entry.file_type().map_err(failed)?.is_file()
@@ -277,15 +279,16 @@ impl Vfs for OsDisk {
     }
 }
 
-/// Given back by name, not by closing the file: a process that another thread is starting has a copy of the handle
-/// until its program begins, and would hold the folder as long.
+/// A guard that unlocks the lock file explicitly when dropped. Closing the file isn't enough: a child process that
+/// another thread is spawning has a copy of the descriptor until it calls `exec`, and would keep the directory locked
+/// until then.
 #[derive(Debug)]
 struct OsLock(Option<fs::File>);
 
 impl Drop for OsLock {
     fn drop(&mut self) {
         if let Some(file) = &self.0 {
-            // It would end with the process at the latest.
+            // Ignore errors: the OS releases the lock when the process exits anyway.
             drop(file.unlock());
         }
     }
@@ -293,7 +296,8 @@ impl Drop for OsLock {
 
 impl Lock for OsLock {}
 
-/// Makes a folder and those above it. What is new is synced into the folder above: nobody else would.
+/// Creates a directory and any missing parents. Fsyncs the parent of each new directory, since nothing else would make
+/// the new entry durable.
 fn make_folder(path: &Path) -> Result<()> {
     let parent = path.parent();
     match fs::create_dir(path) {
@@ -325,7 +329,8 @@ fn sync_folder(path: &Path) -> Result<()> {
         .map_err(|error| report(&error, "sync the folder", path))
 }
 
-/// Elsewhere a folder cannot be opened as a file; NTFS keeps names in its journal.
+/// Does nothing. Outside Unix, a directory can't be opened as a file to fsync it, and NTFS journals directory changes
+/// itself.
 #[cfg(not(unix))]
 fn sync_folder(_path: &Path) -> Result<()> {
     Ok(())
@@ -335,7 +340,7 @@ fn no_such_file(path: &Path) -> Error {
     Error::invalid(format!("no file '{}'", path.display()))
 }
 
-/// What the system said, as an error of the store.
+/// Converts an `io::Error` to the crate's `Error`, adding the operation and path to the message.
 fn report(error: &io::Error, operation: &str, path: &Path) -> Error {
     let detail = format!("{operation} '{}': {error}", path.display());
     match error.kind() {

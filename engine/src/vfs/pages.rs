@@ -1,9 +1,9 @@
-//! Memory by the page, for what is large and read at random: memtables and the block cache.
+//! Page-level memory allocation for large, randomly accessed structures: memtables and the block cache.
 //!
-//! An allocator keeps what was freed, and clears all of it for the next who asks for zeros: a memtable that has just
-//! begun would count as a full one. Pages from the system cost nothing until they are touched, and go back when they are
-//! dropped. Huge ones (2 MiB) take one fault in place of 512, and spare a random read the walk through the page tables.
-//! That takes a tenth off the peak of a fill with values of 1 KiB. It is for Linux; elsewhere the allocator does.
+//! A general-purpose allocator reuses freed memory and must clear all of it for a zeroed allocation, so a new memtable
+//! would use as much resident memory as a full one. Pages from `mmap` cost nothing until they are touched, and return
+//! to the OS when dropped, which lowers peak memory use. A huge page (2 MiB) also takes one page fault instead of 512,
+//! and saves page table walks on random reads. This applies only to Linux; other platforms use the allocator.
 
 #![expect(
     unsafe_code,
@@ -13,12 +13,12 @@
 use core::ops::Deref;
 use core::sync::atomic::AtomicU64;
 
-/// A line of the processor's cache, bytes.
+/// The size of a CPU cache line, in bytes.
 const LINE_BYTES: usize = 64;
-/// A huge page, bytes.
+/// The size of a huge page, in bytes.
 pub(crate) const HUGE_PAGE_BYTES: usize = 2 << 20;
 
-/// Words that are zero at first.
+/// A zero-initialized array of atomic 64-bit words, backed by either the allocator or `mmap`.
 #[derive(Debug)]
 pub(crate) enum ZeroedWords {
     Allocated(Box<[AtomicU64]>),
@@ -33,7 +33,7 @@ impl ZeroedWords {
             return Self::Mapped(mapping);
         }
         let words = Box::<[AtomicU64]>::new_zeroed_slice(count);
-        // SAFETY: an AtomicU64 has the representation of a u64, for which all zeros is a value.
+        // SAFETY: `AtomicU64` has the same representation as `u64`, for which all zero bits is a valid value.
         Self::Allocated(unsafe { words.assume_init() })
     }
 }
@@ -51,14 +51,14 @@ impl Deref for ZeroedWords {
     }
 }
 
-/// Asks for huge pages behind `memory`, which has not been touched yet.
+/// Asks the OS to back `memory` with huge pages. Call this before the memory is first touched.
 pub(crate) fn prefer_huge_pages<T>(memory: &[T]) {
     #[cfg(all(feature = "live", target_os = "linux"))]
     linux::prefer_huge_pages(memory);
     let _ = memory;
 }
 
-/// Asks the processor for so many `bytes` from `start` on, and does not wait for them. Any address will do.
+/// Prefetches `bytes` bytes at `start` into the CPU cache, without waiting. The address doesn't have to be valid.
 #[inline]
 pub(crate) fn prefetch<T>(start: *const T, bytes: usize) {
     for line in 0..bytes.div_ceil(LINE_BYTES) {
@@ -66,12 +66,12 @@ pub(crate) fn prefetch<T>(start: *const T, bytes: usize) {
             .cast::<i8>()
             .wrapping_add(line.wrapping_mul(LINE_BYTES));
         #[cfg(target_arch = "x86_64")]
-        // SAFETY: a prefetch has no effect that a program can see, and every x86-64 has SSE.
+        // SAFETY: a prefetch has no observable effect, and every x86-64 CPU supports SSE.
         unsafe {
             core::arch::x86_64::_mm_prefetch::<{ core::arch::x86_64::_MM_HINT_T0 }>(at);
         }
         #[cfg(target_arch = "aarch64")]
-        // SAFETY: a prefetch has no effect that a program can see.
+        // SAFETY: a prefetch has no observable effect, even for an invalid address.
         unsafe {
             core::arch::asm!("prfm pldl1keep, [{}]", in(reg) at, options(nostack, readonly, preserves_flags));
         }
@@ -86,20 +86,21 @@ mod linux {
 
     use super::HUGE_PAGE_BYTES;
 
-    /// Less is not worth a system call, nor one of the mappings that a process may have.
+    /// The minimum allocation size that uses `mmap`, in bytes. Smaller allocations aren't worth a system call or one of
+    /// the process's limited number of mappings.
     const MAPPED_BYTES_MIN: usize = 512 << 10;
 
-    /// Anonymous pages of this process alone.
+    /// A private, anonymous memory mapping that is unmapped on drop.
     #[derive(Debug)]
     pub(crate) struct Mapping(NonNull<[AtomicU64]>);
 
-    // SAFETY: it owns its words as a box would, and they are atomics.
+    // SAFETY: a `Mapping` owns its memory exclusively, like a `Box`, and `AtomicU64` is `Send`.
     unsafe impl Send for Mapping {}
-    // SAFETY: as above.
+    // SAFETY: a shared `Mapping` only exposes `AtomicU64` values, which are `Sync`.
     unsafe impl Sync for Mapping {}
 
     impl Mapping {
-        /// None for few words, and where the system gives none.
+        /// Maps `count` zeroed words. Returns `None` if the size is below `MAPPED_BYTES_MIN` or if `mmap` fails.
         pub(super) fn new(count: usize) -> Option<Self> {
             let bytes = count.checked_mul(size_of::<AtomicU64>())?;
             if bytes < MAPPED_BYTES_MIN {
@@ -107,7 +108,7 @@ mod linux {
             }
             let access = libc::PROT_READ | libc::PROT_WRITE;
             let kind = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS;
-            // SAFETY: a new mapping at a place of the system's choice touches nothing that there is.
+            // SAFETY: the kernel chooses the address of the new mapping, so no existing memory is affected.
             let start = unsafe { libc::mmap(core::ptr::null_mut(), bytes, access, kind, -1, 0) };
             let start = NonNull::new(start).filter(|start| start.as_ptr() != libc::MAP_FAILED)?;
             let mapping = Self(NonNull::slice_from_raw_parts(start.cast(), count));
@@ -117,14 +118,14 @@ mod linux {
 
         #[inline]
         pub(super) fn words(&self) -> &[AtomicU64] {
-            // SAFETY: the pages are aligned, were zero at first, and stay mapped as long as `self` lives.
+            // SAFETY: the mapping is page-aligned, was zero-initialized, and stays mapped as long as `self` lives.
             unsafe { self.0.as_ref() }
         }
     }
 
     impl Drop for Mapping {
         fn drop(&mut self) {
-            // SAFETY: this is the whole mapping, and no slice of it outlives `self`.
+            // SAFETY: the pointer and length cover exactly this mapping, and no borrow of it outlives `self`.
             unsafe { libc::munmap(self.0.as_ptr().cast(), size_of_val(self.words())) };
         }
     }
@@ -135,7 +136,8 @@ mod linux {
         let pages = size_of_val(memory).saturating_sub(skipped) / HUGE_PAGE_BYTES;
         if pages > 0 {
             let start = start.wrapping_add(skipped).cast_mut().cast();
-            // SAFETY: the range lies in `memory`, and this advice changes no byte. Where it is refused, small pages do.
+            // SAFETY: the range is within `memory`, and `MADV_HUGEPAGE` doesn't change its contents. If the call fails,
+            // normal pages are used.
             unsafe { libc::madvise(start, pages * HUGE_PAGE_BYTES, libc::MADV_HUGEPAGE) };
         }
     }

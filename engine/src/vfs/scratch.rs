@@ -1,4 +1,4 @@
-//! A folder that is only read, under a store that writes.
+//! An in-memory overlay that lets a store be opened on a read-only directory.
 
 use core::fmt;
 use std::collections::BTreeSet;
@@ -8,9 +8,10 @@ use super::memory::lock;
 use super::{File, Lock, MemoryDisk, Vfs};
 use crate::{Error, Result};
 
-/// The files of another disk, none of which changes. New files are made in memory and are gone with the last handle;
-/// a file that is removed is hidden. So a store can be opened in a folder that may only be read, and what opening it
-/// writes is written nowhere.
+/// An overlay that exposes the files of another disk without ever modifying them.
+///
+/// New files are created in memory and are lost when the overlay is dropped. Removing a file of the underlying disk
+/// only hides it. This lets a store be opened on a read-only directory, even though opening a store writes files.
 ///
 /// ```
 /// use std::sync::Arc;
@@ -30,12 +31,12 @@ use crate::{Error, Result};
 pub struct ScratchDisk {
     below: Arc<dyn Vfs>,
     above: MemoryDisk,
-    /// Names of files below that were removed.
+    /// The names of files on the underlying disk that have been removed through the overlay.
     hidden: Mutex<BTreeSet<String>>,
 }
 
 impl ScratchDisk {
-    /// A disk that shows the files of `below`.
+    /// Creates an overlay on top of the disk `below`.
     #[must_use]
     pub fn over(below: Arc<dyn Vfs>) -> Self {
         Self {
@@ -110,7 +111,7 @@ impl Vfs for ScratchDisk {
     }
 }
 
-/// A file of the disk below.
+/// A read-only handle to a file on the underlying disk.
 struct ReadFile {
     name: String,
     file: Box<dyn File>,

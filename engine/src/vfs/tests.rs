@@ -1,4 +1,4 @@
-//! What holds on every disk.
+//! Conformance tests that run against the memory, fault-injecting and OS implementations of `Vfs`.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use super::*;
 use crate::Code;
 use crate::seeded::cases;
 
-/// One of each kind of disk, empty, and what must outlive it.
+/// One empty disk of each implementation under test, plus the temporary directory that backs the OS disk.
 struct Disks {
     disks: Vec<(&'static str, Arc<dyn Vfs>)>,
     #[cfg(feature = "live")]
@@ -321,7 +321,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
 
 type Files = BTreeMap<String, Vec<u8>>;
 
-/// What `step` does to a folder by the book, and whether it is refused.
+/// Applies `step` to the reference model `files`, and returns whether the step should succeed on a real implementation.
 fn by_the_book(files: &mut Files, step: &Step) -> bool {
     match step {
         Step::Append(name, bytes) => files.entry((*name).into()).or_default().extend(bytes),

@@ -1,4 +1,5 @@
-//! What every cursor must do: walk like the sorted list of its entries. The list itself is one, which can be told to fail.
+//! Test helpers that check a cursor against a sorted list of its entries. They include a list-backed cursor that can
+//! inject failures.
 
 use core::cell::Cell;
 use std::rc::Rc;
@@ -10,23 +11,23 @@ use super::EntryCursor;
 use crate::storage::entry::{Entry, EntryKind, NEVER_MS, Sequence, order};
 use crate::{Error, Result};
 
-/// An entry that owns its bytes.
+/// An owned version of `Entry`, for use in tests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Owned {
-    /// See [`Entry`].
+    /// The key, as in [`Entry`].
     pub key: Bytes,
-    /// See [`Entry`].
+    /// The sequence number, as in [`Entry`].
     pub sequence: Sequence,
-    /// See [`Entry`].
+    /// Whether this is a value or a tombstone, as in [`Entry`].
     pub kind: EntryKind,
-    /// See [`Entry`].
+    /// The expiration time in milliseconds since the Unix epoch, as in [`Entry`].
     pub deadline_ms: u64,
-    /// See [`Entry`].
+    /// The value, as in [`Entry`].
     pub value: Bytes,
 }
 
 impl Owned {
-    /// A value that does not expire.
+    /// Creates a put entry that never expires.
     pub fn put(key: &[u8], sequence: Sequence, value: &[u8]) -> Self {
         Self {
             key: Bytes::copy_from_slice(key),
@@ -37,7 +38,7 @@ impl Owned {
         }
     }
 
-    /// A tombstone.
+    /// Creates a tombstone entry.
     pub fn delete(key: &[u8], sequence: Sequence) -> Self {
         Self {
             kind: EntryKind::Delete,
@@ -45,7 +46,7 @@ impl Owned {
         }
     }
 
-    /// The same, borrowed.
+    /// Borrows this entry as an `Entry`.
     pub fn entry(&self) -> Entry<'_> {
         Entry {
             key: &self.key,
@@ -69,26 +70,26 @@ impl From<Entry<'_>> for Owned {
     }
 }
 
-/// Sorts entries as a cursor gives them, each version once.
+/// Sorts entries into cursor order, and removes duplicates that have the same key and sequence number.
 pub fn sorted(mut entries: Vec<Owned>) -> Vec<Owned> {
     entries.sort_by(|a, b| order(&a.key, a.sequence, &b.key, b.sequence));
     entries.dedup_by(|a, b| (&a.key, a.sequence) == (&b.key, b.sequence));
     entries
 }
 
-/// A cursor over shared entries.
+/// A reference cursor over an in-memory list of entries. Clones share the list.
 #[derive(Clone, Debug)]
 pub struct VecCursor {
     entries: Rc<[Owned]>,
     at: Option<usize>,
-    /// Moves left until one fails; shared between the cursors of a test.
+    /// The number of moves that succeed before an injected failure. All cursors in a test share this counter.
     moves_left: Option<Rc<Cell<u32>>>,
-    /// Moves so far.
+    /// The number of seeks and steps that the cursor has made.
     pub moves: Rc<Cell<u64>>,
 }
 
 impl VecCursor {
-    /// A cursor over `entries`, which it sorts.
+    /// Sorts `entries` and creates a cursor over them.
     pub fn new(mut entries: Vec<Owned>) -> Self {
         entries.sort_by(|a, b| order(&a.key, a.sequence, &b.key, b.sequence));
         Self {
@@ -99,7 +100,7 @@ impl VecCursor {
         }
     }
 
-    /// Fails the move after so many.
+    /// Makes the cursor return an error after `moves_left` successful moves.
     pub fn failing(mut self, moves_left: Rc<Cell<u32>>) -> Self {
         self.moves_left = Some(moves_left);
         self
@@ -161,7 +162,7 @@ impl EntryCursor for VecCursor {
     }
 }
 
-/// A call of a cursor.
+/// A cursor operation to run in a property test.
 #[derive(Clone, Debug)]
 pub enum Move {
     First,
@@ -172,7 +173,7 @@ pub enum Move {
     Prev,
 }
 
-/// Moves, to and fro more often than to a key.
+/// Generates random sequences of cursor operations, with `Next` and `Prev` more likely than seeks.
 pub fn moves<K: Strategy<Value = Bytes>>(key: fn() -> K) -> impl Strategy<Value = Vec<Move>> {
     let one = prop_oneof![
         1 => Just(Move::First),
@@ -185,8 +186,9 @@ pub fn moves<K: Strategy<Value = Bytes>>(key: fn() -> K) -> impl Strategy<Value 
     prop::collection::vec(one, 1..60)
 }
 
-/// Makes the moves on `cursor` and on `list`, which it must equal. Stops at the first error, and tells of it. The cursor
-/// is new, or the first move places it.
+/// Runs `moves` on `cursor`, and asserts after each one that the cursor is at the same entry as the reference `list`.
+/// Stops and returns true if the cursor returns an error. The cursor must be unpositioned, or the first move must be a
+/// seek.
 pub fn walk(cursor: &mut impl EntryCursor, list: &[Owned], moves: &[Move]) -> bool {
     let mut at = None;
     for step in moves {

@@ -1,29 +1,30 @@
-//! Which tables the store consists of, and in which order they are asked.
+//! The layout of the LSM tree: its SSTables, grouped into sorted runs and levels, in the order that lookups search
+//! them.
 //!
 //! ```text
 //!             newest
-//!  level 0    run 14  [a....................z]                    a flushed memtable each
+//!  level 0    run 14  [a....................z]                    one run per flushed memtable
 //!             run 11  [b.................x]
-//!  level 1    run  9  [a...c] [d.....k]  [m....q] [r..z]          a run: disjoint tables, by key
+//!  level 1    run  9  [a...c] [d.....k]  [m....q] [r..z]          a run: non-overlapping SSTables in key order
 //!  level 2    run  4  [a..b][c..d][e..h][i....m][n...p][q...z]
 //!             oldest
 //! ```
 //!
-//! A [`Levels`] is one version of that picture. It never changes: [`apply`](Levels::apply) makes the next one
-//! and shares with it every run that stayed as it was, so a reader keeps the version that it started with.
+//! A [`Levels`] is one immutable version of this layout. [`apply`](Levels::apply) creates the next version, which
+//! shares all unchanged runs, so a reader can keep using the version it started with.
 //!
-//! Invariants, checked by [`apply`](Levels::apply):
-//! - there are at most [`LEVELS_MAX`] levels; in one, run numbers differ, and the higher is the newer;
-//! - the tables of a run are disjoint, as half-open key ranges, and sorted;
-//! - a file is in one place.
+//! [`apply`](Levels::apply) checks these invariants:
+//! - There are at most [`LEVELS_MAX`] levels. Run IDs are unique within a level, and a higher ID means a newer run.
+//! - The SSTables of a run are sorted, and their half-open key ranges don't overlap.
+//! - Each file appears only once.
 //!
-//! The invariant that makes reads right: **of the versions of one key, the one in a newer run is the newer**
-//! (runs are asked level by level downwards, and in a level by falling number). So a point lookup ends at
-//! the first run that holds a version its snapshot sees. Flushing keeps it because memtables are flushed
-//! in order; compaction keeps it because no plan carries a table past another one that overlaps it
+//! Reads depend on one more invariant: **for any key, the version in a newer run is newer than the version in an older
+//! run.** Lookups search from level 0 downward, and by descending run ID within a level. A point lookup can therefore
+//! stop at the first run that has a version visible to its snapshot. Flushes preserve this invariant because memtables
+//! are flushed in order. Compactions preserve it because no plan moves an SSTable past another one that overlaps it
 //! ([`compact::check_plan`](super::compact::check_plan)).
 //!
-//! What each choice bought is said in [`run`].
+//! See [`run`] for how a run is laid out for fast searches.
 
 pub mod run;
 mod text;
@@ -39,12 +40,12 @@ use crate::{Error, Result};
 
 pub use run::SortedRun;
 
-/// Levels of a store, level 0 among them.
+/// The maximum number of levels in a store, including level 0.
 pub const LEVELS_MAX: usize = 7;
 
-/// What holds a table and knows its description.
+/// A type that refers to an SSTable and can provide its metadata.
 pub trait Describe {
-    /// The table's description.
+    /// Returns the SSTable's metadata.
     fn meta(&self) -> &TableMeta;
 }
 
@@ -54,29 +55,30 @@ impl Describe for Arc<TableMeta> {
     }
 }
 
-/// Where a table is: which run of which level.
+/// The position of a sorted run in the LSM tree: its level and run ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RunPlace {
-    /// The level, from 0.
+    /// The level number, starting at 0.
     pub level: u8,
-    /// The run's number in it.
+    /// The ID of the sorted run within the level.
     pub run: RunId,
 }
 
 impl RunPlace {
-    /// Whether a run here is asked before a run at `other`: what it holds is newer.
+    /// Returns whether the run at this position holds newer data than the run at `other`, and so is searched first.
     #[must_use]
     pub fn is_newer_than(self, other: Self) -> bool {
         (self.level, other.run) < (other.level, self.run)
     }
 }
 
-/// One version of the store's tables, each held as a `T`.
+/// An immutable version of the LSM tree's layout. Each SSTable is represented by a `T`, such as its metadata or an open
+/// handle.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Levels<T> {
-    /// All runs, in the order in which they are asked.
+    /// All sorted runs in lookup order, newest first.
     runs: Vec<Arc<SortedRun<T>>>,
-    /// Where each level's runs start in `runs`, and where the last one's end.
+    /// The index in `runs` of each level's first run, followed by the total number of runs.
     starts: [usize; LEVELS_MAX + 1],
 }
 
@@ -96,7 +98,7 @@ impl<T> Default for Levels<T> {
 }
 
 impl<T> Levels<T> {
-    /// No tables at all.
+    /// Creates an empty layout with no SSTables.
     #[must_use]
     pub fn new() -> Self {
         Self {
@@ -105,14 +107,14 @@ impl<T> Levels<T> {
         }
     }
 
-    /// All runs in the order in which they are asked: newest first.
+    /// Returns all sorted runs in lookup order, newest first.
     #[inline]
     #[must_use]
     pub fn runs(&self) -> &[Arc<SortedRun<T>>] {
         &self.runs
     }
 
-    /// The runs of one level, newest first; none for a level that does not exist.
+    /// Returns the sorted runs in `level`, newest first. The slice is empty if the level doesn't exist.
     #[must_use]
     pub fn level(&self, level: u8) -> &[Arc<SortedRun<T>>] {
         let level = usize::from(level);
@@ -122,7 +124,7 @@ impl<T> Levels<T> {
         &self.runs[self.starts[level]..self.starts[level + 1]]
     }
 
-    /// The run at `place`.
+    /// Returns the sorted run at `place`, if there is one.
     #[must_use]
     pub fn run(&self, place: RunPlace) -> Option<&Arc<SortedRun<T>>> {
         self.level(place.level)
@@ -130,14 +132,14 @@ impl<T> Levels<T> {
             .find(|run| run.id() == place.run)
     }
 
-    /// Every table with its place, run by run, newest first.
+    /// Returns every SSTable with its level and run ID, starting with the newest run.
     pub fn tables(&self) -> impl Iterator<Item = (RunPlace, &T)> {
         self.runs
             .iter()
             .flat_map(|run| run.tables().iter().map(|table| (run.place(), table)))
     }
 
-    /// The table in file `id`.
+    /// Returns the SSTable with file ID `id`, along with its level and run ID.
     #[must_use]
     pub fn find(&self, id: FileId) -> Option<(RunPlace, &T)> {
         self.runs.iter().find_map(|run| {
@@ -146,7 +148,8 @@ impl<T> Levels<T> {
         })
     }
 
-    /// The tables that touch a key of `from..to` (all keys from `from` on where `to` is none), newest first.
+    /// Returns the SSTables that overlap the key range `from..to`, newest run first. If `to` is `None`, the range has
+    /// no upper bound.
     pub fn touching<'a>(
         &'a self,
         from: &'a [u8],
@@ -159,37 +162,37 @@ impl<T> Levels<T> {
         })
     }
 
-    /// Whether there is no table.
+    /// Returns whether the tree has no SSTables.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.runs.is_empty()
     }
 
-    /// The files of one level, bytes.
+    /// Returns the total size of the SSTable files in `level`, in bytes.
     #[must_use]
     pub fn bytes(&self, level: u8) -> u64 {
         self.level(level).iter().map(|run| run.bytes()).sum()
     }
 
-    /// The entries of one level, tombstones included.
+    /// Returns the number of entries in `level`, including tombstones.
     #[must_use]
     pub fn entries(&self, level: u8) -> u64 {
         self.level(level).iter().map(|run| run.entries()).sum()
     }
 
-    /// All files, bytes.
+    /// Returns the total size of all SSTable files, in bytes.
     #[must_use]
     pub fn bytes_total(&self) -> u64 {
         self.runs.iter().map(|run| run.bytes()).sum()
     }
 
-    /// The highest level number that has a table.
+    /// Returns the deepest level that contains an SSTable, or `None` if the tree is empty.
     #[must_use]
     pub fn deepest(&self) -> Option<u8> {
         self.runs.last().map(|run| run.level())
     }
 
-    /// The same picture with each table held another way.
+    /// Returns the same layout with each SSTable converted by `hold`, for example from metadata to an open handle.
     #[must_use]
     pub fn map<U>(&self, mut hold: impl FnMut(&T) -> U) -> Levels<U> {
         Levels {
@@ -202,12 +205,13 @@ impl<T> Levels<T> {
 }
 
 impl<T: Describe + Clone> Levels<T> {
-    /// The version after this one: without the files `removed`, then with `added`. A table that moves is in
-    /// both. A run that `added` names and that does not exist is made, at the place that its number gives it.
+    /// Returns the next version of the layout, which drops the `removed` files and then inserts the `added` ones. To
+    /// move an SSTable, list it in both. If `added` refers to a run that doesn't exist, the run is created and ordered
+    /// by its ID.
     ///
     /// # Errors
-    /// [`Error::Corruption`], with this version as it was, when a removed file is not here (or named twice),
-    /// an added one is (or is named twice), a level does not exist, or tables of one run overlap.
+    /// Returns [`Error::Corruption`] if a removed file is missing, an added file is already present, either list has a
+    /// duplicate, a level is out of range, or SSTables in one run overlap. `self` is never modified.
     pub fn apply(&self, added: Vec<(RunPlace, T)>, removed: &[FileId]) -> Result<Self> {
         let mut gone = BTreeSet::new();
         for &id in removed {
@@ -281,7 +285,7 @@ impl<T: Describe + Clone> Levels<T> {
         Self { runs, starts }
     }
 
-    /// The picture as text, for a terminal of 80 columns: a line for each level, two for each run.
+    /// Formats the layout for an 80-column terminal, with one line for each level and two lines for each sorted run.
     #[must_use]
     pub fn to_text(&self) -> String {
         text::picture(self)

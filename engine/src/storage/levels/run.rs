@@ -1,19 +1,19 @@
-//! A sorted run: tables that are disjoint, ordered by key.
+//! A sorted run: a list of non-overlapping SSTables in key order.
 //!
-//! A point lookup asks a run for the one table that may hold its key, and does so for every run, so the
-//! search must not follow a pointer for each comparison (a table's description is two pointers away). Beside
-//! the tables stand, in arrays of their own, the first 8 bytes of every bound **behind the prefix that all
-//! bounds share**, as big-endian numbers: a binary search over one cache line for each 8 tables. Only where
-//! 8 bytes tie are whole bounds compared, and those lie in one buffer.
+//! A point lookup searches each run for the one SSTable that may contain the key. An SSTable's metadata is two pointers
+//! away, so the search avoids reading it. Instead, the run keeps separate arrays with the first 8 bytes of each key
+//! bound **after the prefix that all bounds share**, as big-endian integers. One cache line then covers 8 SSTables in
+//! the binary search. Full bounds are compared only when those 8 bytes are equal, and they are stored in one contiguous
+//! buffer.
 //!
-//! That makes a search about four times as fast as one through the descriptions (`engine/benches/README.md`).
+//! This is several times faster than searching through the metadata (see `engine/benches/README.md`).
 
 use crate::storage::describe::{FileId, RunId, TableMeta};
 use crate::storage::entry::Sequence;
 use crate::storage::levels::{Describe, RunPlace};
 use crate::{Error, Result};
 
-/// Disjoint tables, ordered by key, each held as a `T`. Never empty.
+/// A nonempty list of non-overlapping SSTables in key order. Each SSTable is represented by a `T`.
 #[derive(Debug, PartialEq, Eq)]
 pub struct SortedRun<T> {
     place: RunPlace,
@@ -28,10 +28,10 @@ pub struct SortedRun<T> {
 }
 
 impl<T: Describe> SortedRun<T> {
-    /// A run of `tables`, in any order.
+    /// Creates a sorted run from `tables`, which may be given in any order.
     ///
     /// # Errors
-    /// [`Error::Corruption`] when there is none, one has an empty range, or two overlap.
+    /// Returns [`Error::Corruption`] if `tables` is empty, an SSTable has an empty key range, or two SSTables overlap.
     pub fn new(place: RunPlace, mut tables: Vec<T>) -> Result<Self> {
         if tables.is_empty() {
             return Err(Error::corruption(format!("run {} is empty", place.run)));
@@ -70,107 +70,107 @@ impl<T: Describe> SortedRun<T> {
 }
 
 impl<T> SortedRun<T> {
-    /// Its level and number.
+    /// Returns the run's level and ID.
     #[must_use]
     pub fn place(&self) -> RunPlace {
         self.place
     }
 
-    /// Its level.
+    /// Returns the level that contains this run.
     #[must_use]
     pub fn level(&self) -> u8 {
         self.place.level
     }
 
-    /// Its number.
+    /// Returns the run's ID.
     #[must_use]
     pub fn id(&self) -> RunId {
         self.place.run
     }
 
-    /// Its tables, ordered by key.
+    /// Returns the run's SSTables in key order.
     #[inline]
     #[must_use]
     pub fn tables(&self) -> &[T] {
         &self.tables
     }
 
-    /// The tables' files, in the same order.
+    /// Returns the file IDs of the run's SSTables, in key order.
     #[must_use]
     pub fn ids(&self) -> &[FileId] {
         &self.ids
     }
 
-    /// Its files, bytes.
+    /// Returns the total size of the run's SSTable files, in bytes.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// Its entries, tombstones included.
+    /// Returns the number of entries in the run, including tombstones.
     #[must_use]
     pub fn entries(&self) -> u64 {
         self.entries
     }
 
-    /// Whether any of its tables has a range delete.
+    /// Returns whether any SSTable in the run contains a range tombstone.
     #[must_use]
     pub fn has_range_deletes(&self) -> bool {
         self.has_range_deletes
     }
 
-    /// The lowest sequence in it.
+    /// Returns the lowest sequence number in the run.
     #[must_use]
     pub fn sequence_min(&self) -> Sequence {
         self.sequence_min
     }
 
-    /// The highest sequence in it.
+    /// Returns the highest sequence number in the run.
     #[must_use]
     pub fn sequence_max(&self) -> Sequence {
         self.sequence_max
     }
 
-    /// The first key that it touches.
+    /// Returns the inclusive lower bound of the run's key range.
     #[must_use]
     pub fn smallest(&self) -> &[u8] {
         self.bounds.smallest(0)
     }
 
-    /// The end of what it touches, exclusive.
+    /// Returns the exclusive upper bound of the run's key range.
     #[must_use]
     pub fn end(&self) -> &[u8] {
         self.bounds.end(self.tables.len() - 1)
     }
 
-    /// The one table whose range holds `key`.
+    /// Returns the SSTable whose key range contains `key`, if there is one.
     #[inline]
     #[must_use]
     pub fn table_for(&self, key: &[u8]) -> Option<&T> {
         self.tables.get(self.bounds.spanning(key)?)
     }
 
-    /// How many tables end at or before `key`: the index of the first one that may hold a key at or after
-    /// it. A forward seek starts there.
+    /// Returns the index of the first SSTable that may contain a key at or after `key`, which is where a forward seek
+    /// starts. This equals the number of SSTables that end at or before `key`.
     #[must_use]
     pub fn seek(&self, key: &[u8]) -> usize {
         self.bounds.ended(key)
     }
 
-    /// How many tables start before `key`: one more than the index of the last one that may hold a key
-    /// before it. A backward seek starts there.
+    /// Returns the number of SSTables that start before `key`. A backward seek starts in the last of those SSTables.
     #[must_use]
     pub fn seek_before(&self, key: &[u8]) -> usize {
         self.bounds.started(key)
     }
 
-    /// The tables that touch a key of `from..to`; to the end where `to` is none.
+    /// Returns the SSTables that overlap the key range `from..to`. If `to` is `None`, the range has no upper bound.
     #[must_use]
     pub fn touching(&self, from: &[u8], to: Option<&[u8]>) -> &[T] {
         &self.tables[self.range_touching(from, to)]
     }
 
-    /// As [`touching`](Self::touching), as indexes into [`tables`](Self::tables).
+    /// Like [`touching`](Self::touching), but returns the overlapping SSTables as a range of indexes into
+    /// [`tables`](Self::tables).
     #[must_use]
     pub fn range_touching(&self, from: &[u8], to: Option<&[u8]>) -> core::ops::Range<usize> {
         let start = self.seek(from);
@@ -196,18 +196,18 @@ impl<T> SortedRun<T> {
     }
 }
 
-/// The bounds of a run's tables, laid out for searching.
+/// The key bounds of a run's SSTables, in a cache-friendly layout for binary search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct TableBounds {
-    /// Every bound begins with the first so many bytes of the first one.
+    /// The length, in bytes, of the prefix that all key bounds in the run share.
     shared: usize,
-    /// Of each table's end, the 8 bytes behind the shared ones.
+    /// For each SSTable, the first 8 bytes of its end key after the shared prefix, as a big-endian integer.
     end_heads: Box<[u64]>,
-    /// The same of each table's smallest key.
+    /// For each SSTable, the first 8 bytes of its smallest key after the shared prefix, as a big-endian integer.
     smallest_heads: Box<[u64]>,
-    /// Smallest and end of each table, whole, one behind the other.
+    /// The full smallest key and end key of each SSTable, concatenated in order.
     keys: Box<[u8]>,
-    /// Where each of them ends in `keys`.
+    /// The end offset of each bound in `keys`.
     cuts: Box<[usize]>,
 }
 
@@ -229,7 +229,7 @@ impl TableBounds {
             cuts: cuts.into_boxed_slice(),
         };
         let tables = bounds.cuts.len() / 2;
-        // The bounds are sorted, so what the outermost two share, all share.
+        // The bounds are sorted, so the common prefix of the first and last is common to all of them.
         let (first, last) = (bounds.smallest(0), bounds.end(tables - 1));
         bounds.shared = first.iter().zip(last).take_while(|(a, b)| a == b).count();
         let behind = |bound: &[u8]| head(&bound[bounds.shared..]);
@@ -255,7 +255,7 @@ impl TableBounds {
         self.bound(2 * table + 1)
     }
 
-    /// The table whose range holds `key`.
+    /// Returns the index of the SSTable whose key range contains `key`, if there is one.
     #[inline]
     fn spanning(&self, key: &[u8]) -> Option<usize> {
         let rest = key.strip_prefix(&self.keys[..self.shared])?;
@@ -266,7 +266,7 @@ impl TableBounds {
         begun.then_some(table)
     }
 
-    /// How many tables end at or before `key`.
+    /// Returns the number of SSTables that end at or before `key`.
     fn ended(&self, key: &[u8]) -> usize {
         match self.place_of_prefix(key) {
             core::cmp::Ordering::Less => 0,
@@ -275,7 +275,7 @@ impl TableBounds {
         }
     }
 
-    /// How many tables start before `key`.
+    /// Returns the number of SSTables that start before `key`.
     fn started(&self, key: &[u8]) -> usize {
         match self.place_of_prefix(key) {
             core::cmp::Ordering::Less => 0,
@@ -289,21 +289,22 @@ impl TableBounds {
         }
     }
 
-    /// How many tables end at or before `key`, which begins with the shared bytes and then with `head`.
+    /// Returns the number of SSTables that end at or before `key`. The key must start with the shared prefix, and
+    /// `head` must be its next 8 bytes.
     #[inline]
     fn ended_behind(&self, head: u64, key: &[u8]) -> usize {
         count_before(&self.end_heads, head, |table| self.end(table) <= key)
     }
 
-    /// Whether `key` lies before, after, or within what begins with the shared bytes.
+    /// Compares `key` with the prefix that all bounds share. Returns `Equal` if the key starts with that prefix.
     fn place_of_prefix(&self, key: &[u8]) -> core::cmp::Ordering {
         let shared = &self.keys[..self.shared];
         key[..key.len().min(self.shared)].cmp(shared)
     }
 }
 
-/// How many of the sorted bounds lie before a key: those whose head is lower, and of those whose head ties
-/// the ones that `before` says.
+/// Returns the number of bounds that sort before a key, by binary search. `heads` holds an 8-byte prefix of each bound,
+/// and `head` is the key's. When the prefixes are equal, `before(index)` compares the full keys.
 #[inline]
 fn count_before(heads: &[u64], head: u64, before: impl Fn(usize) -> bool) -> usize {
     let mut low = heads.partition_point(|&other| other < head);
@@ -322,7 +323,8 @@ fn count_before(heads: &[u64], head: u64, before: impl Fn(usize) -> bool) -> usi
     low
 }
 
-/// The first 8 bytes as a number that sorts as they do; zeros stand in for what is missing.
+/// Returns the first 8 bytes as a big-endian integer, which preserves their sort order. Shorter input is padded with
+/// zeros.
 #[inline]
 fn head(bytes: &[u8]) -> u64 {
     if let Some(first) = bytes.first_chunk::<8>() {

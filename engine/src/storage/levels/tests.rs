@@ -153,7 +153,7 @@ level 6: 1 run, 1.0 MiB, 10 entries
     assert_eq!(Levels::<Arc<TableMeta>>::new().to_text(), "no tables\n");
 }
 
-/// Keys that share prefixes of any length, and end anywhere.
+/// Generates keys of varying length that share prefixes of varying length.
 fn key() -> impl Strategy<Value = Vec<u8>> {
     let byte = prop_oneof![Just(0_u8), Just(b'a'), Just(b'b'), Just(255_u8)];
     (0_usize..3, prop::collection::vec(byte, 0..14)).prop_map(|(prefix, rest)| {
@@ -213,7 +213,7 @@ fn speed() {
         let keys: Vec<String> = (0..4096)
             .map(|_| format!("{:016}", rng.below(count * 1000)))
             .collect();
-        // The fastest of many short rounds: what other programs took is in the others.
+        // Report the fastest of many short rounds, to filter out noise from other processes.
         let timed = |find: &dyn Fn(&[u8]) -> u64| {
             let round = || {
                 let start = std::time::Instant::now();

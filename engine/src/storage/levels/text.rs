@@ -1,14 +1,14 @@
-//! The picture that `kvorum store stats` shows.
+//! Formats the levels as the text summary that `kvorum store stats` prints.
 
 use core::fmt::Write as _;
 
 use crate::storage::entry::Sequence;
 use crate::storage::levels::{Describe, LEVELS_MAX, Levels};
 
-/// Characters of a key that the picture shows: two keys and their words fit a line of 80.
+/// The maximum number of characters shown for a key, chosen so that a key range fits on an 80-column line.
 const KEY_CHARS_SHOWN: usize = 28;
 
-/// A line for each level that has tables, and two for each of its runs.
+/// Formats `levels` as text, with one line for each nonempty level and two lines for each sorted run.
 pub(super) fn picture<T: Describe + Clone>(levels: &Levels<T>) -> String {
     let mut text = String::new();
     for level in 0..LEVELS_MAX as u8 {
@@ -60,7 +60,8 @@ fn size(bytes: u64) -> String {
     format!("{bytes} B")
 }
 
-/// Which writes a run holds. A merge that leaves nothing older beneath forgets their sequences.
+/// Formats the range of sequence numbers in a run. A bound of 0 is omitted: bottommost compaction resets sequence
+/// numbers to 0.
 fn writes(min: Sequence, max: Sequence) -> String {
     match (min, max) {
         (_, 0) => String::new(),
@@ -69,7 +70,7 @@ fn writes(min: Sequence, max: Sequence) -> String {
     }
 }
 
-/// The start of a key: as text, or as hexadecimal digits where these show more of it.
+/// Formats the start of a key as escaped text, or as hexadecimal if that shows more of its bytes.
 fn key(bytes: &[u8]) -> String {
     let mut text = String::new();
     let mut as_text = 0;

@@ -1,4 +1,4 @@
-//! A change of the tree's shape, and its bytes.
+//! Version edits, which describe changes to the LSM tree's set of SSTables, and their encoding.
 //!
 //! ```text
 //! edit    = field*
@@ -7,7 +7,7 @@
 //!           sequence-min sequence-max deadline-max-ms created-ms checksum
 //! ```
 //!
-//! Every number without a width is a LEB128 varint.
+//! Integers shown without a width are LEB128 varints.
 
 use std::sync::Arc;
 
@@ -26,24 +26,24 @@ const FIELD_LOG_MIN: u8 = 3;
 const FIELD_NEXT_FILE: u8 = 4;
 const FIELD_LAST_SEQUENCE: u8 = 5;
 
-/// What changes, all at once or not at all. Tables leave before others join, so one edit moves a table by
-/// removing it here and adding it there.
+/// An atomic change to the manifest state. Removals are applied before additions, so one edit can move an SSTable by
+/// removing it from one run and adding it to another.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct VersionEdit {
-    /// Tables that join, with their places.
+    /// The SSTables to add, each with its level and sorted run.
     pub added: Vec<(RunPlace, Arc<TableMeta>)>,
-    /// Files of tables that leave, with their places.
+    /// The file IDs of the SSTables to remove, each with its level and sorted run.
     pub removed: Vec<(RunPlace, FileId)>,
-    /// From now on, log segments with lower numbers are obsolete.
+    /// If set, the ID of the oldest WAL segment that is still needed. Segments with lower IDs become obsolete.
     pub log_min: Option<FileId>,
-    /// From now on, files and runs get numbers from this one on.
+    /// If set, the lowest ID that may be allocated to a new file or sorted run.
     pub next_file: Option<FileId>,
-    /// From now on, every write up to this one is in tables.
+    /// If set, the sequence number up to which all writes have been flushed to SSTables.
     pub last_sequence: Option<Sequence>,
 }
 
 impl VersionEdit {
-    /// Appends the edit's bytes.
+    /// Appends the encoded edit to `out`.
     pub fn encode(&self, out: &mut Vec<u8>) {
         for (place, file) in &self.removed {
             out.extend([FIELD_REMOVED, place.level]);
@@ -68,10 +68,10 @@ impl VersionEdit {
         }
     }
 
-    /// Reads an edit back.
+    /// Decodes an edit from `bytes`.
     ///
     /// # Errors
-    /// [`Corruption`](Error::Corruption) where the bytes are none.
+    /// Returns [`Corruption`](Error::Corruption) if the bytes are not a valid edit.
     pub fn decode(bytes: &[u8]) -> Result<Self> {
         let mut reader = Reader::new(bytes);
         let mut edit = Self::default();

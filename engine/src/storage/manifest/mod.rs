@@ -1,24 +1,24 @@
-//! Which tables there are, in which run of which level, and where the log begins: the shape of the tree, kept
-//! as a log of edits.
+//! The manifest: a log of version edits that records which SSTables are live, the level and sorted run of each, and the
+//! first live WAL segment.
 //!
 //! ```text
-//! Edit --commit--> 000007.kvm  (snapshot, edit, edit, ...) --open--> State
+//! VersionEdit --commit--> 000007.kvm  (snapshot, edit, edit, ...) --open--> ManifestState
 //! ```
 //!
 //! Invariants:
-//! - an edit is there whole or not at all, and once [`Manifest::commit`] has returned it survives a power cut;
-//! - an edit that does not fit the state before it is refused, when it is written and when it is read;
-//! - a manifest file has had a whole, synced snapshot from the moment that it had its name.
+//! - Edits are atomic, and an edit is durable once [`Manifest::commit`] has returned.
+//! - An edit that is inconsistent with the previous state is rejected, both when it is written and when it is read.
+//! - A manifest file always starts with a complete snapshot, which is fsynced before the file is renamed into place.
 //!
-//! The manifest with the highest number is the one that counts. There is no pointer to it: a new one is written
-//! under another name (`000008.kvm.new`), synced, renamed, and the folder synced, before the old one is removed,
-//! so the highest number is never that of half a manifest, and there is one file fewer to damage. If the
-//! highest is damaged the store does not fall back to a lower one, whose tables may be gone: it reports
-//! [`Corruption`](Error::Corruption).
+//! The current manifest is the one with the highest ID; no pointer file refers to it. A new manifest is written under a
+//! temporary name (`000008.kvm.new`), fsynced and renamed, and the directory is fsynced before the old one is deleted.
+//! The highest ID therefore never belongs to a partial manifest, and there is one less file that can be corrupted. If
+//! the current manifest is corrupt, the store reports [`Corruption`](Error::Corruption). It doesn't fall back to an
+//! older manifest, whose SSTables may have been deleted.
 //!
-//! A manifest is written anew once its edits have grown past [`MANIFEST_GROWTH`] times its snapshot.
-//! `read.rs` has the torn-tail rule, `record.rs` and `edit.rs` the bytes. A log of version edits is the design of
-//! LevelDB's MANIFEST (`doc/impl.md`), which keeps a `CURRENT` file beside it.
+//! The manifest is rewritten once it grows past [`MANIFEST_GROWTH`] times the size of its snapshot. See `read.rs` for
+//! the handling of torn writes, and `record.rs` and `edit.rs` for the byte format. The design follows LevelDB's
+//! MANIFEST (`doc/impl.md`), except that LevelDB also keeps a `CURRENT` file.
 
 mod edit;
 mod read;
@@ -39,17 +39,17 @@ use read::ManifestContent;
 use record::{HEADER_BYTES, Header, Label, RecordKind};
 pub use state::ManifestState;
 
-/// A manifest is written anew when it is longer than so many times its snapshot.
+/// The manifest is rewritten when it grows to this multiple of the size of its initial snapshot.
 pub const MANIFEST_GROWTH: u64 = 4;
-/// A manifest up to this length is not written anew, bytes.
+/// The minimum size, in bytes, that a manifest must reach before it is rewritten.
 pub const MANIFEST_BYTES_MIN: u64 = 64 << 10;
-/// One edit of a snapshot, bytes, about.
+/// The approximate size, in bytes, of each edit that a manifest snapshot is split into.
 const SNAPSHOT_EDIT_BYTES: usize = 1 << 20;
 
 const SUFFIX: &str = ".kvm";
 const DRAFT_SUFFIX: &str = ".kvm.new";
 
-/// The name of a manifest.
+/// Returns the file name of manifest `id`.
 #[must_use]
 pub fn manifest_file_name(id: FileId) -> String {
     format!("{id:06}{SUFFIX}")
@@ -64,10 +64,10 @@ fn manifest_file_id(name: &str) -> Option<FileId> {
     (manifest_file_name(id) == name).then_some(id)
 }
 
-/// The numbers of the manifests there are, ascending. The last one counts.
+/// Returns the IDs of all manifest files in ascending order. The last one is the current manifest.
 ///
 /// # Errors
-/// What the disk reports.
+/// Returns an error if the directory can't be listed.
 pub fn manifests(vfs: &dyn Vfs) -> Result<Vec<FileId>> {
     let names = vfs.list()?;
     let mut ids: Vec<FileId> = names
@@ -78,30 +78,31 @@ pub fn manifests(vfs: &dyn Vfs) -> Result<Vec<FileId>> {
     Ok(ids)
 }
 
-/// The open manifest.
+/// An open manifest, to which version edits can be committed.
 #[derive(Debug)]
 pub struct Manifest {
     vfs: Arc<dyn Vfs>,
     file: Box<dyn File>,
     id: FileId,
     state: ManifestState,
-    /// Where the next record goes.
+    /// The file offset at which the next record will be written.
     bytes: u64,
     next_number: u64,
-    /// Records with lower numbers are synced.
+    /// The durable watermark: all records numbered below this value have been fsynced.
     durable: u64,
-    /// The length from which on it is written anew.
+    /// The file size, in bytes, at which the manifest will be rewritten.
     rewrite_at_bytes: u64,
-    /// Why no edit is taken any more.
+    /// The reason that the manifest rejects further edits, if a disk failure has poisoned it.
     poison: Option<String>,
 }
 
 impl Manifest {
-    /// Makes the first manifest of a store, and the state it begins with. It survives a power cut.
+    /// Creates the first manifest of a new store, and returns it with its empty state. The file is durable when this
+    /// returns.
     ///
     /// # Errors
-    /// - [`InvalidArgument`](Error::InvalidArgument) when there is a manifest already; nothing changes.
-    /// - What the disk reports; create again, or [`open`](Self::open) if [`manifests`] shows one.
+    /// - [`InvalidArgument`](Error::InvalidArgument) if a manifest already exists. Nothing is changed.
+    /// - Any disk error. Retry, or call [`open`](Self::open) if [`manifests`] shows that the file was created.
     pub fn create(vfs: Arc<dyn Vfs>) -> Result<(Self, ManifestState)> {
         if !manifests(&*vfs)?.is_empty() {
             return Err(Error::invalid(
@@ -115,35 +116,36 @@ impl Manifest {
         Ok((manifest, state))
     }
 
-    /// Opens the manifest that counts, and removes what older manifests and unfinished ones there are. What it says
-    /// then survives a power cut: where that was not certain, it was written anew.
+    /// Opens the current manifest, and deletes older and unfinished manifest files. The returned state is durable: the
+    /// manifest is rewritten if it might not have been fsynced.
     ///
     /// # Errors
-    /// - [`InvalidArgument`](Error::InvalidArgument) when there is no manifest, or it has a format that this
-    ///   build does not read; nothing changes.
-    /// - [`Corruption`](Error::Corruption) when it is damaged, naming file and byte; nothing changes.
-    /// - What the disk reports; open again.
+    /// - [`InvalidArgument`](Error::InvalidArgument) if there is no manifest or its format version is unsupported.
+    ///   Nothing is changed.
+    /// - [`Corruption`](Error::Corruption), with the file name and byte offset, if the manifest is corrupt. Nothing is
+    ///   changed.
+    /// - Any disk error. The call can be retried.
     pub fn open(vfs: Arc<dyn Vfs>) -> Result<(Self, ManifestState)> {
         let loaded = Self::load(vfs)?;
         let state = loaded.state().clone();
         Ok((loaded.open()?, state))
     }
 
-    /// Reads the manifest that counts, and changes nothing.
+    /// Reads the current manifest without modifying any file.
     ///
     /// # Errors
-    /// As [`open`](Self::open).
+    /// Same as [`open`](Self::open).
     pub fn load(vfs: Arc<dyn Vfs>) -> Result<Loaded> {
         let (file, read) = Self::read(&*vfs)?;
         Ok(Loaded { vfs, file, read })
     }
 
-    /// Makes a manifest that begins with what `edit` makes of nothing. It survives a power cut, and counts instead
-    /// of those that are there.
+    /// Creates a durable new manifest that supersedes all existing ones. Its state is the result of applying `edit` to
+    /// an empty state.
     ///
     /// # Errors
-    /// [`Corruption`](Error::Corruption) when the edit makes no sense; what the disk reports. Those that are there
-    /// count on, except that after a failed sync of the folder this one may.
+    /// Returns [`Corruption`](Error::Corruption) if the edit is invalid, or any disk error. The previous manifest then
+    /// remains current, except that the new one may take effect if only the directory fsync failed.
     pub fn replace(vfs: Arc<dyn Vfs>, edit: &VersionEdit) -> Result<Self> {
         let state = ManifestState::default().after(edit)?;
         let id = manifests(&*vfs)?.last().map_or(1, |last| last + 1);
@@ -152,10 +154,11 @@ impl Manifest {
         Ok(Self::of(vfs, draft, state))
     }
 
-    /// The state by the manifest that counts. Nothing is changed: `verify` and `dump` look at a store so.
+    /// Returns the state recorded in the current manifest, without modifying any file. The `verify` and `dump` commands
+    /// use this.
     ///
     /// # Errors
-    /// As [`open`](Self::open).
+    /// Same as [`open`](Self::open).
     pub fn inspect(vfs: &dyn Vfs) -> Result<ManifestState> {
         Ok(Self::read(vfs)?.1.state)
     }
@@ -169,7 +172,7 @@ impl Manifest {
         Ok((file, read))
     }
 
-    /// The manifest that has just been given its name.
+    /// Creates a `Manifest` from a draft that has just been renamed into place, and appends a sync marker to it.
     fn of(vfs: Arc<dyn Vfs>, draft: ManifestDraft, state: ManifestState) -> Self {
         let mut manifest = Self {
             vfs,
@@ -186,34 +189,35 @@ impl Manifest {
         manifest
     }
 
-    /// The state after every edit so far.
+    /// Returns the current state, with all committed edits applied.
     #[must_use]
     pub fn state(&self) -> &ManifestState {
         &self.state
     }
 
-    /// Its length, bytes.
+    /// Returns the size of the manifest file, in bytes.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// Whether a disk failed so that it is unknown what the manifest says after a crash. Every further commit is
-    /// refused; open the store again to see.
+    /// Returns whether a disk failure has left the manifest's on-disk state unknown. If so, all further commits are
+    /// rejected until the store is reopened.
     #[must_use]
     pub fn is_poisoned(&self) -> bool {
         self.poison.is_some()
     }
 
-    /// Makes `edit` part of the state, durably.
+    /// Appends `edit` to the manifest, fsyncs it, and applies it to the state.
     ///
     /// # Errors
-    /// - [`Corruption`](Error::Corruption) when it does not fit the state ([`ManifestState::after`]); nothing changed.
-    /// - [`TooLarge`](Error::TooLarge) when it is longer than a record may be; nothing changed.
-    /// - What the disk reports. Unless [`is_poisoned`](Self::is_poisoned), nothing changed, and the edit may be
-    ///   committed again; if it is, the edit may or may not be there when the store is opened again, so no
-    ///   file that it names, on either side, may be removed.
-    /// - [`Io`](Error::Io) when it was poisoned before; nothing changed.
+    /// - [`Corruption`](Error::Corruption) if the edit is inconsistent with the state ([`ManifestState::after`]).
+    ///   Nothing is changed.
+    /// - [`TooLarge`](Error::TooLarge) if the edit exceeds the maximum record size. Nothing is changed.
+    /// - Any disk error. If [`is_poisoned`](Self::is_poisoned) is false, nothing is changed and the commit can be
+    ///   retried. If it is true, the edit may or may not be present when the store is reopened, so the caller must not
+    ///   delete any file that the edit adds or removes.
+    /// - [`Io`](Error::Io) if the manifest was already poisoned. Nothing is changed.
     pub fn commit(&mut self, edit: &VersionEdit) -> Result<()> {
         if let Some(why) = &self.poison {
             return Err(Error::io(format!(
@@ -244,15 +248,16 @@ impl Manifest {
             });
         }
         if let Err(error) = self.file.write_at(self.bytes, &record) {
-            // The edit may stand there whole. Only a synced cut says for sure that it does not.
+            // The failed write may still have stored the complete edit. Truncate and fsync the file to be sure that it
+            // is gone.
             let cut = self
                 .file
                 .truncate(self.bytes)
                 .and_then(|()| self.file.sync());
             if cut.is_err() {
                 self.poison = Some(format!("an edit was not written ({error})"));
-                // A byte behind the last mark tells the next open, which could come before the machine's end, that this
-                // file is not to be relied on.
+                // Write a stray byte after the last sync marker. If the store is reopened without a reboot, this tells
+                // it not to trust the file and to rewrite it.
                 let _ = self.file.write_at(self.bytes, &[0]);
             }
             return Err(error);
@@ -267,7 +272,7 @@ impl Manifest {
         Ok(())
     }
 
-    /// The label of the next record.
+    /// Returns the header fields for the next record of the given kind.
     fn label(&self, kind: RecordKind) -> Label {
         Label {
             kind,
@@ -276,8 +281,8 @@ impl Manifest {
         }
     }
 
-    /// Writes the witness that everything so far is synced. Where the disk refuses, the next record takes its
-    /// place, and is longer.
+    /// Appends a sync marker, which records that all earlier records are durable. Write errors are ignored, because the
+    /// next edit is longer than a marker and overwrites any partial one.
     fn mark(&mut self) {
         let mut record = Vec::new();
         let label = self.label(RecordKind::Mark);
@@ -288,8 +293,11 @@ impl Manifest {
         }
     }
 
-    /// Begins a new manifest with the state as it is. The edits so far are safe either way, so a failure is not
-    /// theirs: before the new manifest has its name this one goes on; after that none can.
+    /// Replaces the manifest with a new file that holds a snapshot of the current state.
+    ///
+    /// No error is returned, because the committed edits are durable either way. If writing the new file fails, the old
+    /// manifest stays in use. If the rename or directory fsync fails, it is unknown which file is current, so the
+    /// manifest is poisoned.
     fn rewrite(&mut self) {
         let draft = match ManifestDraft::write(&*self.vfs, self.id + 1, &self.state) {
             Ok(draft) => draft,
@@ -305,12 +313,12 @@ impl Manifest {
         let old = manifest_file_name(self.id);
         let state = core::mem::take(&mut self.state);
         *self = Self::of(Arc::clone(&self.vfs), draft, state);
-        // What stays is removed when the store is opened.
+        // Ignore errors: the next open deletes any old manifest.
         let _ = self.vfs.remove(&old);
     }
 }
 
-/// A manifest that was read, and not changed yet.
+/// A manifest that has been read but not yet opened for writing.
 #[derive(Debug)]
 pub struct Loaded {
     vfs: Arc<dyn Vfs>,
@@ -319,19 +327,21 @@ pub struct Loaded {
 }
 
 impl Loaded {
-    /// What it says.
+    /// Returns the state recorded in the manifest.
     #[must_use]
     pub fn state(&self) -> &ManifestState {
         &self.read.state
     }
 
-    /// Makes what this one says survive a power cut, and removes what older manifests and unfinished ones there are.
+    /// Opens the manifest for writing, makes sure that its state is durable, and deletes older and unfinished manifest
+    /// files.
     ///
-    /// One that ends with a mark does so already, and goes on. Any other may have been through a sync that failed, and
-    /// to sync it again would prove nothing: what it says is written to a new one, a few dozen bytes a table.
+    /// A manifest that ends with a sync marker is already durable and is reused. Any other may have had a failed fsync,
+    /// and a second fsync would prove nothing. Its state is written to a new manifest instead, which takes a few dozen
+    /// bytes per SSTable.
     ///
     /// # Errors
-    /// What the disk reports; load again.
+    /// Returns any disk error. Load the manifest again to retry.
     pub fn open(self) -> Result<Manifest> {
         let Self { vfs, file, read } = self;
         let manifest = if read.proven {
@@ -368,7 +378,7 @@ fn rewrite_at_bytes(snapshot_bytes: u64) -> u64 {
         .max(MANIFEST_BYTES_MIN)
 }
 
-/// A manifest that is whole and synced, and does not have its name yet.
+/// A new manifest file that is complete and fsynced, but still has its temporary name.
 struct ManifestDraft {
     file: Box<dyn File>,
     id: FileId,
@@ -381,7 +391,7 @@ impl ManifestDraft {
         let name = draft_file_name(id);
         let written = Self::fill(vfs, id, state);
         if written.is_err() && vfs.exists(&name).unwrap_or(false) {
-            // The error above is the one to report; a draft that stays is removed when the store is opened.
+            // Ignore a failure to clean up and report the original error. The next open deletes any leftover draft.
             let _ = vfs.remove(&name);
         }
         written
@@ -406,7 +416,8 @@ impl ManifestDraft {
         out[..HEADER_BYTES].copy_from_slice(&header.encode());
         let name = draft_file_name(id);
         if vfs.exists(&name)? {
-            // Left over, with a name that may not be on the disk, and that no sync would bring there.
+            // Delete a leftover draft instead of reusing it. Its directory entry may not be durable, and another fsync
+            // wouldn't fix that.
             vfs.remove(&name)?;
         }
         let mut file = vfs.open(&name)?;

@@ -1,17 +1,18 @@
-//! Reading a manifest back.
+//! Reads a manifest file, and distinguishes a torn last edit from corruption.
 //!
-//! Edits are synced one by one, so at most the last one can be torn:
+//! Each edit is fsynced before the next is written, so only the last one can be torn:
 //!
-//! | the record | behind it | verdict |
+//! | Record | What follows it | Result |
 //! |---|---|---|
-//! | does not hold, in the snapshot | | damage: it was synced before the manifest had its name |
-//! | does not hold | no record header that says it was synced | torn: nobody was told of the edit, it is cut off |
-//! | does not hold | a record header that says it was synced | damage |
-//! | holds, but is out of place, no edit, or an edit that does not fit | | damage |
+//! | Invalid, within the initial snapshot | | Corruption: the snapshot was fsynced before the manifest was renamed into place |
+//! | Invalid | No record header that proves it was fsynced | Torn: the edit was never acknowledged, so it is discarded |
+//! | Invalid | A record header that proves it was fsynced | Corruption |
+//! | Valid checksum, but out of order, malformed, or inconsistent with the state | | Corruption |
 //!
-//! After each sync a mark follows the edit, which is not synced itself: it makes a flipped bit in the last edit
-//! read as damage, from the moment that the mark has reached the disk. A manifest that does not end with one may
-//! have been through a sync that failed, after which the system takes for written what is not: it is written anew.
+//! After each fsync, the writer appends a sync marker, which is not itself fsynced. Once the marker reaches the disk, a
+//! flipped bit in the last edit is detected as corruption instead of being mistaken for a torn write. A manifest that
+//! doesn't end with a marker may have had a failed fsync, after which the OS treats unwritten pages as clean. Such a
+//! manifest is rewritten on open.
 
 use super::edit::VersionEdit;
 use super::manifest_file_name;
@@ -20,23 +21,23 @@ use super::state::ManifestState;
 use crate::storage::describe::FileId;
 use crate::{Error, Result};
 
-/// What a manifest holds.
+/// The result of reading a manifest file.
 #[derive(Debug)]
 pub(super) struct ManifestContent {
     pub(super) state: ManifestState,
     pub(super) header: Header,
-    /// Up to where it holds; what follows is torn.
+    /// The length of the file's valid prefix, in bytes. Anything after it is a torn write.
     pub(super) whole_bytes: u64,
-    /// The number that the next record takes.
+    /// The record number to give the next record that is appended.
     pub(super) next_number: u64,
-    /// Records with lower numbers were synced when the last one was written.
+    /// The durable watermark of the last record: all records with lower numbers had been fsynced when it was written.
     pub(super) durable: u64,
-    /// Whether all that it says is known to be on the disk, under its name: it ends with a mark, which is written
-    /// after a sync that succeeded, once the manifest has its name.
+    /// Whether the manifest's contents and directory entry are known to be durable. This is true if the file ends with
+    /// a sync marker, which is only written after a successful fsync and rename.
     pub(super) proven: bool,
 }
 
-/// Folds `file`, which is manifest `id`.
+/// Parses `file`, the contents of manifest `id`, and applies its edits in order to rebuild the state.
 pub(super) fn read(id: FileId, file: &[u8]) -> Result<ManifestContent> {
     let header = match Header::decode(id, file) {
         Err(Error::Corruption { detail }) => return Err(damaged(id, 0, &detail)),
@@ -88,7 +89,8 @@ pub(super) fn read(id: FileId, file: &[u8]) -> Result<ManifestContent> {
     Ok(read)
 }
 
-/// The record at `offset`, its payload, and where it ends.
+/// Returns the header, payload and end offset of the record at `offset`, or `None` if the record is truncated or fails
+/// a checksum.
 fn whole_record(file: &[u8], id: FileId, offset: usize) -> Option<(RecordHeader, &[u8], usize)> {
     let record = RecordHeader::at(file, id, offset)?;
     let start = offset + RECORD_HEADER_BYTES;
@@ -99,8 +101,8 @@ fn whole_record(file: &[u8], id: FileId, offset: usize) -> Option<(RecordHeader,
         .then_some((record, payload, end))
 }
 
-/// Where, behind `offset`, a record header stands that says that the record `missing` was synced. A header that
-/// holds says where its record ends, and what its payload contains is not searched.
+/// Searches from `offset` for a record header that proves record number `missing` was fsynced, and returns that
+/// header's offset. The search skips the payload that follows each valid header.
 fn witness(file: &[u8], id: FileId, offset: usize, missing: u64) -> Option<usize> {
     let mut offset = offset;
     while offset < file.len() {

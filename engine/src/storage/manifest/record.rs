@@ -1,4 +1,4 @@
-//! The manifest's bytes. Every number is little-endian.
+//! The on-disk format of the manifest. All integers are little-endian.
 //!
 //! ```text
 //! manifest = header record*
@@ -7,10 +7,10 @@
 //!            number u64  durable u64  kind u8  payload
 //! ```
 //!
-//! `durable` says that when the record was written, every record with a lower number was synced.
+//! `durable` is a watermark: every record whose number is below it had been fsynced when this record was written.
 //!
-//! Checksums are CRC-32. A record header's starts from a number made of the manifest's number and the record's
-//! offset, so a record counts only where it was written, and vouches for its length before it is followed.
+//! Checksums are CRC-32. A record header's checksum is seeded with the manifest ID and the record's offset, so a record
+//! is valid only at the position where it was written. It also lets the payload length be verified before it is used.
 
 use crate::Result;
 use crate::base::limits::RECORD_BYTES_MAX;
@@ -23,35 +23,35 @@ const FORMAT: FileFormat = FileFormat {
     versions: 1..=1,
 };
 
-/// The file header's length, bytes.
+/// The size of the manifest's file header, in bytes.
 pub(super) const HEADER_BYTES: usize = header_bytes(1);
-/// A record header's length, bytes.
+/// The size of a record header, in bytes.
 pub(super) const RECORD_HEADER_BYTES: usize = 29;
 
-/// What a manifest says about itself.
+/// The header at the start of a manifest file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Header {
     pub(super) id: FileId,
-    /// Up to here the file was synced before it had its name.
+    /// The end offset of the initial snapshot. The file was fsynced up to this offset before it was renamed into place.
     pub(super) snapshot_bytes: u64,
 }
 
-/// What a record is.
+/// The type of a manifest record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RecordKind {
-    /// An edit.
+    /// A record whose payload is a `VersionEdit`.
     Edit,
-    /// A witness that everything before it is synced.
+    /// A sync marker: an empty record that shows that all earlier records were fsynced.
     Mark,
 }
 
-/// A record header that holds.
+/// A decoded manifest record header that has passed its checksum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct RecordHeader {
     pub(super) kind: RecordKind,
-    /// The record's place among the records of its manifest, from 0.
+    /// The zero-based index of the record within its manifest file.
     pub(super) number: u64,
-    /// Records with lower numbers were synced when it was written.
+    /// The durable watermark: all records numbered below this value had been fsynced when this record was written.
     pub(super) durable: u64,
     pub(super) payload_bytes: usize,
     payload_checksum: u32,
@@ -62,7 +62,8 @@ impl Header {
         FORMAT.encode(self.id, &[self.snapshot_bytes])
     }
 
-    /// Reads the header of manifest `id`, which was synced before the manifest had its name.
+    /// Decodes the header of manifest `id`. The header is fsynced before the file is renamed into place, so it can't be
+    /// torn.
     pub(super) fn decode(id: FileId, file: &[u8]) -> Result<Self> {
         let (_, [snapshot_bytes]) = FORMAT.decode(id, file)?;
         Ok(Self { id, snapshot_bytes })
@@ -75,7 +76,7 @@ fn header_checksum(id: FileId, offset: u64, header: &[u8]) -> u32 {
     hasher.finalize()
 }
 
-/// What a record says beside its payload.
+/// The header fields that the caller supplies when encoding a manifest record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Label {
     pub(super) kind: RecordKind,
@@ -83,7 +84,8 @@ pub(super) struct Label {
     pub(super) durable: u64,
 }
 
-/// Appends to `out` the record that goes to `offset` of manifest `id`; `fill` appends its payload.
+/// Appends an encoded record to `out`, calling `fill` to append its payload. The header checksum is valid only at
+/// `offset` in manifest `id`.
 pub(super) fn encode(
     id: FileId,
     offset: u64,
@@ -108,7 +110,7 @@ pub(super) fn encode(
 }
 
 impl RecordHeader {
-    /// The record header that was written to `offset` of this `manifest`, if one stands there unharmed.
+    /// Decodes the record header at `offset` in `manifest`. Returns `None` if it is truncated or invalid.
     pub(super) fn at(manifest: &[u8], id: FileId, offset: usize) -> Option<Self> {
         let header = manifest.get(offset..offset.checked_add(RECORD_HEADER_BYTES)?)?;
         let kind = match header[28] {
@@ -131,7 +133,7 @@ impl RecordHeader {
         })
     }
 
-    /// Whether `payload` is what was written behind this header.
+    /// Returns whether `payload` matches the payload checksum in this header.
     pub(super) fn vouches_for(&self, payload: &[u8]) -> bool {
         crc32fast::hash(payload) == self.payload_checksum
     }

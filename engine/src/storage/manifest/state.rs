@@ -1,4 +1,4 @@
-//! What all edits so far add up to.
+//! The manifest state: the result of applying all version edits in order.
 
 use std::sync::Arc;
 
@@ -9,22 +9,23 @@ use crate::storage::levels::Levels;
 use crate::storage::wal::RANGE_BOUND_BYTES_MAX;
 use crate::{Error, Result};
 
-/// The shape of the tree.
+/// The persistent state of the LSM tree: its live SSTables, its first live WAL segment, and its ID and sequence number
+/// counters.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ManifestState {
-    /// The tables.
+    /// The live SSTables, arranged by level and sorted run.
     pub levels: Levels<Arc<TableMeta>>,
-    /// Log segments with lower numbers are obsolete.
+    /// The ID of the oldest WAL segment that is still needed. Segments with lower IDs are obsolete.
     pub log_min: FileId,
-    /// No file and no run has this number or a higher one, as far as the manifest knows: log segments may
-    /// have been made since.
+    /// The lowest file or run ID that is unused according to the manifest. WAL segments created since the last edit may
+    /// already use this ID or higher ones.
     pub next_file: FileId,
-    /// Every write up to this one is in tables.
+    /// The sequence number up to which all writes have been flushed to SSTables.
     pub last_sequence: Sequence,
 }
 
 impl Default for ManifestState {
-    /// The shape of a new store. Numbers begin at 1, so that a `log_min` of 0 keeps every segment.
+    /// Returns the state of a new, empty store. File IDs start at 1, so a `log_min` of 0 keeps every WAL segment.
     fn default() -> Self {
         Self {
             levels: Levels::new(),
@@ -36,12 +37,12 @@ impl Default for ManifestState {
 }
 
 impl ManifestState {
-    /// The shape after `edit`.
+    /// Returns the state that results from applying `edit`.
     ///
     /// # Errors
-    /// [`Corruption`](Error::Corruption) when the edit does not fit: it adds a table that is there, removes one
-    /// that is not, puts two tables with common keys into one run, describes a table that cannot be, or
-    /// takes a number back.
+    /// Returns [`Corruption`](Error::Corruption) if the edit is inconsistent with this state: it adds an existing
+    /// SSTable, removes a missing one, puts overlapping SSTables in one run, has invalid SSTable metadata, or decreases
+    /// a counter.
     pub fn after(&self, edit: &VersionEdit) -> Result<Self> {
         for (place, file) in &edit.removed {
             if self.levels.find(*file).map(|(at, _)| at) != Some(*place) {
@@ -59,7 +60,7 @@ impl ManifestState {
             levels: self.levels.apply(edit.added.clone(), &removed)?,
             ..*self
         };
-        // No number that is in use is given out again.
+        // Advance `next_file` past every file and run ID in the edit, so that those IDs are never allocated again.
         let used = edit
             .added
             .iter()
@@ -79,7 +80,7 @@ impl ManifestState {
         Ok(next)
     }
 
-    /// Edits that make this of the empty state, of about `bytes` bytes each.
+    /// Returns a list of edits that rebuild this state from an empty one. Each edit encodes to about `bytes` bytes.
     pub(super) fn snapshot(&self, bytes: usize) -> Vec<VersionEdit> {
         let mut edits = vec![VersionEdit {
             log_min: Some(self.log_min),
@@ -102,7 +103,7 @@ impl ManifestState {
     }
 }
 
-/// What a table takes in an edit beside its keys, bytes, about.
+/// The approximate encoded size of one SSTable's metadata in an edit, in bytes, excluding its key bounds.
 const TABLE_BYTES: usize = 60;
 
 fn check_table(meta: &TableMeta) -> Result<()> {

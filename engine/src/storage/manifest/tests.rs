@@ -14,7 +14,7 @@ fn vfs(disk: &MemoryDisk) -> Arc<dyn Vfs> {
     Arc::new(disk.clone())
 }
 
-/// Table `id` with the keys from `from` to `to`.
+/// Returns test metadata for SSTable `id`, covering the key range `from..to`.
 fn table(id: FileId, from: &str, to: &str) -> TableMeta {
     TableMeta {
         id,
@@ -47,7 +47,8 @@ fn remove(level: u8, run: RunId, file: FileId) -> VersionEdit {
     }
 }
 
-/// A manifest with `edits` flushes in it, and the state after each.
+/// Creates a manifest and commits `edits` flushes to it. Returns the disk, the manifest, and the state before the first
+/// flush and after each one.
 fn grown(edits: u64) -> (MemoryDisk, Manifest, Vec<ManifestState>) {
     let disk = MemoryDisk::new();
     let (mut manifest, state) = Manifest::create(vfs(&disk)).unwrap();
@@ -215,7 +216,7 @@ fn edits_that_do_not_fit_are_refused_and_change_nothing() {
     }
     assert_eq!(file(&disk, 1), before);
     assert!(!manifest.is_poisoned());
-    // Neighbours may touch.
+    // Adjacent SSTables in a run may share a boundary, because the end key is exclusive.
     manifest.commit(&add(0, 2, table(9, "a", "a2"))).unwrap();
 }
 
@@ -238,7 +239,7 @@ fn a_long_manifest_is_written_anew() {
         }
         longest = longest.max(manifest.bytes());
     }
-    assert!(manifest.id > 3, "it was never written anew");
+    assert!(manifest.id > 3, "the manifest was never rewritten");
     assert!(longest < MANIFEST_BYTES_MIN + 1_000, "{longest}");
     assert_eq!(disk.list().unwrap(), [manifest_file_name(manifest.id)]);
     let state = manifest.state().clone();

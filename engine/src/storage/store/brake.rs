@@ -1,21 +1,21 @@
-//! The brake on writers that get ahead of upkeep.
+//! Write stalls: slows down or blocks writers when flushes and compactions fall behind.
 
 use super::{Step, Store};
 use crate::{Error, Result};
 
-/// A writer behind the brake merges this many bytes for each byte that it writes: more than leveled
-/// compaction needs for one byte in the worst case, so the debt shrinks.
+/// The number of bytes that a throttled writer must compact for each byte it writes. This exceeds the worst-case write
+/// amplification of leveled compaction, so the compaction backlog shrinks.
 const BRAKE_FACTOR: u64 = 32;
-/// What a writer merges at a time while it waits for room, bytes.
+/// The number of bytes that a blocked writer compacts in each step while it waits for the write stall to end.
 const STOP_STEP_BYTES: u64 = 1 << 20;
 
-/// How far upkeep lags behind writers.
+/// The write stall level, which depends on how far flushes and compactions have fallen behind.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Backlog {
     None,
-    /// Each writer does a share of the merging.
+    /// Writes are throttled: each writer must first do some flush or compaction work.
     Slow,
-    /// Writers wait.
+    /// Writes are blocked until the backlog shrinks.
     Stop,
 }
 
@@ -35,8 +35,8 @@ impl Backlog {
     }
 }
 
-/// Whether the memtables are within a quarter of one of being `memtables_sealed_max` full ones. With the wait,
-/// four fills with values of 1 KiB peaked at 121 to 127 MiB; in turns with them, without it, at 125 to 137.
+/// Returns whether `memtables_sealed_max` memtables are sealed, counting the active memtable too once it is three
+/// quarters full. Making writers wait for a flush at this point lowers peak memory use.
 fn is_crowded(store: &Store) -> bool {
     let (options, view) = (&store.env.options, store.views.load());
     let is_nearly_full = || view.active.bytes() >= options.memtable_bytes / 4 * 3;
@@ -44,9 +44,11 @@ fn is_crowded(store: &Store) -> bool {
         && view.sealed.len() + usize::from(is_nearly_full()) >= options.memtables_sealed_max
 }
 
-/// Lets a writer of `bytes` through, after its share of the upkeep where that lags behind.
+/// Applies any write stall before a write of `bytes` bytes. If flushes or compactions are behind, the calling thread
+/// does some of that work or waits for it.
 pub(super) fn make_room(store: &Store, bytes: usize) -> Result<()> {
-    // Nobody can help a flush that another thread has, and a share of a merge would only take the disk from it.
+    // If another thread is flushing, just wait. This thread can't help with that flush, and compacting instead would
+    // only compete with it for disk bandwidth.
     if is_crowded(store) && store.upkeep.wait_for_flush() {
         store.env.counters.stalls_stop.add(1);
         while is_crowded(store) && store.upkeep.wait_for_flush() {}
@@ -56,7 +58,8 @@ pub(super) fn make_room(store: &Store, bytes: usize) -> Result<()> {
         Backlog::Slow => {
             store.env.counters.stalls_slow.add(1);
             let share = (bytes as u64).saturating_mul(BRAKE_FACTOR);
-            // What fails here fails again where it stops writers, or in the pool, and is reported there.
+            // Ignore errors here. The same failure will recur, and be reported, in a blocked writer or in the
+            // background thread pool.
             let _ = store.step(share);
             Ok(())
         }

@@ -1,4 +1,4 @@
-//! A second store that shares this one's tables: hard links and a manifest of its own.
+//! Checkpoints: independent copies of a store, made of hard links to its SSTables and a new manifest.
 
 use std::sync::Arc;
 
@@ -8,15 +8,15 @@ use crate::storage::table::table_file_name;
 use crate::{Error, Result};
 
 impl Store {
-    /// Makes a store in `folder` that holds all that was written here so far. Tables are immutable, so they
-    /// are linked, not copied; the two stores go their own ways from here.
+    /// Creates a new store in `folder` that contains every write made so far. SSTables are immutable, so they are
+    /// hard-linked instead of copied. The two stores are independent afterward.
     ///
-    /// `folder` is the name of a folder inside this store's own or, on a real disk, an absolute path on the
-    /// same filesystem.
+    /// `folder` is either the name of a subdirectory of this store or, on a real disk, an absolute path on the same
+    /// filesystem.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when the folder holds files already: nothing changed. Otherwise as
-    /// [`flush`](Self::flush).
+    /// Returns [`Error::InvalidArgument`], without changing anything, if the directory already contains files.
+    /// Otherwise the same as [`flush`](Self::flush).
     pub fn checkpoint(&self, folder: &str) -> Result<()> {
         let target = self.env.vfs.folder(folder)?;
         if !target.list()?.is_empty() {
@@ -25,7 +25,7 @@ impl Store {
             )));
         }
         self.flush()?;
-        // While the manifest is held no table leaves the store, so none is removed before it is linked.
+        // Hold the manifest lock so that compaction can't delete an SSTable before it is linked.
         let manifest = lock(&self.tables.manifest);
         let view = self.views.load_full();
         let mut edit = VersionEdit::default();
@@ -40,13 +40,14 @@ impl Store {
         edit.last_sequence = Some(self.visible().max(edit.last_sequence.unwrap_or(0)));
         edit.next_file = Some(self.env.new_file());
         edit.log_min = edit.next_file;
-        // A folder with a manifest is a whole store: the tables have their names before.
+        // Make the hard links durable before writing the manifest, because a directory with a manifest must be a
+        // complete store.
         target.sync_dir()?;
         Manifest::replace(target, &edit)?;
         self.sync_folder()
     }
 
-    /// Makes the names of files survive a power cut. A failure poisons the store.
+    /// Fsyncs the store's directory so that its entries survive a power failure. Poisons the store if the fsync fails.
     pub(super) fn sync_folder(&self) -> Result<()> {
         let synced = self.env.vfs.sync_dir();
         synced.map_err(|why| self.env.poison(&why))

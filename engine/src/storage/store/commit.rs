@@ -1,4 +1,5 @@
-//! Commits: the manifest first, then the view, then what became obsolete.
+//! Commits the results of flushes and compactions: write the manifest edit, publish the new read view, then delete the
+//! obsolete files.
 
 use std::sync::{Arc, Mutex};
 
@@ -14,16 +15,16 @@ use crate::storage::manifest::{Manifest, VersionEdit};
 use crate::storage::table::{TableCache, TableHandle, table_file_name};
 use crate::storage::wal::log_file_name;
 
-/// A smaller table is opened in no time, bytes.
+/// The minimum size, in bytes, of a new SSTable that is opened eagerly. Smaller ones are fast enough to open on first
+/// use.
 const OPENED_AHEAD_BYTES_MIN: u64 = 1 << 20;
 
-/// The tables of an open store: what the manifest says of them, and those that are still read although it names them no
-/// more.
+/// The SSTables of an open store: the live ones listed in the manifest, and obsolete ones that readers are still using.
 #[derive(Debug)]
 pub(super) struct TableSet {
     pub(super) manifest: Mutex<Manifest>,
     pub(super) cache: Arc<TableCache>,
-    /// Tables that left the view and may still be read by older views and ranges.
+    /// Obsolete SSTables that can't be deleted yet because older views or scans may still be reading them.
     graveyard: Mutex<Vec<Arc<TableHandle>>>,
 }
 
@@ -36,7 +37,7 @@ impl TableSet {
         }
     }
 
-    /// Commits what a job wrote.
+    /// Commits the output SSTables of a finished flush or compaction.
     pub(super) fn commit(&self, store: &Store, job: &mut UpkeepJob) -> Result<()> {
         let handle = |meta: &TableMeta| self.cache.handle(Arc::new(meta.clone()));
         let written: Vec<_> = job.merge.written().iter().map(handle).collect();
@@ -55,10 +56,11 @@ impl TableSet {
                 })?;
                 counters.flushes.add(1);
                 counters.flush_bytes.add(bytes);
-                // The tables are committed: what is left over in the log is only space.
+                // The flush is committed, so the memtable's WAL segments can be deleted. Failing to delete them only
+                // wastes space.
                 let obsolete = lock(&store.writer).retire(store, sealed.log_next);
                 for segment in obsolete {
-                    // What cannot be removed now is an orphan, which the next open removes.
+                    // Ignore errors: the next open deletes any orphaned WAL segment.
                     let _ = store.env.vfs.remove(&log_file_name(segment));
                 }
             }
@@ -72,8 +74,8 @@ impl TableSet {
         Ok(())
     }
 
-    /// In a store that is asked for keys, loads the filters and indexes of large tables before a get has to. Beside
-    /// an overwrite that takes a third off the slowest get of a thousand.
+    /// Preloads the Bloom filters and indexes of large new SSTables, which lowers the tail latency of gets. Does
+    /// nothing if the store hasn't served any SSTable lookups yet.
     fn open_for_gets(&self, tables: &[Arc<TableHandle>]) {
         let counts = self.cache.context().counters.counts();
         if counts.filter_checks + counts.searches == 0 {
@@ -81,13 +83,13 @@ impl TableSet {
         }
         for table in tables {
             if table.meta().bytes >= OPENED_AHEAD_BYTES_MIN {
-                // What fails here fails again for the get, which reports it.
+                // Ignore errors: a get that needs this SSTable will hit the same error and report it.
                 let _ = table.reader();
             }
         }
     }
 
-    /// Carries out a plan that only moves or drops tables.
+    /// Applies a compaction plan that only moves or drops SSTables, without rewriting any.
     pub(super) fn carry_out(&self, store: &Store, plan: &CompactionPlan) -> Result<()> {
         let fresh = store.env.new_file();
         self.change(store, None, |levels| plan.change(levels, Vec::new(), fresh))?;
@@ -99,14 +101,14 @@ impl TableSet {
         Ok(())
     }
 
-    /// Writes a change of the levels to the manifest, then shows it to readers.
+    /// Commits a change to the levels in the manifest, then publishes it to readers.
     fn change(
         &self,
         store: &Store,
         flushed: Option<&Arc<Sealed>>,
         change: impl FnOnce(&Levels<Arc<TableHandle>>) -> TableChange<Arc<TableHandle>>,
     ) -> Result<()> {
-        // Whoever changes the levels holds the manifest.
+        // The manifest lock serializes all changes to the levels.
         let mut manifest = lock(&self.manifest);
         let before = store.views.load_full();
         let TableChange { added, removed } = change(&before.levels);
@@ -127,10 +129,11 @@ impl TableSet {
             next_file: Some(store.env.next_file()),
             last_sequence: flushed.and_then(|sealed| sealed.memtable.sequence_max()),
         };
-        // Made before the edit is written: what the manifest holds must be what it can be read back as.
+        // Apply the change in memory first to validate it. An invalid edit in the manifest would make recovery fail.
         let levels = before.levels.apply(added, &removed)?;
         if !edit.added.is_empty() {
-            // A failed sync drops names that others wait for too, and no later one brings them back.
+            // Make the new SSTables' directory entries durable first. A failure poisons the store, because it can also
+            // lose other threads' pending entries, and a later fsync won't restore them.
             store.sync_folder()?;
         }
         if let Err(why) = manifest.commit(&edit) {
@@ -150,12 +153,12 @@ impl TableSet {
         Ok(())
     }
 
-    /// Removes the files of tables that nobody reads any more.
+    /// Deletes the files of obsolete SSTables that no reader is using anymore.
     pub(super) fn bury(&self, env: &StoreEnv) {
         let unread = |table: &mut Arc<TableHandle>| Arc::strong_count(table) == 1;
         let dead: Vec<_> = lock(&self.graveyard).extract_if(.., unread).collect();
         for table in dead {
-            // What cannot be removed now is an orphan, which the next open removes.
+            // Ignore errors: the next open deletes any orphaned SSTable.
             let _ = env.vfs.remove(&table_file_name(table.meta().id));
         }
     }

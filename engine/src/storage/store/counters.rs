@@ -1,8 +1,9 @@
-//! What the store counts while it works. Relaxed: a count may lag, it is never lost.
+//! The store's statistics counters. They use relaxed atomics, so a read may be slightly stale, but no increment is
+//! lost.
 
 use core::sync::atomic::{AtomicU64, Ordering};
 
-/// A count that many threads add to.
+/// A counter that several threads can increment concurrently.
 #[derive(Debug, Default)]
 pub(super) struct Count(AtomicU64);
 
@@ -17,10 +18,10 @@ impl Count {
     }
 }
 
-/// The counts of one open store.
+/// The statistics counters of an open store.
 #[derive(Debug, Default)]
 pub(super) struct Counters {
-    /// Keys and values that callers wrote, bytes.
+    /// The total size of the keys and values that callers have written, in bytes.
     pub(super) user_bytes: Count,
     pub(super) writes: Count,
     pub(super) log_bytes: Count,
@@ -32,9 +33,9 @@ pub(super) struct Counters {
     pub(super) tables_dropped: Count,
     pub(super) compaction_read_bytes: Count,
     pub(super) compaction_write_bytes: Count,
-    /// Writes that did a share of the upkeep themselves.
+    /// The number of writes that were throttled and had to do some flush or compaction work first.
     pub(super) stalls_slow: Count,
-    /// Writes that waited until there was room.
+    /// The number of writes that were blocked by a write stall.
     pub(super) stalls_stop: Count,
     pub(super) job_failures: Count,
     pub(super) recovered_frames: Count,

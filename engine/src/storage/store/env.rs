@@ -1,4 +1,4 @@
-//! What every part of an open store works with: its disk, its options, its counts, and whether it may write.
+//! The state shared by all components of an open store.
 
 use core::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -10,7 +10,8 @@ use crate::storage::options::Options;
 use crate::vfs::Vfs;
 use crate::{Error, Result};
 
-/// See the module.
+/// The state shared by all components of an open store: the file system, options, counters, and whether writes are
+/// allowed.
 #[derive(Debug)]
 pub(super) struct StoreEnv {
     pub(super) vfs: Arc<dyn Vfs>,
@@ -18,7 +19,7 @@ pub(super) struct StoreEnv {
     pub(super) counters: Counters,
     pub(super) scan_debt: Arc<ScanDebt>,
     next_file: AtomicU64,
-    /// Why it takes no more writes.
+    /// The error to return for writes. It is set once the store is poisoned or closed.
     poison: OnceLock<Error>,
 }
 
@@ -38,12 +39,12 @@ impl StoreEnv {
         self.options.clock.now().0
     }
 
-    /// Draws a number for a file or a run.
+    /// Allocates a new ID for a file or a sorted run.
     pub(super) fn new_file(&self) -> FileId {
         self.next_file.fetch_add(1, Ordering::Relaxed)
     }
 
-    /// The number that will be drawn next.
+    /// Returns the next file ID that will be allocated, without allocating it.
     pub(super) fn next_file(&self) -> FileId {
         self.next_file.load(Ordering::Relaxed)
     }
@@ -56,7 +57,7 @@ impl StoreEnv {
         self.poison.get() == Some(&Error::Closed)
     }
 
-    /// Why writes are refused, if they are.
+    /// Returns an error if the store is poisoned or closed, and so rejects writes.
     pub(super) fn check_writable(&self) -> Result<()> {
         match self.poison.get() {
             None => Ok(()),
@@ -64,7 +65,8 @@ impl StoreEnv {
         }
     }
 
-    /// Refuses writes from now on. The first reason stays.
+    /// Poisons the store so that it rejects all later writes, and returns the error they will get. If it was already
+    /// poisoned, the original error is kept.
     pub(super) fn poison(&self, why: &Error) -> Error {
         let detail = format!(
             "{why}; the store takes no more writes, since what the disk holds is unknown: open it again"
@@ -72,7 +74,7 @@ impl StoreEnv {
         self.poison.get_or_init(|| Error::io(detail)).clone()
     }
 
-    /// Refuses writes from now on, since the store is closed.
+    /// Marks the store as closed, so that it rejects all later writes.
     pub(super) fn close(&self) {
         self.poison.get_or_init(|| Error::Closed);
     }

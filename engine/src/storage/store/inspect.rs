@@ -1,4 +1,4 @@
-//! Looking at a store's files without changing one of them.
+//! Read-only inspection and verification of a store's files, without opening the store.
 
 use std::sync::Arc;
 
@@ -16,39 +16,41 @@ use crate::storage::wal::{self, OnDamage, RecoveredLog, Recovery, log_file_id, l
 use crate::vfs::Vfs;
 use crate::{Error, Result};
 
-/// What the files of a store say.
+/// The state of a store as read from its manifest and WAL.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Inspection {
-    /// The tables, as the manifest places them.
+    /// The SSTables listed in the manifest, arranged by level and sorted run.
     pub levels: Levels<Arc<TableMeta>>,
-    /// The last write that is in a table.
+    /// The sequence number of the last write that was flushed to an SSTable.
     pub flushed_sequence: u64,
-    /// Log segments, with their lengths in bytes.
+    /// The file name and size in bytes of each live WAL segment.
     pub segments: Vec<(String, u64)>,
-    /// What the next open will replay.
+    /// A summary of the WAL contents that the next open will replay.
     pub log: RecoveredLog,
 }
 
 impl Inspection {
-    /// The levels in figures, top first.
+    /// Returns per-level statistics, starting with level 0.
     #[must_use]
     pub fn level_stats(&self) -> Vec<LevelStats> {
         LevelStats::of(&self.levels)
     }
 
-    /// As [`StoreStats::space_amplification`](super::StoreStats::space_amplification).
+    /// Estimates space amplification in the same way as
+    /// [`StoreStats::space_amplification`](super::StoreStats::space_amplification).
     #[must_use]
     pub fn space_amplification(&self) -> f64 {
         space_amplification(&self.level_stats())
     }
 }
 
-/// Reads the manifest and the log of the store in `vfs`. Nothing is changed, so it may be open meanwhile; then
-/// the log may seem torn where it is being written.
+/// Reads the manifest and WAL of the store in `vfs` without modifying them. The store may be open at the same time, in
+/// which case a write in progress can look like a torn WAL tail.
 ///
 /// # Errors
-/// [`Error::InvalidArgument`] where there is no store, and as [`Store::open`](super::Store::open).
+/// Returns [`Error::InvalidArgument`] if the directory contains no store. Otherwise the same as
+/// [`Store::open`](super::Store::open).
 pub fn inspect(vfs: &Arc<dyn Vfs>) -> Result<Inspection> {
     if manifest::manifests(&**vfs)?.is_empty() {
         manifest_is_not_missing(&vfs.list()?)?;
@@ -59,7 +61,8 @@ pub fn inspect(vfs: &Arc<dyn Vfs>) -> Result<Inspection> {
         if !matches!(looked, Err(Error::Corruption { .. })) {
             return looked;
         }
-        // A store that is open may have gone on from this state, and removed a log that it names.
+        // If the store is open, it may have advanced the manifest and deleted a WAL segment that `state` refers to.
+        // Retry if the manifest has changed.
         let now = Manifest::inspect(&**vfs)?;
         if now == state {
             return looked;
@@ -90,7 +93,8 @@ fn look(vfs: &Arc<dyn Vfs>, state: &ManifestState) -> Result<Inspection> {
     })
 }
 
-/// Refuses a folder with a store's files and without its manifest, which none was made in: it was lost.
+/// Checks a directory that has no manifest, and returns an error if it contains SSTables or WAL segments. The manifest
+/// is always created first, so those files mean that it was lost.
 pub(super) fn manifest_is_not_missing(files: &[String]) -> Result<()> {
     let ours = |name: &&String| table_file_id(name).is_some() || log_file_id(name).is_some();
     match files.iter().find(ours) {
@@ -102,8 +106,8 @@ pub(super) fn manifest_is_not_missing(files: &[String]) -> Result<()> {
     }
 }
 
-/// Reads all files of the store in `vfs` and checks all there is to check, without opening it. `progress` is told
-/// the bytes of tables done and in all, and ends the scrub by returning `false`.
+/// Reads and verifies every file of the store in `vfs`, without opening the store. After each SSTable, `progress` is
+/// called with the bytes verified so far and the total; it can return `false` to stop early.
 ///
 /// ```
 /// use std::sync::Arc;
@@ -120,7 +124,7 @@ pub(super) fn manifest_is_not_missing(files: &[String]) -> Result<()> {
 /// ```
 ///
 /// # Errors
-/// As [`inspect`]; damaged tables are no error but lines of the report.
+/// Same as [`inspect`]. Corrupt SSTables are listed in the report instead of causing an error.
 pub fn scrub(
     vfs: &Arc<dyn Vfs>,
     mut progress: impl FnMut(u64, u64) -> bool,
@@ -137,7 +141,7 @@ pub fn scrub(
         } else {
             Err(Error::corruption("the file is not there"))
         };
-        // While the store is open, a merge may have replaced the table meanwhile.
+        // If the store is open, a compaction may have deleted this SSTable in the meantime. That is not corruption.
         if checked.is_err() && Manifest::inspect(&**vfs)?.levels.find(meta.id).is_none() {
             continue;
         }
@@ -149,7 +153,7 @@ pub fn scrub(
     Ok(report)
 }
 
-/// A reader's surroundings for one look: nothing is cached.
+/// Returns a context for reading SSTables once, with caching and index pinning disabled.
 pub(super) fn context() -> TableContext {
     TableContext {
         cache: Arc::new(BlockCache::new(0, CachePolicy::default())),

@@ -1,5 +1,5 @@
-//! Which upkeep is under way. A job is a merge that can stop after any entry; between steps it is parked
-//! here, and whoever steps next goes on with it.
+//! Schedules flush and compaction jobs. A job can be paused after any entry. Between steps it is parked in a queue
+//! here, and the next thread to call `step` resumes it.
 
 use core::fmt;
 use std::collections::{BTreeSet, VecDeque};
@@ -15,67 +15,68 @@ use crate::storage::compact::{
 use crate::storage::describe::{FileId, RunId};
 use crate::{Error, Result};
 
-/// Which jobs a caller takes.
+/// The kinds of background job that a caller is willing to run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Duty {
-    /// Any, and flushes first.
+    /// Both flushes and compactions, with flushes taking priority.
     All,
     Flushes,
     Merges,
 }
 
-/// The jobs of a store, and who decides about them.
+/// The store's flush and compaction scheduler: the jobs in progress, and the picker that chooses new compactions.
 pub(super) struct Upkeep {
     picker: Arc<dyn Picker>,
     jobs: Mutex<Jobs>,
-    /// Signalled when a job ends.
+    /// Signaled whenever a thread finishes a step of a job.
     job_done: Condvar,
     listener: OnceLock<Listener>,
 }
 
-/// Jobs and what they hold.
+/// The flush and compaction jobs in progress, and the SSTables and key ranges they have reserved.
 #[derive(Debug, Default)]
 struct Jobs {
-    /// Stopped between steps, the longest-waiting first.
+    /// Jobs that are paused between steps, in FIFO order.
     parked: VecDeque<UpkeepJob>,
-    /// In the hands of a caller of `step`.
+    /// The number of jobs that threads are currently running in `step`.
     running: usize,
-    /// Tables that some job reads.
+    /// The SSTables that are inputs of a compaction in progress.
     busy: BTreeSet<FileId>,
-    /// Where some job writes, by the number of the run that was drawn for it.
+    /// The output key ranges reserved by compactions in progress, each with the run ID allocated to that compaction.
     claims: Vec<(RunId, RangeClaim)>,
-    /// Whether some job flushes. Memtables are flushed one after another, oldest first.
+    /// Whether a flush is in progress. Memtables are flushed one at a time, oldest first.
     flushing: bool,
 }
 
-/// A merge, and what becomes of its tables.
+/// A flush or compaction in progress: the merge itself, and the destination of its output.
 #[derive(Debug)]
 pub(super) struct UpkeepJob {
     pub(super) merge: MergeJob,
     pub(super) target: JobTarget,
 }
 
-/// Where the tables of a job go.
+/// The destination of a job's output SSTables.
 #[derive(Clone, Debug)]
 pub(super) enum JobTarget {
-    /// Into level 0, in the place of a memtable.
+    /// The output goes to level 0 and replaces this sealed memtable.
     Flush(Arc<Sealed>),
     Compact {
         plan: CompactionPlan,
-        /// The number of the run, should it have to be made.
+        /// The run ID to use if the compaction's output needs a new sorted run.
         fresh: RunId,
     },
 }
 
-/// What a caller's wish to merge a range comes to.
+/// The outcome of trying to start a manual compaction of a key range.
 #[expect(
     clippy::large_enum_variant,
     reason = "it is made once for a compaction"
 )]
 pub(super) enum RangeJob {
-    /// There is nothing to merge, or it took no merge.
+    /// No job is needed: either there is nothing to compact, or the plan only moved or dropped SSTables and is already
+    /// done.
     Needless,
-    /// A job that is under way holds some of the tables.
+    /// The compaction can't start yet because a job in progress is using some of its SSTables.
     Blocked,
     Begun(UpkeepJob),
 }
@@ -96,19 +97,19 @@ impl Upkeep {
             .map_err(|_| Error::invalid("this store already has a pool: stop it first"))
     }
 
-    /// Tells the listener that work may be due.
+    /// Notifies the listener, if there is one, that a flush or compaction may be due.
     pub(super) fn announce(&self) {
         if let Some(listener) = self.listener.get() {
             listener();
         }
     }
 
-    /// Whether somebody is at work on a job.
+    /// Returns whether any thread is currently running a flush or compaction.
     pub(super) fn is_busy(&self) -> bool {
         lock(&self.jobs).running > 0
     }
 
-    /// Waits until a job ends, if one is being worked on.
+    /// Blocks until another thread finishes a step of a job. Returns immediately if no job is running.
     pub(super) fn wait_for_a_job(&self) {
         let jobs = lock(&self.jobs);
         if jobs.running > 0 {
@@ -120,7 +121,8 @@ impl Upkeep {
         }
     }
 
-    /// Waits until a step ends, if another thread is at a flush; whether one was.
+    /// If another thread is running a flush, blocks until any job finishes a step and returns true. Otherwise returns
+    /// false immediately.
     pub(super) fn wait_for_flush(&self) -> bool {
         let jobs = lock(&self.jobs);
         let is_running = jobs.flushing && !jobs.parked.iter().any(UpkeepJob::flushes);
@@ -130,12 +132,13 @@ impl Upkeep {
         is_running
     }
 
-    /// A job to work on: a parked one, or one that begins now.
+    /// Returns a job for the caller to run, either by resuming a parked job or by starting a new one. Returns `None` if
+    /// no work is available.
     pub(super) fn take(&self, store: &Store, duty: Duty) -> Result<Option<UpkeepJob>> {
         store.env.check_writable()?;
         loop {
             let mut jobs = lock(&self.jobs);
-            // A flush goes first: writers wait for memtables before they wait for runs.
+            // Flushes take priority, because writers stall on full memtables sooner than on too many level 0 runs.
             if duty != Duty::Merges
                 && !jobs.flushing
                 && let Some(sealed) = store.views.load().sealed.last().cloned()
@@ -168,7 +171,8 @@ impl Upkeep {
         }
     }
 
-    /// A merge that nothing but scans ask for, once they have paid for it.
+    /// Picks a compaction that is only needed to speed up scans, provided the accumulated scan debt covers its cost in
+    /// bytes.
     fn pick_for_scans(&self, store: &Store, jobs: &Jobs) -> Option<CompactionPlan> {
         let debt = &store.env.scan_debt;
         let owed = debt.bytes();
@@ -182,7 +186,8 @@ impl Upkeep {
                     plan.tables(levels).map(|(_, table)| table.bytes).sum()
                 }
                 Some(_) => 0,
-                // Nothing is saved up against the runs of later writes.
+                // There is nothing left to compact, so clear the debt. Otherwise it would trigger compactions of runs
+                // that are written later.
                 None if state.busy.is_empty() => owed,
                 None => 0,
             };
@@ -191,7 +196,8 @@ impl Upkeep {
     }
 
     fn begin_flush(&self, store: &Store, sealed: Arc<Sealed>) -> Result<UpkeepJob> {
-        // A flush drops what a newer version hides, so the newer one must be visible.
+        // A flush drops versions that newer ones shadow, so first fsync the WAL to make the memtable's newest write
+        // visible to readers.
         let newest = sealed.memtable.sequence_max().unwrap_or(0);
         if store.visible() < newest
             && let Err(why) = store.commits.sync_to(store, newest)
@@ -208,7 +214,7 @@ impl Upkeep {
         })
     }
 
-    /// Begins what merges the tables down to `level` in `from..to`, if there are any.
+    /// Starts a manual compaction that merges the SSTables overlapping `from..to`, if there are any, down to `level`.
     pub(super) fn begin_range(
         &self,
         store: &Store,
@@ -231,7 +237,8 @@ impl Upkeep {
         }
     }
 
-    /// Parks a job that has more to do; lets go of what one that ended held.
+    /// Hands a job back to the scheduler after a step. An unfinished job is parked; a finished or failed job releases
+    /// its reservations.
     pub(super) fn put_back(&self, store: &Store, job: UpkeepJob, outcome: &Result<MergeProgress>) {
         let done = outcome.as_ref().map_or(true, |progress| progress.done);
         let mut jobs = lock(&self.jobs);
@@ -239,7 +246,8 @@ impl Upkeep {
         if done {
             jobs.release(&job);
             drop(jobs);
-            // An edit that a failed disk may have kept names these files: a poisoned store leaves them to the next open.
+            // Delete the output of a failed job, unless the store is poisoned. In that case a manifest edit that lists
+            // these files may have reached the disk, so leave them for the next open to sort out.
             if outcome.is_err() && !store.env.is_poisoned() {
                 job.merge.discard(store);
             }
@@ -252,7 +260,7 @@ impl Upkeep {
 }
 
 impl Jobs {
-    /// What `decide` makes of the tables and of what jobs hold of them.
+    /// Calls `decide` with the current levels and the reservations of the jobs in progress, and returns its result.
     fn decide<R>(
         &self,
         store: &Store,
@@ -274,7 +282,8 @@ impl Jobs {
         decide(&levels, &state)
     }
 
-    /// Begins `plan`, or carries it out where that takes no merge; then there is no job.
+    /// Starts a compaction job for `plan`. A plan that only moves or drops SSTables is applied immediately, and `None`
+    /// is returned.
     fn begin(&mut self, store: &Store, plan: CompactionPlan) -> Result<Option<UpkeepJob>> {
         if !matches!(plan, CompactionPlan::Merge { .. }) {
             store.tables.carry_out(store, &plan)?;
@@ -294,7 +303,7 @@ impl Jobs {
         }))
     }
 
-    /// Lets others have what `job` held.
+    /// Releases the SSTables, key ranges or flush slot that `job` had reserved.
     fn release(&mut self, job: &UpkeepJob) {
         match &job.target {
             JobTarget::Flush(_) => self.flushing = false,
@@ -313,7 +322,7 @@ impl UpkeepJob {
         matches!(self.target, JobTarget::Flush(_))
     }
 
-    /// Goes on, and commits what it made once it is done.
+    /// Runs the job for about `budget_bytes` of input, and commits its output if the job finishes.
     pub(super) fn advance(&mut self, store: &Store, budget_bytes: u64) -> Result<MergeProgress> {
         let progress = self.merge.advance(store, budget_bytes)?;
         if progress.done {

@@ -1,4 +1,5 @@
-//! A merge that can stop after any entry: a memtable or runs in, disjoint tables out.
+//! The merge behind flushes and compactions. It reads a memtable or several sorted runs, writes non-overlapping
+//! SSTables, and can be paused after any entry.
 
 use core::fmt;
 
@@ -16,10 +17,10 @@ use crate::storage::merge::{MergeCursor, RangeDeletes, Retain, RetainOptions};
 use crate::storage::table::{FillCache, TableBuilder, TableOptions, table_file_name};
 use crate::{Error, Result};
 
-/// What an entry costs beside its key and value, bytes: for budgets.
+/// The per-entry overhead, in bytes, that is charged to a step's budget on top of the key and value sizes.
 const ENTRY_BYTES: u64 = 16;
 
-/// How far a step came.
+/// The result of one merge step: how many bytes it processed, and whether the merge is finished.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct MergeProgress {
     pub(super) bytes: u64,
@@ -31,31 +32,31 @@ pub(super) struct MergeJob {
     output: MergeOutput,
 }
 
-/// Whether no older version of a key is outside of the inputs.
+/// A predicate that returns true if no SSTable outside the merge's inputs can hold an older version of the key.
 type IsBottom = Box<dyn FnMut(&[u8]) -> bool + Send>;
 
-/// The tables that a merge writes, in key order.
+/// Writes the output of a merge to a series of SSTables, in key order.
 struct MergeOutput {
     options: TableOptions,
     cutter: Option<Cutter>,
-    /// The range deletes that outlive the merge.
+    /// The range tombstones that must be kept in the output.
     deletes: RangeDeletes,
     open: Option<(FileId, TableBuilder)>,
-    /// Where the open table's range begins.
+    /// The lower bound of the key range of the SSTable currently being written.
     from: Vec<u8>,
     last_key: Vec<u8>,
     written: Vec<TableMeta>,
-    /// Every file that was begun, so that a merge that fails leaves none.
+    /// The IDs of all output files created so far, so that they can be deleted if the merge fails.
     begun: Vec<FileId>,
 }
 
 impl MergeJob {
-    /// A memtable becomes a run of level 0.
+    /// Creates a job that flushes a sealed memtable to a new sorted run in level 0.
     pub(super) fn flush(store: &Store, sealed: &Sealed) -> Self {
         let memtable = &sealed.memtable;
         let sources = vec![MergeSource::Memtable(memtable.cursor())];
         let deletes = sealed.deletes.of(memtable);
-        // A new run is never the bottom: what it deletes may stand in any run below.
+        // A flush is never bottommost: its tombstones may shadow keys in any older run, so they must be kept.
         let bottom: IsBottom = Box::new(|_| false);
         let stream = Retain::new(
             MergeCursor::new(sources),
@@ -70,7 +71,7 @@ impl MergeJob {
         }
     }
 
-    /// Runs become one.
+    /// Creates a job that compacts the input runs of `plan` into a single sorted run.
     pub(super) fn compaction(store: &Store, view: &View, plan: &CompactionPlan) -> Result<Self> {
         let CompactionPlan::Merge {
             target_level,
@@ -125,7 +126,8 @@ impl MergeJob {
         })
     }
 
-    /// Merges about `budget_bytes`, and at least one entry; past the last one, completes the last table.
+    /// Merges about `budget_bytes` of input, and at least one entry. When the input is exhausted, finishes the last
+    /// SSTable.
     pub(super) fn advance(&mut self, store: &Store, budget_bytes: u64) -> Result<MergeProgress> {
         let mut bytes = 0;
         while let Some(entry) = self.stream.next()? {
@@ -139,21 +141,21 @@ impl MergeJob {
         Ok(MergeProgress { bytes, done: true })
     }
 
-    /// The tables, once it is done.
+    /// Returns the metadata of the output SSTables. The list is complete only after the merge has finished.
     pub(super) fn written(&self) -> &[TableMeta] {
         &self.output.written
     }
 
-    /// Lets go of the files: the levels have them now.
+    /// Gives up ownership of the output files once they are committed, so that `discard` won't delete them.
     pub(super) fn release(&mut self) {
         self.output.begun.clear();
     }
 
-    /// Removes the files of a merge that failed.
+    /// Deletes the output files of a failed merge.
     pub(super) fn discard(mut self, store: &Store) {
         self.output.open = None;
         for id in self.output.begun {
-            // What cannot be removed now is an orphan, which the next open removes.
+            // Ignore errors: the next open deletes any orphaned SSTable.
             let _ = store.env.vfs.remove(&table_file_name(id));
         }
     }
@@ -174,7 +176,7 @@ impl MergeOutput {
     }
 
     fn add(&mut self, store: &Store, entry: Entry<'_>) -> Result<()> {
-        // All versions of a key stay in one table.
+        // Split the output only between different keys, so that all versions of a key stay in one SSTable.
         if let Some(cutter) = &mut self.cutter
             && (self.open.is_none() || entry.key != self.last_key)
         {
@@ -199,7 +201,8 @@ impl MergeOutput {
         Ok(builder)
     }
 
-    /// Ends the open table before the key `next`, or for good.
+    /// Finishes the current SSTable. `next` is the first key of the following SSTable, or `None` if this is the last
+    /// one.
     fn complete(&mut self, next: Option<&[u8]>) -> Result<()> {
         if let Some((id, mut table)) = self.open.take() {
             for delete in self.deletes.clip(&self.from, next).iter() {
@@ -228,8 +231,10 @@ impl fmt::Debug for MergeJob {
     }
 }
 
-/// What a merge must keep. The snapshots are read after its inputs were chosen, and all of these are visible:
-/// a snapshot that is taken later sees all of them.
+/// Returns the options that decide which versions a merge must keep.
+///
+/// The snapshot list is read after the merge's inputs were chosen, and every input entry is already visible to readers.
+/// A snapshot taken later therefore needs only the newest version of each key, so it is safe to miss.
 fn retain_options(store: &Store, level: u8) -> RetainOptions {
     RetainOptions {
         snapshots: store.snapshots.held(),

@@ -1,21 +1,24 @@
-//! The store: one ordered writer, readers that wait for nobody, and upkeep in steps.
+//! The LSM store: writes are serialized, reads don't wait for writers, and flushes and compactions run in bounded
+//! steps.
 //!
 //! ```text
-//!            write ──> log segment ──> memtable ──────────────┐
-//!                                        │ full: sealed       │ view (swapped whole)
-//!   step ──> flush job ──> table in level 0 <── manifest edit │──> get, range, snapshot
-//!   step ──> compaction job: tables merged, one level down ───┘
+//!            write ──> WAL segment ──> memtable ─────────────────┐
+//!                                        │ sealed when full      │ read view (replaced atomically)
+//!   step ──> flush job ──> SSTable in level 0 <── manifest edit  │──> get, range, snapshot
+//!   step ──> compaction job: merges SSTables one level down ─────┘
 //! ```
 //!
-//! - Writers take turns under one lock: log first, memtable second, so the log has the order of sequences.
-//! - A write at [`Durability::Fsync`] then waits until its sequence is synced. Whoever comes first syncs for all
-//!   that were appended by then: group commit. It becomes visible once it is durable, so no reader sees what a
-//!   power cut could take back.
-//! - A failed sync poisons the store: reads go on, writes are refused, since what the disk holds is unknown
+//! - Writers share one lock. Each appends to the WAL and then inserts into the memtable, so the WAL is in sequence
+//!   number order.
+//! - A write with [`Durability::Fsync`] then waits until the WAL is fsynced. The first waiter runs one fsync for all
+//!   writes appended so far (group commit). The write becomes visible only once it is durable, so readers never see it
+//!   if a power failure could still undo it.
+//! - A failed fsync poisons the store. Reads continue, but writes are rejected because the state of the disk is unknown
 //!   (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020).
-//! - Nothing runs by itself. [`Store::step`] does a bounded share of a flush or of a compaction; many callers
-//!   may step at once, each on a job of its own. A writer that gets too far ahead does a share itself.
-//! - Merges are asked for by what is written, and by what is scanned (`scan_debt.rs`).
+//! - The store has no background threads. [`Store::step`] does a bounded amount of flush or compaction work, and
+//!   several threads can call it at once, each running a different job. A writer that gets too far ahead of compaction
+//!   does some of that work itself.
+//! - Compactions are triggered by writes, and also by scans (see `scan_debt.rs`).
 
 mod brake;
 mod checkpoint;
@@ -68,10 +71,11 @@ pub use stats::{LevelStats, StoreStats};
 pub use upkeep::Step;
 pub use write::Condition;
 
-/// A durable ordered map from bytes to bytes, in one folder of a [`Vfs`](crate::vfs::Vfs).
+/// A durable, ordered map from byte strings to byte strings, stored in one directory of a [`Vfs`](crate::vfs::Vfs).
 ///
-/// All methods take `&self`; share it between threads behind an [`Arc`]. It starts no thread: see
-/// [`step`](Self::step), or [`live::open`](crate::live::open) for a store with a pool of its own.
+/// All methods take `&self`, so threads can share a store through an [`Arc`]. The store doesn't start any threads. Call
+/// [`step`](Self::step) to run flushes and compactions, or use [`live::open`](crate::live::open) to get a store with
+/// its own thread pool.
 ///
 /// ```
 /// use std::sync::Arc;
@@ -95,11 +99,12 @@ pub struct Store {
     tables: TableSet,
     upkeep: Upkeep,
     snapshots: Arc<Snapshots>,
-    /// Held last, so that another store can open the folder only after all else is closed.
+    /// The directory lock. It is the last field so that it is dropped last, after all of the store's files are closed.
     _lock: Box<dyn Lock>,
 }
 
-/// A panic elsewhere leaves what a lock guards whole: each change under it is one step.
+/// Locks `mutex`, ignoring poisoning. Every update under these locks is a single step, so a panic in another thread
+/// can't leave the data inconsistent.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,4 +1,5 @@
-//! Opening: the manifest says which tables there are, the log holds what no table holds yet.
+//! Opens and closes a store. Opening loads the list of SSTables from the manifest, then replays the WAL to recover the
+//! writes that were not yet flushed.
 
 use std::sync::{Arc, Mutex};
 
@@ -22,23 +23,24 @@ use crate::storage::wal::{self, OnDamage, RecoveredLog, Recovery, log_file_id, l
 use crate::vfs::Vfs;
 use crate::{Error, Result};
 
-/// What the logs gave.
+/// The memtables rebuilt by replaying the WAL, and a summary of the recovery.
 struct ReplayedLog {
     active: Arc<Memtable>,
-    /// Newest first.
+    /// The sealed (immutable) memtables, newest first.
     sealed: Vec<Arc<Sealed>>,
     log: RecoveredLog,
 }
 
 impl Store {
-    /// Opens the store in the folder `vfs`, or makes one where there is none. What was read back is on the disk when
-    /// this returns, also where a sync of the store's former life failed.
+    /// Opens the store in the directory `vfs`, creating the store if it doesn't exist. All recovered writes are durable
+    /// when this returns, even if an fsync failed the last time the store was open.
     ///
     /// # Errors
-    /// - [`Error::InvalidArgument`] for options that make no sense, and when another store has the folder open.
-    /// - [`Error::Corruption`] when a write that was acknowledged as durable is missing from the log, or the
-    ///   manifest or a table's frame is damaged. Nothing is changed; [`repair`](super::repair) saves what is whole.
-    /// - [`Error::Io`], [`Error::DiskFull`] when the disk fails.
+    /// - [`Error::InvalidArgument`] if the options are invalid or another store has the directory open.
+    /// - [`Error::Corruption`] if a write that was acknowledged as durable is missing from the WAL, or if the manifest
+    ///   or an SSTable's framing is corrupt. No file is modified; [`repair`](super::repair) can salvage the intact
+    ///   data.
+    /// - [`Error::Io`] or [`Error::DiskFull`] if a disk operation fails.
     pub fn open(vfs: Arc<dyn Vfs>, options: Options) -> Result<Self> {
         options.check()?;
         let lock = vfs.lock()?;
@@ -64,8 +66,9 @@ impl Store {
         let last = replayed.log.last_sequence;
         let numbered = ids(&files, log_file_id).chain(ids(&files, table_file_id));
         let id = state.next_file.max(numbered.max().map_or(1, |id| id + 1));
-        // Everything was read and believed: from here on files change. What holds nothing goes first, since the rest
-        // needs room. Spares are of no use to this life: a name that a failed sync of the folder lost looks like any other.
+        // Recovery has read and validated everything, so it is now safe to modify files. Delete the recycled WAL files
+        // first, to free space for the later steps. They can't be reused: an earlier directory fsync may have failed,
+        // so their directory entries may not be durable.
         for spare in wal::spares(&*vfs)? {
             vfs.remove(&spare)?;
         }
@@ -91,7 +94,8 @@ impl Store {
             env: StoreEnv::new(vfs, options, id + 1),
             views: Views::new(view, last),
             writer: Mutex::new(StoreWriter::new(segment, segments, last, replayed.active)),
-            // What was not known to be synced was written again, and synced there.
+            // Every write up to `last` is durable: `wal::resume` copied any possibly unsynced writes to the new segment
+            // and fsynced it.
             commits: GroupCommit::starting_at(last),
             tables: TableSet::new(manifest, tables),
             upkeep: Upkeep::new(picker),
@@ -104,11 +108,11 @@ impl Store {
         Ok(store)
     }
 
-    /// Makes every write durable and says in the log that it ends here; writes are refused from then on.
-    /// Dropping a store without this loses what a crash would: writes that were not synced.
+    /// Makes every write durable and appends a close marker to the WAL. Later writes are rejected. Dropping a store
+    /// without closing it is like a crash: unsynced writes may be lost.
     ///
     /// # Errors
-    /// As [`sync`](Self::sync).
+    /// Same as [`sync`](Self::sync).
     pub fn close(&self) -> Result<()> {
         self.tables.bury(&self.env);
         if self.env.is_closed() {
@@ -123,7 +127,7 @@ fn ids(files: &[String], id: fn(&str) -> Option<FileId>) -> impl Iterator<Item =
     files.iter().filter_map(move |name| id(name))
 }
 
-/// The manifest that is there; none in a folder without a store.
+/// Loads the current manifest, or returns `None` if the directory doesn't contain a store.
 fn load_manifest(vfs: &Arc<dyn Vfs>, files: &[String]) -> Result<Option<Loaded>> {
     if !manifest::manifests(&**vfs)?.is_empty() {
         let loaded = Manifest::load(Arc::clone(vfs))?;
@@ -134,8 +138,10 @@ fn load_manifest(vfs: &Arc<dyn Vfs>, files: &[String]) -> Result<Option<Loaded>>
     Ok(None)
 }
 
-/// Refuses a log whose first segment is missing. It was there, synced, before the manifest named it; but the
-/// manifest of a checkpoint names one that is still to be made.
+/// Returns an error if the first WAL segment that the manifest refers to is missing.
+///
+/// A segment is created and fsynced before the manifest refers to it, so a missing segment means corruption. The
+/// exception is a checkpoint, whose manifest refers to a segment that hasn't been created yet.
 pub(super) fn check_log(files: &[String], state: &ManifestState) -> Result<()> {
     let name = log_file_name(state.log_min);
     let made = state.log_min > 0 && state.log_min < state.next_file;
@@ -148,7 +154,7 @@ pub(super) fn check_log(files: &[String], state: &ManifestState) -> Result<()> {
     Ok(())
 }
 
-/// Reads the logs back into memtables. Nothing is changed.
+/// Replays the WAL into new memtables, without modifying any file.
 fn replay(vfs: &dyn Vfs, state: &ManifestState, memtable_bytes: usize) -> Result<ReplayedLog> {
     let mut active = Arc::new(Memtable::new(memtable_bytes));
     let mut sealed: Vec<Arc<Sealed>> = Vec::new();
@@ -163,7 +169,7 @@ fn replay(vfs: &dyn Vfs, state: &ManifestState, memtable_bytes: usize) -> Result
         }
         if active.bytes() >= memtable_bytes {
             let full = core::mem::replace(&mut active, Arc::new(Memtable::new(memtable_bytes)));
-            // The segments stay until the last of these memtables is flushed.
+            // Keep all replayed WAL segments until the last of the recovered memtables has been flushed.
             let log_next = state.log_min;
             sealed.insert(
                 0,
@@ -184,7 +190,8 @@ fn replay(vfs: &dyn Vfs, state: &ManifestState, memtable_bytes: usize) -> Result
     })
 }
 
-/// Removes what a crash left half done: tables that no edit names, segments before the first live one.
+/// Deletes files left behind by a crash: SSTables that the manifest doesn't list, and WAL segments older than the first
+/// live one.
 fn remove_orphans(vfs: &dyn Vfs, files: &[String], state: &ManifestState) -> Result<()> {
     for name in files {
         let orphan = table_file_id(name).is_some_and(|id| state.levels.find(id).is_none())

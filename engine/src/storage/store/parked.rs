@@ -1,9 +1,9 @@
-//! Cursors between two scans.
+//! Caches scan cursors so that the next scan can reuse them.
 //!
-//! To set up a scan takes an allocation and two counts of users for each run, and these counts are shared by all
-//! threads: two threads hand those cache lines back and forth. So a range that is dropped
-//! leaves its cursor with the view that it read, for the next range of the same thread. It goes with the view, and holds
-//! no block meanwhile. Scans of ten keys are 1.3 times as fast for it, and 1.5 times with two threads.
+//! Setting up a scan costs one allocation and two reference count updates per sorted run. All threads share those
+//! reference counts, so they contend on the same cache lines. To avoid this, a dropped `Range` parks its cursor in the
+//! view it was reading, and the same thread's next scan picks it up. This matters most for short scans. A parked cursor
+//! pins no blocks and is freed with the view.
 
 use std::sync::{Arc, Mutex, OnceLock};
 
@@ -13,24 +13,26 @@ use super::source::MergeSource;
 use crate::storage::merge::{MergeCursor, Visible};
 use crate::storage::striped::{STRIPES, stripe};
 
-/// The cursor of a range.
+/// The cursor behind a `Range`. It merges the memtables and sorted runs, and yields only visible entries.
 pub(super) type RangeCursor = Box<Visible<MergeCursor<MergeSource>>>;
 
-/// The places of one view.
+/// A view's slots for parked (reusable) scan cursors, one slot per thread stripe.
 #[derive(Debug, Default)]
 pub(super) struct Parking([OnceLock<Arc<ParkingPlace>>; STRIPES]);
 
-/// The place of one thread, as far as they go round; on cache lines of its own.
+/// A slot that holds one reusable scan cursor. Threads share a slot only if there are more threads than slots. The
+/// alignment prevents false sharing.
 #[derive(Debug)]
 #[repr(align(128))]
 pub(super) struct ParkingPlace {
     cursor: Mutex<Option<RangeCursor>>,
-    /// The store's. Here a range reaches it without raising a count that all threads share.
+    /// The store's scan debt. Each slot keeps its own `Arc`, so a scan doesn't have to update a reference count shared
+    /// by all threads.
     pub(super) debt: Arc<ScanDebt>,
 }
 
 impl Parking {
-    /// The place of this thread.
+    /// Returns the calling thread's cursor slot, creating it on first use.
     pub(super) fn place(&self, debt: &Arc<ScanDebt>) -> Arc<ParkingPlace> {
         Arc::clone(self.0[stripe()].get_or_init(|| {
             Arc::new(ParkingPlace {

@@ -1,4 +1,4 @@
-//! Ordered reads: a position in what a snapshot sees, that moves both ways.
+//! Range scans: a bidirectional iterator over a consistent snapshot of the store.
 
 use core::fmt;
 
@@ -13,8 +13,10 @@ use crate::storage::entry::Sequence;
 use crate::storage::merge::{Bounds, MergeCursor, RangeDeletes, Visible};
 use crate::storage::table::FillCache;
 
-/// The pairs of a range of keys, as of one moment: later writes do not show, nor does a value expire under way.
-/// It keeps all tables of that moment, and so their space, until it is dropped.
+/// An iterator over the key-value pairs in a key range, as of the time it was created.
+///
+/// Later writes are not visible, and values don't expire during the scan. The iterator pins all SSTables that existed
+/// when it was created, so their disk space is not reclaimed until it is dropped.
 ///
 /// ```
 /// use core::ops::Bound;
@@ -33,13 +35,13 @@ use crate::storage::table::FillCache;
 /// # Ok::<(), kvorum::Error>(())
 /// ```
 pub struct Range {
-    /// None once it is being dropped.
+    /// The underlying cursor. It is `None` only while the range is being dropped.
     cursor: Option<RangeCursor>,
     place: Arc<ParkingPlace>,
 }
 
 impl Range {
-    /// What a reader of `view` sees at `snapshot` within `bounds`.
+    /// Creates an iterator over the keys of `view` that are within `bounds` and visible at `snapshot`.
     pub(super) fn new(
         view: &View,
         env: &StoreEnv,
@@ -48,7 +50,7 @@ impl Range {
     ) -> Result<Self> {
         let deletes = range_deletes(view, &bounds)?;
         let place = view.parking.place(&env.scan_debt);
-        // The active memtable is left out while it is empty.
+        // Skip the active memtable if it is empty.
         let is_active = !view.active.is_empty();
         let width = usize::from(is_active) + view.sealed.len() + view.levels.runs().len();
         let parked = place
@@ -70,10 +72,10 @@ impl Range {
         self.cursor.as_mut().expect("it is not being dropped")
     }
 
-    /// Moves to the next pair: the first, when it has not moved yet. `None` behind the last.
+    /// Returns the next key-value pair, or `None` after the last one. On a new iterator, returns the first pair.
     ///
     /// # Errors
-    /// As [`Store::get`](super::Store::get).
+    /// Same as [`Store::get`](super::Store::get).
     #[inline]
     #[expect(
         clippy::should_implement_trait,
@@ -83,21 +85,22 @@ impl Range {
         self.visible().next()
     }
 
-    /// Moves to the pair before: the last, when it has not moved yet. `None` before the first.
+    /// Returns the previous key-value pair, or `None` before the first one. On a new iterator, returns the last pair.
     ///
     /// # Errors
-    /// As [`Store::get`](super::Store::get).
+    /// Same as [`Store::get`](super::Store::get).
     pub fn prev(&mut self) -> Result<Option<(&[u8], &[u8])>> {
         self.visible().prev()
     }
 
-    /// Moves so that [`next`](Self::next) gives the first pair at or after `key`.
+    /// Positions the iterator so that [`next`](Self::next) returns the first pair whose key is at or after `key`.
     pub fn seek(&mut self, key: &[u8]) {
         self.visible().seek(key);
     }
 }
 
-/// A cursor over all of `view`, not ready for any range yet.
+/// Creates a merging cursor over the memtables and sorted runs of `view`. The caller must set its bounds and snapshot
+/// before use.
 fn new_cursor(view: &View, with_active: bool) -> RangeCursor {
     let active = with_active.then_some(&view.active);
     let sealed = view.sealed.iter().map(|sealed| &sealed.memtable);
@@ -110,7 +113,7 @@ fn new_cursor(view: &View, with_active: bool) -> RangeCursor {
     Box::new(Visible::new(merged, 0, 0, Bounds::all(), []))
 }
 
-/// The range deletes of `view` that may reach into `bounds`.
+/// Returns the range tombstones in `view` that may overlap `bounds`.
 fn range_deletes(view: &View, bounds: &Bounds) -> Result<Vec<RangeDeletes>> {
     let mut deletes = Vec::new();
     let sealed = view.sealed.iter();

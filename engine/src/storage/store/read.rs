@@ -1,5 +1,5 @@
-//! Reading: of a key, and of a range of keys. For a key the places are asked from the newest on, and the first that
-//! knows it decides.
+//! The read path: point lookups and range scans. A point lookup searches the memtables and then the sorted runs, from
+//! newest to oldest, and stops at the first one that has a value or tombstone for the key.
 
 use core::ops::Bound;
 
@@ -14,31 +14,31 @@ use crate::storage::entry::{EntryKind, FoundEntry, NEVER_MS, Sequence};
 use crate::storage::merge::Bounds;
 
 impl Store {
-    /// The value of `key`.
+    /// Returns the value of `key`, or `None` if the key doesn't exist or has expired.
     ///
     /// # Errors
-    /// [`Error::Corruption`](crate::Error::Corruption) where a block that may hold it is damaged,
-    /// [`Error::Io`](crate::Error::Io) where the disk does not give it.
+    /// Returns [`Error::Corruption`](crate::Error::Corruption) if a block that may contain the key is corrupt, or
+    /// [`Error::Io`](crate::Error::Io) if a disk read fails.
     pub fn get(&self, key: &[u8]) -> Result<Option<Bytes>> {
         let view = self.views.load();
         view.get(&self.env, key, self.visible())
     }
 
-    /// The value that `key` had at `snapshot`, expired values left out.
+    /// Returns the value that `key` had at `snapshot`, unless that value has expired since.
     ///
     /// # Errors
-    /// As [`get`](Self::get); [`Error::InvalidArgument`](crate::Error::InvalidArgument) for a snapshot of
-    /// another store.
+    /// Same as [`get`](Self::get). Also returns [`Error::InvalidArgument`](crate::Error::InvalidArgument) if the
+    /// snapshot belongs to another store.
     pub fn get_at(&self, snapshot: &Snapshot, key: &[u8]) -> Result<Option<Bytes>> {
         snapshot.belongs_to(&self.snapshots)?;
         let view = self.views.load();
         view.get(&self.env, key, snapshot.sequence())
     }
 
-    /// The values of `keys`, in their order, all as of one moment.
+    /// Returns the values of `keys`, in the same order, all read from one consistent snapshot.
     ///
     /// # Errors
-    /// As [`get`](Self::get).
+    /// Same as [`get`](Self::get).
     pub fn multi_get<K: AsRef<[u8]>>(&self, keys: &[K]) -> Result<Vec<Option<Bytes>>> {
         let view = self.views.load();
         let visible = self.visible();
@@ -47,28 +47,29 @@ impl Store {
             .collect()
     }
 
-    /// The pairs between the bounds, from what is visible now.
+    /// Returns an iterator over the key-value pairs between `from` and `to`, as of the time of the call.
     ///
     /// # Errors
-    /// As [`get`](Self::get).
+    /// Same as [`get`](Self::get).
     pub fn range(&self, from: Bound<&[u8]>, to: Bound<&[u8]>) -> Result<Range> {
         let view = self.views.load();
         Range::new(&view, &self.env, self.visible(), Bounds::new(from, to))
     }
 
-    /// The pairs whose keys begin with `prefix`.
+    /// Returns an iterator over the key-value pairs whose keys start with `prefix`.
     ///
     /// # Errors
-    /// As [`get`](Self::get).
+    /// Same as [`get`](Self::get).
     pub fn prefix(&self, prefix: &[u8]) -> Result<Range> {
         let view = self.views.load();
         Range::new(&view, &self.env, self.visible(), Bounds::prefix(prefix))
     }
 
-    /// The pairs between the bounds at `snapshot`, without those that have expired since.
+    /// Returns an iterator over the key-value pairs between `from` and `to` as of `snapshot`, skipping values that have
+    /// expired since.
     ///
     /// # Errors
-    /// As [`get_at`](Self::get_at).
+    /// Same as [`get_at`](Self::get_at).
     pub fn range_at(
         &self,
         snapshot: &Snapshot,
@@ -80,10 +81,11 @@ impl Store {
         Range::new(&view, &self.env, sequence, Bounds::new(from, to))
     }
 
-    /// The pairs whose keys begin with `prefix` at `snapshot`, without those that have expired since.
+    /// Returns an iterator over the key-value pairs whose keys start with `prefix` as of `snapshot`, skipping values
+    /// that have expired since.
     ///
     /// # Errors
-    /// As [`get_at`](Self::get_at).
+    /// Same as [`get_at`](Self::get_at).
     pub fn prefix_at(&self, snapshot: &Snapshot, prefix: &[u8]) -> Result<Range> {
         snapshot.belongs_to(&self.snapshots)?;
         let (view, sequence) = (self.views.load(), snapshot.sequence());
@@ -92,7 +94,7 @@ impl Store {
 }
 
 impl View {
-    /// The value of `key` at `snapshot`, unless it is deleted or has expired.
+    /// Returns the value of `key` at `snapshot`, or `None` if the key is absent, deleted or expired.
     pub(super) fn get(
         &self,
         env: &StoreEnv,
@@ -108,8 +110,11 @@ impl View {
         Ok(found.filter(lives).map(|found| found.value))
     }
 
-    /// The newest version of `key` and the newest range delete over it, as far as they decide. What lies in
-    /// an older place is older, so the search ends where either is found.
+    /// Returns the newest version of `key` visible at `snapshot`, and the sequence number of the newest range tombstone
+    /// that covers the key (0 if none was found).
+    ///
+    /// The search stops at the first memtable or run that has either one, because all remaining sources hold only older
+    /// data.
     fn newest(&self, key: &[u8], snapshot: Sequence) -> Result<(Option<FoundEntry>, Sequence)> {
         let hash = hash64(key);
         let sealed = self.sealed.iter().map(|sealed| &sealed.memtable);

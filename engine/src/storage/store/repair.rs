@@ -1,9 +1,9 @@
-//! Repair: a store from whatever files are whole.
+//! Repairs a corrupt store by rebuilding it from the files that are still intact.
 //!
-//! With the manifest at hand, the levels are as it says, less the tables that cannot be read. Without it every
-//! whole table becomes a run of level 0, in the order of its newest write. Then a table that a merge had replaced
-//! may stand beside the one that replaced it, so a key that was deleted long ago can come back; the report says
-//! so. Whole frames of the log are kept up to the first that is missing.
+//! If the manifest is readable, repair keeps its level layout and drops only the unreadable SSTables. Otherwise, each
+//! intact SSTable becomes its own sorted run in level 0, ordered by its newest write. In that case an SSTable that
+//! compaction had already replaced may be restored alongside its replacement, so a long-deleted key can reappear; the
+//! report shows whether the manifest was lost. WAL frames are kept up to the first missing or corrupt one.
 
 use std::sync::Arc;
 
@@ -17,28 +17,28 @@ use crate::storage::wal::{self, OnDamage, Recovery, log_file_id};
 use crate::vfs::Vfs;
 use crate::{Error, Result};
 
-/// What a repair saved and what it gave up.
+/// A summary of the data that a repair kept and discarded.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RepairReport {
-    /// Tables kept.
+    /// The number of SSTables kept.
     pub tables: u64,
-    /// Their entries.
+    /// The number of entries in the SSTables that were kept.
     pub entries: u64,
-    /// Whether the manifest could be read.
+    /// Whether the manifest was readable.
     pub manifest: bool,
-    /// Files given up, each with what is wrong. Those that are there have the ending `.damaged` now.
+    /// The discarded files, each with the reason. Those that still existed were renamed with a `.damaged` suffix.
     pub set_aside: Vec<String>,
-    /// Bytes of the log given up.
+    /// The number of WAL bytes discarded.
     pub log_bytes_lost: u64,
 }
 
-/// Makes the folder `vfs` hold a store that opens, from the files that are whole. Nothing that is damaged is removed,
-/// it is renamed; a store that is whole stays as it is.
+/// Rebuilds the store in the directory `vfs` from its intact files, so that it can be opened again. Corrupt files are
+/// renamed, not deleted. A healthy store is left unchanged.
 ///
 /// # Errors
-/// [`Error::InvalidArgument`] while the store is open, where there is none, and for a manifest in a newer format:
-/// nothing was changed. What the disk reports; repair again.
+/// Returns [`Error::InvalidArgument`], without changing anything, if the store is open, doesn't exist, or has a
+/// manifest in a newer format. Disk errors are passed on; run the repair again after one.
 pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
     let _lock = vfs.lock()?;
     let mut report = RepairReport::default();
@@ -83,7 +83,7 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
             if let Some(state) = &state
                 && edit.added.len() == state.levels.tables().count()
             {
-                // Nothing is damaged: a torn tail is what a crash leaves, and the next open passes over it.
+                // Nothing needs repair. A torn WAL tail is normal after a crash, and the next open skips it.
                 return Ok(report);
             }
             let behind = log.segments.last().map_or(1, |last| last + 1);
@@ -94,7 +94,8 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
             recovery.on_damage = OnDamage::DropRest;
             let log = wal::recover(&**vfs, recovery, |_, _| Ok(()))?;
             report.log_bytes_lost = log.torn_bytes;
-            // What is kept goes to a segment of its own: the old ones are obsolete once the new manifest says so.
+            // Copy the salvaged writes to a new WAL segment. The old segments become obsolete once the new manifest is
+            // in place.
             let highest = files.iter().filter_map(|name| log_file_id(name)).max();
             let id = edit.next_file.max(highest.map(|id| id + 1)).unwrap_or(1);
             wal::resume(&**vfs, &log, id)?;
@@ -103,7 +104,8 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
         }
         Err(why) => return Err(why),
     }
-    // The new manifest counts from the moment that it has its name: a repair that is cut off is undone or done.
+    // The new manifest takes effect with an atomic rename, so an interrupted repair is applied either fully or not at
+    // all.
     let old = manifests(&**vfs)?;
     Manifest::replace(Arc::clone(vfs), &edit)?;
     for id in old {
@@ -118,7 +120,8 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
     Ok(report)
 }
 
-/// The description of table `id`, if all of it can be read and it is as the manifest says.
+/// Verifies SSTable `id` and returns its metadata. If the file is missing, corrupt or doesn't match `expected`, records
+/// that in `report` and returns `None`.
 fn whole(
     vfs: &Arc<dyn Vfs>,
     id: FileId,
@@ -157,7 +160,8 @@ fn set_aside(vfs: &dyn Vfs, name: &str, why: &str, report: &mut RepairReport) ->
     Ok(())
 }
 
-/// Every whole table as a run of its own in level 0, the newest first.
+/// Adds each intact SSTable to `edit` as its own sorted run in level 0. SSTables with newer writes get higher run
+/// numbers, so lookups search them first.
 fn salvage(vfs: &Arc<dyn Vfs>, edit: &mut VersionEdit, report: &mut RepairReport) -> Result<()> {
     let mut ids: Vec<FileId> = vfs
         .list()?

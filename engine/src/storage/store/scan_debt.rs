@@ -1,20 +1,21 @@
-//! What scans have paid for runs that a merge would have spared them.
+//! Scan debt: tracks the time that scans waste on extra sorted runs, in order to trigger compaction.
 //!
-//! No filter helps a scan: it seeks in every run. Merging all into one would end that, and is wasted on a store that is
-//! only written. So scans run up a debt, in bytes that could have been merged in the time that they lost, and a merge
-//! begins once the debt covers it: renting until one has paid the price of buying (LevelDB's seek compaction).
+//! Bloom filters don't help a scan, so it must seek in every run. Compacting everything into one run removes that cost,
+//! but is wasted work on a write-only store. Each scan therefore adds to a debt, measured as the number of bytes that
+//! could have been compacted in the time the scan lost. A compaction starts once the debt covers its size. This is the
+//! rent-or-buy strategy of LevelDB's seek compaction.
 
 use core::sync::atomic::{AtomicU64, Ordering};
 
 use crate::storage::striped::StripedCounts;
 
-/// A scan that had to read from a file counts so many times one that found all in the cache.
+/// The cost of a scan that had to read from disk, relative to one served entirely from the block cache.
 const UNCACHED_FACTOR: u64 = 16;
 
-/// The debt of one store.
+/// The accumulated cost of scans seeking in extra sorted runs, measured in bytes of compaction work.
 #[derive(Debug)]
 pub(super) struct ScanDebt {
-    /// What a seek in one run too many adds, bytes.
+    /// The debt added for each run beyond the first that a scan seeks in, in bytes.
     seek_bytes: u64,
     owed: StripedCounts<1>,
     paid: AtomicU64,
@@ -29,7 +30,7 @@ impl ScanDebt {
         }
     }
 
-    /// Counts a scan that sought in so many `runs`, and read so many blocks from files.
+    /// Adds the cost of a scan that did a seek in `runs` sorted runs and read `blocks_read` blocks from disk.
     #[inline]
     pub(super) fn count_scan(&self, runs: u64, blocks_read: u64) {
         let factor = if blocks_read > 0 { UNCACHED_FACTOR } else { 1 };
@@ -38,13 +39,13 @@ impl ScanDebt {
         }
     }
 
-    /// What is owed now, bytes.
+    /// Returns the outstanding scan debt, in bytes.
     pub(super) fn bytes(&self) -> u64 {
         let paid = self.paid.load(Ordering::Relaxed);
         self.owed.sum(0).wrapping_sub(paid)
     }
 
-    /// Takes `bytes` off what is owed. One thread at a time pays.
+    /// Subtracts `bytes` from the outstanding scan debt. Only one thread may call this at a time.
     pub(super) fn pay(&self, bytes: u64) {
         self.paid.fetch_add(bytes, Ordering::Relaxed);
     }

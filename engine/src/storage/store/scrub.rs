@@ -1,26 +1,26 @@
-//! Scrubbing: reading everything, believing nothing.
+//! Scrubbing: reads every SSTable in full and verifies it, to detect corruption.
 
 use super::Store;
 use crate::Result;
 use crate::storage::describe::TableMeta;
 use crate::storage::table::table_file_name;
 
-/// What a scrub found.
+/// The result of a scrub: how much data was verified, and which SSTables are corrupt.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ScrubReport {
-    /// Tables read.
+    /// The number of SSTables checked.
     pub tables: u64,
-    /// Bytes read.
+    /// The total size of the SSTables checked, in bytes.
     pub bytes: u64,
-    /// Entries read.
+    /// The number of entries in the SSTables checked.
     pub entries: u64,
-    /// What is wrong, a line a file.
+    /// One message for each corrupt file, with its name and the error.
     pub damage: Vec<String>,
 }
 
 impl ScrubReport {
-    /// Counts the table that `meta` describes, and how its check went.
+    /// Adds the SSTable described by `meta` to the totals, and records the error if its verification failed.
     pub(super) fn add(&mut self, meta: &TableMeta, checked: Result<()>) {
         if let Err(why) = checked {
             let name = table_file_name(meta.id);
@@ -33,12 +33,12 @@ impl ScrubReport {
 }
 
 impl Store {
-    /// Reads every table from its file, past the cache, and checks each block, the order of entries, the
-    /// filter, the description and the file's checksum. `progress` is told the bytes done and the bytes in all, and
-    /// ends the scrub by returning `false`.
+    /// Reads every SSTable from disk, bypassing the block cache, and verifies its blocks, key order, filter, metadata
+    /// and file checksum. After each SSTable, `progress` is called with the bytes verified so far and the total; it can
+    /// return `false` to stop early.
     ///
     /// # Errors
-    /// None for damage, which the report lists; what the disk reports otherwise.
+    /// An SSTable that is corrupt or can't be read is listed in the report instead of causing an error.
     pub fn verify(&self, mut progress: impl FnMut(u64, u64) -> bool) -> Result<ScrubReport> {
         let view = self.views.load_full();
         let tables: Vec<_> = view.levels.tables().map(|(_, table)| table).collect();

@@ -1,4 +1,5 @@
-//! Snapshots: sequences that somebody still reads at, so that compaction keeps what they see.
+//! Snapshots. The store tracks the sequence numbers of open snapshots, so that compaction keeps the versions they can
+//! see.
 
 use core::fmt;
 use std::collections::BTreeMap;
@@ -9,19 +10,19 @@ use crate::base::limits::SNAPSHOTS_MAX;
 use crate::storage::entry::Sequence;
 use crate::{Error, Result};
 
-/// How many hold each sequence.
+/// The registry of open snapshots: a reference count for each sequence number in use.
 #[derive(Debug, Default)]
 pub(super) struct Snapshots(Mutex<BTreeMap<Sequence, usize>>);
 
-/// The store as it was at one moment. What it sees stays readable until it is dropped; space that it holds
-/// comes back with the compactions after that.
+/// A consistent, read-only view of the store at one point in time. The versions it can see are kept until it is
+/// dropped; later compactions then reclaim their space.
 pub struct Snapshot {
     registry: Arc<Snapshots>,
     sequence: Sequence,
 }
 
 impl Snapshots {
-    /// The sequences in use, ascending.
+    /// Returns the sequence numbers of all open snapshots, in ascending order.
     pub(super) fn held(&self) -> Vec<Sequence> {
         lock(&self.0).keys().copied().collect()
     }
@@ -32,13 +33,13 @@ impl Snapshots {
 }
 
 impl Snapshot {
-    /// The last write that it sees.
+    /// Returns the sequence number of the last write visible to this snapshot.
     #[must_use]
     pub fn sequence(&self) -> Sequence {
         self.sequence
     }
 
-    /// Whether it was taken from this store.
+    /// Returns an error unless this snapshot was taken from the store that owns `registry`.
     pub(super) fn belongs_to(&self, registry: &Arc<Snapshots>) -> Result<()> {
         if Arc::ptr_eq(&self.registry, registry) {
             return Ok(());
@@ -50,7 +51,7 @@ impl Snapshot {
 }
 
 impl Store {
-    /// Holds the store as it is now for later reads.
+    /// Takes a snapshot of the store's current state, for consistent reads later.
     ///
     /// ```
     /// use std::sync::Arc;
@@ -66,7 +67,7 @@ impl Store {
     /// ```
     ///
     /// # Errors
-    /// [`Error::Overloaded`] when [`SNAPSHOTS_MAX`] are held already.
+    /// Returns [`Error::Overloaded`] if [`SNAPSHOTS_MAX`] snapshots are already open.
     pub fn snapshot(&self) -> Result<Snapshot> {
         let mut held = lock(&self.snapshots.0);
         if held.values().sum::<usize>() >= SNAPSHOTS_MAX {
@@ -74,8 +75,9 @@ impl Store {
                 detail: format!("{SNAPSHOTS_MAX} snapshots are held: drop some first"),
             });
         }
-        // Read under the lock: a compaction that lists the snapshots later finds this one, and one that
-        // listed them before keeps the newest version of all that was visible then.
+        // Read the sequence number while holding the registry lock. A compaction that lists the snapshots later will
+        // see this one. A compaction that listed them earlier keeps the newest version of each key in its inputs, which
+        // is all this snapshot needs from them.
         let sequence = self.visible();
         *held.entry(sequence).or_insert(0) += 1;
         Ok(Snapshot {
@@ -84,11 +86,12 @@ impl Store {
         })
     }
 
-    /// From now on readers see what they saw at `snapshot`, and nothing that came later. It is for a store that a
-    /// failed sync has closed for writes: what came later, a power cut may take back.
+    /// Rolls the state visible to readers back to `snapshot`, hiding all later writes. Use this after a failed fsync
+    /// has poisoned the store, because those writes could still be lost in a power failure.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for a snapshot of another store, or while this one takes writes.
+    /// Returns [`Error::InvalidArgument`] if the snapshot belongs to another store, or if this store still accepts
+    /// writes.
     pub fn return_to(&self, snapshot: &Snapshot) -> Result<()> {
         snapshot.belongs_to(&self.snapshots)?;
         if !self.env.is_poisoned() {

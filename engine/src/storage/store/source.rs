@@ -1,4 +1,4 @@
-//! The one cursor type of the store's merges: over a memtable, or over the tables of a run.
+//! The input cursor type for scans, flushes and compactions.
 
 use core::ops::Range;
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use crate::storage::memtable::MemtableCursor;
 use crate::storage::merge::{Bounds, RunCursor};
 use crate::storage::table::{FillCache, TableCursor, TableHandle};
 
-/// See the module.
+/// One input of a merge: a cursor over either a memtable or the SSTables of a sorted run.
 #[expect(
     clippy::large_enum_variant,
     reason = "a box would cost an allocation for each run of each scan"
@@ -25,7 +25,7 @@ pub(super) enum MergeSource {
 }
 
 impl MergeSource {
-    /// The tables of `run` at `within`.
+    /// Creates a cursor over the SSTables of `run` whose indexes are in `within`.
     pub(super) fn run(
         run: &Arc<SortedRun<Arc<TableHandle>>>,
         within: Range<usize>,
@@ -38,11 +38,12 @@ impl MergeSource {
         Self::Run(RunCursor::new(Arc::clone(run), within, read))
     }
 
-    /// Makes it ready for a range within `bounds`.
+    /// Prepares the cursor for a new scan by limiting it to the SSTables that overlap `bounds`.
     pub(super) fn restrict(&mut self, bounds: &Bounds) {
         let Self::Run(cursor) = self else { return };
         let within = cursor.run().range_touching(bounds.from(), bounds.to());
-        // The table cache stays in charge of what is open, whether a cursor was parked or not.
+        // A reused cursor keeps its SSTable open only if the table cache still has the same reader open, so that the
+        // cache stays in control of the open files.
         let is_still_open = |table: &Arc<TableHandle>, open: &TableCursor| {
             !within.is_empty() && table.is_read_by(open.table())
         };
@@ -50,11 +51,13 @@ impl MergeSource {
         cursor.restrict(within);
     }
 
-    /// Lets go of its blocks. For a run in which a table is open, returns how often that was read.
+    /// Releases the blocks that the cursor has pinned. If the cursor had an SSTable open, returns the number of reads
+    /// from that file.
     pub(super) fn rest(&mut self) -> Option<u64> {
         let Self::Run(cursor) = self else { return None };
         let reads = cursor.open_mut()?.rest();
-        // The next range most likely begins in another.
+        // Close the SSTable unless it is the only one in the run, since the next scan will probably start in a
+        // different one.
         let is_alone = cursor.run().tables().len() == 1;
         cursor.close_unless(|_, _| is_alone);
         Some(reads)

@@ -1,4 +1,4 @@
-//! What a store can say about itself: sizes, and the amplifications that lesson 5 computes.
+//! Store statistics: sizes, counters, and the amplification factors that lesson 5 computes.
 
 use super::Store;
 use crate::storage::cache::BlockCacheStats;
@@ -8,25 +8,25 @@ use crate::storage::levels::{Describe, Levels};
 use crate::storage::options::Options;
 use crate::storage::table::TableCounts;
 
-/// One level of a store.
+/// Statistics for one level of the LSM tree.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LevelStats {
-    /// Sorted runs.
+    /// The number of sorted runs in the level.
     pub runs: u64,
-    /// Tables of these runs.
+    /// The number of SSTables in the level.
     pub tables: u64,
-    /// Their files, bytes.
+    /// The total size of the level's SSTable files, in bytes.
     pub bytes: u64,
-    /// Their keys and values before prefixes and compression, bytes.
+    /// The total size of the level's keys and values before prefix and block compression, in bytes.
     pub raw_bytes: u64,
-    /// The part of [`raw_bytes`](Self::raw_bytes) in the oldest run.
+    /// The portion of [`raw_bytes`](Self::raw_bytes) that is in the level's oldest sorted run.
     pub oldest_raw_bytes: u64,
-    /// Their entries, tombstones included.
+    /// The number of entries in the level, including tombstones.
     pub entries: u64,
-    /// Their tombstones.
+    /// The number of point tombstones in the level.
     pub deletes: u64,
-    /// Their range tombstones.
+    /// The number of range tombstones in the level.
     pub range_deletes: u64,
 }
 
@@ -54,7 +54,7 @@ impl LevelStats {
     }
 }
 
-/// Counts since the store was opened, and sizes now.
+/// A store's current sizes, and its counters since it was opened.
 ///
 /// ```
 /// use std::sync::Arc;
@@ -69,69 +69,69 @@ impl LevelStats {
 /// let stats = store.stats();
 /// assert_eq!((stats.writes, stats.user_bytes), (1_000, 104_000));
 /// assert_eq!((stats.flushes, stats.runs()), (1, 1));
-/// // Once into the log, once into a table.
+/// // Each byte is written once to the WAL and once to an SSTable.
 /// assert!((2.0..3.0).contains(&stats.write_amplification()));
 /// # Ok::<(), kvorum::Error>(())
 /// ```
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct StoreStats {
-    /// The levels, top first.
+    /// Per-level statistics, starting with level 0.
     pub levels: Vec<LevelStats>,
-    /// Memory of the memtables, bytes.
+    /// The memory used by the active and sealed memtables, in bytes.
     pub memtable_bytes: u64,
-    /// Entries in the memtables.
+    /// The number of entries in the active and sealed memtables.
     pub memtable_entries: u64,
-    /// Sealed memtables that wait for their flush.
+    /// The number of sealed (immutable) memtables waiting to be flushed.
     pub memtables_sealed: u64,
-    /// The highest sequence that readers see.
+    /// The highest sequence number visible to readers.
     pub last_sequence: u64,
-    /// Snapshots held.
+    /// The number of open snapshots.
     pub snapshots: u64,
-    /// Operations written.
+    /// The number of operations (puts and deletes) written.
     pub writes: u64,
-    /// Keys and values of these operations, bytes.
+    /// The total size of the keys and values that callers have written, in bytes.
     pub user_bytes: u64,
-    /// Bytes written to the log.
+    /// The number of bytes written to the WAL.
     pub log_bytes: u64,
-    /// Syncs of log segments.
+    /// The number of fsyncs of WAL segments.
     pub log_syncs: u64,
-    /// Memtables flushed.
+    /// The number of memtables flushed.
     pub flushes: u64,
-    /// Bytes of the tables that flushes wrote.
+    /// The number of SSTable bytes written by flushes.
     pub flush_bytes: u64,
-    /// Merges of runs.
+    /// The number of completed compactions.
     pub compactions: u64,
-    /// Bytes that merges read.
+    /// The number of bytes read by compactions.
     pub compaction_read_bytes: u64,
-    /// Bytes that merges wrote.
+    /// The number of bytes written by compactions.
     pub compaction_write_bytes: u64,
-    /// Tables that went down a level without being rewritten.
+    /// The number of SSTables moved to a lower level without being rewritten (trivial moves).
     pub tables_moved: u64,
-    /// Tables dropped whole.
+    /// The number of SSTables that compaction deleted outright, without merging them.
     pub tables_dropped: u64,
-    /// Jobs that failed, and were or will be tried again.
+    /// The number of flush and compaction jobs that failed. Failed jobs are retried.
     pub job_failures: u64,
-    /// Writes that did a share of the merging themselves.
+    /// The number of writes that were throttled and had to do some flush or compaction work first.
     pub stalls_slow: u64,
-    /// Writes that waited for room.
+    /// The number of writes that were blocked by a write stall.
     pub stalls_stop: u64,
-    /// What lookups in tables met.
+    /// Counters for SSTable lookups, such as Bloom filter checks and false positives.
     pub reads: TableCounts,
-    /// The block cache.
+    /// Block cache statistics.
     pub cache: BlockCacheStats,
-    /// Bytes of the filters and indexes that open tables hold in memory.
+    /// The memory used by the filters and indexes that open SSTables pin, in bytes.
     pub pinned_bytes: u64,
-    /// Frames of the log that opening replayed.
+    /// The number of WAL frames replayed when the store was opened.
     pub recovered_frames: u64,
-    /// Bytes of torn frames that opening cut off.
+    /// The number of bytes discarded from the WAL's torn tail when the store was opened.
     pub torn_bytes: u64,
-    /// Whether a failed sync has closed the store for writes.
+    /// Whether the store rejects writes because an fsync failed.
     pub poisoned: bool,
 }
 
 impl StoreStats {
-    /// What people look at, by name.
+    /// Returns the most commonly used statistics as `(name, value)` pairs.
     pub fn named(&self) -> impl Iterator<Item = (&'static str, u64)> {
         let entries = self.levels.iter().map(|level| level.entries);
         [
@@ -156,28 +156,28 @@ impl StoreStats {
         .into_iter()
     }
 
-    /// Bytes in tables.
+    /// Returns the total size of all SSTables, in bytes.
     #[must_use]
     pub fn table_bytes(&self) -> u64 {
         self.levels.iter().map(|level| level.bytes).sum()
     }
 
-    /// Runs that a lookup may have to search besides the memtables.
+    /// Returns the number of sorted runs, all of which a lookup may have to search after the memtables.
     #[must_use]
     pub fn runs(&self) -> u64 {
         self.levels.iter().map(|level| level.runs).sum()
     }
 
-    /// Bytes written to the disk for each byte that callers wrote: log, flushes and merges. 0 before the
-    /// first write.
+    /// Returns the bytes written to disk (by the WAL, flushes and compactions) per byte written by callers. Returns 0
+    /// before the first write.
     #[must_use]
     pub fn write_amplification(&self) -> f64 {
         let written = self.log_bytes + self.flush_bytes + self.compaction_write_bytes;
         ratio(written, self.user_bytes)
     }
 
-    /// As [`write_amplification`](Self::write_amplification), without the log: 1 for the flush and what
-    /// compaction adds.
+    /// Like [`write_amplification`](Self::write_amplification), but excludes the WAL. The flush contributes about 1,
+    /// and compaction accounts for the rest.
     #[must_use]
     pub fn table_write_amplification(&self) -> f64 {
         ratio(
@@ -186,14 +186,18 @@ impl StoreStats {
         )
     }
 
-    /// Keys and values in all runs for those in the oldest one, as if every newer entry replaced one of these: an
-    /// estimate from above, unless most of the oldest run is deleted. 1 is least.
+    /// Estimates space amplification as the uncompressed size of all sorted runs divided by that of the oldest run. The
+    /// minimum is 1.
+    ///
+    /// This assumes that every newer entry overwrites one in the oldest run, so it is an upper bound unless most of the
+    /// oldest run has been deleted.
     #[must_use]
     pub fn space_amplification(&self) -> f64 {
         space_amplification(&self.levels)
     }
 
-    /// The share of filter checks for absent keys that said "maybe". 0 before the first.
+    /// Returns the fraction of Bloom filter checks for absent keys that were false positives, or 0 if there have been
+    /// no such checks.
     #[must_use]
     pub fn filter_false_positive_rate(&self) -> f64 {
         let absent = self.reads.filter_negatives + self.reads.filter_false_positives;
@@ -215,25 +219,25 @@ fn ratio(part: u64, whole: u64) -> f64 {
 }
 
 impl Store {
-    /// The options it was opened with.
+    /// Returns the options that the store was opened with.
     #[must_use]
     pub fn options(&self) -> &Options {
         &self.env.options
     }
 
-    /// The highest sequence that readers see.
+    /// Returns the highest sequence number visible to readers.
     #[must_use]
     pub fn visible(&self) -> Sequence {
         self.views.visible()
     }
 
-    /// Whether a disk that failed has closed the store for writes, until it is opened again.
+    /// Returns whether the store rejects writes because of a disk failure. Reopening the store clears this state.
     #[must_use]
     pub fn is_poisoned(&self) -> bool {
         self.env.is_poisoned()
     }
 
-    /// Counts and sizes.
+    /// Returns the store's current counters and sizes.
     #[must_use]
     pub fn stats(&self) -> StoreStats {
         let view = self.views.load_full();
@@ -278,7 +282,7 @@ impl Store {
         }
     }
 
-    /// The tables as they lie: by level, and in each by run.
+    /// Returns the metadata of every SSTable, grouped by level and then by sorted run.
     #[must_use]
     pub fn table_layout(&self) -> Vec<Vec<Vec<TableMeta>>> {
         let levels = &self.views.load_full().levels;
@@ -291,7 +295,7 @@ impl Store {
             .collect()
     }
 
-    /// The levels and their runs as text.
+    /// Returns a human-readable summary of the levels and their sorted runs.
     #[must_use]
     pub fn levels_text(&self) -> String {
         self.views.load().levels.to_text()

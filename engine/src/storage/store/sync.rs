@@ -1,4 +1,5 @@
-//! Group commit: whoever needs a sync first does it for all that were appended by then.
+//! Group commit: the first writer that needs an fsync becomes the leader, and its fsync covers every write appended to
+//! the WAL so far.
 //!
 //! ```text
 //! writer A: append 1 ── sync(1) ────────────── done
@@ -14,10 +15,10 @@ use super::{Store, lock};
 use crate::storage::entry::Sequence;
 use crate::{Error, Result};
 
-/// What is synced, and whether somebody is at it.
+/// The group commit state: how much of the WAL is durable, and whether a leader is running an fsync.
 #[derive(Debug, Default)]
 pub(super) struct GroupCommit {
-    /// Every write up to here survives a power cut.
+    /// The highest durable sequence number. All writes up to it survive a power failure.
     synced: AtomicU64,
     leading: Mutex<bool>,
     done: Condvar,
@@ -36,7 +37,8 @@ impl GroupCommit {
         self.synced.load(Ordering::Acquire)
     }
 
-    /// Returns once every write of `store` up to `sequence` is durable.
+    /// Blocks until every write up to `sequence` is durable, running the fsync on this thread if no other thread is
+    /// running one.
     pub(super) fn sync_to(&self, store: &Store, sequence: Sequence) -> Result<()> {
         let mut leading = lock(&self.leading);
         loop {

@@ -1,4 +1,4 @@
-//! How a new table is written: the size of its blocks, its compression and its filter, by the store as it is now.
+//! Chooses the block size, compression and Bloom filter size for a new SSTable, based on the store's current state.
 
 use std::sync::Arc;
 
@@ -10,14 +10,15 @@ use crate::storage::options::FilterBits;
 use crate::storage::table::filter::monkey_bits;
 use crate::storage::table::{Compression, TableOptions};
 
-/// A store of more than so many times its cache writes smaller blocks.
+/// The store switches to smaller blocks once its SSTables exceed this multiple of the block cache size.
 const CACHES_OUTGROWN: u64 = 2;
-/// A smaller store stays in the system's cache, whatever its own; bytes.
+/// The store size, in bytes, below which blocks are never shrunk. A store this small fits in the OS page cache,
+/// whatever the size of its block cache.
 const OUTGROWN_BYTES_MIN: u64 = 64 << 20;
-/// The least that a disk reads, bytes.
+/// The smallest unit that is read from disk, in bytes.
 const PAGE_BYTES: usize = 4 << 10;
 
-/// How a table of `level` is written.
+/// Returns the options for writing a new SSTable to `level`.
 pub(super) fn table_options(store: &Store, level: u8) -> TableOptions {
     let options = &store.env.options;
     TableOptions {
@@ -27,7 +28,8 @@ pub(super) fn table_options(store: &Store, level: u8) -> TableOptions {
             FilterBits::None => 0.0,
             FilterBits::Uniform(bits) => bits,
             FilterBits::Monkey(average) => {
-                // The share of a table of `level`, from the levels as they are now.
+                // Divide the Bloom filter bits among the levels based on their current entry counts, and use the result
+                // for `level`.
                 let view = store.views.load();
                 let deepest = view.levels.deepest().unwrap_or(0).max(level);
                 let entries: Vec<u64> = (0..=deepest)
@@ -41,7 +43,7 @@ pub(super) fn table_options(store: &Store, level: u8) -> TableOptions {
     }
 }
 
-/// How `memtable` is written.
+/// Returns the options for the SSTable that `memtable` is flushed to.
 pub(super) fn flush_options(store: &Store, memtable: &Arc<Memtable>) -> TableOptions {
     TableOptions {
         compression: compression_at(store, resting_level(store, memtable)),
@@ -49,9 +51,11 @@ pub(super) fn flush_options(store: &Store, memtable: &Arc<Memtable>) -> TableOpt
     }
 }
 
-/// The level that a flushed table is compressed for. Keys that come in order lie behind all others, and move down to the
-/// last level unread: the flush is the only time that they are written. Such a fill with values of 1 KiB takes 0.69 of
-/// the space for it, and is no slower.
+/// Returns the level whose compression setting to use when flushing `memtable`.
+///
+/// If all of its keys sort after the existing keys, as in a sequential load, the SSTable will move to the last level
+/// without being rewritten. The flush is then the only chance to compress it, so this returns the deepest level.
+/// Otherwise it returns 0.
 fn resting_level(store: &Store, memtable: &Arc<Memtable>) -> u8 {
     let mut cursor = memtable.cursor();
     let first = cursor.seek_first().ok().and(cursor.entry());
@@ -63,8 +67,8 @@ fn resting_level(store: &Store, memtable: &Arc<Memtable>) -> u8 {
     }
 }
 
-/// In a store far beyond its cache most gets read their block from the file, and pay for each page of it: with
-/// half the block they are 1.13 times as fast (three pairs of runs, 20 million entries in 1 GiB).
+/// Returns the block size for new SSTables. The size is halved when the store is much larger than its block cache,
+/// because most gets then read their block from disk and pay for every page in it.
 fn block_bytes(store: &Store) -> usize {
     let options = &store.env.options;
     let cached = (options.cache_bytes as u64).saturating_mul(CACHES_OUTGROWN);

@@ -1,4 +1,5 @@
-//! That deletes and deadlines give their space back. What callers see is tested in `engine/tests/store_*`.
+//! Tests that compaction reclaims the space of deleted and expired values. The public behavior of the store is tested
+//! in `engine/tests/store_*`.
 
 use core::ops::Bound;
 use std::collections::BTreeMap;

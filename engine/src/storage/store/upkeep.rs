@@ -1,4 +1,4 @@
-//! Upkeep, a bounded step at a time: flushes and merges, due or asked for.
+//! The API for running flushes and compactions, both automatic and manual, in bounded steps.
 
 use std::sync::Arc;
 
@@ -9,26 +9,26 @@ use crate::storage::cache::Listener;
 use crate::storage::levels::LEVELS_MAX;
 use crate::{Error, Result};
 
-/// What a step of upkeep did.
+/// The outcome of one step of flush or compaction work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Nothing is due.
+    /// No flush or compaction is needed.
     Idle,
-    /// Something is due, and others are at it.
+    /// There was no job for this caller, but other threads are still running a flush or compaction.
     Busy,
-    /// Work was done.
+    /// The step made progress on a flush or compaction.
     Worked {
-        /// Bytes merged.
+        /// The number of bytes merged in this step.
         bytes: u64,
     },
 }
 
 impl Store {
-    /// Has `listener` called whenever [`step`](Self::step) may have something to do: by the thread that made it
-    /// so, so it should be brief.
+    /// Registers `listener` to be called whenever [`step`](Self::step) may have work to do. The listener runs on the
+    /// thread that created the work, so it should return quickly.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is a listener already.
+    /// Returns [`Error::InvalidArgument`] if a listener is already registered.
     pub fn announce_work_to(&self, listener: Box<dyn Fn() + Send + Sync>) -> Result<()> {
         let listener = Listener::from(listener);
         self.upkeep.announce_to(Arc::clone(&listener))?;
@@ -36,9 +36,8 @@ impl Store {
         Ok(())
     }
 
-    /// Does a share of the upkeep that is due: flushes a sealed memtable, or merges runs; about
-    /// `budget_bytes` of input, and at least one entry. A crash at any moment inside it loses nothing. Many
-    /// threads may step at once.
+    /// Runs one step of a pending flush or compaction, processing about `budget_bytes` of input and at least one entry.
+    /// A crash during a step loses no data. Several threads may call this concurrently.
     ///
     /// ```
     /// use std::sync::Arc;
@@ -48,19 +47,19 @@ impl Store {
     /// let store = Store::open(Arc::new(MemoryDisk::new()), Options::small())?;
     /// store.put(b"cart", b"milk")?;
     /// store.flush()?;
-    /// // A simulator, an event loop or a pool of threads calls this now and then.
+    /// // A simulator, an event loop or a thread pool calls this periodically.
     /// while store.step(1 << 20)? != Step::Idle {}
     /// # Ok::<(), kvorum::Error>(())
     /// ```
     ///
     /// # Errors
-    /// What the disk reports. The job is dropped and its files are removed; it is picked again later. When the
-    /// manifest could not be written the store is poisoned, like after a failed [`sync`](Self::sync).
+    /// Returns any disk error. The job is abandoned, its output files are deleted, and it is retried later. If a failed
+    /// write leaves the manifest in an unknown state, the store is poisoned, as after a failed [`sync`](Self::sync).
     pub fn step(&self, budget_bytes: u64) -> Result<Step> {
         self.step_at(Duty::All, budget_bytes)
     }
 
-    /// As [`step`](Self::step), at one kind of job.
+    /// Like [`step`](Self::step), but runs only the kinds of job selected by `duty`.
     pub(crate) fn step_at(&self, duty: Duty, budget_bytes: u64) -> Result<Step> {
         if duty != Duty::Flushes {
             self.tables.bury(&self.env);
@@ -88,10 +87,10 @@ impl Store {
         }
     }
 
-    /// Steps until nothing is due, and no other thread is at work.
+    /// Runs flushes and compactions until none is needed and no other thread is running one.
     ///
     /// # Errors
-    /// As [`step`](Self::step).
+    /// Same as [`step`](Self::step).
     pub fn settle(&self) -> Result<()> {
         loop {
             match self.step(u64::MAX)? {
@@ -102,10 +101,10 @@ impl Store {
         }
     }
 
-    /// Seals the memtable and writes it, and what was sealed before it, to tables.
+    /// Seals the active memtable and flushes all sealed memtables to SSTables.
     ///
     /// # Errors
-    /// As [`sync`](Self::sync) and [`step`](Self::step).
+    /// Same as [`sync`](Self::sync) and [`step`](Self::step).
     pub fn flush(&self) -> Result<()> {
         self.seal()?;
         while !self.views.load().sealed.is_empty() {
@@ -114,7 +113,7 @@ impl Store {
         Ok(())
     }
 
-    /// Makes the memtable's flush due.
+    /// Fsyncs the WAL and seals the active memtable, so that a later step flushes it.
     pub(crate) fn seal(&self) -> Result<()> {
         self.sync()?;
         let mut writer = lock(&self.writer);
@@ -122,21 +121,23 @@ impl Store {
         writer.seal(self)
     }
 
-    /// Merges everything in `from..to` down to the last level that holds any of it (`None`: to the end),
-    /// which removes tombstones, expired values and overwritten versions there.
+    /// Compacts the key range `from..to` down to the deepest level, which removes tombstones, expired values and
+    /// overwritten versions. If `to` is `None`, the range has no upper bound.
     ///
     /// # Errors
-    /// As [`flush`](Self::flush).
+    /// Same as [`flush`](Self::flush).
     pub fn compact(&self, from: &[u8], to: Option<&[u8]>) -> Result<()> {
         self.compact_stepwise(from, to, u64::MAX, |_| true)
             .map(|_| ())
     }
 
-    /// As [`compact`](Self::compact), in steps of about `budget_bytes`: after each, `progress` is told the bytes
-    /// merged so far, and ends it by returning `false`. Whether it came to its end; if not, the store is as it was.
+    /// Like [`compact`](Self::compact), but works in steps of about `budget_bytes`. Between steps, `progress` is called
+    /// with the bytes merged so far; it can return `false` to cancel.
+    ///
+    /// Returns `true` if the compaction finished. If it was canceled, its output is discarded.
     ///
     /// # Errors
-    /// As [`flush`](Self::flush).
+    /// Same as [`flush`](Self::flush).
     pub fn compact_stepwise(
         &self,
         from: &[u8],
@@ -147,13 +148,13 @@ impl Store {
         self.flush()?;
         self.settle()?;
         let deepest = self.views.load().levels.deepest().unwrap_or(0);
-        // Below level 0 at least, so that the next flush finds it empty.
+        // Compact to at least level 1, so that level 0 is empty for the next flush.
         let level = deepest.max(1).min(LEVELS_MAX as u8 - 1);
         let mut job = loop {
             match self.upkeep.begin_range(self, from, to, level)? {
                 RangeJob::Needless => return Ok(true),
                 RangeJob::Begun(job) => break job,
-                // Another job holds some of the tables: what it makes of them is merged then.
+                // Another job is using some of the SSTables. Let it finish, then include its output in this compaction.
                 RangeJob::Blocked => self.step_or_wait()?,
             }
         };
@@ -173,7 +174,7 @@ impl Store {
         }
     }
 
-    /// Steps, or waits for others that are at work.
+    /// Runs one flush or compaction job, or waits for another thread's job if there is none to run.
     fn step_or_wait(&self) -> Result<()> {
         if self.step(u64::MAX)? == Step::Busy {
             self.upkeep.wait_for_a_job();

@@ -1,8 +1,8 @@
-//! What readers read: an immutable picture of the store, swapped whole.
+//! The read view: an immutable set of memtables and SSTables that is replaced atomically, like RocksDB's SuperVersion.
 //!
-//! A reader takes the view first and the visible sequence second. So the view may be older than the sequence,
-//! which makes the read a little older, but never newer: a version that the sequence allows cannot have been
-//! merged away from a view that was taken before it.
+//! A reader must load the view first and the visible sequence number second. The view may then be older than the
+//! sequence number, which only makes the read slightly older. In the opposite order, compaction could remove a version
+//! that the sequence number needs before the reader loads the view.
 
 use core::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -18,36 +18,38 @@ use crate::storage::memtable::Memtable;
 use crate::storage::merge::RangeDeletes;
 use crate::storage::table::TableHandle;
 
-/// The store at one moment.
+/// The memtables and SSTables that make up the store at one point in time.
 #[derive(Debug)]
 pub(super) struct View {
-    /// Takes the writes.
+    /// The memtable that receives new writes.
     pub(super) active: Arc<Memtable>,
     pub(super) active_deletes: DeleteSet,
-    /// Newest first.
+    /// The sealed memtables waiting to be flushed, newest first.
     pub(super) sealed: Vec<Arc<Sealed>>,
     pub(super) levels: Levels<Arc<TableHandle>>,
     pub(super) parking: Parking,
 }
 
-/// A memtable that takes no more writes and waits for its flush.
+/// An immutable memtable that is waiting to be flushed.
 #[derive(Debug)]
 pub(super) struct Sealed {
     pub(super) memtable: Arc<Memtable>,
-    /// The first log segment that holds none of it: once it is flushed, older segments are obsolete.
+    /// The first WAL segment that has none of this memtable's writes. Older segments become obsolete once the memtable
+    /// is flushed.
     pub(super) log_next: FileId,
     pub(super) deletes: DeleteSet,
 }
 
-/// The range deletes of a memtable as a set for ordered reads, built anew only after one was added.
+/// A cached set of a memtable's range tombstones, used by scans. It is rebuilt only after a range tombstone has been
+/// added.
 #[derive(Debug, Default)]
 pub(super) struct DeleteSet(Mutex<RangeDeletes>);
 
-/// The view of now, and how far into the order of writes readers see.
+/// The current read view, and the highest sequence number visible to readers.
 #[derive(Debug)]
 pub(super) struct Views {
     current: ArcSwap<View>,
-    /// Held by whoever changes the view; readers do not take it.
+    /// Serializes updates to the view. Readers don't take this lock.
     change: Mutex<()>,
     visible: AtomicU64,
 }
@@ -86,24 +88,24 @@ impl Views {
         self.current.load_full()
     }
 
-    /// The highest sequence that readers see.
+    /// Returns the highest sequence number visible to readers.
     #[inline]
     pub(super) fn visible(&self) -> Sequence {
         self.visible.load(Ordering::Acquire)
     }
 
-    /// Lets readers see every write up to `sequence`.
+    /// Makes every write up to and including `sequence` visible to readers.
     #[inline]
     pub(super) fn show(&self, sequence: Sequence) {
         self.visible.fetch_max(sequence, Ordering::AcqRel);
     }
 
-    /// Hides every write behind `sequence` again.
+    /// Rolls the visible sequence number back to `sequence`, hiding all later writes from readers.
     pub(super) fn return_to(&self, sequence: Sequence) {
         self.visible.store(sequence, Ordering::Release);
     }
 
-    /// Puts `active` in the place of the memtable that is `sealed`.
+    /// Publishes a new view in which `active` receives writes and `sealed` is queued for flushing.
     pub(super) fn seal(&self, sealed: Arc<Sealed>, active: Arc<Memtable>) {
         self.change(|view| View {
             active,
@@ -116,7 +118,8 @@ impl Views {
         });
     }
 
-    /// Shows other `levels`, and lets go of the memtable that they hold now.
+    /// Publishes a new view with the given `levels`. After a flush, also removes the `flushed` memtable, whose data is
+    /// now in those levels.
     pub(super) fn install(&self, levels: Levels<Arc<TableHandle>>, flushed: Option<&Arc<Sealed>>) {
         let waits =
             |sealed: &&Arc<Sealed>| flushed.is_none_or(|flushed| !Arc::ptr_eq(flushed, sealed));

@@ -1,4 +1,5 @@
-//! Writing: a batch gets its place in the order, and is acknowledged once it is as durable as asked.
+//! The write path. A batch is assigned its sequence numbers and is acknowledged once it reaches the requested
+//! durability.
 
 use bytes::Bytes;
 
@@ -10,70 +11,72 @@ use crate::storage::entry::{SEQUENCE_MAX, Sequence};
 use crate::storage::options::Durability;
 use crate::{Error, Result};
 
-/// Room for an operation's tag and lengths, bytes.
+/// The buffer space to reserve for an operation's tag and length fields, in bytes.
 const OPERATION_BYTES: usize = 24;
 
-/// What must hold for a conditional write to be done.
+/// A precondition that must be true for a conditional write to be applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Condition {
-    /// The key has no value.
+    /// The key must not exist.
     Absent(Bytes),
-    /// The key has a value, whatever it is.
+    /// The key must exist, with any value.
     Present(Bytes),
-    /// The key has this value.
+    /// The key (first field) must have exactly the given value (second field).
     Equals(Bytes, Bytes),
 }
 
 impl Store {
-    /// Sets `key` to `value`, at the durability of the [`Options`](crate::storage::Options).
+    /// Sets `key` to `value`, using the default durability from the store's [`Options`](crate::storage::Options).
     ///
     /// # Errors
-    /// As [`write`](Self::write).
+    /// Same as [`write`](Self::write).
     pub fn put(&self, key: &[u8], value: &[u8]) -> Result<Sequence> {
         self.put_with(key, value, self.env.options.durability)
     }
 
-    /// As [`put`](Self::put), at a durability of its own.
+    /// Like [`put`](Self::put), but uses the given durability instead of the default.
     ///
     /// # Errors
-    /// As [`write`](Self::write).
+    /// Same as [`write`](Self::write).
     pub fn put_with(&self, key: &[u8], value: &[u8], durability: Durability) -> Result<Sequence> {
         let mut batch = WriteBatch::with_capacity(key.len() + value.len() + OPERATION_BYTES);
         batch.put(key, value);
         self.write(&batch, durability)
     }
 
-    /// Removes `key`.
+    /// Deletes `key` by writing a tombstone.
     ///
     /// # Errors
-    /// As [`write`](Self::write).
+    /// Same as [`write`](Self::write).
     pub fn delete(&self, key: &[u8]) -> Result<Sequence> {
         self.delete_with(key, self.env.options.durability)
     }
 
-    /// As [`delete`](Self::delete), at a durability of its own.
+    /// Like [`delete`](Self::delete), but uses the given durability instead of the default.
     ///
     /// # Errors
-    /// As [`write`](Self::write).
+    /// Same as [`write`](Self::write).
     pub fn delete_with(&self, key: &[u8], durability: Durability) -> Result<Sequence> {
         let mut batch = WriteBatch::with_capacity(key.len() + OPERATION_BYTES);
         batch.delete(key);
         self.write(&batch, durability)
     }
 
-    /// Applies `batch`, whole or not at all, and returns its last sequence once it is as durable as asked.
-    /// An empty batch does nothing.
+    /// Applies `batch` atomically, waits until it reaches the requested durability, and returns its last sequence
+    /// number. An empty batch is a no-op.
     ///
     /// # Errors
-    /// - [`Error::TooLarge`] past a limit, [`Error::DiskFull`] where its log has no space: nothing changed.
-    /// - [`Error::Io`] when the disk fails. The batch may survive or not, readers do not see it, and the store
-    ///   takes no more writes until it is opened again.
+    /// - [`Error::TooLarge`] if the batch exceeds a size limit, or [`Error::DiskFull`] if there is no space for the
+    ///   WAL. The store is unchanged.
+    /// - [`Error::Io`] if the disk fails. The batch is not visible to readers and may or may not be recovered later.
+    ///   The store rejects writes until it is reopened.
     pub fn write(&self, batch: &WriteBatch, durability: Durability) -> Result<Sequence> {
         self.write_if(&[], batch, durability)
     }
 
-    /// Applies `batch` if every condition holds at its place in the order of writes.
+    /// Applies `batch` only if all `conditions` are true. The check and the write are atomic with respect to other
+    /// writes.
     ///
     /// ```
     /// use std::sync::Arc;
@@ -90,8 +93,8 @@ impl Store {
     /// ```
     ///
     /// # Errors
-    /// [`Error::Conflict`] that names the first condition that does not hold: nothing changed. Otherwise as
-    /// [`write`](Self::write), and as [`get`](Self::get) for the conditions.
+    /// Returns [`Error::Conflict`], describing the first failed condition, and writes nothing. Can also return the
+    /// errors of [`write`](Self::write), and those of [`get`](Self::get) while checking the conditions.
     pub fn write_if(
         &self,
         conditions: &[Condition],
@@ -120,18 +123,18 @@ impl Store {
         Ok(appended.last)
     }
 
-    /// Makes every write so far durable.
+    /// Fsyncs the WAL, making all earlier writes durable.
     ///
     /// # Errors
-    /// [`Error::Io`] when the disk fails, and from then on.
+    /// Returns [`Error::Io`] if the disk fails. All later calls then fail too.
     pub fn sync(&self) -> Result<()> {
         let last = lock(&self.writer).last_sequence();
         self.env.check_writable()?;
         self.commits.sync_to(self, last)
     }
 
-    /// Says that a [`sync`](Self::sync) follows every few writes: the log's present segment is prepared for that, as it
-    /// is by a write at [`Durability::Fsync`].
+    /// Hints that the caller will call [`sync`](Self::sync) every few writes. This enables preallocation for the
+    /// current WAL segment to make fsyncs cheaper, as a write with [`Durability::Fsync`] does.
     pub fn expect_syncs(&self) {
         lock(&self.writer).write_ahead(self);
     }

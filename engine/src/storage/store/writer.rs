@@ -1,4 +1,5 @@
-//! The one ordered writer: log, then memtable. It is used under its lock.
+//! The store's single writer, which appends each batch to the WAL and then inserts it into the memtable. Callers must
+//! hold the write lock.
 
 use std::sync::Arc;
 
@@ -16,33 +17,35 @@ use crate::storage::wal::{
 };
 use crate::{Error, Result};
 
-/// What only one thread at a time may touch.
+/// The state of the write path, protected by the store's write lock.
 #[derive(Debug)]
 pub(super) struct StoreWriter {
     segment: SegmentWriter,
-    /// Segments that hold what no table holds yet, oldest first; the last is being written.
+    /// The WAL segments that contain unflushed writes, oldest first. The last one is the active segment.
     segments: Vec<FileId>,
-    /// Obsolete segments that wait to be overwritten.
+    /// The file names of obsolete WAL segments that are kept for reuse.
     recycled: Vec<String>,
-    /// Closed segments that are not known to be synced, and not in tables; oldest first.
+    /// Earlier WAL segments that have been neither fsynced nor flushed to SSTables, oldest first.
     unsynced: Vec<(FileId, SyncHandle)>,
-    /// The segment that was being written at the last sync.
+    /// The WAL segment that was active at the time of the last fsync.
     synced_in: Option<FileId>,
     next_sequence: Sequence,
-    /// The highest sequence that some writer waits to see synced.
+    /// The sequence number of the latest write that requested `Durability::Fsync`.
     promised: Sequence,
     active: Arc<Memtable>,
 }
 
-/// A write's place in the order.
+/// The sequence numbers needed to acknowledge a batch that was appended to the WAL.
 pub(super) struct LogPosition {
     pub(super) last: Sequence,
-    /// Earlier writes up to here must be durable before this one may be seen.
+    /// The sequence number of the latest earlier write that requested an fsync. That write must be durable before this
+    /// batch becomes visible.
     pub(super) promised: Sequence,
 }
 
 impl StoreWriter {
-    /// Goes on behind the write `last`, in `segment`, the last of `segments`.
+    /// Creates a writer that continues after sequence number `last`. It appends to `segment`, which must be the last of
+    /// `segments`.
     pub(super) fn new(
         segment: SegmentWriter,
         segments: Vec<FileId>,
@@ -115,10 +118,10 @@ impl StoreWriter {
         Ok(LogPosition { last, promised })
     }
 
-    /// Seals the memtable, unless it is empty.
+    /// Seals the active memtable, unless it is empty.
     ///
     /// # Errors
-    /// As [`rotate`](Self::rotate).
+    /// Same as [`rotate`](Self::rotate).
     pub(super) fn seal(&mut self, store: &Store) -> Result<()> {
         if self.active.is_empty() {
             return Ok(());
@@ -126,11 +129,11 @@ impl StoreWriter {
         self.rotate(store)
     }
 
-    /// Seals the memtable and begins another, with a log segment of its own.
+    /// Seals the active memtable and starts a new one, with a new WAL segment.
     ///
     /// # Errors
-    /// [`Error::DiskFull`]: nothing changed. Any other poisons the store, since a failed sync of the folder drops
-    /// names that others wait for too.
+    /// Returns [`Error::DiskFull`] without changing anything. Any other error poisons the store, because a failed
+    /// directory fsync can also lose directory entries that other threads depend on.
     fn rotate(&mut self, store: &Store) -> Result<()> {
         let segment = match self.next_segment(store) {
             Ok(segment) => segment,
@@ -164,10 +167,12 @@ impl StoreWriter {
         SegmentWriter::create(&*store.env.vfs, &options)
     }
 
-    /// What to sync for `wanted` to be durable, and all before it, oldest first; and up to where all is durable then.
+    /// Writes out the WAL buffer and returns the segments to fsync, oldest first, so that all writes up to `wanted`
+    /// become durable. Also returns the highest sequence number that those fsyncs will cover.
     pub(super) fn pending_sync(&mut self, wanted: Sequence) -> Result<(Vec<SyncHandle>, Sequence)> {
         match self.segment.flush_buffer() {
-            // There is no room for later writes that wait in the buffer; those that were asked for are in the file.
+            // The disk has no space for the later, buffered writes, but all writes up to `wanted` are already in the
+            // file, so the fsync can go ahead.
             Err(Error::DiskFull { .. }) if self.segment.written_sequence() >= wanted => {}
             flushed => flushed?,
         }
@@ -177,18 +182,18 @@ impl StoreWriter {
         Ok((segments, self.segment.written_sequence()))
     }
 
-    /// Lets go of the log segments before `log_next`, whose writes are all in tables. Those that are returned are for the
-    /// caller to remove, which takes too long for this lock.
+    /// Retires the WAL segments before `log_next`, whose writes have all been flushed. Returns the segments that the
+    /// caller must delete, since deleting is too slow to do under the write lock.
     ///
-    /// Only a log that is synced gains by a recycled file. One that is not loses: a small write to a page that has left
-    /// the system's cache waits until the disk has read it. Under a cap on memory a fill is 1.55 times as fast without.
+    /// Segments are recycled only if the WAL is being fsynced. Without fsyncs, recycling slows writes down: a small
+    /// write to a page that has left the OS page cache must wait for the page to be read from disk.
     pub(super) fn retire(&mut self, store: &Store, log_next: FileId) -> Vec<FileId> {
         self.unsynced.retain(|(id, _)| *id >= log_next);
         let keep = self.segments.partition_point(|segment| *segment < log_next);
         let (synced, never_synced): (Vec<_>, _) =
             (self.segments.drain(..keep)).partition(|id| Some(*id) <= self.synced_in);
         for segment in synced {
-            // What cannot be retired now is an orphan, which the next open removes.
+            // Ignore errors: the next open deletes any orphaned WAL segment.
             if let Ok(Retired::Kept(name)) = wal::retire(&*store.env.vfs, segment) {
                 self.recycled.push(name);
             }
@@ -196,7 +201,7 @@ impl StoreWriter {
         never_synced
     }
 
-    /// Says in the log that it ends here.
+    /// Appends the close marker to the WAL, rejects further writes, and deletes the recycled WAL files.
     pub(super) fn close(&mut self, store: &Store) -> Result<()> {
         self.segment.close()?;
         store.env.close();
@@ -207,7 +212,7 @@ impl StoreWriter {
     }
 }
 
-/// Puts operations into `memtable`, the first of them with the sequence `first`.
+/// Inserts `operations` into `memtable` with consecutive sequence numbers, starting at `first`.
 pub(super) fn insert(memtable: &Memtable, first: Sequence, operations: BatchOperations<'_>) {
     let mut writer = memtable.writer();
     for (operation, sequence) in operations.zip(first..) {

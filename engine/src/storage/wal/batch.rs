@@ -1,17 +1,17 @@
-//! Writes that stand or fall together, as the bytes that go into the log.
+//! Atomic write batches and their encoding in the WAL.
 //!
-//! A batch is one run of bytes from its first `put` on, and those bytes are the payload of its frame in the log:
-//! writing it is a copy, and reading it back is a walk that copies nothing. Operations stand one after
-//! another; lengths are LEB128 varints.
+//! A batch is encoded into a single buffer as it is built, and that buffer is the payload of its WAL frame. Writing a
+//! batch is therefore a plain copy, and decoding it is zero-copy. Operations are stored back to back, and lengths are
+//! LEB128 varints.
 //!
 //! ```text
-//! put        = 1  key-length  key  value-length  value
-//! delete     = 2  key-length  key
-//! put until  = 3  key-length  key  value-length  value  deadline-ms (varint)
-//! delete of a range = 4  from-length  from  to-length  to
+//! put          = 1  key-length  key  value-length  value
+//! delete       = 2  key-length  key
+//! put with TTL = 3  key-length  key  value-length  value  deadline-ms (varint)
+//! range delete = 4  from-length  from  to-length  to
 //! ```
 //!
-//! The first operation of a batch takes the batch's first sequence, each further one the next.
+//! The operations of a batch get consecutive sequence numbers, starting at the batch's first sequence number.
 
 #[cfg(test)]
 mod tests;
@@ -21,12 +21,12 @@ use crate::base::limits::{KEY_BYTES_MAX, RECORD_BYTES_MAX};
 use crate::storage::entry::NEVER_MS;
 use crate::{Error, Result};
 
-/// What a node may put around a client's key, bytes.
+/// The maximum number of bytes that a node may add to a client's key before storing it.
 const KEY_ENVELOPE_BYTES_MAX: usize = 64;
-/// A key's length as a store sees it, bytes: the client's key and what the node puts around it.
+/// The maximum length of a key in the store, in bytes: the longest client key plus the bytes that the node adds to it.
 pub const STORED_KEY_BYTES_MAX: usize = KEY_BYTES_MAX + KEY_ENVELOPE_BYTES_MAX;
-/// The length of a bound of a range delete, bytes: the longest key, and the zero byte that makes of a key the one
-/// right behind it.
+/// The maximum length of a range delete's bound, in bytes. This is one more than the longest key, because appending a
+/// zero byte to a key gives its immediate successor.
 pub const RANGE_BOUND_BYTES_MAX: usize = STORED_KEY_BYTES_MAX + 1;
 
 const TAG_PUT: u8 = 1;
@@ -34,36 +34,36 @@ const TAG_DELETE: u8 = 2;
 const TAG_PUT_UNTIL: u8 = 3;
 const TAG_DELETE_RANGE: u8 = 4;
 
-/// Room for a tag and two lengths.
+/// The buffer space to reserve for an operation's tag and two length fields, in bytes.
 const OPERATION_OVERHEAD_BYTES: usize = 16;
 
-/// One operation of a batch, borrowed from its bytes.
+/// A decoded operation that borrows its key and value from the batch's buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BatchOperation<'a> {
-    /// The key has this value, until its deadline.
+    /// Sets a key to a value, optionally with an expiration time.
     Put {
-        /// The key.
+        /// The key that the operation applies to.
         key: &'a [u8],
-        /// The value.
+        /// The value to store.
         value: &'a [u8],
-        /// When it expires, milliseconds since the Unix epoch; [`NEVER_MS`] for most.
+        /// The expiration time in milliseconds since the Unix epoch, or [`NEVER_MS`] if the value doesn't expire.
         deadline_ms: u64,
     },
-    /// The key has no value.
+    /// Deletes a key.
     Delete {
-        /// The key.
+        /// The key that the operation applies to.
         key: &'a [u8],
     },
-    /// No key of `from..to` has a value. `from` is less than `to`.
+    /// Deletes every key in `from..to`. `from` is always less than `to`.
     DeleteRange {
-        /// The first key.
+        /// The start of the range (inclusive).
         from: &'a [u8],
-        /// The first key that is left alone.
+        /// The end of the range (exclusive).
         to: &'a [u8],
     },
 }
 
-/// Puts and deletes that the store applies in order, all or none.
+/// A group of puts and deletes that the store applies atomically and in order.
 ///
 /// ```
 /// use kvorum::storage::wal::WriteBatch;
@@ -82,13 +82,13 @@ pub struct WriteBatch {
 }
 
 impl WriteBatch {
-    /// A batch that does nothing yet.
+    /// Creates an empty batch.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// A batch with room for `bytes` bytes of operations.
+    /// Creates an empty batch with capacity for `bytes` bytes of encoded operations.
     #[must_use]
     pub fn with_capacity(bytes: usize) -> Self {
         Self {
@@ -97,14 +97,14 @@ impl WriteBatch {
         }
     }
 
-    /// Adds: `key` has `value` from now on.
+    /// Adds an operation that sets `key` to `value`.
     pub fn put(&mut self, key: impl AsRef<[u8]>, value: impl AsRef<[u8]>) -> &mut Self {
         self.add_put(TAG_PUT, key.as_ref(), value.as_ref());
         self
     }
 
-    /// Adds: `key` has `value` from now on, until the clock shows `deadline_ms` (milliseconds since the Unix
-    /// epoch). With [`NEVER_MS`] it is a plain [`put`](Self::put).
+    /// Adds an operation that sets `key` to a `value` that expires at `deadline_ms` (milliseconds since the Unix
+    /// epoch). A deadline of [`NEVER_MS`] is equivalent to [`put`](Self::put).
     pub fn put_until(
         &mut self,
         key: impl AsRef<[u8]>,
@@ -119,7 +119,7 @@ impl WriteBatch {
         self
     }
 
-    /// Adds: `key` has no value from now on. Deleting what is not there is no error.
+    /// Adds an operation that deletes `key`. Deleting a key that doesn't exist is not an error.
     pub fn delete(&mut self, key: impl AsRef<[u8]>) -> &mut Self {
         let key = key.as_ref();
         self.begin(TAG_DELETE, key.len());
@@ -128,8 +128,8 @@ impl WriteBatch {
         self
     }
 
-    /// Adds: no key of `from..to` (`to` exclusive) has a value from now on. Where `to` is not behind `from`, the
-    /// range holds no key and nothing is added.
+    /// Adds an operation that deletes every key in `from..to` (`to` is exclusive). Adds nothing if the range is empty,
+    /// that is, if `from >= to`.
     pub fn delete_range(&mut self, from: impl AsRef<[u8]>, to: impl AsRef<[u8]>) -> &mut Self {
         let (from, to) = (from.as_ref(), to.as_ref());
         if from >= to {
@@ -142,37 +142,37 @@ impl WriteBatch {
         self
     }
 
-    /// Operations in the batch; it takes as many sequences.
+    /// Returns the number of operations in the batch. Each one uses one sequence number.
     #[must_use]
     pub fn len(&self) -> usize {
         self.operations
     }
 
-    /// Whether the batch does nothing.
+    /// Returns whether the batch has no operations.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.operations == 0
     }
 
-    /// The batch's length in the log, bytes; at most [`RECORD_BYTES_MAX`] can be written.
+    /// Returns the encoded size of the batch, in bytes. A batch larger than [`RECORD_BYTES_MAX`] can't be written.
     #[must_use]
     pub fn record_bytes(&self) -> usize {
         self.bytes.len()
     }
 
-    /// Its keys and values alone, bytes.
+    /// Returns the total size of the batch's keys and values in bytes, excluding encoding overhead.
     #[must_use]
     pub fn user_bytes(&self) -> usize {
         self.user_bytes
     }
 
-    /// The bytes that go into the log.
+    /// Returns the encoded batch, as it is written to the WAL.
     #[must_use]
     pub fn payload(&self) -> &[u8] {
         &self.bytes
     }
 
-    /// Empties the batch and keeps its memory for the next one.
+    /// Removes all operations from the batch, keeping its allocated memory for reuse.
     pub fn clear(&mut self) {
         self.bytes.clear();
         self.operations = 0;
@@ -181,11 +181,11 @@ impl WriteBatch {
         self.bound_bytes_longest = 0;
     }
 
-    /// Checks every limit, so that what is written can be read back.
+    /// Checks the batch against the size limits, so that recovery will be able to decode it.
     ///
     /// # Errors
-    /// [`TooLarge`](Error::TooLarge) when a key passes [`STORED_KEY_BYTES_MAX`], a bound of a range
-    /// [`RANGE_BOUND_BYTES_MAX`], or the batch [`RECORD_BYTES_MAX`].
+    /// Returns [`TooLarge`](Error::TooLarge) if a key exceeds [`STORED_KEY_BYTES_MAX`], a range bound exceeds
+    /// [`RANGE_BOUND_BYTES_MAX`], or the batch exceeds [`RECORD_BYTES_MAX`].
     pub fn check(&self) -> Result<()> {
         at_most("stored key", self.key_bytes_longest, STORED_KEY_BYTES_MAX)?;
         let bound = self.bound_bytes_longest;
@@ -193,13 +193,13 @@ impl WriteBatch {
         at_most("write batch", self.bytes.len(), RECORD_BYTES_MAX)
     }
 
-    /// The operations, in order.
+    /// Returns an iterator over the batch's operations, in the order they were added.
     #[must_use]
     pub fn operations(&self) -> BatchOperations<'_> {
         BatchOperations { rest: &self.bytes }
     }
 
-    /// The batch as recovery will see it.
+    /// Returns a borrowed view of the batch, in the form that WAL recovery produces.
     #[must_use]
     pub fn view(&self) -> BatchView<'_> {
         BatchView {
@@ -223,7 +223,7 @@ impl WriteBatch {
     }
 }
 
-/// The operations in bytes that have been checked once.
+/// A borrowed view of an encoded write batch that has already been validated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BatchView<'a> {
     bytes: &'a [u8],
@@ -231,11 +231,11 @@ pub struct BatchView<'a> {
 }
 
 impl<'a> BatchView<'a> {
-    /// Checks `payload`, which may be hostile, from end to end.
+    /// Validates all of `payload`, which may be untrusted, and returns a view of it.
     ///
     /// # Errors
-    /// [`Corruption`](Error::Corruption) where the bytes are no batch, an operation passes a limit, or a range
-    /// holds no key.
+    /// Returns [`Corruption`](Error::Corruption) if the payload is malformed, an operation exceeds a size limit, or a
+    /// range delete has an empty range.
     pub fn validate(payload: &'a [u8]) -> Result<Self> {
         at_most("write batch", payload.len(), RECORD_BYTES_MAX)
             .map_err(|error| Error::corruption(error.to_string()))?;
@@ -251,25 +251,25 @@ impl<'a> BatchView<'a> {
         })
     }
 
-    /// Operations in it.
+    /// Returns the number of operations in the batch.
     #[must_use]
     pub fn len(&self) -> usize {
         self.operations
     }
 
-    /// Whether there is none.
+    /// Returns whether the batch has no operations.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.operations == 0
     }
 
-    /// The bytes it was read from.
+    /// Returns the encoded batch.
     #[must_use]
     pub fn payload(&self) -> &'a [u8] {
         self.bytes
     }
 
-    /// The operations, in order.
+    /// Returns an iterator over the batch's operations, in the order they were added.
     #[must_use]
     pub fn operations(&self) -> BatchOperations<'a> {
         BatchOperations { rest: self.bytes }
@@ -319,7 +319,8 @@ impl<'a> BatchOperations<'a> {
         slice
     }
 
-    /// The bytes were built here or checked by [`BatchView::validate`], so a varint ends within them.
+    /// Decodes the next varint without error checks. The bytes came from a `WriteBatch` or passed
+    /// [`BatchView::validate`], so the varint is known to be complete.
     #[inline]
     fn varint(&mut self) -> u64 {
         let mut value = 0_u64;
@@ -334,7 +335,7 @@ impl<'a> BatchOperations<'a> {
     }
 }
 
-/// Steps over one operation, and checks all that [`BatchOperations`] takes for granted.
+/// Validates and skips one encoded operation. This makes all the checks that [`BatchOperations`] omits when decoding.
 fn check_next(reader: &mut Reader<'_>) -> Result<()> {
     match reader.byte()? {
         TAG_PUT => {

@@ -1,33 +1,35 @@
-//! The log's bytes. Fixed numbers are little-endian, the others LEB128 varints.
+//! The on-disk format of the WAL. Fixed-width integers are little-endian, and the others are LEB128 varints.
 //!
 //! ```text
-//! segment = header frame*                    then zeros, or what a recycled file held before
+//! segment = header frame*                    followed by zeros, or the old contents of a recycled file
 //! header  = "KVORUMWL"  version u32  segment u64  first-sequence u64  durable u64  former u64  checksum u32
 //! frame   = mark u8  header-checksum u32  payload-checksum u32
 //!           payload-length  first-sequence  operations  lag  payload
 //! ```
 //!
-//! - `mark` is a byte that the segment's number chooses, never zero; its lowest bit is 0 for a batch and 1 for
-//!   the close of the log. It lets a search for frames pass over other bytes quickly.
-//! - Both checksums are CRC-32. The header's covers the mark and the varints, and starts from a number made
-//!   of the segment's number and the frame's offset. So a frame counts only where it was written: at any one
-//!   offset two segments start from different numbers, and the frame that a recycled file held there in its
-//!   former life cannot pass, whatever its bytes; nor can the copy of a log that a client stores as a value.
-//! - The header vouches for itself, apart from the payload, so a length is believed before it is followed.
-//! - `lag` is the first sequence less the *durable watermark*: the highest sequence that was known to be synced
-//!   when the frame was written. 0 says that nothing is known. A recovery that misses a write asks the frames
-//!   behind it whether somebody was promised that write.
+//! - `mark` is a nonzero byte derived from the segment ID. Its lowest bit is 0 for a batch and 1 for the close marker.
+//!   It lets a search for frames skip other bytes quickly.
+//! - Both checksums are CRC-32. The header checksum covers the rest of the frame header, and is seeded with the segment
+//!   ID and the frame's offset. A frame is therefore valid only at the position where it was written. At any given
+//!   offset, two segments have different seeds, so a stale frame in a recycled file always fails the check. So does a
+//!   copy of a WAL that a client stores as a value.
+//! - The header is checksummed separately from the payload, so the payload length is verified before it is used.
+//! - `lag` is the first sequence number minus the *durable watermark*, which is the highest sequence number known to be
+//!   fsynced when the frame was written. 0 means that no write was known to be durable. If a write is missing, recovery
+//!   checks the watermarks of later frames to see whether that write had been made durable.
+//! - The segment header's `durable` field is also a durable watermark. It can reach or exceed `first-sequence` if the
+//!   segment starts with recovered writes ([`resume`](super::resume())), because those are fsynced before the segment
+//!   is renamed into place.
 //!
-//! - The segment header's `durable` is such a watermark too. It reaches past `first-sequence` where the segment
-//!   began with writes that were recovered ([`resume`](super::resume())): they were synced before it had its name.
+//! In format version 2, a segment may start before the end of the previous segment, and supersedes it from that point
+//! on. Version 1, which has no such overlap, can still be read. Builds that only support version 1 reject a version 2
+//! WAL.
 //!
-//! Version 2 says that a segment may begin before the end of the one ahead of it, which is void from there on.
-//! Version 1, where none did, is read as well; builds that know only that one refuse a log of version 2.
+//! The frame header for one small put takes 14 to 18 bytes. RocksDB's recyclable log header and batch header together
+//! take 23 bytes.
 //!
-//! A frame of one small put has a header of 14 to 18 bytes (RocksDB's recyclable log and batch headers take 23).
-//!
-//! CRC-32 rather than xxh3, because it is sure to find every burst of up to 32 flipped bits. It costs more for a
-//! short payload and less for a long one, and little beside the write.
+//! The format uses CRC-32 instead of xxh3 because CRC-32 is guaranteed to detect every burst error of up to 32 bits. It
+//! is slower for short payloads and faster for long ones, and either cost is small compared with the write.
 
 #[cfg(test)]
 mod tests;
@@ -45,56 +47,61 @@ const FORMAT: FileFormat = FileFormat {
     versions: 1..=2,
 };
 
-/// A segment header's length, bytes.
+/// The size of a segment header, in bytes.
 pub const SEGMENT_HEADER_BYTES: usize = header_bytes(3);
-/// A frame header's length, bytes, before its varints.
+/// The size of the fixed-width fields at the start of a frame header, in bytes.
 const FRAME_FIXED_BYTES: usize = 9;
-/// The shortest frame header, bytes.
+/// The minimum size of a frame header, in bytes.
 pub const FRAME_HEADER_BYTES_MIN: usize = FRAME_FIXED_BYTES + 4;
-/// The longest frame header, bytes: a length and a count below 2^28, sequences below 2^56.
+/// The maximum size of a frame header, in bytes. The payload length and operation count are below 2^28 (4-byte
+/// varints), and sequence numbers are below 2^56 (8-byte varints).
 pub const FRAME_HEADER_BYTES_MAX: usize = FRAME_FIXED_BYTES + 4 + 8 + 4 + 8;
 
-/// What a segment says about itself.
+/// The header at the start of a WAL segment file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SegmentHeader {
-    /// Its number.
+    /// The segment's ID, which must match its file name.
     pub id: FileId,
-    /// The sequence that its first operation takes. From here on earlier segments are void.
+    /// The sequence number of the segment's first operation. Writes in earlier segments are superseded from this number
+    /// onward.
     pub first_sequence: Sequence,
-    /// The highest sequence known to be synced when it got its name; 0 when none was.
+    /// The highest sequence number known to be durable when the segment was renamed into place, or 0 if there was none.
     pub durable_sequence: Sequence,
-    /// The length of the recycled file it was made in, bytes; up to there anything may follow the frames.
+    /// The previous length of the recycled file, in bytes, or 0 for a new file. Stale data may follow the frames up to
+    /// this offset.
     pub former_bytes: u64,
 }
 
-/// What a frame is.
+/// The type of a WAL frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FrameKind {
-    /// A batch.
+    /// A frame whose payload is a write batch.
     Batch,
-    /// The end of the log, written when the store was closed: nothing follows, and everything before is
-    /// synced.
+    /// The close marker, written on a clean shutdown. It is the last frame in its segment, and all earlier frames are
+    /// durable.
     Close,
 }
 
-/// A frame header.
+/// The header that precedes each frame's payload in the WAL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FrameHeader {
-    /// What the frame is.
+    /// Whether the frame is a batch or a close marker.
     pub kind: FrameKind,
-    /// The payload's length, bytes.
+    /// The length of the payload, in bytes.
     pub payload_bytes: usize,
-    /// The sequence of its first operation; of a close, the sequence that the next write takes.
+    /// The sequence number of the batch's first operation. In a close marker, this is the next unused sequence number.
     pub first_sequence: Sequence,
-    /// How many sequences it takes: one for each operation.
+    /// The number of operations in the batch. Each one uses one sequence number.
     pub operations: u64,
-    /// The highest sequence known to be synced when it was written; 0 when none was.
+    /// The durable watermark: the highest sequence number known to be fsynced when this frame was written, or 0 if
+    /// there was none.
     pub durable_sequence: Sequence,
-    /// CRC-32 of the payload.
+    /// The CRC-32 checksum of the payload.
     pub payload_checksum: u32,
 }
 
-/// The mark of the segment's batches; a close has the next higher number. Even, from 2 to 254.
+/// Returns the marker byte that starts every batch frame in segment `id`: an even number from 2 to 254. A close frame
+/// uses this value plus 1.
 pub fn mark(id: FileId) -> u8 {
     (2 + 2 * (id % 127)) as u8
 }
@@ -107,7 +114,7 @@ fn checksum(seed: u32, parts: [&[u8]; 2]) -> u32 {
 }
 
 impl SegmentHeader {
-    /// The header's bytes.
+    /// Encodes the segment header in its on-disk format.
     #[must_use]
     pub fn encode(&self) -> [u8; SEGMENT_HEADER_BYTES] {
         let numbers = [
@@ -118,12 +125,12 @@ impl SegmentHeader {
         FORMAT.encode(self.id, &numbers)
     }
 
-    /// Reads the header of segment `id`. A segment gets its name only once its header is synced, so whatever
-    /// is wrong here is damage, or another program's file.
+    /// Decodes and validates the header of segment `id`. A segment is renamed into place only after its header is
+    /// fsynced, so an invalid header means corruption or another program's file, never a torn write.
     ///
     /// # Errors
-    /// - [`Corruption`](Error::Corruption), saying what is wrong.
-    /// - [`InvalidArgument`](Error::InvalidArgument) when it has a format that this build does not read.
+    /// - [`Corruption`](Error::Corruption) if the header is invalid.
+    /// - [`InvalidArgument`](Error::InvalidArgument) if the segment has an unsupported format version.
     pub fn decode(id: FileId, file: &[u8]) -> Result<Self> {
         let (version, [first, durable, former_bytes]) = FORMAT.decode(id, file)?;
         let durable_max = match version {
@@ -145,7 +152,7 @@ impl SegmentHeader {
 }
 
 impl FrameHeader {
-    /// The header of a batch.
+    /// Creates the frame header for a write batch, computing the checksum of `payload`.
     #[must_use]
     pub fn batch(
         first_sequence: Sequence,
@@ -163,7 +170,7 @@ impl FrameHeader {
         }
     }
 
-    /// The header of a close: the log ends here, synced, and the next write takes `next_sequence`.
+    /// Creates the header of a close marker, which records that all writes before `next_sequence` are durable.
     #[must_use]
     pub fn close(next_sequence: Sequence) -> Self {
         Self {
@@ -176,7 +183,7 @@ impl FrameHeader {
         }
     }
 
-    /// Appends the header that goes to `offset` of segment `id`.
+    /// Appends the encoded header to `out`. Its checksum is valid only at `offset` in segment `id`.
     pub fn encode(&self, id: FileId, offset: u64, out: &mut Vec<u8>) {
         let start = out.len();
         let kind = match self.kind {
@@ -199,8 +206,8 @@ impl FrameHeader {
         out[start + 1..start + 5].copy_from_slice(&checksum.to_le_bytes());
     }
 
-    /// The header that was written to `offset` of segment `id`, if `bytes`, which begin there, hold it
-    /// unharmed; and its length.
+    /// Decodes the frame header at the start of `bytes`, which were read from `offset` in segment `id`. Returns the
+    /// header and its encoded length, or `None` if it is truncated or invalid.
     #[must_use]
     pub fn decode(id: FileId, offset: u64, bytes: &[u8]) -> Option<(Self, usize)> {
         let kind = match bytes.first()?.wrapping_sub(mark(id)) {
@@ -240,13 +247,13 @@ impl FrameHeader {
         Some((header, header_bytes))
     }
 
-    /// Whether `payload` is what was written behind this header.
+    /// Returns whether `payload` matches the payload checksum in this header.
     #[must_use]
     pub fn vouches_for(&self, payload: &[u8]) -> bool {
         crc32fast::hash(payload) == self.payload_checksum
     }
 
-    /// The sequence that the next frame takes.
+    /// Returns the first sequence number of the frame that follows this one.
     #[must_use]
     pub fn next_sequence(&self) -> Sequence {
         self.first_sequence + self.operations

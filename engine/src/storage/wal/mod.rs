@@ -1,26 +1,27 @@
-//! Lesson 5: the write-ahead log. Batches come in, in the order of writes; after a crash a prefix of them
-//! comes out, which holds every batch that somebody was promised.
+//! Lesson 5: the write-ahead log (WAL). Batches are appended in sequence number order. After a crash, recovery returns
+//! a prefix of them that includes every batch that was acknowledged as durable.
 //!
 //! ```text
 //! WriteBatch --> SegmentWriter --> 000123.kvl, 000124.kvl, ... --> recover --> BatchView*
-//! (bytes)         (frames)         (segments, recycled)             (verdict)
-//!                     ^---------------- resume <--------------------- Recovered
+//! (bytes)         (frames)         (segments, recycled)             (torn tail or corruption?)
+//!                     ^---------------- resume <--------------------- RecoveredLog
 //! ```
 //!
 //! Invariants:
-//! - a batch is the bytes of its frame's payload, and is there whole or not at all;
-//! - sequences have no gap, within a segment and from one to the next;
-//! - where a segment begins, the ones before it end, whatever they hold behind that write;
-//! - a frame says how far the log was synced when it was written, so that recovery tells a torn tail, which
-//!   nobody was promised, from damage ([`recover()`] has the table of verdicts);
-//! - a `.kvl` file has had a whole header from the moment that it had its name ([`segments()`]).
+//! - Each batch is the payload of one frame, and is recovered either completely or not at all.
+//! - Sequence numbers have no gaps, either within a segment or between segments.
+//! - A segment supersedes any writes in earlier segments from its first sequence number onward.
+//! - Each frame records how much of the WAL was durable when it was written. Recovery uses this to tell a torn tail,
+//!   which was never acknowledged as durable, from corruption (see the table in [`recover()`]).
+//! - A `.kvl` file always has a complete header, because it gets that name only after the header is fsynced
+//!   ([`segments()`]).
 //!
-//! Collecting frames in a buffer makes an append five times as fast, and blocks that are written before the frames, or
-//! recycled, save a third of a sync (`engine/benches/README.md`).
+//! Buffering frames makes appends much faster, and preallocating or recycling segment files makes fsyncs cheaper (see
+//! `engine/benches/README.md`).
 //!
-//! The byte format is in [`frame`]. Write-ahead logging with sequence numbers and a checksummed frame for each
-//! atomic group follows Mohan et al., "ARIES" (1992), section 3; recycled files are an idea of RocksDB
-//! ("Recycle log files", 2015), which writes a log number into every record where we seed the checksum with it.
+//! The byte format is described in [`frame`]. Write-ahead logging with sequence numbers and one checksummed frame per
+//! atomic group follows Mohan et al., "ARIES" (1992), section 3. Recycling files is an idea from RocksDB ("Recycle log
+//! files", 2015). RocksDB writes the log number into every record, whereas Kvorum uses it to seed the checksum.
 
 pub mod batch;
 pub mod frame;
@@ -39,16 +40,16 @@ pub use resume::resume;
 pub use segments::{Retired, log_file_id, log_file_name, retire, segments, spares};
 pub use writer::{AppendMode, Preallocation, SegmentOptions, SegmentWriter, SyncHandle};
 
-/// The log is written in pieces of at most so many bytes, but for batches that are longer. The page cache of Linux
-/// takes a longer write in large folios, and a small write over one of these costs twice as much.
+/// The maximum size of a single write to the WAL, in bytes, except for batches that are larger. Linux caches larger
+/// writes in large folios, which makes a later small overwrite more expensive.
 const LOG_WRITE_BYTES: usize = 64 << 10;
-/// Frames that wait in memory to be written, bytes. One longer batch goes past the buffer.
+/// The capacity of the in-memory WAL buffer, in bytes. A larger batch bypasses the buffer.
 pub const LOG_BUFFER_BYTES_MAX: usize = LOG_WRITE_BYTES;
-/// Zeros written ahead of the frames at a time, bytes.
+/// The number of zero bytes written at a time when preallocating a WAL segment.
 pub const LOG_ZERO_AHEAD_BYTES: u64 = 512 << 10;
-/// Obsolete segments that are kept to be made new ones.
+/// The maximum number of obsolete WAL segments kept for recycling.
 pub const LOG_RECYCLED_MAX: usize = 2;
-/// An obsolete segment longer than this is not kept, bytes.
+/// The maximum size of a recycled WAL file, in bytes. Larger obsolete segments are deleted.
 pub const LOG_SPARE_BYTES_MAX: u64 = 128 << 20;
-/// What recovery reads at a time, bytes.
+/// The size of the read buffer used for WAL recovery, in bytes.
 const LOG_READ_BYTES: usize = 1 << 20;

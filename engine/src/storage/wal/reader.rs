@@ -1,4 +1,4 @@
-//! Reading one segment, a window at a time.
+//! Reads frames from one WAL segment through a sliding buffer.
 
 use super::LOG_READ_BYTES;
 use super::frame::{
@@ -9,37 +9,37 @@ use crate::Result;
 use crate::storage::describe::FileId;
 use crate::vfs::{File, Vfs};
 
-/// A segment that is being read.
+/// A buffered reader for one WAL segment.
 #[derive(Debug)]
 pub(super) struct SegmentReader {
     pub(super) header: SegmentHeader,
     file: Box<dyn File>,
-    /// The file's length, bytes.
+    /// The length of the segment file, in bytes.
     bytes: u64,
     window: Vec<u8>,
     window_at: u64,
 }
 
-/// What stands where a frame may begin.
+/// The result of trying to read a WAL frame at a given offset.
 #[derive(Debug)]
 pub(super) enum FrameAt<'a> {
-    /// A frame, whole.
+    /// A complete frame with valid checksums.
     Whole {
         header: FrameHeader,
         payload: &'a [u8],
-        /// Where it ends.
+        /// The file offset just past the end of the frame.
         end: u64,
     },
-    /// None, or one that does not hold.
+    /// There is no valid frame at the offset: it is missing, truncated or corrupt.
     Broken { why: &'static str },
 }
 
-/// What a search for frames saw.
+/// The result of searching the rest of a WAL segment for frame headers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct FrameSearch {
-    /// The end of the last frame whose header holds, or of the file if that comes first.
+    /// The end offset of the last frame with a valid header, capped at the file length.
     pub(super) frames_end: u64,
-    /// Where the last byte that is not zero ends.
+    /// The offset just past the last nonzero byte.
     pub(super) bytes_end: u64,
 }
 
@@ -58,7 +58,8 @@ impl SegmentReader {
         })
     }
 
-    /// Bytes from `offset` on: at least `wanted` where the file has them, and as many as are at hand.
+    /// Returns the buffered bytes starting at `offset`. Refills the buffer if needed, so that the result has at least
+    /// `wanted` bytes unless the file ends first.
     fn from(&mut self, offset: u64, wanted: usize) -> Result<&[u8]> {
         let there = self.bytes.saturating_sub(offset);
         let wanted = (wanted as u64).min(there);
@@ -77,7 +78,7 @@ impl SegmentReader {
         Ok(self.window.get(start..).unwrap_or_default())
     }
 
-    /// The frame at `offset`.
+    /// Reads the frame at `offset` and verifies its checksums.
     pub(super) fn frame(&mut self, offset: u64) -> Result<FrameAt<'_>> {
         let id = self.header.id;
         let bytes = self.from(offset, FRAME_HEADER_BYTES_MAX)?;
@@ -106,8 +107,11 @@ impl SegmentReader {
         })
     }
 
-    /// Shows `visit` every frame header that holds from `offset` on, with where it stands. A header is believed
-    /// without its payload: what it says of the log was true when it was written.
+    /// Searches from `offset` to the end of the segment, and calls `visit` with the offset and contents of each valid
+    /// frame header.
+    ///
+    /// Payloads are not verified. A header has its own checksum, so its durable watermark can be trusted even if the
+    /// payload is corrupt.
     pub(super) fn search(
         &mut self,
         offset: u64,

@@ -1,37 +1,43 @@
-//! Reading the log back, and telling a torn tail from damage.
+//! WAL recovery: replays the WAL, and distinguishes a torn tail from corruption.
 //!
-//! Batches are replayed as long as frames hold and their sequences follow one another, from one segment into
-//! the next. Where that ends, a write is missing: the one after the last replayed. It may never have been
-//! written; it may have been written, not synced, and lost in a power cut, while the system, which writes pages in
-//! any order, had brought some of those after it to the disk; or it may have been promised to somebody and damaged
-//! since. Every frame says up to where the log was synced when it was written (its *durable watermark*), and so does
-//! every segment's header, so what stands behind the missing write tells:
+//! Recovery replays batches, across segments, as long as the frames are valid and their sequence numbers are
+//! consecutive. The write after the last replayed one is called the *missing write*. There are three possible
+//! explanations for it:
 //!
-//! | where the replay ends | behind it | verdict |
+//! - It was never written.
+//! - It was written but not fsynced, and a power failure lost it. Later frames may have survived, because the OS writes
+//!   pages in any order.
+//! - It was acknowledged as durable and has since been corrupted.
+//!
+//! Every frame and segment header records the highest sequence number that was durable when it was written (its
+//! *durable watermark*). The headers after the missing write therefore show which case applies:
+//!
+//! | Where replay stops | What follows | Result |
 //! |---|---|---|
-//! | the next segment begins with the missing write | | the segment ends here, what follows in it is void; the replay goes on |
-//! | the close mark, with the missing write's sequence | no segment | whole, and closed |
-//! | zeros, or the end of the file | nothing | whole, not closed |
-//! | no frame header that holds, and further on what a recycled file held before | no segment | whole, not closed |
-//! | anything else (a hole, a wrong checksum, a stale frame, another sequence) | no header with a watermark that reaches the missing write | torn: a prefix of the writes stays, everything from here on goes, sound frames too |
-//! | anything | a header with a watermark that reaches the missing write | damage: [`Corruption`](crate::Error::Corruption), nothing is changed |
-//! | a segment's own header does not hold | | damage: it was synced before the segment had its name |
-//! | a segment begins with a write that was synced in the one before, or in the middle of a batch | | damage |
-//! | a frame holds and its payload is no batch | | damage |
+//! | The next segment starts with the missing write | | The rest of this segment is superseded; replay continues in the next |
+//! | A close marker with the missing write's sequence number | No more segments | Intact, closed cleanly |
+//! | Zeros, or the end of the file | Nothing | Intact, not closed |
+//! | No valid frame header, only the old contents of a recycled file | No more segments | Intact, not closed |
+//! | Anything else (a hole, a bad checksum, a stale frame, the wrong sequence number) | No watermark that covers the missing write | Torn tail: everything from here on is discarded, including valid frames |
+//! | Anything | A watermark that covers the missing write | [`Corruption`](crate::Error::Corruption); no file is modified |
+//! | An invalid segment header | | Corruption: the header was fsynced before the segment was renamed into place |
+//! | A segment that starts in the middle of a batch, or with a write that was already durable in the previous segment | | Corruption |
+//! | A valid frame whose payload is not a valid batch | | Corruption |
 //!
-//! A write that is missing here and stands in a table ([`Recovery::flushed_sequence`]) is not missing.
+//! A write that has been flushed to an SSTable ([`Recovery::flushed_sequence`]) doesn't count as missing.
 //!
-//! Nothing is changed. The log goes on in a segment of its own ([`resume`](super::resume())), which begins behind the
-//! last write that is known to be on the disk, and makes void what stood there: a dropped frame cannot come back
-//! behind a new write that took its sequence.
+//! Recovery doesn't modify any file. The WAL continues in a new segment ([`resume`](super::resume())), which starts
+//! after the last write known to be durable and supersedes everything after that write in older segments. A discarded
+//! frame therefore can't reappear after a new write has reused its sequence number.
 //!
-//! What this cannot tell: a flipped bit in the very last frame of a log that was not closed reads as a torn
-//! frame and is dropped, synced or not, since no later frame vouches for it. One write can be lost this way, by
-//! damage that falls between a sync and the next write, or close. A flipped bit further ahead is found as soon
-//! as a later watermark covers it: at `fsync` durability always, at lower ones from the last sync back.
+//! Limitation: if the WAL wasn't closed cleanly, a flipped bit in the very last frame looks like a torn write, because
+//! no later watermark covers that frame. The frame is discarded even if it was fsynced. One write can be lost this way,
+//! if it is corrupted between its fsync and the next write or close. Corruption in an earlier frame is detected as soon
+//! as a later watermark covers it. That is always the case at `fsync` durability; at lower durability it applies to
+//! writes up to the last fsync.
 //!
-//! The rule that what remains is a prefix, later whole frames or not, is what Pillai et al. ("All File Systems
-//! Are Not Created Equal", OSDI 2014, section 3) found missing in half of the logs they broke.
+//! Recovery always keeps a prefix of the writes, even if later frames are intact. Pillai et al. ("All File Systems Are
+//! Not Created Equal", OSDI 2014, section 3) found this rule missing in half of the logs they broke.
 
 mod evidence;
 #[cfg(test)]
@@ -51,69 +57,72 @@ use crate::{Error, Result};
 
 use evidence::{Witness, batch, check_void, damaged, note, synced_before};
 
-/// What to do about a log that lost a promised write.
+/// The policy for a corrupt WAL, that is, one that has lost a write acknowledged as durable.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum OnDamage {
-    /// Report [`Corruption`](Error::Corruption) and change nothing.
+    /// Return [`Corruption`](Error::Corruption) without modifying anything.
     #[default]
     Refuse,
-    /// Keep the prefix before it and treat the rest as torn: repair, when an operator asks for it.
+    /// Keep the writes before the corruption and discard the rest as a torn tail. This is used when an operator runs a
+    /// repair.
     DropRest,
 }
 
-/// What to recover.
+/// The parameters for WAL recovery.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Recovery {
-    /// Segments with lower numbers are obsolete and not looked at.
+    /// The ID of the first segment to replay. Segments with lower IDs are obsolete and are not read.
     pub from: FileId,
-    /// Every write up to this one is in tables; 0 when none is.
+    /// The sequence number up to which all writes have been flushed to SSTables, or 0 if none have.
     pub flushed_sequence: Sequence,
-    /// What to do about damage.
+    /// Whether to fail or to discard the rest of the WAL on finding corruption.
     pub on_damage: OnDamage,
 }
 
-/// Where a torn tail begins. Everything behind it, and every later segment, is given up.
+/// The position where the WAL's torn tail starts. The rest of that segment and all later segments are discarded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TornAt {
-    /// The segment.
+    /// The ID of the segment in which the torn tail starts.
     pub segment: FileId,
-    /// How many of its bytes stay; 0 when none of its writes does.
+    /// The byte offset of the torn tail in the segment, or 0 if the entire segment is discarded.
     pub offset: u64,
 }
 
-/// What a log holds.
+/// A summary of what recovery found in the WAL.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RecoveredLog {
-    /// The last write there is, in the log or in tables; the next one takes the sequence after it.
+    /// The highest sequence number in the WAL or in SSTables. New writes continue from the next number.
     pub last_sequence: Sequence,
-    /// Batches replayed.
+    /// The number of batches replayed.
     pub frames: u64,
-    /// Operations in them.
+    /// The total number of operations in the replayed batches.
     pub operations: u64,
-    /// The segments that were read, ascending, those that are given up or void among them.
+    /// The IDs of all segments that were read, in ascending order, including discarded and superseded ones.
     pub segments: Vec<FileId>,
-    /// Bytes of headers and frames that hold.
+    /// The total size of the valid segment headers and frames, in bytes.
     pub whole_bytes: u64,
-    /// Where the torn tail begins, if there is one.
+    /// The position where the torn tail starts, if the WAL has one.
     pub torn: Option<TornAt>,
-    /// Bytes in the torn tail: to the end of its last frame header that holds, or of its bytes.
+    /// The size of the torn tail in bytes, measured to the end of its last frame with a valid header or, if there is
+    /// none, to its last nonzero byte.
     pub torn_bytes: u64,
-    /// Whether the log ends with the mark of a store that was closed.
+    /// Whether the WAL ends with a close marker, meaning that the store was shut down cleanly.
     pub closed: bool,
-    /// The damage behind the torn tail, under [`OnDamage::DropRest`].
+    /// The corruption error that was tolerated under [`OnDamage::DropRest`], if any.
     pub damage: Option<Error>,
-    /// The last write of which it is known that it is on the disk, with all before it and under names that are there
-    /// too. Those behind it may be in the system's memory only. Under [`OnDamage::DropRest`] only what is in tables
-    /// counts as known.
+    /// The sequence number up to which all writes are known to be durable, including their files' directory entries.
+    /// Later writes may exist only in the OS page cache. Under [`OnDamage::DropRest`], only writes in SSTables count as
+    /// durable.
     pub proven_sequence: Sequence,
-    /// Where to look for the first write behind that one; none when it is the last.
+    /// The position from which to search for the first write after `proven_sequence`, or `None` if all recovered writes
+    /// are durable.
     pub(super) unproven: Option<FramePlace>,
-    /// Which writes each segment is there for, oldest segment first.
+    /// The range of sequence numbers that each segment contributes, oldest segment first.
     pub(super) spans: Vec<SegmentSpan>,
 }
 
-/// The part of the log that a segment is there for; what it holds from `end` on is void, and where that is not behind
-/// `begin`, so is all of it.
+/// The sequence numbers `begin..end` that a segment contributes to the WAL. A later segment supersedes its writes from
+/// `end` onward, so the entire segment is superseded if `end <= begin`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SegmentSpan {
     pub(super) segment: FileId,
@@ -121,23 +130,23 @@ pub(super) struct SegmentSpan {
     pub(super) end: Sequence,
 }
 
-/// Where a frame stands.
+/// The position of a frame in the WAL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct FramePlace {
     pub(super) segment: FileId,
     pub(super) offset: u64,
-    /// The sequence of its first operation.
+    /// The sequence number of the frame's first operation.
     pub(super) sequence: Sequence,
 }
 
-/// Replays the log into `apply`, oldest batch first, each with the sequence of its first operation. Batches
-/// that are in tables may come again, with the sequences they had.
+/// Replays the WAL, oldest batch first, calling `apply` with each batch and its first sequence number. Batches that
+/// were already flushed to SSTables may be replayed too, with their original sequence numbers.
 ///
 /// # Errors
-/// - [`Corruption`](Error::Corruption) by the verdicts above, naming file and byte; some batches before it
-///   may have been applied.
-/// - [`InvalidArgument`](Error::InvalidArgument) when a segment has a format that this build does not read.
-/// - What the disk and `apply` report.
+/// - [`Corruption`](Error::Corruption), with the file name and byte offset, in the cases listed in the module
+///   documentation. Earlier batches may already have been applied.
+/// - [`InvalidArgument`](Error::InvalidArgument) if a segment has an unsupported format version.
+/// - Any error from the disk or from `apply`.
 pub fn recover(
     vfs: &dyn Vfs,
     recovery: Recovery,
@@ -160,16 +169,16 @@ pub fn recover(
     replay.run()
 }
 
-/// A segment that is still to be replayed.
+/// A WAL segment that has been opened but not yet replayed.
 struct OpenSegment {
     id: FileId,
-    /// Or what is wrong with its header.
+    /// The segment's reader, or the error if its header is corrupt.
     reader: Result<SegmentReader>,
-    /// From here on it is void, since the segment of that number begins with it.
+    /// The sequence number from which a later segment supersedes this one, and that later segment's ID.
     end: (Sequence, FileId),
 }
 
-/// Where the replay of a segment ended.
+/// The position at which replay of a segment stopped, and the reason.
 struct ReplayEnd {
     reader: SegmentReader,
     offset: u64,
@@ -181,11 +190,11 @@ struct LogReplay<'a, F> {
     vfs: &'a dyn Vfs,
     recovery: Recovery,
     apply: F,
-    /// The sequence that the next frame has; none before the first segment.
+    /// The sequence number expected in the next frame, or `None` before the first segment.
     next: Option<Sequence>,
-    /// The highest durable watermark.
+    /// The highest durable watermark seen so far in a frame or segment header.
     synced: Sequence,
-    /// A frame every so often.
+    /// A sparse index of replayed frames, with about one entry per `LOG_READ_BYTES` of WAL.
     places: Vec<FramePlace>,
     recovered: RecoveredLog,
 }
@@ -214,7 +223,7 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
         Ok(self.recovered)
     }
 
-    /// Opens every segment, and leaves those out that are void as a whole.
+    /// Opens all live segments and returns them oldest first, omitting those that a later segment supersedes entirely.
     fn segments(&mut self) -> Result<VecDeque<OpenSegment>> {
         let (mut segments, mut spans) = (VecDeque::new(), Vec::new());
         let mut void = (Sequence::MAX, FileId::MAX);
@@ -250,13 +259,14 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
         Ok(segments)
     }
 
-    /// The first write that is neither replayed nor in a table.
+    /// Returns the first sequence number that has been neither replayed nor flushed to an SSTable.
     fn missing(&self) -> Sequence {
         let flushed = self.recovery.flushed_sequence;
         self.next.unwrap_or(0).max(flushed + 1)
     }
 
-    /// Passes damage on, or takes note of it.
+    /// Returns `Ok(error)` if `error` is corruption that the `OnDamage` policy tolerates, so that the caller can record
+    /// it. Otherwise returns `Err(error)`.
     fn forgive(&self, error: Error) -> Result<Error> {
         match (&error, self.recovery.on_damage) {
             (Error::Corruption { .. }, OnDamage::DropRest) => Ok(error),
@@ -264,7 +274,8 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
         }
     }
 
-    /// Whether the log goes on in this segment; if not, a write is missing before it.
+    /// Returns whether `segment` continues the WAL without a gap in the sequence numbers. If it does, prepares to
+    /// replay it.
     fn follows(&mut self, segment: &OpenSegment) -> Result<bool> {
         let header = match &segment.reader {
             Ok(reader) => &reader.header,
@@ -285,7 +296,8 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
         Ok(true)
     }
 
-    /// Replays one segment to the first frame that does not follow.
+    /// Replays one segment, stopping at the first frame that is invalid, out of sequence, superseded, or a close
+    /// marker.
     fn replay(&mut self, mut reader: SegmentReader, end: (Sequence, FileId)) -> Result<ReplayEnd> {
         let id = reader.header.id;
         let mut void = end.0;
@@ -345,7 +357,8 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
         })
     }
 
-    /// Remembers where a frame stands, if the last one that was remembered is far away.
+    /// Adds a frame's position to the sparse index, unless the previous entry is in the same segment and less than
+    /// `LOG_READ_BYTES` away.
     fn pass(&mut self, segment: FileId, offset: u64, sequence: Sequence) {
         let near = |last: &FramePlace| {
             last.segment == segment && offset - last.offset < LOG_READ_BYTES as u64
@@ -359,7 +372,7 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
         }
     }
 
-    /// Decides which of the writes are known to be on the disk.
+    /// Computes `proven_sequence`, the last write known to be durable, and finds where the writes after it start.
     fn prove(&mut self) {
         let flushed = self.recovery.flushed_sequence;
         let last = self.recovered.last_sequence;
@@ -374,7 +387,8 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
         }
     }
 
-    /// Decides what the end of the replay means. `later` are the segments that were not replayed.
+    /// Decides whether replay stopped at the true end of the WAL, at a torn tail, or at corruption. `later` holds the
+    /// segments that were not replayed.
     fn finish(
         &mut self,
         stop: Option<ReplayEnd>,
@@ -437,7 +451,8 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
         Ok(())
     }
 
-    /// Counts a segment that is not replayed as torn, and asks it about the missing write.
+    /// Adds a segment that was not replayed to the torn tail, and searches it for a watermark that proves the `missing`
+    /// write was durable.
     fn testify(
         &mut self,
         segment: OpenSegment,

@@ -1,16 +1,16 @@
-//! Going on after a recovery, in a segment of its own.
+//! Resumes the WAL in a new segment after recovery.
 //!
-//! What was read back need not be on the disk. Where a sync failed in the store's former life, the system keeps the
-//! pages, takes them for written, and answers the next sync of the same file with success (Rebello et al., "Can
-//! Applications Recover from fsync Failures?", USENIX ATC 2020). Nothing tells a store that is opened then of it. So no
-//! old file is synced again: what no durable watermark vouches for is copied to the new segment, and synced there
-//! before the segment has its name.
+//! Data that recovery could read is not necessarily on disk. If an fsync failed the last time the store was open, the
+//! OS keeps the pages in its cache, marks them clean, and reports success for the next fsync of that file (Rebello et
+//! al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020). A reopened store can't detect this, so it
+//! never relies on fsyncing an old file again. Instead, it copies every write that no durable watermark covers into the
+//! new segment, and fsyncs that segment before renaming it into place.
 //!
-//! | the store was | what is copied |
+//! | Previous shutdown | Writes that are copied |
 //! |---|---|
-//! | closed | nothing: the close mark vouches for all |
-//! | killed, or lost its power, with writes at `fsync` durability | those of the last sync |
-//! | the same, at lower durabilities | all since the last sync, and at most what no table holds |
+//! | Clean close | None: the close marker proves that all writes are durable |
+//! | Crash or power failure, with writes at `fsync` durability | The writes covered by the last fsync |
+//! | Crash or power failure, with writes at lower durability | All writes since the last fsync that aren't in SSTables |
 
 use core::ops::ControlFlow;
 
@@ -23,11 +23,13 @@ use crate::storage::entry::Sequence;
 use crate::vfs::Vfs;
 use crate::{Error, Result};
 
-/// Begins segment `id`, higher than all others, in which the recovered log goes on. When it returns, every write that
-/// was recovered survives a power cut. A crash before leaves a log that recovers to the same.
+/// Creates WAL segment `id` to continue the recovered WAL. `id` must be higher than that of every existing segment.
+///
+/// When this returns, every recovered write is durable. If the process crashes earlier, recovering again gives the same
+/// result.
 ///
 /// # Errors
-/// What the disk reports; recover again.
+/// Returns any disk error. Run recovery again before retrying.
 pub fn resume(vfs: &dyn Vfs, recovered: &RecoveredLog, id: FileId) -> Result<SegmentWriter> {
     let begin = match recovered.unproven {
         Some(near) => Some(first_unproven(vfs, recovered, near)?),
@@ -39,7 +41,7 @@ pub fn resume(vfs: &dyn Vfs, recovered: &RecoveredLog, id: FileId) -> Result<Seg
         first_sequence: begin.map_or(last + 1, |begin| begin.sequence),
         durable_sequence: last,
         ahead: Preallocation::Nothing,
-        // A file of the former life could have a name that is not on the disk either.
+        // Don't recycle a file from before the restart: its directory entry may not be durable.
         recycled: None,
     };
     SegmentWriter::create_with(vfs, &options, |writer| {
@@ -54,7 +56,8 @@ pub fn resume(vfs: &dyn Vfs, recovered: &RecoveredLog, id: FileId) -> Result<Seg
     })
 }
 
-/// The first batch that is not proven to its end.
+/// Returns the position of the first batch that contains a write not known to be durable, searching forward from
+/// `near`.
 fn first_unproven(vfs: &dyn Vfs, recovered: &RecoveredLog, near: FramePlace) -> Result<FramePlace> {
     let mut found = near;
     walk(vfs, recovered, near, |place, header, _| {
@@ -69,7 +72,7 @@ fn first_unproven(vfs: &dyn Vfs, recovered: &RecoveredLog, near: FramePlace) -> 
     Ok(found)
 }
 
-/// Shows `visit` the batches from the one at `begin` to the last.
+/// Calls `visit` for each recovered batch, from the one at `begin` to the end of the WAL, or until `visit` breaks.
 fn walk(
     vfs: &dyn Vfs,
     recovered: &RecoveredLog,
@@ -118,7 +121,8 @@ fn walk(
 }
 
 impl RecoveredLog {
-    /// The segments that hold nothing once the log goes on in another. The first one stays: the manifest may name it.
+    /// Returns the WAL segments that can be deleted after `resume`, because the new segment supersedes all of their
+    /// writes. The first segment is never included, since the manifest may refer to it.
     pub(in crate::storage) fn superseded(&self) -> impl Iterator<Item = FileId> {
         let later = self.spans.iter().skip(1);
         let void = later.filter(|span| span.begin > self.proven_sequence);

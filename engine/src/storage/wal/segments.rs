@@ -1,13 +1,13 @@
-//! The names of segments, and what becomes of those whose writes are in tables.
+//! File names of WAL segments, and recycling of obsolete segments.
 //!
-//! | name | what it is |
+//! | Name | Contents |
 //! |---|---|
-//! | `000123.kvl` | segment 123: its header is whole and synced, always |
-//! | `000123.kvr` | nothing: a file to be made a segment, whatever it holds |
+//! | `000123.kvl` | Segment 123. Its header is always complete and durable. |
+//! | `000123.kvr` | A spare file that can become a segment. Its contents are ignored. |
 //!
-//! A segment is made in a `.kvr` file and renamed once its header is synced, so there is no moment, and no crash,
-//! at which a `.kvl` file has a header of another life. An obsolete segment becomes a `.kvr` file again:
-//! its blocks are allocated and written, so the next segment in them costs less to sync.
+//! A segment is created as a `.kvr` file and renamed only after its header is fsynced, so even after a crash a `.kvl`
+//! file never has a stale header. An obsolete segment is renamed back to `.kvr` for reuse. Its disk blocks are already
+//! allocated and written, which makes fsyncs of the next segment cheaper.
 
 use super::{LOG_RECYCLED_MAX, LOG_SPARE_BYTES_MAX};
 use crate::Result;
@@ -17,28 +17,28 @@ use crate::vfs::Vfs;
 const SEGMENT_SUFFIX: &str = ".kvl";
 const SPARE_SUFFIX: &str = ".kvr";
 
-/// The name of a segment.
+/// Returns the file name of WAL segment `id`.
 #[must_use]
 pub fn log_file_name(id: FileId) -> String {
     format!("{id:06}{SEGMENT_SUFFIX}")
 }
 
-/// The segment of this name, if it is one's.
+/// Parses the ID from a WAL segment's file name. Returns `None` for any other name.
 #[must_use]
 pub fn log_file_id(name: &str) -> Option<FileId> {
     let id = name.strip_suffix(SEGMENT_SUFFIX)?.parse().ok()?;
     (log_file_name(id) == name).then_some(id)
 }
 
-/// The name under which segment `id` is made and, if it is kept, waits to be made another.
+/// Returns the file name that segment `id` has while it is being created, and again while it waits to be recycled.
 pub(super) fn spare_file_name(id: FileId) -> String {
     format!("{id:06}{SPARE_SUFFIX}")
 }
 
-/// The numbers of the segments there are, ascending.
+/// Returns the IDs of all WAL segments in the directory, in ascending order.
 ///
 /// # Errors
-/// What the disk reports.
+/// Returns an error if the directory can't be listed.
 pub fn segments(vfs: &dyn Vfs) -> Result<Vec<FileId>> {
     let mut ids: Vec<FileId> = vfs
         .list()?
@@ -49,31 +49,34 @@ pub fn segments(vfs: &dyn Vfs) -> Result<Vec<FileId>> {
     Ok(ids)
 }
 
-/// The names of the files that wait to be made segments, oldest first.
+/// Returns the names of the spare files that can be recycled as WAL segments, oldest first.
 ///
 /// # Errors
-/// What the disk reports.
+/// Returns an error if the directory can't be listed.
 pub fn spares(vfs: &dyn Vfs) -> Result<Vec<String>> {
     let mut names = vfs.list()?;
     names.retain(|name| name.ends_with(SPARE_SUFFIX));
     Ok(names)
 }
 
-/// What became of an obsolete segment.
+/// The outcome of retiring an obsolete WAL segment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Retired {
-    /// It waits under this name to be made another.
+    /// The file was kept for recycling, under this name.
     Kept(String),
-    /// It is gone.
+    /// The file was deleted.
     Removed,
 }
 
-/// Takes segment `id` out of the log: at most [`LOG_RECYCLED_MAX`] are kept to be made others, the rest are
-/// removed. Call it only once a synced manifest says that the segment is obsolete: it then does not matter
-/// whether a crash undoes this.
+/// Removes segment `id` from the WAL. Up to [`LOG_RECYCLED_MAX`] files are kept for recycling, and the rest are
+/// deleted.
+///
+/// Call this only after a durable manifest edit has made the segment obsolete. It is then harmless if a crash undoes
+/// the rename or deletion.
 ///
 /// # Errors
-/// What the disk reports; the segment may still be there, and may be retired again. One that is gone is no error.
+/// Returns any disk error. The segment may then still exist, and the call can be retried. A segment that is already
+/// gone is not an error.
 pub fn retire(vfs: &dyn Vfs, id: FileId) -> Result<Retired> {
     let name = log_file_name(id);
     if !vfs.exists(&name)? {

@@ -1,12 +1,16 @@
-//! Adding frames to a segment.
+//! Appends frames to a WAL segment.
 //!
 //! ```text
-//! append --> [ buffer ] --write_at--> file --sync handle--> platter
+//! append --> [ buffer ] --write_at--> page cache --SyncHandle::sync--> disk
 //! ```
 //!
-//! Invariants: the buffer holds whole frames that follow what the file holds; an append that failed leaves no
-//! frame behind; sequences have no gap. The writer is used under the store's write lock; a [`SyncHandle`] is
-//! not, so that one writer can wait for the disk while others append.
+//! Invariants:
+//! - The buffer holds complete frames that directly follow those in the file.
+//! - A failed append leaves no frame behind.
+//! - Sequence numbers have no gaps.
+//!
+//! The writer is used under the store's write lock. A [`SyncHandle`] doesn't need that lock, so one thread can wait for
+//! an fsync while others append.
 
 #[cfg(test)]
 mod tests;
@@ -21,46 +25,48 @@ use crate::storage::entry::Sequence;
 use crate::vfs::{File, Vfs};
 use crate::{Error, Result};
 
-/// What is written ahead of the frames, again and again.
+/// A block of zeros that is written repeatedly to preallocate a segment.
 static ZEROS: [u8; LOG_WRITE_BYTES] = [0; LOG_WRITE_BYTES];
 
-/// Whether a segment's blocks are written before its frames.
+/// Whether to preallocate a WAL segment's disk blocks ahead of the frames.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Preallocation {
-    /// They are not: each frame makes the file longer.
+    /// Don't preallocate. Every frame extends the file.
     #[default]
     Nothing,
-    /// Zeros, [`LOG_ZERO_AHEAD_BYTES`] at a time: a sync then has no length and no new block to record.
+    /// Write zeros ahead of the frames, [`LOG_ZERO_AHEAD_BYTES`] at a time, so that an fsync doesn't have to persist a
+    /// new file length or block allocation.
     Zeros,
 }
 
-/// How far an append goes.
+/// Whether an append is buffered in the process or written to the OS immediately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AppendMode {
-    /// Into the buffer: lost when the process dies. A full buffer is written.
+    /// Keep the frame in the in-memory buffer until the buffer is full. A process crash loses buffered frames.
     Buffer,
-    /// To the operating system, in one write, with all that the buffer held: lost when the machine dies.
+    /// Write the frame and any buffered frames to the OS in one call. They survive a process crash, but not a power
+    /// failure.
     WriteThrough,
 }
 
-/// What a segment is made of.
+/// The parameters for creating a WAL segment.
 #[derive(Clone, Debug)]
 pub struct SegmentOptions {
-    /// Its number; no other segment had it before.
+    /// The segment's ID, which must never have been used before.
     pub id: FileId,
-    /// The sequence that the first append takes.
+    /// The sequence number of the first operation that will be appended.
     pub first_sequence: Sequence,
-    /// The highest sequence known to be synced, in whichever segment or table, once this one has its name; 0 when
-    /// none is.
+    /// The highest sequence number that will be durable, in any segment or SSTable, once this segment has been renamed
+    /// into place. 0 if there is none.
     pub durable_sequence: Sequence,
-    /// Whether its blocks are written before its frames.
+    /// Whether to preallocate the segment's disk blocks.
     pub ahead: Preallocation,
-    /// The file to make it of, from [`retire`](super::retire) or [`spares`](super::spares); a new one if none.
+    /// The name of a file to recycle, from [`retire`](super::retire) or [`spares`](super::spares). If `None`, a new
+    /// file is created.
     pub recycled: Option<String>,
 }
 
-/// Makes what was written so far survive a power cut, without the writer. Clones are handles on the same
-/// segment.
+/// A handle for fsyncing a WAL segment without access to its writer. Clones refer to the same segment.
 #[derive(Clone, Debug)]
 pub struct SyncHandle {
     file: Arc<dyn File>,
@@ -73,52 +79,52 @@ impl SyncHandle {
         })
     }
 
-    /// Syncs every frame that had left the writer's buffer when the call began
-    /// ([`SegmentWriter::written_sequence`]).
+    /// Fsyncs the segment. This covers every frame that had been written to the OS when the call started (see
+    /// [`SegmentWriter::written_sequence`]).
     ///
     /// # Errors
-    /// What the disk reports. Then nothing can be said of any frame since the last sync that succeeded, and
-    /// a later success says nothing about them: the store must not vouch for a write any more.
+    /// Returns any disk error. Any frame since the last successful fsync may then be lost, even if a later fsync
+    /// succeeds, so the store must stop acknowledging writes.
     pub fn sync(&self) -> Result<()> {
         self.file.sync()
     }
 }
 
-/// The end of the log.
+/// The writer that appends frames to the active WAL segment.
 #[derive(Debug)]
 pub struct SegmentWriter {
     id: FileId,
     file: Box<dyn File>,
     handle: SyncHandle,
     ahead: Preallocation,
-    /// Where the file's frames end and the buffer's begin.
+    /// The file offset where the written frames end, and where the buffered frames will go.
     written_bytes: u64,
-    /// Up to where the file has blocks, at least.
+    /// The offset up to which the file is known to have allocated disk blocks.
     prepared_bytes: u64,
-    /// Frames that are not in the file yet.
+    /// Encoded frames that haven't been written to the file yet.
     buffer: Vec<u8>,
-    /// The sequence of the first frame in the buffer, or of the next append.
+    /// The sequence number of the first buffered frame, or of the next append if the buffer is empty.
     unwritten_sequence: Sequence,
     next_sequence: Sequence,
     closed: bool,
 }
 
 impl SegmentWriter {
-    /// Makes a segment. When this returns, it survives a power cut, with no frame in it.
+    /// Creates an empty WAL segment. The file and its directory entry are durable when this returns.
     ///
     /// # Errors
-    /// - [`InvalidArgument`](Error::InvalidArgument) when there is a segment `id` already.
-    /// - What the disk reports; there is no segment `id` then, except that after a failed sync of the folder
-    ///   it may be there, as it was made.
+    /// - [`InvalidArgument`](Error::InvalidArgument) if segment `id` already exists.
+    /// - Any disk error. The segment then doesn't exist, except that it may exist, complete, if only the directory
+    ///   fsync failed.
     pub fn create(vfs: &dyn Vfs, options: &SegmentOptions) -> Result<Self> {
         Self::create_with(vfs, options, |_| Ok(()))
     }
 
-    /// Makes a segment that begins with what `fill` appends. All of it is synced before the segment has its name, so
-    /// it is there whole or not at all.
+    /// Creates a WAL segment that starts with the frames appended by `fill`. They are fsynced before the file is
+    /// renamed into place, so the segment appears atomically.
     ///
     /// # Errors
-    /// As [`create`](Self::create), and what `fill` returns; there is no segment `id` then.
+    /// Same as [`create`](Self::create). If `fill` fails, its error is returned and no segment is created.
     pub(super) fn create_with(
         vfs: &dyn Vfs,
         options: &SegmentOptions,
@@ -130,14 +136,15 @@ impl SegmentWriter {
         }
         let fresh = spare_file_name(options.id);
         if options.recycled.is_none() && vfs.exists(&fresh)? {
-            // Left over from a crash in this very place. Its name may not be on the disk, and no sync would bring it
-            // there: one that is given anew is.
+            // This file is left over from an interrupted attempt to create the segment. Its directory entry may not be
+            // durable, and another fsync wouldn't fix that, so delete the file and create it again.
             vfs.remove(&fresh)?;
         }
         let draft = options.recycled.as_ref().unwrap_or(&fresh);
         let made = Self::make(vfs, options, draft, &name, fill);
         if made.is_err() && vfs.exists(draft).unwrap_or(false) {
-            // The error above is the one to report; a draft that stays is no segment.
+            // Ignore a failure to clean up and report the original error. A leftover temporary file is never read as a
+            // segment.
             let _ = vfs.remove(draft);
         }
         made
@@ -179,24 +186,25 @@ impl SegmentWriter {
         writer.file.sync()?;
         vfs.rename(draft, name)?;
         vfs.sync_dir()?;
-        // Opened again, so that errors name the segment.
+        // Reopen the file under its final name, so that error messages show that name.
         writer.file = vfs.open(name)?;
         writer.handle = SyncHandle::of(&*writer.file)?;
         Ok(writer)
     }
 
-    /// Adds a batch of `operations` operations, whose `payload` is [`WriteBatch::payload`]. In its frame stands
-    /// `durable_sequence`, the highest sequence known to be synced, with all before it, in whichever segment
-    /// or table; never one that is only written.
+    /// Appends a batch of `operations` operations, where `payload` comes from [`WriteBatch::payload`].
+    ///
+    /// The frame records `durable_sequence` as its durable watermark. All writes up to that sequence number must
+    /// already be fsynced, in any segment or SSTable; being written to the OS is not enough.
     ///
     /// [`WriteBatch::payload`]: super::WriteBatch::payload
     ///
     /// # Errors
-    /// What the disk reports. The batch is then not in the log, and the next append takes its place. After a
-    /// crash it may be there all the same, if the disk kept what it refused.
+    /// Returns any disk error. The batch is then not part of the WAL, and the next append overwrites it. It may still
+    /// be recovered after a crash, if the data reached the disk despite the error.
     ///
     /// # Panics
-    /// When `first_sequence` is not the one that is due, the batch is empty, or the log is closed.
+    /// Panics if `first_sequence` is not the next sequence number, the batch is empty, or the WAL is closed.
     pub fn append(
         &mut self,
         first_sequence: Sequence,
@@ -224,7 +232,7 @@ impl SegmentWriter {
         let full = start + frame_bytes_max > LOG_BUFFER_BYTES_MAX;
         header.encode(self.id, offset, &mut self.buffer);
         let outcome = if payload.len() > LOG_BUFFER_BYTES_MAX {
-            // A long payload is not worth a copy.
+            // Write a large payload directly, to avoid copying it into the buffer.
             self.write_out(payload, header.next_sequence())
         } else {
             self.buffer.extend_from_slice(payload);
@@ -242,7 +250,7 @@ impl SegmentWriter {
         outcome
     }
 
-    /// Writes the buffer and `tail` behind it. After an error the buffer is as it was.
+    /// Writes the buffer to the file, followed by `tail`. On error, the buffer is left unchanged.
     fn write_out(&mut self, tail: &[u8], next_sequence: Sequence) -> Result<()> {
         self.file.write_at(self.written_bytes, &self.buffer)?;
         let tail_at = self.written_bytes + self.buffer.len() as u64;
@@ -256,7 +264,8 @@ impl SegmentWriter {
         Ok(())
     }
 
-    /// Writes zeros behind the frames where these have reached the end of what is there.
+    /// Preallocates more of the file with zeros, if preallocation is enabled and the frames have used up the allocated
+    /// space.
     fn prepare(&mut self) {
         if self.ahead == Preallocation::Nothing || self.written_bytes < self.prepared_bytes {
             return;
@@ -264,7 +273,8 @@ impl SegmentWriter {
         self.prepared_bytes = self.written_bytes;
         while self.prepared_bytes < self.written_bytes + LOG_ZERO_AHEAD_BYTES {
             if self.file.write_at(self.prepared_bytes, &ZEROS).is_err() {
-                // Nothing is lost but speed. A full disk would say the same after every frame.
+                // Preallocation is only an optimization, so turn it off. On a full disk it would otherwise fail again
+                // after every frame.
                 self.ahead = Preallocation::Nothing;
                 return;
             }
@@ -272,10 +282,10 @@ impl SegmentWriter {
         }
     }
 
-    /// Hands what the buffer holds to the operating system.
+    /// Writes the buffered frames to the OS, without an fsync.
     ///
     /// # Errors
-    /// What the disk reports; the frames stay in the buffer, and may be flushed again.
+    /// Returns any disk error. The frames stay in the buffer, so the call can be retried.
     pub fn flush_buffer(&mut self) -> Result<()> {
         if self.buffer.is_empty() {
             return Ok(());
@@ -283,11 +293,11 @@ impl SegmentWriter {
         self.write_out(&[], self.next_sequence)
     }
 
-    /// Ends the log for good, as when the store is closed: everything in it is synced, and so is the mark that
-    /// says so. A log that ends with the mark and lacks a write has been damaged.
+    /// Closes the WAL on a clean shutdown: fsyncs all frames, then appends and fsyncs a close marker. If recovery finds
+    /// the marker, it treats any missing write as corruption.
     ///
     /// # Errors
-    /// What the disk reports; the log then ends like that of a store that was not closed.
+    /// Returns any disk error. The WAL may then look like that of a store that crashed.
     pub fn close(&mut self) -> Result<()> {
         if self.closed {
             return Ok(());
@@ -297,42 +307,43 @@ impl SegmentWriter {
         let header = FrameHeader::close(self.next_sequence);
         self.add(&header, &[], AppendMode::WriteThrough)?;
         self.closed = true;
-        // What was written ahead is of no more use, and a former life's frames neither.
+        // Cut off the preallocated zeros and any stale frames from a recycled file.
         self.file.truncate(self.written_bytes)?;
         self.file.sync()
     }
 
-    /// Has blocks written before frames, or not, from here on: worth it once frames are synced one by one.
+    /// Sets the preallocation mode for later appends. Preallocation pays off when frames are fsynced individually.
     #[inline]
     pub fn write_ahead(&mut self, ahead: Preallocation) {
         self.ahead = ahead;
     }
 
-    /// A handle that syncs without this writer.
+    /// Returns a handle that can fsync this segment without borrowing the writer.
     #[must_use]
     pub fn sync_handle(&self) -> SyncHandle {
         self.handle.clone()
     }
 
-    /// Its number.
+    /// Returns the segment's ID.
     #[must_use]
     pub fn id(&self) -> FileId {
         self.id
     }
 
-    /// Its length with what is in the buffer, bytes; what is written ahead does not count.
+    /// Returns the size of the segment in bytes, including buffered frames and excluding preallocated space.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.written_bytes + self.buffer.len() as u64
     }
 
-    /// The last sequence in the log, or the one before its first.
+    /// Returns the last sequence number appended. For an empty segment, this is one less than its first sequence
+    /// number.
     #[must_use]
     pub fn last_sequence(&self) -> Sequence {
         self.next_sequence - 1
     }
 
-    /// The last sequence that the operating system has; a sync that begins now makes it durable.
+    /// Returns the last sequence number written to the OS. An fsync that starts now will make that write durable.
     #[must_use]
     pub fn written_sequence(&self) -> Sequence {
         self.unwritten_sequence - 1

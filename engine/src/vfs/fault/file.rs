@@ -1,4 +1,4 @@
-//! A file whose calls may fail.
+//! The file wrapper that injects faults for a `FaultDisk`.
 
 use std::sync::Arc;
 
@@ -31,8 +31,8 @@ impl FaultFile {
         format!("{call:?} of '{}'", self.name)
     }
 
-    /// Writes `bytes` with `write`, or the part of them that the faults let through. `longer` of them are
-    /// added to the file.
+    /// Calls `write` with all of `bytes`, or with only a prefix if a fault is injected or the disk is full. `longer` is
+    /// the number of bytes by which the full write would extend the file.
     fn write(
         &mut self,
         call: Call,

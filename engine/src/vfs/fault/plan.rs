@@ -1,47 +1,47 @@
-//! Which calls fail, how, and what was counted so far.
+//! Fault injection rules, which select the file system calls that fail and how they fail, and the call counters.
 
 use crate::{Error, Result};
 
-/// A kind of call that touches the disk.
+/// A kind of file system call that can be counted or made to fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Call {
-    /// [`Vfs::open`](crate::vfs::Vfs::open) of a file that is there.
+    /// A call to [`Vfs::open`](crate::vfs::Vfs::open) for an existing file.
     Open,
-    /// [`Vfs::open`](crate::vfs::Vfs::open) of a file that is not.
+    /// A call to [`Vfs::open`](crate::vfs::Vfs::open) that creates a new file.
     Create,
-    /// [`Vfs::exists`](crate::vfs::Vfs::exists).
+    /// A call to [`Vfs::exists`](crate::vfs::Vfs::exists).
     Exists,
-    /// [`Vfs::list`](crate::vfs::Vfs::list).
+    /// A call to [`Vfs::list`](crate::vfs::Vfs::list).
     List,
-    /// [`Vfs::remove`](crate::vfs::Vfs::remove).
+    /// A call to [`Vfs::remove`](crate::vfs::Vfs::remove).
     Remove,
-    /// [`Vfs::rename`](crate::vfs::Vfs::rename).
+    /// A call to [`Vfs::rename`](crate::vfs::Vfs::rename).
     Rename,
-    /// [`Vfs::link`](crate::vfs::Vfs::link).
+    /// A call to [`Vfs::link`](crate::vfs::Vfs::link).
     Link,
-    /// [`Vfs::folder`](crate::vfs::Vfs::folder).
+    /// A call to [`Vfs::folder`](crate::vfs::Vfs::folder).
     Folder,
-    /// [`Vfs::lock`](crate::vfs::Vfs::lock).
+    /// A call to [`Vfs::lock`](crate::vfs::Vfs::lock).
     Lock,
-    /// [`Vfs::sync_dir`](crate::vfs::Vfs::sync_dir).
+    /// A call to [`Vfs::sync_dir`](crate::vfs::Vfs::sync_dir).
     SyncDir,
-    /// [`File::append`](crate::vfs::File::append).
+    /// A call to [`File::append`](crate::vfs::File::append).
     Append,
-    /// [`File::write_at`](crate::vfs::File::write_at).
+    /// A call to [`File::write_at`](crate::vfs::File::write_at).
     WriteAt,
-    /// [`File::read_at`](crate::vfs::File::read_at).
+    /// A call to [`File::read_at`](crate::vfs::File::read_at).
     ReadAt,
-    /// [`File::len`](crate::vfs::File::len).
+    /// A call to [`File::len`](crate::vfs::File::len).
     Len,
-    /// [`File::truncate`](crate::vfs::File::truncate).
+    /// A call to [`File::truncate`](crate::vfs::File::truncate).
     Truncate,
-    /// [`File::sync`](crate::vfs::File::sync).
+    /// A call to [`File::sync`](crate::vfs::File::sync).
     Sync,
 }
 
 impl Call {
-    /// Every kind.
+    /// All kinds of call, in declaration order.
     pub const ALL: [Self; 16] = [
         Self::Open,
         Self::Create,
@@ -62,14 +62,14 @@ impl Call {
     ];
 }
 
-/// Some kinds of calls.
+/// A filter that selects which kinds of file system call to count or fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Calls {
-    /// All.
+    /// Matches every call.
     All,
-    /// Those that change what the disk holds, or what of it survives.
+    /// Matches calls that modify the disk or make data durable, such as writes, renames and fsyncs.
     Changing,
-    /// Those of one kind.
+    /// Matches only the given kind of call.
     Of(Call),
 }
 
@@ -86,24 +86,25 @@ impl Calls {
     }
 }
 
-/// What happens to a call.
+/// A fault that can be injected into a file system call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CallFault {
-    /// It answers [`Error::Io`]. Half of what it was to write is written; a failed sync drops what it was to
-    /// sync, as [`MemoryDisk::fail_next_sync`](crate::vfs::MemoryDisk::fail_next_sync) does, where the disk
-    /// underneath is a [`MemoryDisk`](crate::vfs::MemoryDisk).
+    /// The call returns [`Error::Io`]. A write stores only the first half of its data. If the underlying disk is a
+    /// [`MemoryDisk`](crate::vfs::MemoryDisk), a failed fsync also loses the unsynced data, as with
+    /// [`MemoryDisk::fail_next_sync`](crate::vfs::MemoryDisk::fail_next_sync).
     Io,
-    /// It answers [`Error::DiskFull`]; half of what it was to write is written. Strikes the calls that need room:
-    /// writes and the creation of names.
+    /// The call returns [`Error::DiskFull`], and a write stores only the first half of its data. Applies to calls that
+    /// need disk space: writes, and the creation of files, links and directories.
     Full,
-    /// The power goes: it and every later call, through any handle, answers [`Error::Io`] and does nothing,
-    /// until the disk is healed.
+    /// The power fails. This call and all later calls, on any handle, return [`Error::Io`] and have no effect until
+    /// `FaultDisk::heal` is called.
     PowerLoss,
-    /// Half of the bytes that there are come back, and one at least. Strikes reads.
+    /// A read returns only half of the available bytes, rounded up. Applies only to reads.
     ShortRead,
-    /// The bit of that number, modulo how many are read, comes back flipped. Strikes reads.
+    /// A read returns data with one bit flipped. The field is the bit's index, modulo the number of bits read. Applies
+    /// only to reads.
     FlipBit(u64),
-    /// It answers success and does nothing. Strikes both kinds of sync.
+    /// An fsync reports success without making anything durable. Applies to both file and directory fsyncs.
     Lie,
 }
 
@@ -135,12 +136,12 @@ fn needs_room(call: Call) -> bool {
     )
 }
 
-/// Which of the calls that a fault can strike it does strike. 1 is the next one.
+/// Selects when a fault triggers, by counting the matching calls. The next matching call is number 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultAt {
-    /// The call of this number, and no other.
+    /// Trigger only on the matching call with this number.
     Nth(u64),
-    /// The call of this number and every later one.
+    /// Trigger on the matching call with this number, and on every later one.
     From(u64),
 }
 
@@ -149,7 +150,7 @@ struct FaultPlan {
     fault: CallFault,
     calls: Calls,
     when: FaultAt,
-    /// Calls so far that it could have struck.
+    /// The number of calls so far that matched this rule, whether or not they triggered the fault.
     seen: u64,
 }
 
@@ -166,12 +167,12 @@ impl FaultPlan {
     }
 }
 
-/// The plans of a disk and its counts.
+/// The fault injection rules and call counters of a `FaultDisk`.
 #[derive(Debug, Default)]
 pub(super) struct Plans {
     plans: Vec<FaultPlan>,
     is_down: bool,
-    /// Bytes that may still be added to files.
+    /// The remaining free space in bytes, or `None` if it is unlimited.
     room_bytes: Option<u64>,
     counts: [u64; Call::ALL.len()],
     pub(super) strikes: u64,
@@ -215,7 +216,7 @@ impl Plans {
         counts.map(|(_, count)| count).sum()
     }
 
-    /// Counts a call, and says what strikes it.
+    /// Counts a call, and returns the fault to inject into it, if any.
     pub(super) fn meet(&mut self, call: Call) -> Option<CallFault> {
         self.counts[call as usize] += 1;
         let mut fault = None;
@@ -234,7 +235,7 @@ impl Plans {
         fault
     }
 
-    /// Takes room for `wanted` bytes, or for as many as there is room for; returns how many.
+    /// Reserves up to `wanted` bytes of free space, and returns the number of bytes granted.
     pub(super) fn take_room(&mut self, wanted: usize) -> usize {
         let Some(room) = &mut self.room_bytes else {
             return wanted;
@@ -250,7 +251,7 @@ fn call_makes_a_name(call: Call) -> bool {
     matches!(call, Call::Create | Call::Link | Call::Folder)
 }
 
-/// The result of a call that a fault can only refuse.
+/// Returns the error for `fault`, or `Ok` if there is no fault. `what` describes the call for the error message.
 pub(super) fn refused(fault: Option<CallFault>, what: impl FnOnce() -> String) -> Result<()> {
     fault.map_or(Ok(()), |fault| Err(fault.error(&what())))
 }

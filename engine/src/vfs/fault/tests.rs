@@ -13,7 +13,7 @@ fn code<T>(result: Result<T>) -> Option<Code> {
     result.err().map(|error| error.code())
 }
 
-/// Every kind of call, once, on a disk that is new.
+/// Makes each kind of `Call` exactly once. `disk` must be empty.
 fn every_call(disk: &dyn Vfs) -> Result<()> {
     let mut file = disk.open("a")?;
     drop(disk.open("a")?);

@@ -1,4 +1,4 @@
-//! What a power cut leaves on a [`MemoryDisk`](super::MemoryDisk).
+//! Decides which unsynced changes on a [`MemoryDisk`](super::MemoryDisk) survive a simulated power failure.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
@@ -8,48 +8,52 @@ use super::inode::{Inode, PageLeft};
 use super::lock;
 use crate::base::rng::Rng;
 
-/// How many bytes at the end of what survives of a page may be garbled by a [`Unsynced::Random`] crash.
+/// The maximum number of bytes that an [`Unsynced::Random`] crash garbles at the end of a partly written page.
 const GARBLED_BYTES_MAX: u64 = 8;
-/// How often a file that grew has its new length after a [`Unsynced::Random`] crash, with zeros in the place of what
-/// was lost.
+/// The probability that an [`Unsynced::Random`] crash keeps a file's length beyond its last surviving byte, with zeros
+/// in place of the lost data.
 const LENGTH_SURVIVES: f64 = 0.25;
 
-/// What a power cut takes and what it leaves, where the promises of [`File::sync`](crate::vfs::File::sync) and
-/// [`Vfs::sync_dir`](crate::vfs::Vfs::sync_dir) leave it open.
+/// The settings for a simulated power failure. They control the fate of changes that
+/// [`File::sync`](crate::vfs::File::sync) and [`Vfs::sync_dir`](crate::vfs::Vfs::sync_dir) have not yet made durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Crash {
-    /// Of the bytes in the files.
+    /// How much unsynced file data survives.
     pub unsynced: Unsynced,
-    /// Of the names in the folders.
+    /// Which unsynced directory changes survive.
     pub names: Names,
 }
 
-/// How much of what was written and not synced survives. The system writes pages of 4 KiB in any order, within a
-/// file and between files, so a later one may be there and an earlier one not. In the place of a lost page stands
-/// what was there before: zeros where the file has grown. Of one page, and between the sectors of 512 bytes of an
-/// overwritten one, a part may be there, as it was when the page was on its way.
+/// How much unsynced file data survives a simulated crash.
+///
+/// The OS writes 4 KiB pages in any order, within and across files, so a later page may survive while an earlier one is
+/// lost. A lost page reverts to its old contents, or to zeros if the file had grown. A page may also survive in part: a
+/// prefix of the bytes appended to it, or some of its overwritten 512-byte sectors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unsynced {
-    /// Of each file, this part in hundred, in pages that are drawn at random: of the bytes added at its end, and of
-    /// its overwritten sectors. One page of each is there in part, so that the sum is right. A truncation survives
-    /// with that probability. Above 100 counts as 100. What a failed sync dropped is lost.
+    /// This percentage of each file's appended bytes survives, as does the same percentage of its overwritten sectors.
+    /// Pages are chosen at random, and one may survive in part to make the total exact.
+    ///
+    /// A truncation survives with the same probability. Values above 100 are treated as 100. Data dropped by a failed
+    /// fsync is always lost.
     Percent(u8),
-    /// Of each file, any pages, each whole, in part or not at all; the last few bytes of a part may be garbled. Each
-    /// truncation as a coin falls, and each page that a failed sync dropped.
+    /// Each page randomly survives in full, in part or not at all, and the last few bytes of a partial page may be
+    /// garbled. Each truncation, and each page dropped by a failed fsync, survives with probability 0.5.
     Random,
 }
 
-/// Which of the creates, links, removes and renames that were not synced survive. Each is whole or not at all.
+/// Which unsynced directory changes (creates, links, removes and renames) survive a simulated crash. Each change is
+/// atomic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Names {
-    /// None.
+    /// All unsynced directory changes are lost.
     Lost,
-    /// All.
+    /// All unsynced directory changes survive.
     Kept,
-    /// In each folder, any number of the oldest, as under a journal.
+    /// A random prefix of each directory's changes survives, as on a journaling file system.
     Ordered,
-    /// In each folder any of them, except that of those that touch one name the oldest come first: what POSIX
-    /// allows, and no more.
+    /// A random subset of each directory's changes survives, except that a change is lost if an earlier change to the
+    /// same name was lost. This is the weakest behavior that POSIX allows.
     Reordered,
 }
 
@@ -80,11 +84,11 @@ impl Names {
     }
 }
 
-/// One crash in progress. A file with several names survives once.
+/// Computes the disk's state after a simulated crash. A file with several hard links is processed only once.
 pub(super) struct Aftermath<'a> {
     crash: Crash,
     rng: &'a mut Rng,
-    /// By the address of the file before the crash.
+    /// The files that survived, keyed by the address of their inode before the crash.
     files: BTreeMap<usize, SharedInode>,
 }
 
@@ -97,7 +101,7 @@ impl<'a> Aftermath<'a> {
         }
     }
 
-    /// What is left of a folder and of all in it.
+    /// Returns the state of `folder` after the crash, including its files and subdirectories.
     pub(super) fn of(&mut self, folder: &mut MemoryFolder) -> MemoryFolder {
         let pending = core::mem::take(&mut folder.pending);
         for change in self.crash.names.survivors(pending, self.rng) {
@@ -133,14 +137,14 @@ impl<'a> Aftermath<'a> {
         survivor
     }
 
-    /// Bytes in the files that survived.
+    /// Returns the total size of the files that survived the crash, in bytes.
     pub(super) fn bytes(&self) -> u64 {
         self.files.values().map(|file| lock(file).len()).sum()
     }
 }
 
 impl Unsynced {
-    /// Whether a truncation that was not synced is undone.
+    /// Randomly decides whether the crash reverts an unsynced truncation.
     pub(super) fn undoes_truncation(self, rng: &mut Rng) -> bool {
         match self {
             Self::Percent(kept) => !rng.chance(f64::from(kept.min(100)) / 100.0),
@@ -148,7 +152,8 @@ impl Unsynced {
         }
     }
 
-    /// What survives of the unsynced bytes at a file's end, of which each page has so many.
+    /// Randomly decides how much appended data survives in each page. `pages` gives the number of unsynced bytes in
+    /// each one.
     pub(super) fn appends(self, pages: &[usize], rng: &mut Rng) -> Vec<PageLeft> {
         match self {
             Self::Percent(percent) => shares(pages, percent, rng)
@@ -176,7 +181,8 @@ impl Unsynced {
         }
     }
 
-    /// Of overwritten sectors, of which each page has so many, those that survive.
+    /// Randomly decides which overwritten sectors survive, and returns one flag per sector. `pages` gives the number of
+    /// overwritten sectors in each page.
     pub(super) fn sectors(self, pages: &[usize], rng: &mut Rng) -> Vec<bool> {
         let kept: Vec<usize> = match self {
             Self::Percent(percent) => shares(pages, percent, rng),
@@ -199,7 +205,8 @@ impl Unsynced {
     }
 }
 
-/// `percent` of all that is in `pages`, taken from them in an order that is drawn.
+/// Selects `percent` percent of the sum of `pages`, taking from the pages in random order. Returns the amount taken
+/// from each page.
 fn shares(pages: &[usize], percent: u8, rng: &mut Rng) -> Vec<usize> {
     let all: usize = pages.iter().sum();
     let mut left = all * usize::from(percent.min(100)) / 100;
@@ -220,7 +227,7 @@ fn shuffle<T>(items: &mut [T], rng: &mut Rng) {
 }
 
 impl Inode {
-    /// What a crash leaves. All of it is on the platter.
+    /// Returns the file as it is after a crash. All of its remaining contents are durable.
     fn after_crash(self, unsynced: Unsynced, rng: &mut Rng) -> Self {
         let mut after = self;
         after.settle_dropped(|| unsynced == Unsynced::Random && rng.chance(0.5));
@@ -242,7 +249,7 @@ impl Inode {
     }
 }
 
-/// How many bytes are lost behind the last one that is left.
+/// Returns the number of appended bytes that were lost after the last surviving byte.
 fn lost_at_end(pages: &[usize], left: &[PageLeft]) -> usize {
     let mut lost = 0;
     for (bytes, left) in pages.iter().zip(left).rev() {

@@ -1,4 +1,5 @@
-//! What all folders and files of one [`MemoryDisk`](super::MemoryDisk) share: its room, its syncs, its lives.
+//! The state shared by all files and directories of a [`MemoryDisk`](super::MemoryDisk): its capacity, fsync behavior
+//! and generation number.
 
 use core::sync::atomic::{AtomicU64, Ordering};
 use std::sync::Mutex;
@@ -9,14 +10,15 @@ use crate::{Error, Result};
 #[derive(Debug)]
 pub(super) struct Device {
     capacity_bytes: AtomicU64,
-    /// Bytes of all files that have a name.
+    /// The total size of all files that are still linked in a directory, in bytes.
     used_bytes: AtomicU64,
-    /// How often the disk lost power or was taken away. A handle from an earlier life is closed.
+    /// The disk's generation, which is incremented by each crash or wipe. Handles from an earlier generation return
+    /// `Error::Closed`.
     life: AtomicU64,
     syncs: Mutex<SyncState>,
 }
 
-/// Syncs so far, and what the next ones are told to do.
+/// The number of successful fsyncs, and the faults to inject into future ones.
 #[derive(Debug, Default)]
 struct SyncState {
     count: u64,
@@ -24,7 +26,7 @@ struct SyncState {
     behaviour: Syncs,
 }
 
-/// What a sync that reported success did.
+/// Whether an fsync that reported success really made the data durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Synced {
     Truly,
@@ -45,7 +47,7 @@ impl Device {
         self.life.load(Ordering::Acquire)
     }
 
-    /// Closes every handle there is.
+    /// Starts a new disk generation, which invalidates all open file and subdirectory handles.
     pub(super) fn end_life(&self) {
         self.life.fetch_add(1, Ordering::AcqRel);
     }
@@ -62,7 +64,7 @@ impl Device {
         self.capacity_bytes.store(bytes, Ordering::Relaxed);
     }
 
-    /// Takes room for `wanted` bytes, or for as many as there is room for; returns how many.
+    /// Reserves up to `wanted` bytes of free space, and returns the number of bytes granted.
     pub(super) fn take(&self, wanted: u64) -> u64 {
         let capacity = self.capacity_bytes.load(Ordering::Relaxed);
         let mut granted = 0;
@@ -86,7 +88,8 @@ impl Device {
         ))
     }
 
-    /// A name needs room for its entry: one byte that is free, and stays so.
+    /// Checks that there is space for a new directory entry. This requires at least one free byte, but doesn't consume
+    /// it.
     pub(super) fn check_room(&self, what: &str) -> Result<()> {
         if self.used_bytes() < self.capacity_bytes.load(Ordering::Relaxed) {
             return Ok(());
@@ -94,7 +97,8 @@ impl Device {
         Err(self.full(what))
     }
 
-    /// Counts a sync of `what`, or fails it where that was asked for.
+    /// Counts an fsync, or returns an error if a failure was scheduled. `what` names the fsync's target in the error
+    /// message.
     pub(super) fn sync(&self, what: &str) -> Result<Synced> {
         let mut syncs = lock(&self.syncs);
         if core::mem::take(&mut syncs.fail_next) {

@@ -1,4 +1,4 @@
-//! A handle on a file of a [`MemoryDisk`](super::MemoryDisk).
+//! A handle to a file on a [`MemoryDisk`](super::MemoryDisk).
 
 use core::fmt;
 use std::sync::Arc;
@@ -36,7 +36,8 @@ impl MemoryFile {
         act(&mut file)
     }
 
-    /// How many of `wanted` more bytes the disk has room for; they are taken.
+    /// Reserves up to `wanted` bytes of disk space for `file`, and returns the number of bytes granted. An unlinked
+    /// file doesn't count toward the disk's capacity.
     fn room(&self, file: &Inode, wanted: usize) -> usize {
         if file.is_named() {
             self.device.take(wanted as u64) as usize

@@ -1,5 +1,5 @@
-//! A folder of a [`MemoryDisk`](super::MemoryDisk): its names as the running system sees them, and as the
-//! platter holds them.
+//! A directory of a [`MemoryDisk`](super::MemoryDisk). It tracks both the current directory entries and the durable
+//! ones.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
@@ -16,13 +16,13 @@ pub(super) type SharedFolder = Arc<Mutex<MemoryFolder>>;
 pub(super) struct MemoryFolder {
     pub(super) now: NameTable,
     pub(super) durable: NameTable,
-    /// What happened to the names since the last sync of the folder, oldest first.
+    /// The directory changes made since the last directory fsync, oldest first.
     pub(super) pending: Vec<NameChange>,
-    /// Upgrades as long as somebody holds the folder's lock.
+    /// A weak reference to the lock guard. The directory is locked as long as the guard is alive.
     pub(super) holder: Weak<()>,
 }
 
-/// What each name stands for.
+/// The entries of a directory: its files and subdirectories, by name.
 #[derive(Clone, Default)]
 pub(super) struct NameTable {
     pub(super) files: BTreeMap<String, SharedInode>,
@@ -31,7 +31,7 @@ pub(super) struct NameTable {
 
 #[derive(Clone)]
 pub(super) enum NameChange {
-    /// A name for a new file, or another one for a file that has a name.
+    /// Adds a directory entry, either for a new file or as a hard link to an existing one.
     Create(String, SharedInode),
     CreateFolder(String, SharedFolder),
     Remove(String),
@@ -71,7 +71,7 @@ pub(super) fn no_such_file(name: &str) -> Error {
 }
 
 impl MemoryFolder {
-    /// A folder whose names are all on the platter.
+    /// Creates a directory with the given entries, all of which are already durable.
     pub(super) fn durable(names: NameTable) -> Self {
         Self {
             now: names.clone(),
@@ -89,7 +89,7 @@ impl MemoryFolder {
         self.pending.push(change);
     }
 
-    /// Gives `file` a name that nothing has.
+    /// Adds a directory entry `name` for `file`. Fails if the name is taken or the disk is full.
     pub(super) fn create(&mut self, name: &str, file: &SharedInode, device: &Device) -> Result<()> {
         self.check_no_folder(name)?;
         if self.now.files.contains_key(name) {
@@ -113,7 +113,7 @@ impl MemoryFolder {
         self.check_no_folder(to)?;
         let replaced = self.now.files.get(to).cloned();
         if replaced.as_ref().is_some_and(|old| Arc::ptr_eq(old, &file)) {
-            // Two names of one file: POSIX does nothing, and both stay.
+            // Both names are hard links to the same file. POSIX defines this rename as a no-op that keeps both.
             return Ok(());
         }
         self.change(NameChange::Rename(from.to_owned(), to.to_owned()));
@@ -123,7 +123,7 @@ impl MemoryFolder {
         Ok(())
     }
 
-    /// The folder of that name, made where there is none.
+    /// Returns the subdirectory `name`, creating it if it doesn't exist.
     pub(super) fn inner(&mut self, name: &str, device: &Device) -> Result<SharedFolder> {
         if let Some(folder) = self.now.folders.get(name) {
             return Ok(Arc::clone(folder));
@@ -151,7 +151,8 @@ impl MemoryFolder {
         Ok(())
     }
 
-    /// The files on the platter whose names are there too, by their addresses.
+    /// Recursively adds every file with a durable directory entry to `files`. The map is keyed by inode address, so a
+    /// hard-linked file appears once.
     pub(super) fn add_durable_files(&self, files: &mut BTreeMap<usize, SharedInode>) {
         for file in self.durable.files.values() {
             files.insert(Arc::as_ptr(file).addr(), Arc::clone(file));

@@ -1,46 +1,47 @@
-//! The content of one file, and which of it the platter holds.
+//! The contents of a simulated file, with tracking of which parts are durable.
 
 use core::ops::Range;
 use std::collections::BTreeMap;
 
-/// What a disk writes whole or not at all, bytes.
+/// The size of a disk sector, in bytes. The disk writes each sector atomically.
 const SECTOR_BYTES: usize = 512;
-/// What the system writes at a time, in whatever order it likes, bytes.
+/// The size of an OS page, in bytes. The OS writes dirty pages to disk in any order.
 const PAGE_BYTES: usize = 4096;
 const PAGE_SECTORS: usize = PAGE_BYTES / SECTOR_BYTES;
 
-/// The content of a file. The platter holds `bytes[..synced]`, except where `overwritten` and `dropped` say
-/// otherwise, and then `cut`.
+/// The contents of a simulated file. `bytes` is what readers see. The durable contents are `bytes[..synced]`, with the
+/// exceptions recorded in `overwritten` and `dropped`, followed by `cut`.
 #[derive(Debug, Default)]
 pub(super) struct Inode {
     bytes: Vec<u8>,
     synced: usize,
-    /// Synced bytes that a truncation removed and no sync has removed from the platter yet.
+    /// Durable bytes that were removed by a truncation that hasn't been fsynced yet. A crash may bring them back.
     cut: Vec<u8>,
-    /// What the platter holds of the sectors below `synced` that were overwritten, by the sector's number.
+    /// The durable contents of each overwritten sector below `synced`, keyed by sector number.
     overwritten: BTreeMap<usize, Overwritten>,
-    /// Bytes behind the platter's that a failed sync dropped: readable now, zeros after a crash.
+    /// The ranges of appended bytes that a failed fsync didn't persist. They are readable now, but may read as zeros
+    /// after a crash.
     dropped: Vec<Range<usize>>,
-    /// Whether a sync has failed: only then can something be dropped.
+    /// Whether an fsync of this file has ever failed. If not, there are no dropped writes to track.
     failed: bool,
-    /// How many names the file has; without one it takes no room.
+    /// The file's hard link count. A file with no links uses no disk capacity.
     names: u32,
 }
 
 #[derive(Debug)]
 struct Overwritten {
-    /// The sector, as far as it is synced.
+    /// The sector's durable contents from before the overwrite, up to the file's synced length.
     platter: Vec<u8>,
-    /// Whether a failed sync dropped what was written, so that no later one brings it to the platter.
+    /// Whether a failed fsync marked the overwrite clean without persisting it, so that later fsyncs skip it.
     dropped: bool,
 }
 
-/// What a crash leaves of the unsynced bytes in one page at the end of a file.
+/// Describes how much of the unsynced data appended to one page survives a crash.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct PageLeft {
-    /// So many of them, the first ones: what had been written when the page was on its way.
+    /// The number of leading bytes that survive, as if the page was written to disk partway through the appends.
     pub(super) kept: usize,
-    /// So many of these, the last ones, are anything.
+    /// The number of bytes at the end of the surviving part that are replaced with random data.
     pub(super) garbled: usize,
 }
 
@@ -48,7 +49,7 @@ fn page(offset: usize) -> usize {
     offset / PAGE_BYTES
 }
 
-/// The parts of `range`, page by page.
+/// Splits the byte `range` at page boundaries.
 fn pages(range: Range<usize>) -> impl Iterator<Item = Range<usize>> {
     let within = move |number: usize| {
         range.start.max(number * PAGE_BYTES)..range.end.min((number + 1) * PAGE_BYTES)
@@ -57,7 +58,7 @@ fn pages(range: Range<usize>) -> impl Iterator<Item = Range<usize>> {
 }
 
 impl Inode {
-    /// A file whose content is all on the platter.
+    /// Creates a file whose contents are already fully durable.
     pub(super) fn durable(bytes: Vec<u8>) -> Self {
         Self {
             synced: bytes.len(),
@@ -90,7 +91,7 @@ impl Inode {
         self.names += 1;
     }
 
-    /// Takes a name away; true when it was the last.
+    /// Decrements the hard link count, and returns true if that was the last link.
     pub(super) fn drop_name(&mut self) -> bool {
         self.names -= 1;
         self.names == 0
@@ -102,7 +103,7 @@ impl Inode {
         self.take_back(start..start + bytes.len());
     }
 
-    /// Puts `bytes` at `offset`, which lies inside the file or at its end.
+    /// Writes `bytes` at `offset`, which must not be past the end of the file.
     pub(super) fn write_at(&mut self, offset: usize, bytes: &[u8]) {
         let end = offset + bytes.len();
         self.take_back(offset..end);
@@ -114,7 +115,8 @@ impl Inode {
         self.bytes.extend_from_slice(&bytes[inside..]);
     }
 
-    /// Flips a bit where it lies: this is no write, and no sync is owed.
+    /// Flips one bit in both the cached and the durable contents. This simulates bit rot, so the page is not marked
+    /// dirty.
     pub(super) fn flip(&mut self, byte: usize, bit: u32) {
         self.bytes[byte] ^= 1 << bit;
         if let Some(kept) = self.overwritten.get_mut(&(byte / SECTOR_BYTES))
@@ -124,7 +126,8 @@ impl Inode {
         }
     }
 
-    /// Remembers what the platter holds of synced sectors before they are overwritten.
+    /// Saves the durable contents of the sectors in `range` before they are overwritten, so that a crash can restore
+    /// them.
     fn keep_sectors(&mut self, range: Range<usize>) {
         for sector in range.start / SECTOR_BYTES..range.end.div_ceil(SECTOR_BYTES) {
             if self.overwritten.contains_key(&sector) {
@@ -140,7 +143,8 @@ impl Inode {
         }
     }
 
-    /// A write makes its pages dirty, whole: what a failed sync dropped there is owed again.
+    /// Marks the pages that overlap `written` as dirty again, so that the next fsync persists any data in them that a
+    /// failed fsync dropped.
     fn take_back(&mut self, written: Range<usize>) {
         if written.is_empty() || !self.failed {
             return;
@@ -167,7 +171,7 @@ impl Inode {
         self.dropped = dropped.flat_map(around).filter(|r| !r.is_empty()).collect();
     }
 
-    /// What the platter holds of a range below `synced`.
+    /// Returns the durable contents of `range`, which must be below `synced`.
     fn platter(&self, range: Range<usize>) -> Vec<u8> {
         let mut bytes = self.bytes[range.clone()].to_vec();
         for dropped in &self.dropped {
@@ -209,14 +213,15 @@ impl Inode {
         });
     }
 
-    /// A sync that reached the platter. What an earlier one dropped counts as written, and is not.
+    /// Simulates a successful fsync. Data dropped by an earlier failed fsync is still not persisted, because its pages
+    /// are marked clean.
     pub(super) fn sync(&mut self) {
         self.synced = self.bytes.len();
         self.cut.clear();
         self.overwritten.retain(|_, kept| kept.dropped);
     }
 
-    /// A sync that failed: the system forgets that what it could not write is not written.
+    /// Simulates a failed fsync: the dirty pages are marked clean without being written to disk.
     pub(super) fn drop_unsynced(&mut self) {
         self.failed = true;
         if self.synced < self.bytes.len() {
@@ -227,8 +232,8 @@ impl Inode {
         }
     }
 
-    /// Ends what failed syncs left undone: of the pages that they were to write, those that `reached` says are on
-    /// the platter, the others are as they were.
+    /// Resolves, during a crash, the pages that failed fsyncs dropped. `reached` is called for each page and returns
+    /// whether it reached the disk anyway. The other pages revert to their old contents.
     pub(super) fn settle_dropped(&mut self, mut reached: impl FnMut() -> bool) {
         for range in core::mem::take(&mut self.dropped) {
             for part in pages(range) {
@@ -263,14 +268,15 @@ impl Inode {
         self.bytes.append(&mut self.cut);
     }
 
-    /// How many unsynced bytes each page at the file's end has.
+    /// Returns the number of unsynced appended bytes in each page at the end of the file.
     pub(super) fn unsynced_pages(&self) -> Vec<usize> {
         let unsynced = self.synced..self.bytes.len();
         pages(unsynced).map(|part| part.len()).collect()
     }
 
-    /// Ends the appends: what `left` says of each of the [`unsynced_pages`](Self::unsynced_pages) is there, between
-    /// them are zeros, and so are `longer` bytes behind them where the file's length came to the platter first.
+    /// Resolves unsynced appends during a crash. `left` gives the surviving part of each of the
+    /// [`unsynced_pages`](Self::unsynced_pages), and the gaps are filled with zeros. The file ends `longer` zero bytes
+    /// after the last surviving byte, which models its length being persisted before its data.
     pub(super) fn settle_appends(
         &mut self,
         left: &[PageLeft],
@@ -291,7 +297,8 @@ impl Inode {
         self.bytes.truncate(end + longer);
     }
 
-    /// How many overwritten sectors, which a crash may leave in either state, each page has.
+    /// Returns, for each page with unsynced overwrites, the number of overwritten sectors. A crash may keep or revert
+    /// each of those sectors.
     pub(super) fn overwritten_pages(&self) -> Vec<usize> {
         let mut counts: Vec<(usize, usize)> = Vec::new();
         let open = self.overwritten.iter().filter(|(_, kept)| !kept.dropped);
@@ -305,7 +312,8 @@ impl Inode {
         counts.into_iter().map(|(_, count)| count).collect()
     }
 
-    /// Ends every overwrite: in the order of the sectors, `survive` says which reached the platter.
+    /// Resolves unsynced overwrites during a crash. `survive` has one flag per overwritten sector, in sector order; a
+    /// sector whose flag is false reverts to its old contents.
     pub(super) fn settle_overwrites(&mut self, survive: &[bool]) {
         let mut survive = survive.iter();
         for (sector, kept) in core::mem::take(&mut self.overwritten) {

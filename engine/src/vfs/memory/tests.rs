@@ -15,7 +15,7 @@ fn read(disk: &MemoryDisk, path: &str) -> Vec<u8> {
     disk.open(path).unwrap().read_all().unwrap()
 }
 
-/// A disk with one durable file `a`.
+/// Creates a disk with one durable file named `a` that contains `content`.
 fn with_file(content: &[u8]) -> (MemoryDisk, Box<dyn File>) {
     let disk = MemoryDisk::new();
     let mut file = disk.open("a").unwrap();
@@ -25,7 +25,7 @@ fn with_file(content: &[u8]) -> (MemoryDisk, Box<dyn File>) {
     (disk, file)
 }
 
-/// What `outcome` gives over many seeds, each value once.
+/// Runs `outcome` with 400 different seeds, and returns the distinct results in sorted order.
 fn over_seeds<T: Ord>(outcome: impl FnMut(u64) -> T) -> Vec<T> {
     let outcomes: std::collections::BTreeSet<T> = (0..400).map(outcome).collect();
     outcomes.into_iter().collect()
@@ -47,7 +47,7 @@ fn a_crash_keeps_what_was_synced_and_any_first_part_of_an_unsynced_page() {
     assert_eq!(lengths, (6..=26).collect::<Vec<_>>());
 }
 
-/// The first byte of each page of a file.
+/// Returns the first byte of each 4 KiB page in `bytes`.
 fn pages(bytes: &[u8]) -> Vec<u8> {
     bytes.chunks(4096).map(|page| page[0]).collect()
 }
@@ -72,7 +72,7 @@ fn a_crash_may_garble_the_last_bytes_that_survive() {
         let (disk, mut file) = with_file(b"");
         file.append(&[7; 100]).unwrap();
         let mut left = read(&crashed(&disk, seed), "a");
-        // The file may have its length, and zeros in the place of what was lost.
+        // The file's new length may have survived, with zeros in place of the lost data. Strip those zeros.
         let written = left.iter().rposition(|&byte| byte != 0);
         left.truncate(written.map_or(0, |last| last + 1));
         let garbled = left.iter().position(|&byte| byte != 7);
@@ -138,7 +138,7 @@ fn a_sync_after_a_failed_one_does_not_bring_the_bytes_back() {
         assert_eq!(pages(&read(&disk, "a")), [7; 4], "they can be read");
         pages(&read(&crashed(&disk, seed), "a"))
     });
-    // Some of what failed may have reached the disk.
+    // Either page from the failed fsync may have reached the disk anyway.
     let (all, none) = ([7, 7, 7, 7], [7, 0, 0, 7]);
     assert_eq!(lefts, [none, [7, 0, 7, 7], [7, 7, 0, 7], all]);
 }
@@ -398,8 +398,8 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
     prop::collection::vec(step, 1..25)
 }
 
-/// What a file must come back as from a crash: the platter's copy, the system's copy, and the shortest that the
-/// file has been since they were the same.
+/// A reference model of one file: its durable contents, its cached contents, and the shortest length it has had since
+/// the last fsync.
 #[derive(Default)]
 struct TwoCopies {
     platter: Vec<u8>,
@@ -463,7 +463,7 @@ proptest! {
             _ => {
                 let undone = left.len() == platter.len() && left[shortest..] == platter[shortest..];
                 let tail = (now.len() - shortest) * usize::from(percent) / 100;
-                // Any pages of what was added, and zeros between them.
+                // If the file grew, each appended byte must either have survived or read as zero.
                 let mut added = left[shortest..].iter().zip(&now[shortest.min(now.len())..]);
                 let grown = (shortest + tail..=now.len()).contains(&left.len())
                     && added.all(|(left, now)| left == now || *left == 0);

@@ -1,4 +1,5 @@
-//! Telling Linux's page cache what is to come. What it answers is not looked at: advice changes no byte.
+//! Passes access pattern hints to the Linux page cache with `posix_fadvise`. Errors are ignored, because hints affect
+//! only performance.
 
 #![expect(unsafe_code, reason = "the standard library has no such call")]
 
@@ -9,7 +10,7 @@ use crate::vfs::FileAdvice;
 
 pub(super) fn give(file: &File, advice: FileAdvice) {
     let file = file.as_raw_fd();
-    // SAFETY: the descriptor is open as long as the file is borrowed, and the call takes no pointer.
+    // SAFETY: the descriptor stays open while the file is borrowed, and `posix_fadvise` takes no pointers.
     unsafe {
         match advice {
             FileAdvice::Random => libc::posix_fadvise(file, 0, 0, libc::POSIX_FADV_RANDOM),

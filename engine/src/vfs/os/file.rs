@@ -1,4 +1,4 @@
-//! An open file of the operating system.
+//! The `File` implementation backed by a real file.
 
 use core::sync::atomic::{AtomicU64, Ordering};
 use std::fs::{self, OpenOptions};
@@ -10,7 +10,7 @@ use super::{Access, positioned, report};
 use crate::vfs::{File, past_the_end};
 use crate::{Error, Result};
 
-/// A handle; its clones share the system's file and what is known of its end.
+/// A handle to a real file. Clones share the file descriptor and the cached end offset.
 #[derive(Debug)]
 pub(super) struct OsFile {
     opened: Arc<OpenFile>,
@@ -20,7 +20,7 @@ pub(super) struct OsFile {
 struct OpenFile {
     file: fs::File,
     path: PathBuf,
-    /// Where the next append goes. One handle and its clones write a file, so that nobody else moves it.
+    /// The offset of the next append. Caching it is safe because only one handle and its clones write to a file.
     end: AtomicU64,
 }
 
@@ -53,10 +53,11 @@ impl OpenFile {
         Ok(found.len())
     }
 
-    /// Writes at `offset`, which is at most `end`.
+    /// Writes `bytes` at `offset` and updates the cached end offset. `end` is the current end of the file, and `offset`
+    /// must not exceed it.
     fn write(&self, offset: u64, end: u64, bytes: &[u8], operation: &str) -> Result<()> {
         if let Err(error) = positioned::write_all_at(&self.file, bytes, offset) {
-            // A part may have been written: the next append goes behind it.
+            // The write may have partly succeeded, so refresh the cached end offset for the next append.
             if let Ok(len) = self.len() {
                 self.end.store(len, Ordering::Relaxed);
             }
@@ -91,7 +92,8 @@ impl File for OsFile {
             let Some(from) = offset.checked_add(filled as u64) else {
                 break;
             };
-            // The system takes offsets as signed numbers, and refuses a read that may reach further.
+            // File offsets are signed, and the OS rejects a read that could extend past `i64::MAX`. Treat that as the
+            // end of the file.
             if from.saturating_add(buffer.len() as u64) > i64::MAX as u64 {
                 break;
             }
@@ -137,7 +139,7 @@ impl File for OsFile {
 
 #[cfg(test)]
 impl OsFile {
-    /// Makes the handle believe that the file ends elsewhere.
+    /// Overrides the cached end offset, so that a test can make the next append fail.
     pub(super) fn move_end(&mut self, end: u64) {
         self.opened.end.store(end, Ordering::Relaxed);
     }

@@ -1,4 +1,5 @@
-//! Reading and writing at an offset: one system call where there is one, else a seek before.
+//! Reads and writes at a given file offset, using `pread` and `pwrite` on Unix, and a seek followed by a read or write
+//! elsewhere.
 
 #[cfg(not(unix))]
 pub(super) use seeking::{read_at, write_all_at};
@@ -28,7 +29,8 @@ mod system {
     }
 }
 
-/// A file has one position for all its handles, so one lock guards every seek.
+/// The portable fallback, which seeks before each read or write. All handles to a file share one position, so a global
+/// lock makes each seek and its I/O atomic.
 #[cfg(any(not(unix), test))]
 pub(super) mod seeking {
     use std::fs::File;

@@ -70,7 +70,8 @@ fn the_lock_says_which_process_holds_it() {
     );
 }
 
-/// A thread that starts a process copies every handle for a moment.
+/// Spawning a child process briefly duplicates every file descriptor. Dropping the guard must release the lock even
+/// while such a duplicate exists.
 #[test]
 fn a_folder_is_free_when_its_lock_is_dropped_whoever_copied_the_handle() {
     let (_folder, disk) = disk();
@@ -115,7 +116,7 @@ fn what_is_no_file_of_ours_is_not_listed() {
     assert_eq!(code(disk.remove("symlink")), Code::InvalidArgument);
 }
 
-/// `/dev/full` is Linux's disk without room.
+/// Uses Linux's `/dev/full`, on which every write fails with `ENOSPC`.
 #[cfg(target_os = "linux")]
 #[test]
 fn a_disk_without_room_is_a_full_disk() {
@@ -134,7 +135,7 @@ fn after_a_failed_write_the_end_is_where_the_file_ends() {
     disk.open("a").unwrap().append(b"abc").unwrap();
     let path = folder.path().join("a");
     let mut file = OsFile::open(path.clone(), Access::Write).unwrap();
-    // Past the largest offset the system refuses to write.
+    // Force the next append to fail, by moving it to the largest offset that the OS supports.
     file.move_end(i64::MAX as u64);
     assert_eq!(code(file.append(b"x")), Code::Io);
     file.append(b"d").unwrap();

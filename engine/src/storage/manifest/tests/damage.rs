@@ -1,4 +1,4 @@
-//! Manifests that were cut, flipped and torn.
+//! Tests for opening manifests that have been truncated, corrupted or torn.
 
 use super::*;
 
@@ -86,7 +86,7 @@ fn a_mark_that_was_lost_before_an_edit_that_was_not_synced_is_no_damage() {
     bytes[mark..mark + record::RECORD_HEADER_BYTES].fill(0);
     let disk = disk_with(1, &bytes);
     for _ in 0..2 {
-        // Opening it writes a new mark where the old one was: the edit must not come back behind it.
+        // Open twice. The first open writes a new sync marker, and that must not bring the discarded edit back.
         let (_, state) = Manifest::open(vfs(&disk)).unwrap();
         assert_eq!(state, states[2]);
     }

@@ -1,4 +1,4 @@
-//! Disks that are full, fail, or lose their power.
+//! Tests the manifest under full disks, I/O errors and power failures.
 
 use proptest::prelude::*;
 
@@ -65,7 +65,8 @@ fn a_failed_sync_poisons_it_and_the_edit_is_there_or_not() {
     }
 }
 
-/// The system takes for written what a failed sync did not write, and nothing tells the next store of it.
+/// After a failed fsync, the OS treats the unwritten pages as clean, and a reopened store can't detect that. It must
+/// therefore rewrite a manifest that doesn't end with a sync marker.
 #[test]
 fn one_that_does_not_end_with_a_mark_is_written_anew() {
     let lost = Crash {
@@ -112,7 +113,7 @@ fn a_failed_sync_of_the_folder_in_a_rewrite_poisons_it_and_no_edit_is_lost() {
         disk.fail_next_sync();
         assert!(draft.publish(&disk).is_err());
         drop(draft);
-        // What `rewrite` does when that happens to it.
+        // Poison the manifest, as `rewrite` does when publishing the new file fails.
         manifest.poison = Some("a test".to_owned());
         assert!(manifest.commit(&flush(3)).is_err());
         disk.crash(&mut Rng::from_seed(seed));
@@ -120,7 +121,7 @@ fn a_failed_sync_of_the_folder_in_a_rewrite_poisons_it_and_no_edit_is_lost() {
     }
 }
 
-/// Edits with a rewrite among them; `known` follows what was acknowledged.
+/// Commits six edits and rewrites the manifest after every second one. `known` tracks the last acknowledged state.
 fn workload(disk: Arc<dyn Vfs>, known: &mut ManifestState) -> Result<()> {
     let (mut manifest, state) = Manifest::create(disk)?;
     *known = state;
@@ -218,7 +219,7 @@ proptest! {
             match step {
                 0 => manifest.rewrite(),
                 1 | 2 => {
-                    // A crash before the sync of an edit is one whose sync fails.
+                    // Use a failed fsync to simulate a crash between writing an edit and fsyncing it.
                     let edit = flush(next);
                     let maybe = known.after(&edit).unwrap();
                     if step == 2 {

@@ -87,9 +87,9 @@ fn every_limit_is_checked_before_a_batch_is_written() {
 #[test]
 fn hostile_payloads_are_refused() {
     for payload in [
-        &[9, 1, 0][..],                                    // no such tag
-        &[TAG_PUT, 1, b'a'],                               // no value
-        &[TAG_PUT, 1, b'a', 200, 200, 200, 200, 200, 200], // a length beyond everything
+        &[9, 1, 0][..],                                    // An unknown tag.
+        &[TAG_PUT, 1, b'a'],                               // A put without a value.
+        &[TAG_PUT, 1, b'a', 200, 200, 200, 200, 200, 200], // An oversized, unterminated length.
         &[TAG_DELETE, 0xff, 0xff, 0xff, 0x7f],
         &[TAG_PUT_UNTIL, 1, b'a', 0],
         &[TAG_DELETE_RANGE, 1, b'b', 1, b'b'],

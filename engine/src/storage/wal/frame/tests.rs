@@ -105,7 +105,7 @@ fn a_segment_header_reads_back_and_no_flipped_bit_passes() {
     assert!(SegmentHeader::decode(ID + 1, &bytes).is_err());
 }
 
-/// `header` as a build of another version writes it.
+/// Encodes `header` with the given format version and a valid checksum.
 fn of_version(header: &SegmentHeader, version: u8) -> [u8; SEGMENT_HEADER_BYTES] {
     let mut bytes = header.encode();
     bytes[8] = version;

@@ -1,4 +1,5 @@
-//! What a header or a frame proves, and what is damage by itself.
+//! Checks used by WAL recovery to decide which writes are known to be durable, and which inconsistencies are
+//! corruption.
 
 use crate::storage::describe::FileId;
 use crate::storage::entry::Sequence;
@@ -8,15 +9,19 @@ use crate::storage::wal::reader::{FrameAt, SegmentReader};
 use crate::storage::wal::segments::log_file_name;
 use crate::{Error, Result};
 
-/// What a segment's header proves of the writes before it. What it says of its own, once it has its name, is no proof:
-/// the store may have failed to sync the folder then, and the name be lost.
+/// Returns the highest sequence number before this segment that its header proves to be durable.
+///
+/// The header's watermark is not trusted for the segment's own writes, because the directory fsync after the segment's
+/// rename may have failed, so the whole file could still be lost.
 pub(super) fn synced_before(header: &SegmentHeader) -> Sequence {
     header.durable_sequence.min(header.first_sequence - 1)
 }
 
-/// Checks that the frames from `offset` on may be void since another segment begins with the write `end`. The store that
-/// made it had found the writes from there on, or lost them, and did not know them to be synced: where a frame says that
-/// they were, the segments do not belong together.
+/// Checks that it is safe to ignore the frames from `offset` onward, which a later segment supersedes. `end` holds that
+/// segment's first sequence number and its ID.
+///
+/// Recovery only supersedes writes that it didn't know to be durable. If one of these frames proves that such a write
+/// was durable, the segments don't belong to the same WAL, and this returns a corruption error.
 pub(super) fn check_void(
     reader: &mut SegmentReader,
     offset: u64,
@@ -40,7 +45,7 @@ pub(super) fn check_void(
     Ok(())
 }
 
-/// A header that knows of the missing write.
+/// The location of a frame or segment header whose watermark proves that a missing write was durable.
 pub(super) struct Witness {
     pub(super) segment: FileId,
     pub(super) offset: u64,
@@ -63,7 +68,8 @@ pub(super) fn note(
     }
 }
 
-/// The batch in a frame that holds. What is wrong with it was wrong when it was written.
+/// Decodes the batch in a frame whose checksums are valid. A malformed batch can't be a torn write at this point, so it
+/// is reported as corruption.
 pub(super) fn batch<'a>(
     id: FileId,
     offset: u64,

@@ -1,4 +1,4 @@
-//! The verdicts, on logs that were cut, flipped, mixed and crashed.
+//! Tests how recovery classifies WALs that have been truncated, corrupted, mixed up or interrupted by a crash.
 
 mod segments;
 
@@ -12,7 +12,7 @@ use crate::storage::wal::{
 };
 use crate::vfs::MemoryDisk;
 
-/// What was recovered: the first sequence and the bytes of each batch.
+/// A list of batches, each as its first sequence number and its encoded payload.
 type Batches = Vec<(Sequence, Vec<u8>)>;
 
 fn options(id: FileId, first_sequence: Sequence) -> SegmentOptions {
@@ -25,7 +25,7 @@ fn options(id: FileId, first_sequence: Sequence) -> SegmentOptions {
     }
 }
 
-/// Batch `sequence` of the tests: one to three operations, of lengths that differ.
+/// Returns a deterministic test batch for `sequence`, with one to three puts of varying size.
 fn batch(sequence: Sequence) -> WriteBatch {
     let mut batch = WriteBatch::new();
     for operation in 0..1 + sequence % 3 {
@@ -35,12 +35,12 @@ fn batch(sequence: Sequence) -> WriteBatch {
     batch
 }
 
-/// A log that is being built, batch by batch.
+/// A test WAL that is built one batch at a time, with a record of the batches written.
 struct Log {
     disk: MemoryDisk,
     writer: SegmentWriter,
     batches: Batches,
-    /// Where each batch's frame ends, in its segment.
+    /// The end offset of each batch's frame within its segment.
     ends: Vec<u64>,
 }
 
@@ -59,7 +59,7 @@ impl Log {
         self.writer.last_sequence() + 1
     }
 
-    /// Appends the next batch; `lag` says how far behind it the log is synced.
+    /// Appends the next batch, with a durable watermark that trails its sequence number by `lag`.
     fn append(&mut self, lag: Sequence) {
         let sequence = self.next();
         let batch = batch(sequence);
@@ -131,7 +131,8 @@ fn check_damage(disk: &MemoryDisk, file: FileId) {
     assert!(files(disk) == before, "a refusal changes nothing");
 }
 
-/// The log reads as torn behind `batches`, and once it goes on as whole, and takes new writes.
+/// Asserts that recovery returns exactly `batches`, and that after `resume` the WAL has no torn tail and accepts new
+/// writes.
 #[track_caller]
 fn check_torn(disk: &MemoryDisk, batches: &[(Sequence, Vec<u8>)], context: &str) {
     let (found, recovered) = read(disk);
@@ -176,7 +177,7 @@ fn flipped(bytes: &[u8], at: usize) -> Vec<u8> {
 
 #[test]
 fn each_byte_of_a_closed_log_flipped_is_damage_or_changes_nothing() {
-    // At each, the last watermark is the end of a batch.
+    // These lags are chosen so that the last durable watermark falls on a batch boundary.
     for lag in [1, 4, 1_000] {
         let mut log = Log::new(&options(3, 1));
         (0..8).for_each(|_| log.append(lag));
@@ -303,7 +304,7 @@ fn frames_of_a_recycled_files_former_life_never_pass() {
         assert_eq!(found, [(sequence, first.payload().to_vec())]);
         assert_eq!((recovered.torn, recovered.torn_bytes), (None, 0));
 
-        // The same number again, as if a stale frame had the mark and the offset by chance.
+        // Corrupt the last byte of the recycled file, and check that recovery still doesn't replay any stale frame.
         let bytes = log.bytes(2);
         let at = bytes.len() - 1;
         log.put(2, &flipped(&bytes, at));
@@ -400,7 +401,7 @@ fn frames_that_straddle_what_is_read_at_a_time_are_read() {
     let (found, recovered) = read(&disk);
     assert!(found == expected);
     assert_eq!(recovered.unwrap().torn, None);
-    // A broken frame far ahead of the one that knows of it.
+    // Corrupt the first frame. The frame whose watermark proves it was durable is far ahead of it in the file.
     let mut bytes = disk.open(&log_file_name(1)).unwrap().read_all().unwrap();
     bytes[SEGMENT_HEADER_BYTES + 2] ^= 1;
     put(&disk, 1, &bytes);

@@ -29,7 +29,7 @@ fn append(writer: &mut SegmentWriter, sequence: Sequence, mode: AppendMode) -> R
     writer.append(sequence, batch.len(), batch.payload(), 0, mode)
 }
 
-/// The sequences in the log of `disk`.
+/// Recovers the WAL on `disk`, and returns the first sequence number of each batch along with the recovery summary.
 fn sequences(disk: &MemoryDisk) -> (Vec<Sequence>, RecoveredLog) {
     let mut sequences = Vec::new();
     let recovered = recover(disk, Recovery::default(), |sequence, view| {

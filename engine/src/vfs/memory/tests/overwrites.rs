@@ -1,8 +1,8 @@
-//! What a crash leaves of bytes that were written over others.
+//! Tests how unsynced overwrites survive a simulated crash.
 
 use super::*;
 
-/// The sectors of `bytes`, each by its first byte.
+/// Returns the first byte of each 512-byte sector in `bytes`.
 fn sectors(bytes: &[u8]) -> Vec<u8> {
     bytes.chunks(512).map(|sector| sector[0]).collect()
 }
@@ -17,7 +17,7 @@ fn an_unsynced_overwrite_survives_sector_by_sector() {
         let left = read(&crashed(&disk, seed), "a");
         assert_eq!(left.len(), 4 * 512);
         assert_eq!(left[1024 + 6..], [1; 1018]);
-        // A sector has all that was written in it, or nothing.
+        // Sectors are atomic: both writes to the second sector survive, or neither does.
         assert_eq!(left[512 + 187] == 2, left[1000] == 3);
         (left[0], left[512], left[1024])
     });
@@ -113,7 +113,7 @@ fn a_dropped_page_that_is_written_again_and_not_synced_is_as_it_was() {
     file.append(b"lost").unwrap();
     disk.fail_next_sync();
     assert!(file.sync().is_err());
-    // The second sync takes the page for written, the write makes it owed.
+    // The second fsync skips the page because it is marked clean. The write then makes it dirty again.
     file.sync().unwrap();
     file.write_at(5, b"O").unwrap();
     let lost = crash(Unsynced::Percent(0), Names::Lost);
@@ -145,7 +145,8 @@ fn unsynced_pages_survive_independently_of_each_other() {
         left.resize(4 * 4096, 0);
         pages(&left)
     });
-    // An overwritten page as it was or as it became, a page at the end there or not: a later one without an earlier one.
+    // Each overwritten page may be old or new, and each appended page may be present or lost. A later page can survive
+    // without an earlier one.
     for pages in [
         [1, 1, 0, 0],
         [1, 2, 0, 2],

@@ -1,4 +1,5 @@
-//! Random lives of a log: appends, syncs, rotations, recycling, crashes; and what every crash must leave.
+//! Randomized crash tests. They mix WAL appends, fsyncs, segment rotation and recycling with crashes, and check what
+//! recovery returns after each crash.
 
 use proptest::prelude::*;
 
@@ -9,18 +10,18 @@ use crate::seeded::cases;
 use crate::storage::wal::{SyncHandle, spares};
 use crate::vfs::{Call, CallFault, Calls, Crash, FaultAt, FaultDisk, Names, Unsynced};
 
-/// A log and what its users know of it.
+/// A WAL under test, together with a model of which writes were appended, fsynced and flushed.
 struct Life {
     disk: MemoryDisk,
     rng: Rng,
     ahead: Preallocation,
     writer: SegmentWriter,
-    /// Segments that are not synced to their end, the writer's last.
+    /// Handles for the segments that may have unsynced data. The active segment is last.
     unsynced: Vec<SyncHandle>,
-    /// Every batch so far, by its first sequence.
+    /// Every batch appended so far, with its first sequence number.
     batches: Batches,
     durable: Sequence,
-    /// Everything up to here is in tables, and segments below `from` are obsolete.
+    /// The last sequence number that counts as flushed to SSTables. Segments with IDs below `from` are obsolete.
     flushed: Sequence,
     from: FileId,
     next_id: FileId,
@@ -95,7 +96,8 @@ impl Life {
         self.unsynced.push(self.writer.sync_handle());
     }
 
-    /// All but the current segment goes to tables, which are synced.
+    /// Simulates a flush: starts a new segment, treats all earlier writes as durable in SSTables, and retires the old
+    /// segments.
     fn flush(&mut self) {
         self.rotate();
         self.sync();
@@ -108,7 +110,7 @@ impl Life {
         }
     }
 
-    /// Cuts the power, recovers, checks, and goes on.
+    /// Simulates a power failure, then recovers the WAL, checks it, and resumes writing.
     fn crash(&mut self) {
         let unsynced = match self.rng.below(5) {
             0 | 1 => Unsynced::Random,
@@ -120,7 +122,7 @@ impl Life {
         self.recover(true);
     }
 
-    /// The process ends, after a sync that failed; the power stays on.
+    /// Simulates a failed fsync followed by a process restart, without a power failure.
     fn fail_and_recover(&mut self) {
         let _ = self.writer.flush_buffer();
         self.disk.fail_next_sync();
@@ -128,11 +130,12 @@ impl Life {
         self.recover(false);
     }
 
-    /// `on_disk`: all that can be read is on the disk.
+    /// Recovers, checks and resumes the WAL. `on_disk` is true if everything readable is also durable, as it is after a
+    /// power failure.
     fn recover(&mut self, mut on_disk: bool) {
         let mut recovered = self.check();
         while self.rng.chance(0.3) {
-            // Once more, in the middle of going on or right behind it.
+            // Inject another failure during or just after `resume`, and recover again.
             let faulty = FaultDisk::over_memory(&self.disk);
             let fault = [CallFault::Io, CallFault::PowerLoss][self.rng.index(2)];
             faulty.fail(fault, Calls::Changing, FaultAt::Nth(self.rng.between(1, 9)));
@@ -162,7 +165,7 @@ impl Life {
         self.unsynced = vec![self.writer.sync_handle()];
     }
 
-    /// What is there is a prefix of the batches and holds every durable one.
+    /// Runs recovery and asserts that it returns a prefix of the appended batches that includes every durable one.
     fn check(&self) -> RecoveredLog {
         let recovery = Recovery {
             from: self.from,
@@ -255,15 +258,15 @@ fn frames_that_a_disk_wrote_out_of_order_are_dropped_with_what_is_missing_before
     assert!(partial > 30, "{partial}: some later frames stood whole");
 }
 
-/// What the users of a workload know.
+/// The progress that the workload has had acknowledged, which recovery must preserve.
 #[derive(Default)]
 struct Known {
     durable: Sequence,
-    /// What a manifest says: where the log begins, and up to where the writes are in tables.
+    /// The state that a manifest would record: the first live WAL segment and the last flushed sequence number.
     recovery: Recovery,
 }
 
-/// Rounds of appends, syncs and rotations.
+/// Writes three WAL segments with a mix of appends and fsyncs, recording its progress in `known`.
 fn workload(disk: &dyn Vfs, known: &mut Known) -> Result<()> {
     let mut next = 1;
     for id in 1..=3 {
@@ -275,7 +278,7 @@ fn workload(disk: &dyn Vfs, known: &mut Known) -> Result<()> {
         };
         let mut writer = SegmentWriter::create(disk, &segment)?;
         if id == 2 {
-            // As if everything had gone to tables.
+            // Pretend that all earlier writes were flushed to SSTables.
             known.recovery.from = 2;
             known.recovery.flushed_sequence = next - 1;
             retire(disk, 1)?;
@@ -435,7 +438,7 @@ fn a_sync_that_lies_is_found_when_a_later_one_did_not() {
     log.rotate(3);
     log.append(1);
     log.writer.sync_handle().sync().unwrap();
-    // The first segment was never synced, though the second says it was.
+    // The first segment was never fsynced, although the second segment's watermark claims that it was.
     let crash = Crash {
         unsynced: Unsynced::Percent(0),
         names: Names::Kept,

@@ -1,4 +1,4 @@
-//! Logs of several segments.
+//! Recovery tests for WALs that span several segments.
 
 use super::*;
 
@@ -18,8 +18,9 @@ fn the_log_goes_on_from_one_segment_to_the_next() {
     assert_eq!(recovered.torn, None);
 }
 
-/// Three segments of three batches each; the middle one loses its last frame, and `lag` says what the frames of
-/// the third know.
+/// Builds a WAL of three segments with three batches each, then cuts the last frame off the middle segment. In the
+/// third segment, `header_durable` is the header's durable watermark, and each frame's watermark trails its sequence
+/// number by `lag`.
 pub(super) fn log_with_a_hole(lag: Sequence, header_durable: Sequence) -> Log {
     let mut log = Log::new(&options(1, 1));
     (0..3).for_each(|_| log.append(1_000));

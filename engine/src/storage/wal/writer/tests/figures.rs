@@ -1,4 +1,4 @@
-//! What the log costs on a real disk. Nothing is checked: figures are printed.
+//! Microbenchmarks of the WAL on a real disk. They print timings and don't check them. Run them with:
 //!
 //! `cargo test --release -p kvorum --lib storage::wal::writer -- --ignored --nocapture`
 
@@ -10,7 +10,7 @@ use crate::vfs::OsDisk;
 
 const ROUNDS: usize = 9;
 
-/// A writer that is timed, among others, round by round.
+/// One WAL writer configuration being benchmarked. The configurations take turns, one round at a time.
 struct Timed {
     what: &'static str,
     writer: SegmentWriter,
@@ -59,12 +59,12 @@ fn print(what: &str, count: u32, mut act: impl FnMut()) {
     println!("{what}: {:?}", median(&mut rounds));
 }
 
-/// What a segment is made in.
+/// The kind of file in which a benchmark segment is created: empty, preallocated with zeros, or recycled.
 #[derive(Clone, Copy)]
 enum In {
     Nothing,
     Zeros,
-    /// A file of so many bytes, which was written in pieces of so many.
+    /// A recycled file. The fields are its total size and the size of the writes that filled it, both in bytes.
     Recycled(usize, usize),
 }
 
