@@ -1,20 +1,19 @@
-//! Frames: the memory of a large cache, in which a block is read or decompressed and then stays.
+//! A pool of reusable block buffers, called *frames*, for large caches. A block is read or decompressed directly into a
+//! frame and stays there while it is cached.
 //!
 //! ```text
-//! slab (huge pages) --cut--> frame --filled--> block in the cache --evicted, last reader gone--> free, by its size
-//!                              ^----------------------------------------------------------------'
+//! slab (huge pages) --split--> frame --filled--> cached block --evicted, last reader dropped--> free list for its size
+//!                                ^--------------------------------------------------------------'
 //! ```
 //!
-//! So a miss clears no memory and copies nothing, and a cache that fills takes one page fault for 256 blocks in place of
-//! two for each; with them a get is 1.3 times as fast and a scan 1.5 times, most of it by the huge pages.
+//! With frames, a cache miss neither zeroes nor copies memory. A cache that is warming up takes one page fault per 256
+//! blocks instead of two per block. Most of the gain comes from using huge pages.
 //!
-//! That one fault takes from 0.1 to 4 ms, so no read should meet it: the first frames lie in small pages, and upkeep
-//! touches the huge ones [ahead](FramePool::prepare) of the reads. The first gets of 1 KiB values after a fill are
-//! 1.6 times as fast for the touching, 1.2 times for waking upkeep alone; in a store that is only opened and read again
-//! and again neither shows. The small pages take 0.3 ms off the first get, which is within the noise.
+//! A huge-page fault can take milliseconds, so reads should not incur one. The first frames therefore use normal pages,
+//! and background maintenance [pre-faults](FramePool::prepare) the huge pages before reads need them.
 //!
-//! A frame keeps the size that it was cut with. Where the sizes of blocks shift after all slabs were cut,
-//! those that find no frame go to the allocator: at the worst the cache then takes twice its bytes.
+//! A frame's size never changes. If block sizes shift after the pool is fully allocated, blocks that fit no free frame
+//! use the global allocator. In the worst case, the cache then uses twice its capacity.
 
 use core::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -24,46 +23,50 @@ use bytes::{Bytes, BytesMut};
 use super::packed::{PACKED_BYTES_MAX, STEP_BYTES};
 use crate::vfs::pages::{HUGE_PAGE_BYTES, prefer_huge_pages};
 
-/// So large that an allocator takes it from the system untouched, bytes.
+/// The size of a slab, in bytes. It is large enough that the allocator maps it directly from the OS without touching
+/// its pages.
 const SLAB_BYTES: usize = 32 << 20;
-/// Huge pages that are touched before a frame is cut from them, at most.
+/// The maximum number of pre-faulted huge pages that the pool keeps ready.
 const PAGES_READY_MAX: usize = 16;
-/// A smaller cache has no frames: the first huge page would be a good part of it.
+/// The minimum cache capacity for using a frame pool, in bytes. In a smaller cache, a single huge page would be a large
+/// fraction of the capacity.
 pub(super) const FRAMED_CACHE_BYTES_MIN: usize = 16 << 20;
 
-/// Told when work may be due.
+/// A callback that signals that background maintenance may have work to do.
 pub(crate) type Listener = Arc<dyn Fn() + Send + Sync>;
 
-/// The frames of one cache.
+/// The pool of reusable block buffers (frames) that belongs to one block cache.
 pub(super) struct FramePool {
     free: Mutex<FreeFrames>,
-    /// Told when a page was begun.
+    /// Called when the pool starts allocating from a new page, so that more pages can be pre-faulted.
     listener: OnceLock<Listener>,
 }
 
 #[derive(Debug)]
 struct FreeFrames {
-    /// By size, in steps. The last one in is the first out: the processor may still have it.
+    /// The free lists, indexed by frame size in units of `STEP_BYTES`. Each list is LIFO, because a recently freed
+    /// frame may still be in the CPU cache.
     by_size: [Vec<BytesMut>; PACKED_BYTES_MAX / STEP_BYTES + 1],
-    /// What is left of the page that frames are cut from.
+    /// The unused remainder of the page that new frames are allocated from.
     page: BytesMut,
-    /// Touched, and next to be cut.
+    /// Pre-faulted pages to use once the current page runs out.
     ready: Vec<BytesMut>,
-    /// What is left of the newest slab.
+    /// The unused remainder of the newest slab.
     slab: BytesMut,
-    /// Bytes that may still be cut.
+    /// The number of bytes that can still be allocated as new frames before the pool reaches its capacity.
     uncut_bytes: usize,
-    /// Pages that were begun: in all, and when upkeep last looked.
+    /// The number of pages that the pool has started to allocate from. `begun_before` is the value at the previous
+    /// `prepare` call.
     begun: usize,
     begun_before: usize,
 }
 
-/// Room for one block. What it holds at first is of no meaning.
+/// A buffer for one block. Its initial contents are unspecified.
 #[derive(Debug)]
 pub(crate) struct BlockFrame {
     memory: BytesMut,
     len: usize,
-    /// None where it comes from the allocator.
+    /// The pool to return the buffer to on drop, or `None` if the buffer came from the global allocator.
     pool: Option<Arc<FramePool>>,
 }
 
@@ -90,7 +93,7 @@ impl FramePool {
         self.free.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A frame for `len` bytes, if there is one.
+    /// Returns a frame for `len` bytes, or `None` if the pool is exhausted or `len` exceeds the largest frame size.
     pub(super) fn take(self: &Arc<Self>, len: usize) -> Option<BlockFrame> {
         let mut free = self.free();
         let begun = free.begun;
@@ -107,12 +110,14 @@ impl FramePool {
         })
     }
 
-    /// Touches the pages that reads will want next: twice as many as they began since the last call.
+    /// Pre-faults pages for upcoming reads. The target is twice the number of pages that reads have started using since
+    /// the last call.
     pub(super) fn prepare(&self) {
         let wanted = self.free().pages_wanted();
         for _ in 0..wanted {
             let mut page = self.free().untouched_page();
-            // Not under the lock. Where the system gives small pages only, these are touched too.
+            // Write to the page to fault it in, without holding the lock. Filling the whole page also works when the OS
+            // doesn't provide huge pages.
             page.fill(0);
             self.free().ready.push(core::hint::black_box(page));
         }
@@ -167,7 +172,7 @@ impl FreeFrames {
     }
 }
 
-/// So many zeros, from an address that is a multiple of `boundary` on.
+/// Allocates a zeroed buffer of length `bytes` whose address is a multiple of `boundary`.
 fn aligned(bytes: usize, boundary: usize) -> BytesMut {
     let mut memory = BytesMut::zeroed(bytes + boundary);
     let skipped = memory.as_ptr().align_offset(boundary);
@@ -175,7 +180,7 @@ fn aligned(bytes: usize, boundary: usize) -> BytesMut {
 }
 
 impl BlockFrame {
-    /// One of `len` bytes from the allocator.
+    /// Allocates a frame of `len` bytes from the global allocator instead of the pool.
     pub(crate) fn allocated(len: usize) -> Self {
         Self {
             memory: BytesMut::zeroed(len),
@@ -192,7 +197,8 @@ impl BlockFrame {
         self.len = self.len.min(len);
     }
 
-    /// Its bytes, to be shared. The frame is free again when the last share is dropped.
+    /// Converts the frame into shared, immutable `Bytes`. A pooled frame returns to its pool when the last clone is
+    /// dropped.
     pub(crate) fn freeze(mut self) -> Bytes {
         if self.is_pooled() {
             return Bytes::from_owner(self);
@@ -250,7 +256,7 @@ mod tests {
             pool.prepare();
             pool.free().ready.len()
         };
-        // A page holds 256.
+        // One huge page holds 256 frames of 8 KiB.
         assert_eq!(ready_after(1), 0, "one get is no reason");
         assert_eq!(ready_after(200), 2);
         assert_eq!(ready_after(256), 2);

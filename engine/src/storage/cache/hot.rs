@@ -1,23 +1,24 @@
-//! Hot slots: the way from an open table straight to its blocks in the cache.
+//! Hot slots: direct pointers from an open SSTable to its cached blocks.
 //!
-//! A hit in the [cache](super) waits for four lines of memory one after another before the block's own: the
-//! index's place, the slot, the policy's state, the count of users. A table that knows its blocks by number
-//! has a *hot slot* for each, with a pointer to the block ready to be searched.
+//! A normal [cache](super) hit loads four CPU cache lines in sequence before it reaches the block: the hash index
+//! entry, the slot, the eviction policy's state and the reference count. To avoid that, an SSTable whose blocks are
+//! numbered keeps one *hot slot* per block, which points at the parsed block. A block is *hot* while its hot slot is
+//! set.
 //!
 //! ```text
-//! HotSlots = { block, touched }*    by the block's number in the table; owned by the table's reader
-//!            ^              |
-//!   set when the cache      +-> asked when the policy names the block as a victim: a block that was
-//!   finds the block,            touched goes back to the policy as hit
-//!   emptied when it goes
+//! HotSlots = { block, accessed }*   indexed by block number; owned by the SSTable's reader
+//!              ^      |
+//!              |      +-> checked when the policy picks the block for eviction:
+//!              |          an accessed block is reported to the policy as a hit instead
+//!              +-- set on a cache hit, cleared on eviction
 //! ```
 //!
-//! Slots are set and emptied under the lock of the shard that holds the block, so that none ever holds a
-//! block that the cache does not: the cache's bound in bytes covers them. Readers take no lock.
+//! Hot slots are set and cleared under the lock of the shard that holds the block. A hot slot therefore never points at
+//! an evicted block, and hot blocks count toward the cache's capacity. Readers take no lock.
 //!
-//! A block's slot is set not when the block comes in, but when it is found for the first time: a block that
-//! is read once costs nothing here, and the policy has seen one hit when the second shows as a touch. So it
-//! counts uses as far as it must: two earn a place in S3-FIFO's main queue.
+//! A hot slot is set on the block's first cache hit, not on insertion, so a block that is read only once costs nothing
+//! here. The policy sees the first hit directly and the second through the accessed bit. That is precise enough,
+//! because two hits promote a block to S3-FIFO's main queue.
 
 use core::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Weak};
@@ -27,29 +28,29 @@ use arc_swap::{ArcSwapOption, Guard};
 use super::shard::TOUCHED_BYTES;
 use crate::vfs::pages::prefetch;
 
-/// What each block of an open table takes, whether it is cached or not. A machine of 32 bits counts as much, so
-/// that its cache holds the same.
+/// The memory charged for each block of an open SSTable, cached or not, in bytes. 32-bit targets use the same figure so
+/// that their caches hold the same blocks.
 pub(crate) const HOT_SLOT_BYTES: usize = 16;
 
-/// Read since the slot was set or the policy last asked.
+/// The accessed bit of a hot slot. Reads set the bit, and the eviction policy clears it when it checks the slot.
 const WAS_READ: usize = 1;
 
 #[derive(Debug)]
 struct HotSlot<B> {
     block: ArcSwapOption<B>,
-    /// Where the block's bytes are, and [`WAS_READ`] in the lowest bit. The address is only ever prefetched, so one that
-    /// is out of date does no harm.
+    /// The address of the block's data, with the [`WAS_READ`] flag in the lowest bit. The address is used only for
+    /// prefetching, so a stale value is harmless.
     hint: AtomicUsize,
 }
 
-/// The hot slots of one open table, whose blocks are read as `B`.
+/// Direct pointers from one open SSTable to its cached blocks, indexed by block number. `B` is the parsed block type.
 #[derive(Debug)]
 pub(crate) struct HotSlots<B> {
     slots: Box<[HotSlot<B>]>,
 }
 
 impl<B> HotSlots<B> {
-    /// For blocks 0 to `count - 1`, none of them hot.
+    /// Creates `count` empty hot slots, one per block.
     pub(crate) fn new(count: usize) -> Self {
         const { assert!(size_of::<HotSlot<B>>() <= HOT_SLOT_BYTES) };
         let empty = || HotSlot {
@@ -61,7 +62,8 @@ impl<B> HotSlots<B> {
         }
     }
 
-    /// Block `number`, if it is hot. `touch` tells the policy that it was of use.
+    /// Returns block `number` if its hot slot is set. If `touch` is true, also marks the block as accessed for the
+    /// eviction policy.
     #[inline]
     pub(crate) fn load(&self, number: u32, touch: bool) -> Option<Guard<Option<Arc<B>>>> {
         let slot = self.slots.get(number as usize)?;
@@ -75,19 +77,19 @@ impl<B> HotSlots<B> {
         Some(guard)
     }
 
-    /// Asks the processor for what a [`load`](Self::load) of block `number` leads to.
+    /// Prefetches the memory that a later [`load`](Self::load) of block `number` will access.
     #[inline]
     pub(crate) fn prefetch(&self, number: u32) {
         if let Some(guard) = self.load(number, false)
             && let Some(block) = &*guard
         {
-            // The counts of its users stand before it.
+            // An `Arc` stores its strong and weak counts just before the value, so prefetch those too.
             let counts = Arc::as_ptr(block).cast::<usize>().wrapping_sub(2);
             prefetch(counts, size_of::<(usize, usize, B)>() * 2);
         }
     }
 
-    /// Makes block `number` hot. The cache holds it, and its shard is locked.
+    /// Stores `block` in hot slot `number`. The block must be in the cache, and the caller must hold its shard's lock.
     pub(super) fn set(&self, number: u32, block: Arc<B>, bytes: &[u8]) {
         if let Some(slot) = self.slots.get(number as usize) {
             let address = bytes.as_ptr().addr() & !WAS_READ;
@@ -97,7 +99,7 @@ impl<B> HotSlots<B> {
     }
 }
 
-/// What the cache must know of hot slots, whatever their blocks are read as.
+/// The operations that the cache needs on an SSTable's hot slots, with the block type erased.
 trait Links: Send + Sync {
     fn take_touched(&self, number: u32) -> bool;
     fn empty(&self, number: u32);
@@ -105,7 +107,8 @@ trait Links: Send + Sync {
 
 impl<B: Send + Sync> Links for HotSlots<B> {
     fn take_touched(&self, number: u32) -> bool {
-        // One that is touched between load and store loses a touch, which is no more than a hint.
+        // A read that happens between checking and clearing the accessed bit is lost. That is acceptable, because the
+        // bit is only an eviction hint.
         self.slots.get(number as usize).is_some_and(|slot| {
             let touched = slot.hint.load(Ordering::Relaxed) & WAS_READ != 0;
             if touched {
@@ -122,10 +125,10 @@ impl<B: Send + Sync> Links for HotSlots<B> {
     }
 }
 
-/// Where a cached block is hot.
+/// A back-reference from a cached block to the SSTable hot slot that points at the block.
 #[derive(Default)]
 pub(super) struct HotLink {
-    /// None where it is not.
+    /// The SSTable's hot slots, or `None` if no hot slot points at this block.
     slots: Option<Weak<dyn Links>>,
     number: u32,
 }
@@ -143,13 +146,13 @@ impl HotLink {
         self.slots.as_ref()?.upgrade()
     }
 
-    /// Whether the block was touched since the policy last asked.
+    /// Returns whether the block was read through its hot slot since the last call, and clears the accessed bit.
     pub(super) fn take_touched(&self) -> bool {
         self.links()
             .is_some_and(|links| links.take_touched(self.number))
     }
 
-    /// Empties the slot, if there is one.
+    /// Clears the hot slot that points at this block, if there is one, and resets the link.
     pub(super) fn cut(&mut self) {
         if let Some(links) = self.links() {
             links.empty(self.number);

@@ -1,29 +1,29 @@
-//! The block cache: the uncompressed blocks of all tables, as many as fit in a number of bytes.
+//! The block cache: a size-bounded cache of uncompressed blocks, shared by all SSTables.
 //!
-//! A block's file and offset come in, its bytes go out, shared with the cache rather than copied. The cache
-//! is cut into shards, each behind its own lock, by a hash of file and offset: two threads rarely meet.
+//! Blocks are keyed by file ID and offset. A lookup returns a shared reference to the block rather than a copy. To
+//! reduce lock contention, the cache is split into shards by key hash, each with its own lock.
 //!
 //! ```text
-//! BlockCache = shard*                          a power of two, at most 64, each of 512 KiB and more
-//! shard      = index { hash -> slot }          expiry's `Slots`: open addressing, 8 bytes a place
+//! BlockCache = shard*                          a power of two, at most 64, each at least 512 KiB
+//! shard      = index { hash -> slot }          the expiry module's `Slots`: open addressing, 8 bytes per bucket
 //!              slots { file, offset, bytes }   one cache line each
-//!              links { hot slot of a table }   where a block is read without asking here
-//!              policy                          which slot goes next
+//!              links { SSTable's hot slot }    the hot slot that points at the block, if any
+//!              policy                          chooses the slot to evict
 //! ```
 //!
-//! An open table whose index is in memory knows its blocks by number and keeps pointers to those that are
-//! here (see `hot.rs`): most hits take no lock and look nothing up. A large cache has memory of its own for the
-//! blocks' bytes (`frames.rs`).
+//! An open SSTable whose index is pinned in memory keeps direct pointers, called *hot slots*, to its cached blocks (see
+//! `hot.rs`). Most hits therefore need neither a lock nor a hash lookup. A large cache also has its own pool of block
+//! buffers (see `frames.rs`).
 //!
 //! Invariants:
-//! - a shard never counts more bytes than its share of the capacity. A block counts what it takes
-//!   ([`packed`] rounds up) and [`ENTRY_OVERHEAD_BYTES`];
-//! - a block that is larger than a shard's share is not kept; capacity 0 keeps nothing;
-//! - a hot slot holds no block that the cache does not hold; a block is hot in one table's slots at most;
-//! - blocks of a table that is gone are never asked for again, so they leave by eviction.
+//! - A shard never exceeds its part of the capacity. Each block is charged its allocated size (which [`packed`] rounds
+//!   up) plus [`ENTRY_OVERHEAD_BYTES`].
+//! - A block that is larger than a shard is not cached. A cache with capacity 0 stores nothing.
+//! - A hot slot only points at a block that is in the cache, and at most one hot slot points at each block.
+//! - The blocks of a deleted SSTable are never requested again, so normal eviction removes them.
 //!
-//! A hit waits for memory most of its time, and lets nothing else be waited for meanwhile. The policy is asked by a
-//! match, not by a virtual call.
+//! A hit spends most of its time on memory loads that can't overlap. Calls to the eviction policy use a `match` instead
+//! of dynamic dispatch.
 
 mod frames;
 mod hot;
@@ -51,15 +51,15 @@ pub use packed::packed;
 pub use policy::{CachePolicy, MakeEviction};
 use shard::Shard;
 
-/// What a block costs besides its bytes: its slot (64), the link to its hot slot (24), the policy's state
-/// (24 to 48), its place in the index (16 to 32), the head of its allocation (24), and the parsed block that
-/// the hot slot shares (80).
+/// The bookkeeping overhead charged for each cached block, in bytes. It covers the slot (64 bytes), the hot slot link
+/// (24), the eviction policy's state (24 to 48), the hash index entry (16 to 32), the allocation header (24) and the
+/// parsed block (80).
 pub const ENTRY_OVERHEAD_BYTES: usize = 256;
 
 const SHARDS_MAX: usize = 64;
 const SHARD_BYTES_MIN: usize = 512 << 10;
 
-/// Where a block stands: its file, and its offset there.
+/// The cache key of a block: its SSTable's file ID and its offset in that file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct BlockKey {
     pub(crate) file: FileId,
@@ -67,8 +67,8 @@ pub(crate) struct BlockKey {
 }
 
 impl BlockKey {
-    /// Both numbers folded into one whose every bit depends on both (multiply and fold, as in the
-    /// finalizers of MurmurHash3). Nobody but the store chooses them, so no seed is needed.
+    /// Hashes the file ID and offset with multiply and xor-shift steps, like MurmurHash3's finalizer. No seed is
+    /// needed, because users can't choose either number.
     #[inline]
     fn hash(self) -> u64 {
         let mixed = self.file.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ self.offset;
@@ -77,30 +77,30 @@ impl BlockKey {
     }
 }
 
-/// Counts and sizes of a [`BlockCache`].
+/// Usage statistics for a [`BlockCache`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct BlockCacheStats {
-    /// Bytes that the blocks count now.
+    /// The memory currently charged to cached blocks, in bytes.
     pub bytes: u64,
-    /// Bytes that they may count.
+    /// The capacity of the cache, in bytes.
     pub capacity_bytes: u64,
-    /// Blocks in the cache.
+    /// The number of blocks in the cache.
     pub blocks: u64,
-    /// Lookups that found their block.
+    /// The number of lookups that found the block in the cache.
     pub hits: u64,
-    /// Lookups that did not.
+    /// The number of lookups that didn't find the block in the cache.
     pub misses: u64,
-    /// Blocks put in.
+    /// The number of blocks inserted into the cache.
     pub inserts: u64,
-    /// Blocks that made room for others.
+    /// The number of blocks evicted to make room for other blocks.
     pub evictions: u64,
 }
 
-/// Shards start on cache lines of their own, two at a time: the processor fetches lines in pairs.
+/// A shard aligned to 128 bytes to prevent false sharing, since CPUs fetch 64-byte cache lines in pairs.
 #[repr(align(128))]
 struct Aligned(Mutex<Shard>);
 
-/// A cache of blocks, bounded in bytes, shared by every table of a store.
+/// A size-bounded cache of uncompressed blocks, shared by all SSTables of a store.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -115,16 +115,16 @@ pub struct BlockCache {
     shards: Box<[Aligned]>,
     shard_mask: u64,
     capacity_bytes: usize,
-    /// None in a small cache.
+    /// The pool of reusable block buffers, or `None` if the cache is too small to use one.
     frames: Option<Arc<FramePool>>,
-    /// Whether all tables together would fit.
+    /// Whether the store's SSTables are small enough to fit in the cache all at once.
     is_roomy: AtomicBool,
-    /// Hits that went through a hot slot.
+    /// The number of hits served through an SSTable's hot slots, which bypass the shards and their counters.
     hot_hits: StripedCounts<1>,
 }
 
 impl BlockCache {
-    /// An empty cache of at most `bytes`, whose blocks leave as `policy` says.
+    /// Creates an empty cache with a capacity of `bytes` and the given eviction `policy`.
     #[must_use]
     pub fn new(bytes: usize, policy: CachePolicy) -> Self {
         let wanted = (bytes / SHARD_BYTES_MIN).clamp(1, SHARDS_MAX);
@@ -146,14 +146,15 @@ impl BlockCache {
         }
     }
 
-    /// A shard's tables are whole whenever its lock is free: no step in between can panic.
+    /// Locks the shard that owns `hash`. Lock poisoning is ignored, because no shard operation can panic partway
+    /// through an update.
     #[inline]
     fn shard(&self, hash: u64) -> MutexGuard<'_, Shard> {
         let shard = &self.shards[(hash & self.shard_mask) as usize].0;
         shard.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The block of `file` at `offset`, if it is here.
+    /// Returns the block at `offset` in `file`, or `None` if it is not cached.
     #[inline]
     #[must_use]
     pub fn get(&self, file: FileId, offset: u64) -> Option<Bytes> {
@@ -162,8 +163,8 @@ impl BlockCache {
         self.shard(hash).get(key, hash)
     }
 
-    /// As [`get`](Self::get), for a table that knows its block by number: where the block is here it becomes
-    /// hot, so that the next look needs no lock.
+    /// Like [`get`](Self::get), but on a hit also parses the block and stores it in the SSTable's hot slot `hot`, so
+    /// that later reads need no lock.
     #[inline(never)]
     pub(crate) fn get_hot<B: Send + Sync + 'static>(
         &self,
@@ -177,13 +178,13 @@ impl BlockCache {
         self.shard(hash).get_hot(key, hash, hot, parse)
     }
 
-    /// Counts a hit that went through a hot slot.
+    /// Records a cache hit that was served through an SSTable's hot slot, bypassing the shards.
     #[inline]
     pub(crate) fn count_hot_hit(&self) {
         self.hot_hits.add(0, 1);
     }
 
-    /// Whether a block is here, without a hit.
+    /// Returns whether the block is cached, without counting a hit.
     #[cfg(test)]
     pub(crate) fn holds(&self, file: FileId, offset: u64) -> bool {
         let key = BlockKey { file, offset };
@@ -191,46 +192,46 @@ impl BlockCache {
         self.shard(hash).holds(key, hash)
     }
 
-    /// Keeps `bytes` as the block of `file` at `offset`, and lets others go until it fits. A block that is
-    /// here already stays as it is: a file's bytes do not change.
+    /// Caches `bytes` as the block at `offset` in `file`, evicting other blocks to make room. Does nothing if the block
+    /// is already cached, since SSTables are immutable.
     pub fn insert(&self, file: FileId, offset: u64, bytes: Bytes) {
         let key = BlockKey { file, offset };
         let hash = key.hash();
         self.shard(hash).insert(key, hash, bytes);
     }
 
-    /// Takes note of how long all tables are together.
+    /// Records whether the store's SSTables, which total `bytes`, would all fit in the cache.
     pub(crate) fn expect_table_bytes(&self, bytes: u64) {
         let is_roomy = bytes <= self.capacity_bytes as u64;
         self.is_roomy.store(is_roomy, Ordering::Relaxed);
     }
 
-    /// Whether the data is small beside the memory that it was given.
+    /// Returns whether all of the store's SSTables would fit in the cache.
     pub(crate) fn is_roomy(&self) -> bool {
         self.is_roomy.load(Ordering::Relaxed)
     }
 
-    /// Room to read or decompress a block of `len` bytes in.
+    /// Returns a buffer of `len` bytes to read or decompress a block into, taken from the pool if possible.
     pub(crate) fn frame(&self, len: usize) -> BlockFrame {
         let pooled = self.frames.as_ref().and_then(|pool| pool.take(len));
         pooled.unwrap_or_else(|| BlockFrame::allocated(len))
     }
 
-    /// Has `listener` told when [`prepare_frames`](Self::prepare_frames) has work.
+    /// Registers `listener` to be called when [`prepare_frames`](Self::prepare_frames) has work to do.
     pub(crate) fn announce_to(&self, listener: Listener) {
         if let Some(pool) = &self.frames {
             pool.announce_to(listener);
         }
     }
 
-    /// Has memory ready for the blocks that will be read next.
+    /// Pre-faults buffer pool memory so that upcoming block reads don't take page faults.
     pub(crate) fn prepare_frames(&self) {
         if let Some(pool) = &self.frames {
             pool.prepare();
         }
     }
 
-    /// As [`insert`](Self::insert), of a block in a frame; returns it.
+    /// Like [`insert`](Self::insert), but takes the block in a `BlockFrame` buffer and returns the block's bytes.
     pub(crate) fn insert_frame(&self, file: FileId, offset: u64, frame: BlockFrame) -> Bytes {
         let is_packable = frame.as_ref().len() <= PACKED_BYTES_MAX;
         let bytes = match is_packable && !frame.is_pooled() {
@@ -241,13 +242,14 @@ impl BlockCache {
         bytes
     }
 
-    /// Bytes that it may count.
+    /// Returns the capacity of the cache, in bytes.
     #[must_use]
     pub fn capacity_bytes(&self) -> usize {
         self.capacity_bytes
     }
 
-    /// Counts and sizes, summed over the shards one after another.
+    /// Returns statistics summed over all shards. Shards are locked one at a time, so the result is not an atomic
+    /// snapshot.
     #[must_use]
     pub fn stats(&self) -> BlockCacheStats {
         let mut sum = BlockCacheStats {

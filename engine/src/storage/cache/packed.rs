@@ -1,18 +1,19 @@
-//! Blocks that lie in one piece with their count of users: those that have no [frame](super::frames).
+//! Stores a block in the same allocation as its reference count. This is used for blocks that have no pooled
+//! [frame](super::frames).
 //!
-//! Every hit raises that count. Where it has an allocation of its own (as for `Bytes` made of a `Vec`), that
-//! is a line of memory to wait for beside the block's first, and an atomic operation lets nothing else be
-//! waited for meanwhile. Here the two are neighbours. Together with the [touch](super::shard) of a block's
-//! first lines this made a lookup 3 to 9% faster and a seek 11 to 16%.
+//! Every cache hit increments the reference count. If the count has its own allocation (as it does for a `Bytes` made
+//! from a `Vec`), a hit costs an extra CPU cache miss, and the atomic increment keeps that miss from overlapping with
+//! others. Placing the count next to the data avoids this. The [shard](super::shard) also prefetches the start of the
+//! block.
 
 use bytes::Bytes;
 
-/// Sizes are rounded up to a multiple of this, bytes.
+/// Allocation sizes are rounded up to a multiple of this many bytes.
 pub(super) const STEP_BYTES: usize = 512;
-/// Larger blocks stay as they are: their one line more is little beside the rest.
+/// The size of the largest block that is packed, in bytes. For a larger block, one extra CPU cache miss is negligible.
 pub(crate) const PACKED_BYTES_MAX: usize = 17 * STEP_BYTES;
 
-/// A block's bytes, as they stand behind the count in one allocation.
+/// A block's data in an inline array, so that it shares one allocation with the reference count of its `Bytes`.
 #[repr(C)]
 struct Packed<const N: usize> {
     bytes: [u8; N],
@@ -32,7 +33,8 @@ fn pack<const N: usize>(block: &[u8]) -> Bytes {
     Bytes::from_owner(Packed { bytes, len })
 }
 
-/// One kind of [`Packed`] for each size: the length is a part of the type.
+/// Copies a block into the smallest [`Packed`] that fits. Each size needs its own match arm, because the array length
+/// is part of the type.
 macro_rules! by_size {
     ($block:expr, $($steps:literal)+) => {
         match $block.len().div_ceil(STEP_BYTES) {
@@ -42,13 +44,13 @@ macro_rules! by_size {
     };
 }
 
-/// A copy of `block` that costs little to share.
+/// Copies `block` into a `Bytes` that is cheap to clone, because the reference count is stored next to the data.
 #[must_use]
 pub fn packed(block: &[u8]) -> Bytes {
     by_size!(block, 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17)
 }
 
-/// What a block of this length takes of memory.
+/// Returns the memory used by a block of `len` bytes, including the padding that packing adds.
 pub(super) fn packed_bytes(len: usize) -> usize {
     if len <= PACKED_BYTES_MAX {
         len.next_multiple_of(STEP_BYTES)

@@ -1,35 +1,35 @@
-//! Which block leaves next: the policies of [`expiry`](crate::expiry::policy), chosen by name.
+//! Eviction policies for the block cache. The implementations are in [`expiry`](crate::expiry::policy).
 
 use core::fmt::Debug;
 use std::sync::Arc;
 
 use crate::expiry::policy::{EvictionPolicy, Item, Lru, S3Fifo, SecondChance, Slot, WTinyLfu};
 
-/// How the cache chooses the block that makes room.
+/// The eviction policy of the block cache.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub enum CachePolicy {
-    /// Three queues: a scan passes through the smallest and leaves the rest alone
-    /// ([`S3Fifo`]).
+    /// [`S3Fifo`], which uses three FIFO queues. It resists scans, because blocks that are read once only pass through
+    /// the small queue.
     #[default]
     S3Fifo,
-    /// The block that was asked for longest ago ([`Lru`]).
+    /// Evicts the least recently used block ([`Lru`]).
     Lru,
-    /// Second chance ([`SecondChance`]).
+    /// The CLOCK algorithm, also known as second chance ([`SecondChance`]).
     Clock,
-    /// A newcomer must have been asked for more often than what it would drive out ([`WTinyLfu`]).
+    /// [`WTinyLfu`], which keeps a new block only if it has been requested more often than the block it would evict.
     TinyLfu,
-    /// One of the caller's own.
+    /// An eviction policy supplied by the application.
     Custom(Arc<dyn MakeEviction>),
 }
 
-/// Makes eviction policies: each shard of a cache has one.
+/// A factory for custom eviction policies. The cache creates one policy instance per shard.
 pub trait MakeEviction: Debug + Send + Sync {
-    /// One for a shard of so many bytes.
+    /// Creates the eviction policy for a shard that holds up to `capacity_bytes`.
     fn eviction(&self, capacity_bytes: usize) -> Box<dyn EvictionPolicy>;
 }
 
-/// The policy of one shard. A match instead of a virtual call: a hit is a few instructions.
+/// The eviction policy of one shard. An enum avoids a virtual call on cache hits, which take only a few instructions.
 #[derive(Debug)]
 pub(super) enum Eviction {
     S3Fifo(S3Fifo),
@@ -39,7 +39,7 @@ pub(super) enum Eviction {
     Custom(Box<dyn EvictionPolicy>),
 }
 
-/// Blocks have no deadlines, so the policies need no time.
+/// A dummy timestamp to pass to the eviction policies. Cached blocks never expire, so the policies don't need the time.
 const NO_TIME_MS: u64 = 0;
 
 impl Eviction {
@@ -78,9 +78,12 @@ impl Eviction {
         self.policy().on_insert(slot, item, NO_TIME_MS);
     }
 
-    /// Names the block that makes room for `incoming` and lets it go; None where none goes for it. A victim
-    /// that `touched` says was read behind the policy's back counts as hit, and another is named. Asking
-    /// takes the touch away; where readers touch blocks faster than that, the last of `tries` goes anyway.
+    /// Evicts one block from the policy to make room for `incoming` and returns its slot. Returns `None` if there is no
+    /// victim or the policy doesn't admit `incoming`.
+    ///
+    /// `touched` tests and clears a block's accessed bit, which records reads that bypassed the policy. An accessed
+    /// candidate counts as a hit, and the policy picks another. Readers may keep setting the bits, so the last of
+    /// `tries` candidates is evicted regardless.
     pub(super) fn evict_for(
         &mut self,
         incoming: Item,

@@ -1,4 +1,4 @@
-//! One shard: slots, the index that finds them, the bytes they count.
+//! One shard of the block cache: its blocks, their hash index and its memory accounting.
 
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ use crate::expiry::policy::{Item, Slot};
 use crate::expiry::slots::SlotMap;
 use crate::vfs::pages::prefetch;
 
-/// A block. One cache line, so that a hit touches one here.
+/// A cached block and its key, aligned so that a hit reads the struct from a single CPU cache line.
 #[derive(Debug, Default)]
 #[repr(align(64))]
 struct CachedBlock {
@@ -22,26 +22,28 @@ struct CachedBlock {
     bytes: Bytes,
 }
 
-/// What a block of this length counts.
+/// Returns the number of bytes charged against the cache's capacity for a block of `len` bytes.
 fn cost(len: usize) -> usize {
     packed_bytes(len).saturating_add(ENTRY_OVERHEAD_BYTES)
 }
 
-/// What a search in a block looks at first: where its heads and starts are, bytes.
+/// The number of bytes to prefetch from the start of a block. A search first reads the key-prefix and entry-offset
+/// arrays stored there.
 pub(super) const TOUCHED_BYTES: usize = 512;
 
-/// Asks for the block's first lines all at once. A search would ask for them one after another, since each
-/// says where the next look goes; and not before the count of users is raised, which is an atomic operation.
+/// Prefetches the first cache lines of a block in parallel. Otherwise, a search would load them one by one, and only
+/// after the atomic increment of the reference count has completed.
 #[inline]
 fn touch(bytes: &[u8]) {
     prefetch(bytes.as_ptr(), TOUCHED_BYTES);
 }
 
-/// A part of the cache, behind one lock.
+/// One shard of the block cache. Each shard is protected by its own mutex.
 #[derive(Debug)]
 pub(super) struct Shard {
     slots: SlotMap<CachedBlock>,
-    /// Where the block of each slot is hot: beside the slots, since a hit has no need of it.
+    /// For each cache slot, a link to the SSTable hot slot that points at the block. The links are stored apart from
+    /// `slots` because a plain hit doesn't need them.
     links: Vec<HotLink>,
     policy: Eviction,
     bytes: usize,
@@ -72,7 +74,7 @@ impl Shard {
         self.slots.find(hash, |block| block.key == key)
     }
 
-    /// Finds a block and counts whether it is here.
+    /// Looks up a block and counts the hit or miss. A hit is also reported to the eviction policy.
     #[inline]
     fn hit(&mut self, key: BlockKey, hash: u64) -> Option<Slot> {
         let Some(slot) = self.find(key, hash) else {
@@ -92,7 +94,8 @@ impl Shard {
         Some(bytes.clone())
     }
 
-    /// As [`get`](Self::get), and makes the block hot at `number` of `hot`.
+    /// Like [`get`](Self::get), but also parses the block and stores it in slot `number` of the SSTable's hot slots,
+    /// `hot`.
     pub(super) fn get_hot<B: Send + Sync + 'static>(
         &mut self,
         key: BlockKey,
@@ -105,7 +108,8 @@ impl Shard {
             Ok(block) => Arc::new(block),
             Err(error) => return Some(Err(error)),
         };
-        // The table may have been closed and opened again: the block was hot in other slots then.
+        // If the SSTable was closed and reopened, the previous reader's hot slot may still point at this block. Clear
+        // that slot first.
         let link = &mut self.links[slot as usize];
         link.cut();
         *link = HotLink::new(hot, number);
@@ -113,7 +117,7 @@ impl Shard {
         Some(Ok(block))
     }
 
-    /// Whether it holds the block, without a hit.
+    /// Returns whether the shard holds the block, without counting a hit.
     #[cfg(test)]
     pub(super) fn holds(&self, key: BlockKey, hash: u64) -> bool {
         self.find(key, hash).is_some()
@@ -150,7 +154,7 @@ impl Shard {
         self.policy.on_insert(slot, item);
     }
 
-    /// Empties a slot that the policy has let go.
+    /// Removes the block in `slot`, which the eviction policy has already evicted.
     fn remove(&mut self, slot: Slot) {
         self.links[slot as usize].cut();
         let block = self.slots.remove(self.slots[slot].key.hash(), slot);

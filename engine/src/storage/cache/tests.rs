@@ -113,7 +113,7 @@ fn a_packed_block_has_the_same_bytes() {
     }
 }
 
-/// A table of 40 blocks, as its reader sees them.
+/// A fake reader for an SSTable with 40 blocks.
 struct Reader {
     file: FileId,
     hot: Arc<HotSlots<Bytes>>,
@@ -127,7 +127,7 @@ impl Reader {
         Self { file, hot }
     }
 
-    /// By the hot slot, else by the cache.
+    /// Returns block `number` from its hot slot, falling back to a cache lookup.
     fn get(&self, cache: &BlockCache, number: u32) -> Option<Arc<Bytes>> {
         if let Some(guard) = self.hot.load(number, true) {
             cache.count_hot_hit();
@@ -146,7 +146,7 @@ impl Reader {
         })
     }
 
-    /// The blocks that are hot.
+    /// Returns the numbers of the blocks that are currently in a hot slot.
     fn numbers(&self) -> Vec<u32> {
         let is_hot = |number: &u32| self.hot.load(*number, false).is_some();
         (0..BLOCKS).filter(is_hot).collect()
@@ -170,7 +170,8 @@ proptest! {
     ) {
         let cache = BlockCache::new(capacity, policy);
         let mut readers: Vec<Reader> = (0..3).map(Reader::open).collect();
-        // Another reader of the same table, as after it was closed while a cursor kept it.
+        // Add a second reader for SSTable 0. This happens when an SSTable is closed and reopened while a cursor still
+        // holds the old reader.
         readers.push(Reader::open(0));
         let mut reads = 0;
         for (file, number, len, what) in operations {
@@ -207,7 +208,8 @@ proptest! {
             }
             prop_assert_eq!(reader.numbers().len(), if round == 0 { 0 } else { 10 });
         }
-        // No lookup reaches the policy any more but by the touches.
+        // From here on, reads go only through the hot slots, so the eviction policy learns of them only from each
+        // slot's accessed bit.
         for round in 0..2000 {
             for number in 0..10 {
                 prop_assert!(reader.hot.load(number, true).is_some(), "round {}", round);
@@ -218,7 +220,8 @@ proptest! {
             cache.insert(2, round, block(2, round, 1000));
             let _twice = [cache.get(2, round), cache.get(2, round)];
         }
-        // W-TinyLFU protects them as long as newcomers fight among themselves.
+        // Skip this check for W-TinyLFU: it keeps the old blocks in its protected segment while the new blocks only
+        // evict each other.
         if !matches!(policy, CachePolicy::TinyLfu) {
             prop_assert_eq!(reader.numbers(), Vec::<u32>::new(), "untouched they go");
         }

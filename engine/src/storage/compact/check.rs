@@ -1,4 +1,4 @@
-//! Whether a plan keeps the order of versions.
+//! Validates that a compaction plan keeps newer versions of each key above older ones.
 
 use std::collections::BTreeSet;
 
@@ -8,15 +8,14 @@ use crate::storage::describe::{FileId, RunId, TableMeta};
 use crate::storage::levels::{Describe, LEVELS_MAX, Levels, RunPlace};
 use crate::{Error, Result};
 
-/// Checks that carrying out `plan` on `levels` leaves newer versions above older ones:
-/// - every table it names is where it says, once;
-/// - no input passes a table that stays and overlaps it;
-/// - what is written (or moved) overlaps no table that stays in the target run;
-/// - a table that is dropped lies above no older one that stays and overlaps it: else the values that it hides
-///   would come back.
+/// Checks that applying `plan` to `levels` keeps newer versions above older ones:
+/// - Each SSTable is listed once and is in the run that the plan names.
+/// - No input moves past an overlapping SSTable that is not part of the plan.
+/// - The output doesn't overlap any SSTable that remains in the target run.
+/// - No dropped SSTable overlaps an older SSTable that remains, since that would resurrect old values.
 ///
 /// # Errors
-/// [`Error::InvalidArgument`] that says which of them does not hold.
+/// Returns [`Error::InvalidArgument`] with a message that describes the violated rule.
 pub fn check_plan<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Result<()> {
     let mut leaving = BTreeSet::new();
     for id in plan.files() {
@@ -38,7 +37,7 @@ pub fn check_plan<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Res
         )));
     }
     let staying = Staying { levels, leaving };
-    // A new run stands above all others of its level.
+    // Use `RunId::MAX` as the ID of a new run, because a new run is always the newest in its level.
     let Some(target) = plan.place(RunId::MAX) else {
         return staying.check_drop(&found);
     };
@@ -77,7 +76,7 @@ pub fn check_plan<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Res
     Ok(())
 }
 
-/// The tables that a plan leaves alone.
+/// A view of the SSTables that are not part of a compaction plan.
 struct Staying<'a, T> {
     levels: &'a Levels<T>,
     leaving: BTreeSet<FileId>,

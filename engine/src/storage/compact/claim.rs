@@ -1,30 +1,31 @@
-//! Where a running plan writes.
+//! Key range reservations that keep concurrent compactions from writing overlapping output.
 
 use bytes::Bytes;
 
 use crate::storage::describe::TableMeta;
 
-/// Keys of one level that a running plan writes. Two plans may both read what lies around a gap of the level
-/// and each write across it: their inputs differ, their outputs would overlap. So a plan claims, as long as
-/// it runs, the whole range from its first to its last input key.
+/// A key range in one level that is reserved for the output of a running compaction.
+///
+/// Two compactions with different inputs can still produce overlapping output if both span the same gap in the target
+/// level. Each compaction therefore reserves the whole range from its first to its last input key until it finishes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RangeClaim {
-    /// The level.
+    /// The level that the compaction writes to.
     pub level: u8,
-    /// The first key.
+    /// The start of the reserved key range (inclusive).
     pub from: Bytes,
-    /// The first key that is free again.
+    /// The end of the reserved key range (exclusive).
     pub to: Bytes,
 }
 
 impl RangeClaim {
-    /// Whether two claims exclude each other.
+    /// Returns whether the two claims conflict, meaning that they overlap in the same level.
     #[must_use]
     pub fn meets(&self, other: &Self) -> bool {
         self.level == other.level && self.from < other.to && other.from < self.to
     }
 
-    /// Whether `table`, were it in `level`, would lie in the claimed range.
+    /// Returns whether placing `table` in `level` would overlap the reserved key range.
     #[must_use]
     pub fn covers(&self, level: u8, table: &TableMeta) -> bool {
         self.level == level && table.touches(&self.from, &self.to)

@@ -1,19 +1,22 @@
-//! Where a merge ends one table and begins the next.
+//! Decides where a compaction splits its output into separate SSTables.
 
 use bytes::Bytes;
 
 use crate::storage::compact::CompactionPlan;
 use crate::storage::levels::{Describe, LEVELS_MAX, Levels};
 
-/// Watches how long a table under construction is, and how much of the level below its target it overlaps. A table
-/// that overlaps much of it is dear to merge further down, so it is ended early (LevelDB's rule).
+/// Decides when a compaction should finish its current output SSTable and start a new one. As in LevelDB, an SSTable
+/// ends when it reaches its target size or overlaps too much of the level below the output level, which would make it
+/// expensive to compact later.
 #[derive(Clone, Debug)]
 pub struct Cutter {
-    /// The end and the length of each table of the level below that the merge's range touches, sorted.
+    /// The end key and size of each grandparent SSTable (one in the level below the output level) that overlaps the
+    /// compaction, sorted by end key.
     below: Vec<(Bytes, u64)>,
-    /// The first of them that ends after the last key.
+    /// The index in `below` of the first SSTable that ends after the most recent key.
     at: usize,
-    /// Bytes of those that end before the last key and not before the table's first.
+    /// The total size, in bytes, of the SSTables in `below` that end within the key range of the current output
+    /// SSTable.
     passed_bytes: u64,
     overlap_bytes_max: u64,
     table_bytes_max: u64,
@@ -21,7 +24,7 @@ pub struct Cutter {
 }
 
 impl Cutter {
-    /// The cutter of `plan`; one that never cuts for a plan that merges nothing.
+    /// Creates a `Cutter` for the output of `plan`. If `plan` is a move or a drop, the cutter never splits.
     #[must_use]
     pub fn new<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Self {
         let mut cutter = Self {
@@ -59,8 +62,9 @@ impl Cutter {
         cutter
     }
 
-    /// Whether the table under construction, `open_bytes` long, ends before `key`, a key higher than all before it.
-    /// Without one it never does.
+    /// Returns whether the current output SSTable should be finished before `key` is added. Keys must be passed in
+    /// ascending order. `open_bytes` is the SSTable's size so far; if it is `None`, no SSTable is open and the result
+    /// is false.
     pub fn ends_before(&mut self, key: &[u8], open_bytes: Option<u64>) -> bool {
         while let Some((end, bytes)) = self.below.get(self.at)
             && end.as_ref() <= key

@@ -1,25 +1,30 @@
-//! Tables that are mostly tombstones.
+//! Compaction of SSTables that consist mostly of tombstones.
 //!
-//! Tombstones cost reads and space until they reach the bottom, where nothing older is left for them to hide.
-//! Size alone may leave them where they are for ever, so a table full of them is merged downwards although
-//! its level is within its target; and one that has reached the bottom, with tombstones that a snapshot
-//! held on to or that moved there unread, is rewritten without them once no snapshot needs them. (RocksDB: the
-//! compensated size of a file, and marking of bottommost files.)
+//! Tombstones slow down reads and use space until they reach the bottom of the tree, where there is no older data to
+//! shadow. Size-based triggers might never move them, so a tombstone-heavy SSTable is compacted downward even if its
+//! level is within its target size.
+//!
+//! A bottommost SSTable can still contain tombstones, because a snapshot needed them or because it arrived by a trivial
+//! move. It is rewritten without them once no snapshot needs them. RocksDB's equivalents are compensated file size and
+//! bottommost file compaction.
 
 use crate::storage::compact::expired::has_expired;
 use crate::storage::compact::plan::{RunInput, Sizes};
 use crate::storage::compact::{CompactionPlan, PickState, Reason, RunTarget, TableLevels};
 use crate::storage::describe::TableMeta;
 
-/// Whether more than `percent` of the entries are tombstones, or all its values have expired.
+/// Returns whether more than `percent` percent of the SSTable's entries are tombstones, or all of its values have
+/// expired.
 pub(super) fn is_dense(table: &TableMeta, percent: u64, now_ms: u64) -> bool {
     let deletes = u128::from(table.deletes) * 100;
     deletes > u128::from(table.entries) * u128::from(percent) || has_expired(table, now_ms)
 }
 
-/// The rewrite, in its place below level 0, of a table that has nothing older beneath and that only
-/// tombstones (point ones beyond `percent`, or any range tombstone) make worth it. Every snapshot must see
-/// all of it, so that the rewrite lets every tombstone go and is not asked for again.
+/// Plans an in-place rewrite of a bottommost SSTable outside level 0 to remove its tombstones. An SSTable qualifies if
+/// it has a range tombstone, is more than `percent` percent point tombstones, or has expired.
+///
+/// No snapshot may be older than any entry in the SSTable. Otherwise, some tombstones could survive the rewrite, and
+/// the SSTable would be picked again.
 pub(super) fn rewrite_bottom(
     levels: &TableLevels,
     state: &PickState<'_>,

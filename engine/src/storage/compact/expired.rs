@@ -1,24 +1,24 @@
-//! Tables whose every value has expired are dropped whole, when that brings nothing back.
+//! Drops fully expired SSTables without reading them, when that can't resurrect older data.
 //!
-//! An expired value hides what is older, as a tombstone does. Say run 9 holds `k = new` until noon, and run 4
-//! beneath it `k = old` for ever. At noon the store answers that `k` is gone. If the table of run 9 were then
-//! dropped, the store would answer `old`. So a table may go only when no older table that stays overlaps it.
-//! Going from the oldest run to the newest, each table that may go makes way for those above it, and all of
-//! them go in one edit.
+//! An expired value shadows older versions, just as a tombstone does. For example, suppose that run 9 holds `k = new`,
+//! which expires at noon, and the older run 4 holds `k = old` with no TTL. After noon, a read finds no value for `k`.
+//! If run 9's SSTable were dropped, the read would return `old`. An SSTable is therefore dropped only if no remaining
+//! older SSTable overlaps it. Runs are checked from oldest to newest, so dropping one SSTable can unblock newer ones,
+//! and all are removed in one edit.
 //!
-//! Snapshots do not matter: an expired value is returned to nobody, and a tombstone that hides nothing says
-//! what its absence says. A table that has expired and lies above older ones is merged downwards instead, as
-//! one that is full of tombstones ([`dense`](super::dense)).
+//! Snapshots don't matter here: no reader sees an expired value, and a tombstone that shadows nothing has no effect. An
+//! expired SSTable that overlaps older data is compacted downward instead, like one full of tombstones (see
+//! [`dense`](super::dense)).
 
 use crate::storage::compact::{CompactionPlan, PickState, Reason, TableLevels};
 use crate::storage::describe::{FileId, TableMeta};
 
-/// Whether no read finds a value in `table`: all have expired, or it holds tombstones alone.
+/// Returns whether `table` has no live values, because they have all expired or it contains only tombstones.
 pub(super) fn has_expired(table: &TableMeta, now_ms: u64) -> bool {
     table.deadline_max_ms <= now_ms || table.entries == table.deletes
 }
 
-/// The drop of all tables that `goes` names and that no older table which stays overlaps.
+/// Plans to drop every SSTable for which `goes` returns true, unless it overlaps an older SSTable that is being kept.
 pub(super) fn drop_bottom(
     levels: &TableLevels,
     state: &PickState<'_>,
@@ -43,7 +43,7 @@ pub(super) fn drop_bottom(
     (!tables.is_empty()).then_some(CompactionPlan::Drop { tables, reason })
 }
 
-/// The drop of all tables that have expired, as far as it is safe.
+/// Plans to drop all fully expired SSTables that can be removed without resurrecting older data.
 pub(super) fn pick(levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
     drop_bottom(levels, state, Reason::Expired, |table| {
         has_expired(table, state.now_ms)

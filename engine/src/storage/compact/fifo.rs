@@ -1,25 +1,25 @@
-//! First in, first out: nothing is merged, and what is oldest is dropped.
+//! FIFO compaction: never merges SSTables, and drops the oldest ones instead.
 //!
-//! For data that loses its worth with time: a cache, recent measurements. Each byte is written once, by its
-//! flush; a lookup asks every flush that spans its key. (RocksDB's FIFO compaction.)
+//! It suits data that loses value over time, such as a cache or recent metrics. Each byte is written once, by a flush,
+//! but a lookup has to check every SSTable whose key range contains the key. This follows RocksDB's FIFO compaction.
 //!
-//! Tables are dropped from the oldest run upwards and never past one that stays: so a value that is gone
-//! stays gone, and so does what a dropped tombstone had hidden, for that was older still.
+//! SSTables are dropped oldest first, and never while an older overlapping SSTable remains. Dropping a value or a
+//! tombstone therefore can't resurrect an older version of its key.
 
 use crate::storage::compact::{CompactionPlan, PickState, Picker, Reason, TableLevels, expired};
 use crate::storage::describe::FileId;
 
-/// What [`FifoPicker`] keeps.
+/// Size and age limits for [`FifoPicker`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FifoOptions {
-    /// Bytes of tables beyond which the oldest are dropped. `u64::MAX` keeps all.
+    /// The total SSTable size, in bytes, above which the oldest SSTables are dropped. `u64::MAX` disables the limit.
     pub bytes_max: u64,
-    /// How long after it was written a table is dropped, ms. `u64::MAX` keeps it.
+    /// The age at which an SSTable is dropped, in milliseconds. `u64::MAX` disables the limit.
     pub retention_ms: u64,
 }
 
 impl Default for FifoOptions {
-    /// 1 GiB, as RocksDB has it, however old.
+    /// Returns a size limit of 1 GiB, as in RocksDB, and no age limit.
     fn default() -> Self {
         Self {
             bytes_max: 1 << 30,
@@ -28,14 +28,15 @@ impl Default for FifoOptions {
     }
 }
 
-/// First in, first out: see the [module](self).
+/// The compaction picker for FIFO compaction, which drops the oldest SSTables. The [module documentation](self)
+/// describes its rules.
 #[derive(Clone, Debug)]
 pub struct FifoPicker {
     options: FifoOptions,
 }
 
 impl FifoPicker {
-    /// A picker.
+    /// Creates a FIFO compaction picker.
     #[must_use]
     pub fn new(options: FifoOptions) -> Self {
         Self { options }
@@ -50,8 +51,8 @@ impl Picker for FifoPicker {
     }
 }
 
-/// The drop of the tables that were written `retention_ms` ago or longer and that no younger, older-ordered
-/// one keeps from going.
+/// Plans to drop the SSTables that were written at least `retention_ms` ago. An SSTable is kept if it overlaps a
+/// remaining SSTable in an older run, because dropping it could resurrect old values.
 pub(super) fn drop_retained(
     levels: &TableLevels,
     state: &PickState<'_>,
@@ -62,8 +63,8 @@ pub(super) fn drop_retained(
     })
 }
 
-/// The drop of the oldest tables, until those that stay have at most `bytes_max` together. In a run, whose
-/// tables have no key in common, the one with the oldest last write goes first.
+/// Plans to drop the oldest SSTables until the rest total at most `bytes_max`. Within a sorted run, SSTables are
+/// dropped in order of their highest sequence number.
 pub(super) fn drop_beyond(
     levels: &TableLevels,
     state: &PickState<'_>,

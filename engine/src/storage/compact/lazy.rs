@@ -1,14 +1,14 @@
-//! Lazy leveling: several runs in every level but the last, which is one run.
+//! Lazy leveling: the last level is a single sorted run, and every other level is tiered and holds several runs.
 //!
-//! Most data is in the last level, and so is most of what merging it costs and most of what a lookup finds. So
-//! keeping only that level sorted gives nearly leveled compaction's space and point reads for nearly
-//! tiered compaction's writes: with a size ratio of T over L levels an entry is written about `L + T` times at
-//! most, where leveling takes about `L * T` at most and tiering `L`. (Dayan and Idreos, "Dostoevsky", SIGMOD
-//! 2018, section 4.1.)
+//! The last level holds most of the data, so it accounts for most of the compaction cost and most lookup results.
+//! Leveling only that level gives nearly the space amplification and point read cost of leveled compaction, with nearly
+//! the write amplification of tiered compaction. With size ratio T and L levels, an entry is written at most about `L +
+//! T` times, compared with `L * T` for leveling and `L` for tiering (Dayan and Idreos, "Dostoevsky", SIGMOD 2018,
+//! section 4.1).
 //!
-//! The paper's levels have fixed capacities, each T times the one above. Here the last level is as large as the
-//! data, and the level above it is merged into it as soon as it holds a T-th of that: what the upper
-//! levels may add to the space is `1/T + 1/T^2 + ...` of the data whatever its size.
+//! In the paper, each level has a fixed capacity, T times that of the level above. Here, the last level grows with the
+//! data, and the level above is merged into it on reaching `1/T` of its size. The upper levels therefore add `1/T +
+//! 1/T^2 + ...` of the data size, however large the store is.
 
 use crate::storage::compact::plan::{RunInput, Sizes};
 use crate::storage::compact::tiered::is_idle;
@@ -19,20 +19,22 @@ use crate::storage::compact::{
 use crate::storage::levels::LEVELS_MAX;
 use crate::{Error, Result};
 
-/// What [`LazyLeveled`] trades.
+/// Tuning options for [`LazyLeveled`] compaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LazyLeveledOptions {
-    /// Runs of a level that set off its merge into the next, and how much larger each level grows: at least 2.
-    /// More: fewer levels and less space (`1 + 1/ratio`), more runs to ask in each, and a last level that is
-    /// written again less often for each byte but all at once.
+    /// The number of runs that triggers a level's compaction into the next, which is also the size ratio between
+    /// levels. Must be at least 2. A higher ratio means fewer levels and lower space amplification (`1 + 1/ratio`), but
+    /// more runs to read per level. It also determines how often the last level is rewritten, which happens in one
+    /// large compaction.
     pub ratio: usize,
-    /// How large level 1 may grow while it is the last, bytes; each further level `ratio` times as large. Past
-    /// that it becomes the next level. About `ratio` squared memtables, so that the level above it is full
-    /// when it holds a share of `1/ratio`.
+    /// The size limit of level 1 while it is the last level, in bytes. Each deeper level's limit is `ratio` times
+    /// larger, and a last level that exceeds its limit moves down one level. Set this to about `ratio` squared
+    /// memtables, so that a full level above holds `1/ratio` of the last level's size.
     pub level_base_bytes: u64,
-    /// Length of the tables that merges write.
+    /// The target size of the SSTables that compaction writes, in bytes.
     pub table_bytes: u64,
-    /// Share of tombstones beyond which a table that has nothing beneath is rewritten, percent.
+    /// The percentage of tombstones above which a bottommost SSTable (one that overlaps no older data) is rewritten to
+    /// remove them.
     pub tombstone_percent: u64,
 }
 
@@ -47,20 +49,20 @@ impl Default for LazyLeveledOptions {
     }
 }
 
-/// Lazy leveling: see the [module](self).
+/// The compaction picker for lazy leveling. The [module documentation](self) describes its rules.
 #[derive(Clone, Debug)]
 pub struct LazyLeveled {
     options: LazyLeveledOptions,
 }
 
-/// The level that may not be left: there is none below.
+/// The number of the deepest possible level. Data in this level can't move further down.
 const LEVEL_LAST: u8 = LEVELS_MAX as u8 - 1;
 
 impl LazyLeveled {
-    /// A picker.
+    /// Creates a lazy leveling compaction picker.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for a ratio below 2 or a size of 0.
+    /// Returns [`Error::InvalidArgument`] if `ratio` is less than 2 or a size is 0.
     pub fn new(options: LazyLeveledOptions) -> Result<Self> {
         if options.ratio < 2 {
             return Err(Error::invalid("ratio must be at least 2"));
@@ -78,7 +80,7 @@ impl LazyLeveled {
         }
     }
 
-    /// How large `level` may be while it is the last.
+    /// Returns the size limit, in bytes, that applies to `level` while it is the last level.
     fn limit_bytes(&self, level: u8) -> u64 {
         if level == LEVEL_LAST {
             return u64::MAX;
@@ -87,7 +89,8 @@ impl LazyLeveled {
         self.options.level_base_bytes.saturating_mul(grown)
     }
 
-    /// The last level, when it is several runs or past its limit.
+    /// Plans to merge the last level into one run if it has several, or to move it down one level if it exceeds its
+    /// size limit.
     fn tend_last(
         &self,
         levels: &TableLevels,
@@ -116,15 +119,17 @@ impl LazyLeveled {
         state.is_free(levels, &plan).then_some(plan)
     }
 
-    /// Whether `level` has enough runs, or is the one above the last and holds enough of it. Level 0 waits for
-    /// its runs: merging it for each flush would write a small store anew each time.
+    /// Returns whether `level` needs compaction: either it has `ratio` runs, or it is just above the last level and has
+    /// reached `1/ratio` of that level's size. Level 0 uses only the run count, because the size rule would rewrite a
+    /// small store on every flush.
     fn is_due(&self, levels: &TableLevels, level: u8, last: u8) -> bool {
         let share = levels.bytes(last) / self.options.ratio as u64;
         let large = level > 0 && level + 1 == last && levels.bytes(level) >= share.max(1);
         large || levels.level(level).len() >= self.options.ratio
     }
 
-    /// All runs of a level that has enough of them become one of the next level, or part of the last.
+    /// If `level` needs compaction, plans to merge all of its runs into a new run in the next level. If the next level
+    /// is the last, they are merged into its existing run instead.
     fn merge_level(
         &self,
         levels: &TableLevels,
@@ -140,7 +145,8 @@ impl LazyLeveled {
         let mut target = RunTarget::New;
         if level + 1 == last {
             let [run] = levels.level(last) else {
-                // Nothing is there yet, or it has to become one run first.
+                // The last level is either empty or has several runs. Several runs must be merged into one before more
+                // data is added.
                 if !levels.level(last).is_empty() {
                     return None;
                 }

@@ -1,4 +1,4 @@
-//! Lesson 5: what to merge next. A picker looks at a picture of the tables and names a plan; it does nothing.
+//! Compaction strategies (lesson 5). A *picker* inspects SSTable metadata and returns a plan, which the store executes.
 //!
 //! ```text
 //!  Levels ──┐
@@ -6,32 +6,31 @@
 //!  PickState┘                     (a pure function up to here)
 //! ```
 //!
-//! Every merge trades three costs against each other (O'Neil and others, "The log-structured merge-tree", 1996;
-//! Dayan and Idreos, "Dostoevsky", SIGMOD 2018):
-//! - *write amplification*: bytes written to disk for each byte that the user wrote;
-//! - *read amplification*: runs that a lookup may have to ask;
-//! - *space amplification*: bytes on disk for each byte of live data.
+//! Compaction trades off three costs (O'Neil et al., "The log-structured merge-tree", 1996; Dayan and Idreos,
+//! "Dostoevsky", SIGMOD 2018):
+//! - *Write amplification*: bytes written to disk per byte written by the user.
+//! - *Read amplification*: the number of sorted runs that a lookup may have to check.
+//! - *Space amplification*: bytes on disk per byte of live data.
 //!
-//! | picker | a level is | writes | reads | space |
+//! | Picker | Layout | Write amplification | Read amplification | Space amplification |
 //! |---|---|---|---|---|
-//! | [`Leveled`] | one run, each a ratio larger than the one above | most | fewest runs | least |
-//! | [`LazyLeveled`] | several runs, the last level one | between | between | little |
-//! | [`SizeTiered`] | several runs, merged when enough are alike | fewest | most runs | most |
-//! | [`TimeWindow`] | the runs of one stretch of time | few | one run a window | what retention says |
-//! | [`FifoPicker`] | what was flushed, dropped when old | 1 | every flush | what its limit says |
+//! | [`Leveled`] | One run per level, each a fixed ratio larger than the one above | Highest | Lowest | Lowest |
+//! | [`LazyLeveled`] | Several runs per level, but one in the last level | Medium | Medium | Low |
+//! | [`SizeTiered`] | Several runs per level, merged when enough are similar in size | Lowest | Highest | Highest |
+//! | [`TimeWindow`] | Runs grouped by time window | Low | One run per window | Set by the retention period |
+//! | [`FifoPicker`] | Flushed SSTables, dropped when old | 1 | One run per flush | Set by the size limit |
 //!
-//! Over a store of 320 memtables, leveled compaction writes each byte 12.6 times and keeps 1.11 bytes for each; size-tiered
-//! 4.8 times and 1.77 (`engine/benches/README.md`).
-//! A store of two or three memtables is written once by each of them, at the flush.
+//! Measurements are in `engine/benches/README.md`. With any picker, a store of two or three memtables is written only
+//! once, by its flushes.
 //!
-//! Invariants of every plan, whatever the picker ([`check_plan`] tests them):
-//! - its inputs are where it says, and no running plan has them;
-//! - no table passes another that overlaps it and lies between where it is and where it goes, so newer
-//!   versions stay above older ones;
-//! - what it writes overlaps no table that stays in the target run, nor what a running plan writes there;
-//! - a table is dropped whole only when nothing older that stays could show through.
+//! Every plan must satisfy these invariants, which [`check_plan`] tests:
+//! - The inputs are in the runs that the plan names, and no running compaction is using them.
+//! - No SSTable moves past another SSTable that overlaps it, so newer versions stay above older ones.
+//! - The output overlaps neither an SSTable that remains in the target run nor the output of a running compaction
+//!   there.
+//! - A whole SSTable is dropped only if that can't resurrect older data.
 //!
-//! And of every picker: as long as nothing else changes, it comes to rest.
+//! Every picker must also converge: if nothing else changes, it eventually stops returning plans.
 
 mod check;
 mod claim;
@@ -70,25 +69,26 @@ pub use range::plan_range;
 pub use tiered::{SizeTiered, SizeTieredOptions};
 pub use window::{TimeWindow, TimeWindowOptions};
 
-/// A table's length where the options say nothing else, bytes. Small tables make small merges; large ones
-/// make fewer files. RocksDB's default is the same.
+/// The default target size of an SSTable, in bytes, which matches RocksDB's. Smaller SSTables make compactions smaller,
+/// and larger ones mean fewer files.
 pub const TABLE_BYTES: u64 = 64 << 20;
 
-/// How much of the level below the target one written table may overlap where the options say nothing
-/// else, in lengths of a table: it bounds what it costs to merge that table further down.
+/// The default limit on how much an output SSTable may overlap the level below it, as a multiple of the target SSTable
+/// size. This bounds the cost of compacting that SSTable later.
 pub const OVERLAP_TABLES: u64 = 10;
 
-/// What a picker sees: descriptions only.
+/// The LSM tree as a compaction picker sees it: levels of SSTable metadata, with no access to the data.
 pub type TableLevels = Levels<Arc<TableMeta>>;
 
-/// Decides what to merge next.
+/// A compaction strategy, which decides what to compact next.
 pub trait Picker: Debug + Send + Sync {
-    /// The next thing worth doing, or none while the tables may stay as they are (or while what is worth
-    /// doing must wait for a running plan). The answer depends on the arguments alone.
+    /// Returns the next compaction to run, or `None` if none is needed or all candidates conflict with running
+    /// compactions. The result must depend only on the arguments.
     fn pick(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan>;
 
-    /// The next step towards fewer runs, where [`pick`](Self::pick) has nothing: the store takes it once scans have lost
-    /// as much time as it costs. A picker that was chosen to write little has none.
+    /// Returns a compaction that speeds up scans by reducing the number of runs, for use when [`pick`](Self::pick)
+    /// returns `None`. The store runs it once scans have lost as much time as the compaction would take. Pickers that
+    /// aim for low write amplification return `None`.
     fn pick_for_scans(
         &self,
         _levels: &TableLevels,
@@ -98,22 +98,24 @@ pub trait Picker: Debug + Send + Sync {
     }
 }
 
-/// What a picker must know beside the tables.
+/// The state that a compaction picker needs in addition to the SSTable metadata.
 #[derive(Clone, Copy, Debug)]
 pub struct PickState<'a> {
-    /// The files that running plans read: no other plan may name them.
+    /// The input SSTables of the running compactions. A new plan must not use them.
     pub busy: &'a BTreeSet<FileId>,
-    /// Where running plans write ([`CompactionPlan::claim`]): no other plan may write there.
+    /// The key ranges that running compactions write to (see [`CompactionPlan::claim`]). A new plan must not write to
+    /// them.
     pub claims: &'a [RangeClaim],
-    /// The store's clock, milliseconds since the Unix epoch.
+    /// The current time on the store's clock, in milliseconds since the Unix epoch.
     pub now_ms: u64,
-    /// No snapshot sees less than everything up to this sequence: of what is at or before it, the newest
-    /// version of a key is enough.
+    /// The sequence number of the oldest open snapshot. Among a key's versions at or below this number, only the newest
+    /// has to be kept.
     pub oldest_snapshot: Sequence,
 }
 
 impl PickState<'_> {
-    /// Whether no running plan stands in the way of `plan`.
+    /// Returns whether `plan` can start now, meaning that neither its inputs nor its output range conflict with a
+    /// running compaction.
     #[must_use]
     pub fn is_free(&self, levels: &TableLevels, plan: &CompactionPlan) -> bool {
         let fresh = plan.files().all(|id| !self.busy.contains(&id));

@@ -1,12 +1,12 @@
-//! When a merge may let tombstones go.
+//! Determines when a compaction can drop tombstones.
 //!
-//! A tombstone hides older versions of its key. They may lie in the merge's own inputs (and are let go with
-//! it), or in tables that lie beneath what the merge writes. Where no such table spans the key, nothing is
-//! left to hide: once no snapshot tells the tombstone from what came before, it may go. Tables above the
-//! target hold newer versions only (the invariant of [`levels`](crate::storage::levels)), and so do memtables.
+//! A tombstone shadows older versions of its key. Those versions are either in the compaction's inputs, where they are
+//! dropped along with the tombstone, or in SSTables below the output. If no such SSTable covers the key, the tombstone
+//! can be dropped once no snapshot predates it. Memtables and SSTables above the output don't matter, because they hold
+//! only newer versions (the invariant of [`levels`](crate::storage::levels)).
 //!
-//! The answer, taken when the plan starts, holds until it ends: no table comes to lie beneath a running plan's
-//! target in its range unless it was there when it started, since it would have to pass the plan's inputs.
+//! The result is computed when the compaction starts and stays valid until it ends. New data can't appear below the
+//! output in that key range, because it would have to move past the compaction's inputs.
 
 use bytes::Bytes;
 
@@ -14,18 +14,18 @@ use crate::storage::compact::CompactionPlan;
 use crate::storage::describe::RunId;
 use crate::storage::levels::{Describe, Levels};
 
-/// The key ranges in which something lies beneath what a merge writes.
+/// The key ranges that may have older data below a compaction's output. Tombstones in these ranges must be kept.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Older {
-    /// Disjoint, sorted, none touching the next.
+    /// The key ranges, sorted, with no two overlapping or adjacent.
     ranges: Vec<(Bytes, Bytes)>,
-    /// The first range that ends after the key that was asked last.
+    /// The index of the first range that ends after the most recently queried key.
     at: usize,
 }
 
 impl Older {
-    /// Whether something older than the merge's inputs may hold a version of `key`. Keys are asked in
-    /// ascending order, each in constant time on the average.
+    /// Returns whether an SSTable older than the compaction's inputs may contain `key`. Keys must be queried in
+    /// ascending order. Each call takes amortized constant time.
     pub fn holds(&mut self, key: &[u8]) -> bool {
         while let Some((from, to)) = self.ranges.get(self.at) {
             if key < to.as_ref() {
@@ -36,8 +36,8 @@ impl Older {
         false
     }
 
-    /// Whether something older may hold a version of a key in `from..to`: a range tombstone may go when
-    /// nothing does. In any order.
+    /// Returns whether an SSTable older than the compaction's inputs may contain a key in `from..to`. If not, a range
+    /// tombstone for those keys can be dropped. Ranges can be queried in any order.
     #[must_use]
     pub fn holds_any(&self, from: &[u8], to: &[u8]) -> bool {
         let first = self.ranges.partition_point(|(_, end)| end.as_ref() <= from);
@@ -45,7 +45,8 @@ impl Older {
     }
 }
 
-/// Where tables outside `plan` lie beneath its target and in its range. Empty for a plan that writes nothing.
+/// Returns the key ranges of the SSTables that overlap `plan`, are older than its output and are not among its inputs.
+/// The result is empty for a plan that only drops SSTables.
 #[must_use]
 pub fn older_tables_outside<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Older {
     let (Some(target), Some((from, to))) = (plan.place(RunId::MAX), plan.span(levels)) else {

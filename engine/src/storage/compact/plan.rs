@@ -1,4 +1,4 @@
-//! What a picker answers: which tables to read, and where what is written goes.
+//! Compaction plans, which say which SSTables to read and where to put the output.
 
 use bytes::Bytes;
 
@@ -6,25 +6,25 @@ use crate::storage::compact::{RangeClaim, TableLevels};
 use crate::storage::describe::{FileId, RunId, TableMeta};
 use crate::storage::levels::{Describe, Levels, RunPlace, SortedRun};
 
-/// Tables of one run that a plan takes.
+/// The input SSTables that a compaction takes from one sorted run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunInput {
-    /// The run's level.
+    /// The level that contains the run.
     pub level: u8,
-    /// The run.
+    /// The ID of the sorted run.
     pub run: RunId,
-    /// The tables, ordered by key. Not empty.
+    /// The file IDs of the input SSTables, in key order. Never empty.
     pub tables: Vec<FileId>,
 }
 
 impl RunInput {
-    /// All tables of `run`.
+    /// Selects all SSTables of `run` as inputs.
     #[must_use]
     pub fn whole<T>(run: &SortedRun<T>) -> Self {
         Self::some(run, 0..run.ids().len())
     }
 
-    /// The tables of `run` at the indexes `range`.
+    /// Selects the SSTables of `run` whose indexes are in `range` as inputs.
     #[must_use]
     pub fn some<T>(run: &SortedRun<T>, range: core::ops::Range<usize>) -> Self {
         Self {
@@ -34,7 +34,7 @@ impl RunInput {
         }
     }
 
-    /// Where its tables are.
+    /// Returns the level and ID of the run that contains these SSTables.
     #[must_use]
     pub fn place(&self) -> RunPlace {
         RunPlace {
@@ -44,108 +44,110 @@ impl RunInput {
     }
 }
 
-/// Which run of the target level takes what a plan writes.
+/// The sorted run in the target level that receives a compaction's output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RunTarget {
-    /// The run of this number: one that is there, or the place of one whose tables are all inputs.
+    /// The existing run with this ID. If all of its SSTables are inputs, the output replaces the run at the same
+    /// position.
     Into(RunId),
-    /// A new run above all others of the level. Its number is drawn when the plan starts.
+    /// A new run that becomes the newest in its level. Its ID is allocated when the compaction starts.
     New,
 }
 
-/// Why a plan was made: for whoever looks at one.
+/// The reason that a compaction was planned, for diagnostics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Reason {
-    /// Level 0 has as many runs as it may.
+    /// Level 0 has reached its run count limit.
     Level0Runs,
-    /// Level 0 has as many bytes as the level below should.
+    /// Level 0 has reached its size limit.
     Level0Bytes,
-    /// Level 0's runs are small beside what they overlap below, or the way down is taken: they are merged
-    /// with each other for now.
+    /// Runs are merged within level 0, because they are small relative to their overlap in the base level or because
+    /// another compaction blocks that level.
     Level0Inner,
-    /// A level is larger than its target.
+    /// A level has exceeded its target size.
     LevelBytes,
-    /// The last level is full: it becomes the next one as it is.
+    /// The last level has exceeded its size limit, so it moves down one level without being rewritten.
     LevelFull,
-    /// A level that the store is too small for is emptied.
+    /// A level is being emptied because the store is too small to need it.
     LevelNeedless,
-    /// A level that should be one run has several.
+    /// A level that should be a single sorted run has several.
     ManyRuns,
-    /// Nothing lies in the way: the tables move without being read.
+    /// The SSTables overlap nothing, so they can move down without being rewritten (a trivial move).
     Free,
-    /// Enough runs of a like size.
+    /// Enough runs of similar size have accumulated.
     Alike,
-    /// There are more runs than the options allow.
+    /// The number of runs exceeds the configured maximum.
     RunsMax,
-    /// Most of it is tombstones, or has expired.
+    /// The input consists largely of tombstones or expired values.
     Tombstones,
-    /// All of it has expired.
+    /// Every value in the SSTables has expired.
     Expired,
-    /// It is older than the options retain.
+    /// The SSTables are older than the configured retention period.
     Retention,
-    /// There are more bytes than the options retain.
+    /// The total SSTable size exceeds the configured limit.
     BytesMax,
-    /// A window of time is over, and becomes one run.
+    /// A time window has ended, so its runs are merged into one.
     WindowOver,
-    /// Someone asked.
+    /// The application requested a manual compaction.
     Manual,
-    /// Scans have to seek in several runs.
+    /// Scans are slowed down by having to seek in several runs.
     Scans,
 }
 
-/// What to do with some tables.
+/// A compaction for the store to execute: merging, moving or dropping a set of SSTables.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CompactionPlan {
-    /// Reads them, and writes what is still worth keeping.
+    /// Merges the input SSTables into new SSTables, discarding obsolete entries.
     Merge {
-        /// The tables, newest run first.
+        /// The input SSTables, grouped by run, newest run first.
         inputs: Vec<RunInput>,
-        /// The level that takes what is written.
+        /// The level that receives the output.
         target_level: u8,
-        /// The run of it.
+        /// The run within `target_level` that receives the SSTables.
         target: RunTarget,
-        /// The length at which a written table ends, bytes.
+        /// The size at which an output SSTable is finished and a new one is started, in bytes.
         table_bytes_max: u64,
-        /// A written table ends before it overlaps more than this of the level below the target, bytes.
+        /// An output SSTable is finished early once it overlaps more than this many bytes in the level below
+        /// `target_level`.
         overlap_bytes_max: u64,
-        /// The `created_ms` that the written tables carry: the time of the newest input, so that what is
-        /// old stays old for pickers that go by time.
+        /// The creation time to record in the output SSTables. It is the creation time of the newest input, so that
+        /// time-based pickers still treat old data as old.
         created_ms: u64,
-        /// Why.
+        /// The reason that the picker chose this plan.
         reason: Reason,
     },
-    /// Puts them elsewhere as they are.
+    /// Moves SSTables to another run without rewriting them (a trivial move).
     Move {
-        /// The tables, newest run first. No two overlap.
+        /// The SSTables to move, grouped by run, newest run first. They must not overlap each other.
         inputs: Vec<RunInput>,
-        /// The level that takes them.
+        /// The level that the SSTables move to.
         target_level: u8,
-        /// The run of it.
+        /// The run within `target_level` that receives the SSTables.
         target: RunTarget,
-        /// Why.
+        /// The reason that the picker chose this plan.
         reason: Reason,
     },
-    /// Deletes them unread.
+    /// Deletes whole SSTables without reading them.
     Drop {
-        /// The tables.
+        /// The file IDs of the SSTables to delete.
         tables: Vec<FileId>,
-        /// Why.
+        /// The reason that the picker chose this plan.
         reason: Reason,
     },
 }
 
-/// What a plan that is done changes: the arguments of [`Levels::apply`].
+/// The SSTables that a finished compaction adds and removes, in the form that [`Levels::apply`] takes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TableChange<T> {
-    /// The tables that are new at their place.
+    /// The SSTables to add, each with the run that it joins.
     pub added: Vec<(RunPlace, T)>,
-    /// The files that leave theirs.
+    /// The file IDs of the SSTables to remove from their current runs.
     pub removed: Vec<FileId>,
 }
 
 impl CompactionPlan {
-    /// Every table it names.
+    /// Returns the file IDs of all SSTables that the plan merges, moves or drops.
     pub fn files(&self) -> impl Iterator<Item = FileId> {
         let dropped = match self {
             Self::Drop { tables, .. } => tables.as_slice(),
@@ -155,7 +157,7 @@ impl CompactionPlan {
         taken.chain(dropped).copied()
     }
 
-    /// What it takes, run by run; nothing for a drop.
+    /// Returns the input SSTables, grouped by run. The slice is empty for a `Drop` plan.
     #[must_use]
     pub fn inputs(&self) -> &[RunInput] {
         match self {
@@ -164,7 +166,7 @@ impl CompactionPlan {
         }
     }
 
-    /// Why it was made.
+    /// Returns the reason that the picker chose this plan.
     #[must_use]
     pub fn reason(&self) -> Reason {
         match self {
@@ -174,7 +176,8 @@ impl CompactionPlan {
         }
     }
 
-    /// Where what it writes or moves goes; `fresh` is the number of a run that has to be made.
+    /// Returns the level and run that receive the output, or `None` for a `Drop` plan. `fresh` is the run ID to use if
+    /// the plan creates a new run.
     #[must_use]
     pub fn place(&self, fresh: RunId) -> Option<RunPlace> {
         let (level, target) = match *self {
@@ -197,7 +200,7 @@ impl CompactionPlan {
         Some(RunPlace { level, run })
     }
 
-    /// The tables it names, found in `levels`; those that are not there are left out.
+    /// Looks up the plan's SSTables in `levels` and returns each with its run. SSTables that aren't found are skipped.
     pub fn tables<'a, T>(
         &'a self,
         levels: &'a Levels<T>,
@@ -217,13 +220,14 @@ impl CompactionPlan {
         taken.chain(dropped.iter().filter_map(|&id| levels.find(id)))
     }
 
-    /// The range of keys from the first to the last that its tables touch (the end exclusive).
+    /// Returns the smallest key range that covers all of the plan's SSTables. The end is exclusive.
     #[must_use]
     pub fn span<T: Describe>(&self, levels: &Levels<T>) -> Option<(Bytes, Bytes)> {
         span_of(self.tables(levels).map(|(_, table)| table.meta()))
     }
 
-    /// What it keeps others from writing while it runs: keys of its target level. None for a drop.
+    /// Returns the key range in the target level that other compactions must not write to while this plan runs. Returns
+    /// `None` for a `Drop` plan.
     #[must_use]
     pub fn claim(&self, levels: &TableLevels) -> Option<RangeClaim> {
         let level = self.place(RunId::MAX)?.level;
@@ -231,8 +235,9 @@ impl CompactionPlan {
         Some(RangeClaim { level, from, to })
     }
 
-    /// The change that installs it: `outputs` are the tables that a merge wrote (none for the other plans),
-    /// `fresh` is a number, from the counter of runs and files, that was drawn when the plan started.
+    /// Returns the SSTable additions and removals that install the plan's result. `outputs` holds the SSTables written
+    /// by a `Merge` plan and is empty otherwise. `fresh` is the ID for a new run, allocated from the shared run and
+    /// file counter when the plan started.
     #[must_use]
     pub fn change<T: Describe + Clone>(
         &self,
@@ -256,7 +261,7 @@ impl CompactionPlan {
     }
 }
 
-/// The range from the first to the last key that `metas` touch.
+/// Returns the smallest key range that covers all SSTables in `metas`, or `None` if there are none.
 pub(super) fn span_of<'a>(metas: impl Iterator<Item = &'a TableMeta>) -> Option<(Bytes, Bytes)> {
     let mut span: Option<(&Bytes, &Bytes)> = None;
     for meta in metas {
@@ -268,17 +273,17 @@ pub(super) fn span_of<'a>(metas: impl Iterator<Item = &'a TableMeta>) -> Option<
     span.map(|(from, to)| (from.clone(), to.clone()))
 }
 
-/// How a picker's merges cut what they write.
+/// The limits at which a picker's compactions split their output into SSTables.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Sizes {
-    /// See [`CompactionPlan::Merge::table_bytes_max`].
+    /// The target size of an output SSTable, in bytes. It becomes [`CompactionPlan::Merge::table_bytes_max`].
     pub table_bytes: u64,
-    /// [`CompactionPlan::Merge::overlap_bytes_max`], in lengths of a table.
+    /// The overlap limit [`CompactionPlan::Merge::overlap_bytes_max`], as a multiple of `table_bytes`.
     pub overlap_tables: u64,
 }
 
 impl Sizes {
-    /// The merge of `inputs` into `target_level`.
+    /// Builds a plan that merges `inputs` into `target_level` using these size limits.
     pub(super) fn merge(
         self,
         levels: &TableLevels,

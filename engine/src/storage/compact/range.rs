@@ -1,4 +1,4 @@
-//! Manual compaction: everything that touches a range of keys becomes one run.
+//! Manual compaction: merges all SSTables that overlap a key range into one sorted run.
 
 use bytes::Bytes;
 
@@ -6,12 +6,14 @@ use crate::storage::compact::plan::{RunInput, Sizes, span_of};
 use crate::storage::compact::{CompactionPlan, OVERLAP_TABLES, Reason, RunTarget, TableLevels};
 use crate::storage::levels::LEVELS_MAX;
 
-/// The merge into `level` of every table at or above it that touches a key of `from..to` (all keys from `from`
-/// on where `to` is none), and of the tables that those drag along: whatever they overlap. None when there is
-/// nothing to gain: no such table, or a single run of `level` without a tombstone.
+/// Plans a manual compaction of the key range `from..to` into `level`. If `to` is `None`, the range has no upper bound.
 ///
-/// It knows nothing of running plans: ask [`is_free`](super::PickState::is_free) first. A snapshot may keep
-/// tombstones in what is written, so carry it out once, not until it answers none.
+/// The inputs are the SSTables in levels 0 through `level` that overlap the range, plus any SSTables in those levels
+/// that overlap them transitively. Returns `None` if there are no inputs, or if they are already a single run in
+/// `level` with no tombstones.
+///
+/// This function ignores running compactions, so check the plan with [`is_free`](super::PickState::is_free). Run the
+/// plan once rather than looping until `None`, because a snapshot can keep tombstones in the output.
 #[must_use]
 pub fn plan_range(
     levels: &TableLevels,
@@ -27,7 +29,8 @@ pub fn plan_range(
             .flat_map(|run| run.touching(from, to))
             .map(AsRef::as_ref),
     )?;
-    // A table that the range drags along may reach beyond it and drag along others.
+    // A selected SSTable can extend past the key range and overlap more SSTables, so widen the range until it stops
+    // growing.
     loop {
         let wider = span_of(
             upper()
@@ -54,7 +57,8 @@ pub fn plan_range(
     if settled && !tombstones {
         return None;
     }
-    // The newest run of the level takes it: if it has tables in the range, they are inputs.
+    // Write the output to the newest run of the target level. This is safe because that run's SSTables in the key range
+    // are all inputs.
     let target = match levels.level(level).first() {
         Some(run) => RunTarget::Into(run.id()),
         None => RunTarget::New,

@@ -1,13 +1,13 @@
-//! Size-tiered compaction: runs of a like size are merged once there are enough of them.
+//! Size-tiered compaction: merges sorted runs of similar size once there are enough of them.
 //!
-//! An entry is written about once for each time the data grows by the number of runs merged, instead of about
-//! `ratio` times for each level: the fewest bytes written, paid for with several runs to ask and with old
-//! versions that stay until the large runs meet. (Bigtable's merging compactions; Cassandra's
-//! SizeTieredCompactionStrategy, whose buckets, minimum of 4 and maximum of 32 these are.)
+//! An entry is rewritten about once each time the data grows by the merge width, instead of about `ratio` times per
+//! level. This gives the lowest write amplification. In exchange, reads check more runs, and old versions remain until
+//! the largest runs are merged. The design follows Bigtable's merging compactions and Cassandra's
+//! SizeTieredCompactionStrategy, including its buckets and its thresholds of 4 and 32.
 //!
-//! Unlike Cassandra, which orders versions by their timestamps, a merge here takes neighbours only: runs
-//! that lie between are asked between. What is merged goes to the next level when it was the oldest of its
-//! own, and else stays in its place.
+//! Cassandra orders versions by timestamp, so it can merge any SSTables. Here, reads search runs from newest to oldest,
+//! so only adjacent runs can be merged. The output goes to the next level if the inputs were the oldest runs of their
+//! level, and otherwise replaces them in place.
 
 use core::ops::Range;
 
@@ -19,23 +19,26 @@ use crate::storage::compact::{
 use crate::storage::levels::{LEVELS_MAX, SortedRun};
 use crate::{Error, Result};
 
-/// What [`SizeTiered`] trades.
+/// Tuning options for [`SizeTiered`] compaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SizeTieredOptions {
-    /// Runs of a like size that set off a merge, at least 2. More: fewer bytes written (each is written
-    /// once for each growth by this factor), more runs to ask and more old versions about.
+    /// The number of similarly sized runs that triggers a compaction. Must be at least 2. Data is rewritten once each
+    /// time it grows by this factor, so a higher value lowers write amplification but raises read and space
+    /// amplification.
     pub merge_runs_min: usize,
-    /// Runs merged at once, at most: bounds how much one merge reads.
+    /// The maximum number of runs in one compaction, which bounds how much the compaction reads.
     pub merge_runs_max: usize,
-    /// A run is like another if it has at least this share of its size, percent. Less: merges sooner, and
-    /// large runs are written again for smaller ones.
+    /// A run counts as similar in size to a larger run if it is at least this percentage of that run's size. A lower
+    /// value triggers compactions sooner, but rewrites large runs to absorb smaller ones.
     pub like_percent: u64,
-    /// Runs beyond which the cheapest neighbours are merged, like or not. Bounds what a lookup asks when no two
-    /// runs are alike.
+    /// The total number of runs above which the cheapest adjacent runs are merged, even if their sizes differ. This
+    /// bounds read amplification when no runs are similar in size.
     pub runs_max: usize,
-    /// Length of the tables that merges write. Less: more files, and finer steps when tables expire.
+    /// The target size of the SSTables that compaction writes, in bytes. Smaller SSTables mean more files, but let
+    /// expired data be dropped in finer steps.
     pub table_bytes: u64,
-    /// Share of tombstones beyond which a table that has nothing beneath is rewritten, percent.
+    /// The percentage of tombstones above which a bottommost SSTable (one that overlaps no older data) is rewritten to
+    /// remove them.
     pub tombstone_percent: u64,
 }
 
@@ -52,18 +55,18 @@ impl Default for SizeTieredOptions {
     }
 }
 
-/// Size-tiered compaction: see the [module](self).
+/// The compaction picker for size-tiered compaction. The [module documentation](self) describes its rules.
 #[derive(Clone, Debug)]
 pub struct SizeTiered {
     options: SizeTieredOptions,
 }
 
 impl SizeTiered {
-    /// A picker.
+    /// Creates a size-tiered compaction picker.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for a minimum below 2 or above the maximum, a share above 100 percent, fewer
-    /// runs than levels, or tables of 0 bytes.
+    /// Returns [`Error::InvalidArgument`] if `merge_runs_min` is below 2 or above `merge_runs_max`, `like_percent` is
+    /// above 100, `runs_max` is less than the number of levels, or `table_bytes` is 0.
     pub fn new(options: SizeTieredOptions) -> Result<Self> {
         if options.merge_runs_min < 2 || options.merge_runs_min > options.merge_runs_max {
             return Err(Error::invalid(
@@ -91,7 +94,8 @@ impl SizeTiered {
         }
     }
 
-    /// The cheapest window of like runs in any level: bytes to write for each run that goes.
+    /// Plans the cheapest compaction of adjacent, similarly sized runs in any level. Cost is measured as bytes written
+    /// per run eliminated.
     fn alike(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
         let mut best: Option<(f64, CompactionPlan)> = None;
         for level in 0..LEVELS_MAX as u8 {
@@ -109,7 +113,7 @@ impl SizeTiered {
         best.map(|(_, plan)| plan)
     }
 
-    /// The cheapest neighbours of one level, when there are too many runs.
+    /// If the store has more than `runs_max` runs, plans the cheapest compaction of adjacent runs within one level.
     fn too_many(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
         let excess = levels.runs().len().checked_sub(self.options.runs_max)?;
         let take = (excess + 1).clamp(2, self.options.merge_runs_max);
@@ -148,8 +152,11 @@ impl Picker for SizeTiered {
     }
 }
 
-/// For each run as the largest: the neighbours around it that are no larger and that `idle` lets take part,
-/// if enough of them are like it. `runs` are newest first; of too many the oldest are taken.
+/// Returns candidate compactions as index ranges into `runs`, which is ordered newest first.
+///
+/// Each run yields one candidate: the run plus its neighbors that are `idle` and no larger, limited to the oldest
+/// `merge_runs_max`. A candidate is returned only if at least `merge_runs_min` of its runs are similar in size to that
+/// run.
 pub(super) fn windows_alike<'a, R>(
     options: &'a SizeTieredOptions,
     runs: &'a [std::sync::Arc<SortedRun<R>>],
@@ -181,7 +188,8 @@ pub(super) fn windows_alike<'a, R>(
     })
 }
 
-/// The merge of neighbours of one level: into the next level if they are its oldest, and else in place.
+/// Plans a compaction of the adjacent runs `window` in `level`. The output goes to the next level if they are the
+/// level's oldest runs, and otherwise replaces them in place.
 pub(super) fn merge_window(
     sizes: Sizes,
     levels: &TableLevels,
@@ -202,7 +210,7 @@ pub(super) fn merge_window(
     sizes.merge(levels, inputs, target_level, target, reason)
 }
 
-/// Whether no running plan has a table of `run`.
+/// Returns whether none of the SSTables in `run` is being compacted.
 pub(super) fn is_idle<T>(state: &PickState<'_>, run: &SortedRun<T>) -> bool {
     run.ids().iter().all(|id| !state.busy.contains(id))
 }

@@ -1,12 +1,12 @@
-//! Windows of time: runs are merged with runs of their own time only, and dropped with it.
+//! Time-window compaction: runs are merged only with runs from the same time window, and are dropped together.
 //!
-//! For data that arrives in the order of its timestamps and is read by time or kept for a time: each window
-//! ends as one run, and a run expires as a whole, without having been mixed with what lives longer.
-//! (Cassandra's TimeWindowCompactionStrategy.)
+//! It suits time-series data that arrives in timestamp order and is read by time or has a TTL. Each window ends up as
+//! one run, which can expire as a whole because it is never mixed with longer-lived data. This follows Cassandra's
+//! TimeWindowCompactionStrategy.
 //!
-//! A table's window is `created_ms / window_ms`; a merge hands the time of its newest input on
-//! ([`CompactionPlan::Merge::created_ms`]), so its output stays in the window. Runs of the newest window, still being
-//! written, are merged by size; when a later window has begun, what is left of it is merged to one run, once.
+//! An SSTable's window is `created_ms / window_ms`. A compaction's output inherits the creation time of its newest
+//! input ([`CompactionPlan::Merge::created_ms`]), so it stays in the same window. The current window uses size-tiered
+//! compaction. When a window ends, its remaining runs are merged once into a single run.
 
 use core::ops::Range;
 use std::sync::Arc;
@@ -22,23 +22,24 @@ use crate::storage::describe::TableMeta;
 use crate::storage::levels::SortedRun;
 use crate::{Error, Result};
 
-/// What [`TimeWindow`] trades.
+/// Tuning options for [`TimeWindow`] compaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TimeWindowOptions {
-    /// The length of a window, ms. Longer: fewer runs to ask, and what expires is let go in larger steps.
+    /// The length of a time window, in milliseconds. Longer windows mean fewer runs to read, but expired data is
+    /// dropped in coarser steps.
     pub window_ms: u64,
-    /// Runs of a like size in the newest window that set off a merge.
+    /// The number of similarly sized runs in the current window that triggers a compaction.
     pub merge_runs_min: usize,
-    /// How long after it was written a table is dropped, ms. `u64::MAX` keeps it.
+    /// The age at which an SSTable is dropped, in milliseconds. `u64::MAX` disables the limit.
     pub retention_ms: u64,
-    /// Bytes of tables beyond which the oldest are dropped. `u64::MAX` keeps all.
+    /// The total SSTable size, in bytes, above which the oldest SSTables are dropped. `u64::MAX` disables the limit.
     pub bytes_max: u64,
-    /// Length of the tables that merges write.
+    /// The target size of the SSTables that compaction writes, in bytes.
     pub table_bytes: u64,
 }
 
 impl Default for TimeWindowOptions {
-    /// A day, for ever.
+    /// Returns options with one-day windows and no age or size limit.
     fn default() -> Self {
         Self {
             window_ms: 24 * 60 * 60 * 1000,
@@ -50,7 +51,7 @@ impl Default for TimeWindowOptions {
     }
 }
 
-/// Compaction by windows of time: see the [module](self).
+/// The compaction picker for time-window compaction. The [module documentation](self) describes its rules.
 #[derive(Clone, Debug)]
 pub struct TimeWindow {
     options: TimeWindowOptions,
@@ -58,10 +59,10 @@ pub struct TimeWindow {
 }
 
 impl TimeWindow {
-    /// A picker.
+    /// Creates a time-window compaction picker.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for a window of 0 ms, merges of fewer than 2 runs, or tables of 0 bytes.
+    /// Returns [`Error::InvalidArgument`] if `window_ms` or `table_bytes` is 0, or if `merge_runs_min` is less than 2.
     pub fn new(options: TimeWindowOptions) -> Result<Self> {
         if options.window_ms == 0 {
             return Err(Error::invalid("window_ms must be at least 1"));
@@ -81,13 +82,14 @@ impl TimeWindow {
         Ok(Self { options, alike })
     }
 
-    /// The window of a run: that of its newest table.
+    /// Returns the number of the time window that `run` belongs to, based on the creation time of its newest SSTable.
     fn window(&self, run: &SortedRun<Arc<TableMeta>>) -> u64 {
         let newest = run.tables().iter().map(|table| table.created_ms).max();
         newest.unwrap_or(0) / self.options.window_ms
     }
 
-    /// The neighbours in level 0 that have one window, newest first.
+    /// Groups adjacent level 0 runs by time window. Returns each group's window number and index range in `runs`,
+    /// newest first.
     fn stretches<'a>(
         &'a self,
         runs: &'a [Arc<SortedRun<Arc<TableMeta>>>],

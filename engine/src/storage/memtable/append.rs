@@ -1,12 +1,13 @@
-//! A list that one writer appends to while others read: chunks that double, none of which ever moves.
+//! An append-only list with one writer and concurrent readers. It grows by adding chunks that double its capacity, so
+//! elements never move.
 
 use super::sync::{AtomicUsize, OnceLock, Ordering};
 
-/// Elements of the first chunk.
+/// The number of elements in the first chunk.
 const FIRST_CHUNK: usize = 8;
 const CHUNKS_MAX: usize = 30;
 
-/// An append-only list.
+/// An append-only list that can be read without locking while one thread appends.
 #[derive(Debug)]
 pub struct AppendList<T> {
     chunks: [OnceLock<Box<[OnceLock<T>]>>; CHUNKS_MAX],
@@ -14,7 +15,7 @@ pub struct AppendList<T> {
 }
 
 impl<T> AppendList<T> {
-    /// An empty list.
+    /// Creates an empty list.
     pub fn new() -> Self {
         Self {
             chunks: core::array::from_fn(|_| OnceLock::new()),
@@ -22,23 +23,23 @@ impl<T> AppendList<T> {
         }
     }
 
-    /// How many elements there are; all of them can be read.
+    /// Returns the number of elements. Every index below this number can be read.
     #[inline]
     pub fn len(&self) -> usize {
         self.len.load(Ordering::Acquire)
     }
 
-    /// The element at `at`.
+    /// Returns the element at index `at`, or `None` if there is none yet.
     #[inline]
     pub fn get(&self, at: usize) -> Option<&T> {
         let (chunk, place) = locate(at);
         self.chunks.get(chunk)?.get()?.get(place)?.get()
     }
 
-    /// Appends `value` and returns its place. Only one thread at a time may append.
+    /// Appends `value` and returns its index. Only one thread may append at a time.
     ///
     /// # Panics
-    /// When two threads append at once.
+    /// May panic if two threads append concurrently.
     pub fn push(&self, value: T) -> usize {
         let at = self.len.load(Ordering::Relaxed);
         let (chunk, place) = locate(at);
@@ -54,7 +55,8 @@ impl<T> AppendList<T> {
     }
 }
 
-/// Chunk 0 holds places 0..8, chunk `c` holds `8 << (c - 1) .. 8 << c`.
+/// Splits a list index into a chunk number and an index within that chunk. Chunk 0 holds indexes `0..8`, and chunk `c`
+/// holds `8 << (c - 1) .. 8 << c`.
 #[inline]
 fn locate(at: usize) -> (usize, usize) {
     if at < FIRST_CHUNK {

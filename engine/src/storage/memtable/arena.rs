@@ -1,10 +1,10 @@
-//! The memory of one memtable: chunks of words, each twice as long as the one before, given out front to back
-//! and given back all at once when the memtable dies.
+//! The memtable's arena: a bump allocator over chunks of 64-bit words. Each chunk is twice as large as the previous
+//! one, and all are freed together when the memtable is dropped.
 //!
-//! A place is an [`Offset`]: a number of words, 32 bits, half of a pointer. Chunk `c` holds the offsets
-//! `F << c .. F << (c + 1)` (`F` = [`FIRST_CHUNK_WORDS`]), so that an offset's highest bit names its chunk, 0 is
-//! no place, and no table of starts is searched. What does not fit the rest of a chunk begins the next that is
-//! long enough.
+//! Allocations are addressed by [`Offset`], a 32-bit word index that is half the size of a pointer. Chunk `c` holds the
+//! offsets `F << c .. F << (c + 1)`, where `F` is [`FIRST_CHUNK_WORDS`]. An offset's highest set bit therefore
+//! identifies its chunk without a search, and offset 0 can serve as null. An allocation that doesn't fit in the current
+//! chunk starts the next chunk that is large enough.
 
 #![expect(
     unsafe_code,
@@ -14,31 +14,31 @@
 use super::sync::{AtomicU64, OnceLock};
 use super::words::{FIRST_CHUNK_WORDS, WORD_BYTES, WordChunk};
 
-/// A place in an arena, in words. 0 is none.
+/// An address in the arena, counted in 64-bit words. 0 means null.
 pub type Offset = u32;
 
-/// Chunks that 32-bit offsets reach: 32 GiB of memory.
+/// The number of chunks that 32-bit word offsets can address, for a total of 32 GiB.
 const CHUNKS_MAX: usize = 32 - FIRST_CHUNK_WORDS.trailing_zeros() as usize;
 
-/// The chunks.
+/// A bump allocator that holds a memtable's records and tree nodes in chunks that never move.
 #[derive(Debug)]
 pub struct Arena {
     chunks: [OnceLock<WordChunk>; CHUNKS_MAX],
 }
 
-/// Where the one writer of an arena goes on.
+/// The arena's allocation position, which is owned by the single writer.
 #[derive(Debug)]
 pub struct Bump {
-    /// The next free word.
+    /// The offset of the next free word.
     next: usize,
-    /// The end of its chunk.
+    /// The offset just past the end of the current chunk.
     end: usize,
-    /// Words given out.
+    /// The total number of words allocated.
     used: usize,
 }
 
 impl Bump {
-    /// Nothing is given out yet.
+    /// Creates the allocation state for an empty arena.
     pub const fn new() -> Self {
         Self {
             next: FIRST_CHUNK_WORDS,
@@ -47,24 +47,24 @@ impl Bump {
         }
     }
 
-    /// Bytes given out.
+    /// Returns the total number of bytes allocated from the arena.
     pub const fn used_bytes(&self) -> usize {
         self.used * WORD_BYTES
     }
 }
 
 impl Arena {
-    /// An arena without a chunk.
+    /// Creates an empty arena. Chunks are allocated on demand.
     pub fn new() -> Self {
         Self {
             chunks: core::array::from_fn(|_| OnceLock::new()),
         }
     }
 
-    /// Gives out `count` words, all zero, in one piece.
+    /// Allocates `count` contiguous zeroed words and returns their offset.
     ///
     /// # Panics
-    /// Past 32 GiB.
+    /// Panics if the arena would exceed 32 GiB.
     #[inline]
     pub fn allocate(&self, bump: &mut Bump, count: usize) -> Offset {
         if count > bump.end - bump.next {
@@ -78,7 +78,8 @@ impl Arena {
 
     #[cold]
     fn next_chunk(&self, bump: &mut Bump, count: usize) {
-        // `end` is where the next chunk begins, and how long it is.
+        // Each chunk's length equals its starting offset, so `bump.end` is both the start and the length of the next
+        // chunk.
         let mut length = bump.end;
         while length < count {
             length *= 2;
@@ -94,43 +95,43 @@ impl Arena {
         bump.end = length * 2;
     }
 
-    /// The word at `at`.
+    /// Returns the word at offset `at`.
     #[inline]
     pub fn word(&self, at: Offset) -> &AtomicU64 {
         let (words, start) = self.chunk(at);
         words.word(start)
     }
 
-    /// `count` words from `at` on, which were given out together.
+    /// Returns `count` words starting at offset `at`. They must belong to a single allocation.
     #[inline]
     pub fn words(&self, at: Offset, count: usize) -> &[AtomicU64] {
         let (words, start) = self.chunk(at);
         words.slice(start, count)
     }
 
-    /// The `len` bytes that begin at `at`.
+    /// Returns the `len` bytes that start at word offset `at`.
     ///
     /// # Safety
-    /// As [`WordChunk::bytes`].
+    /// The caller must meet the requirements of [`WordChunk::bytes`].
     #[inline]
     pub unsafe fn bytes(&self, at: Offset, len: usize) -> &[u8] {
         let (words, start) = self.chunk(at);
-        // SAFETY: the caller vouches for it.
+        // SAFETY: The caller guarantees that nothing writes to these words while the returned slice is alive.
         unsafe { words.bytes(start, len) }
     }
 
-    /// Copies `bytes` to `at`.
+    /// Copies `bytes` into the arena at word offset `at`.
     ///
     /// # Safety
-    /// As [`WordChunk::write_bytes`].
+    /// The caller must meet the requirements of [`WordChunk::write_bytes`].
     #[inline]
     pub unsafe fn write_bytes(&self, at: Offset, bytes: &[u8]) {
         let (words, start) = self.chunk(at);
-        // SAFETY: the caller vouches for it.
+        // SAFETY: The caller guarantees exclusive access to these words.
         unsafe { words.write_bytes(start, bytes) }
     }
 
-    /// Asks the processor for the `lines` cache lines from `at` on.
+    /// Prefetches `lines` CPU cache lines, starting at offset `at`.
     #[inline]
     pub fn prefetch(&self, at: Offset, lines: usize) {
         let (chunk, start) = locate(at);
@@ -151,7 +152,8 @@ impl Arena {
     }
 }
 
-/// The chunk that holds an offset, and the word in it. An offset below the first chunk gives no chunk.
+/// Splits an offset into a chunk index and a word index within that chunk. An offset below the first chunk yields an
+/// out-of-range chunk index.
 #[inline]
 fn locate(at: Offset) -> (usize, usize) {
     let highest = 31 - (at | 1).leading_zeros();

@@ -1,4 +1,4 @@
-//! A position among the point entries of a memtable.
+//! A cursor over the puts and point tombstones in a memtable.
 
 use core::fmt;
 use std::sync::Arc;
@@ -12,12 +12,12 @@ use crate::Result;
 use crate::storage::cursor::EntryCursor;
 use crate::storage::entry::{Entry, Sequence};
 
-/// A cursor that keeps its memtable alive. None of its moves can fail.
+/// A cursor over a memtable's entries. It keeps the memtable alive, and its operations never fail.
 #[derive(Clone)]
 pub struct MemtableCursor {
     table: Arc<Memtable>,
     walk: TreeWalk,
-    /// The version of the record that the walk stands on; 0 when it stands on none.
+    /// The arena offset of the current version of the current key, or 0 if the cursor is not on an entry.
     version: Offset,
 }
 
@@ -30,7 +30,7 @@ impl MemtableCursor {
         }
     }
 
-    /// Stands on the newest version of the walk's record.
+    /// Positions the cursor on the newest version of the current key.
     #[inline]
     fn at_newest(&mut self) {
         self.version = match self.walk.record() {
@@ -39,7 +39,7 @@ impl MemtableCursor {
         };
     }
 
-    /// Stands on the oldest version of the walk's record.
+    /// Positions the cursor on the oldest version of the current key.
     fn at_oldest(&mut self) {
         self.version = match self.walk.record() {
             0 => 0,

@@ -1,42 +1,41 @@
-//! A hash index over the keys of a memtable: from a key's hash to its record, in one cache miss.
+//! A hash index that maps a key's hash to its memtable record, at the cost of one CPU cache miss.
 //!
-//! Open addressing with linear probing. A slot is one word, 0 when free:
+//! The index uses open addressing with linear probing. Each slot is one 64-bit word, which is 0 if the slot is empty:
 //!
-//! | bits | what |
+//! | Bits | Contents |
 //! |---|---|
-//! | 32..64 | the upper half of the key's hash |
-//! | 0..32 | the offset of the key's record |
+//! | 32..64 | The upper half of the key's hash |
+//! | 0..32 | The arena offset of the key's record |
 //!
-//! A slot's place is named by the top bits of the half hash, so that a table of twice the size is filled in
-//! order from the slots alone, without a look at any key. A full table is replaced by a longer one, and lives
-//! on until the memtable dies, since a reader may still be in it: that reader misses only what was written
-//! after it began.
+//! The top bits of the stored hash determine the bucket, so a resize fills the new table sequentially without reading
+//! any keys. The old table is kept until the memtable is dropped, because a reader may still be using it. Such a reader
+//! misses only writes made after its lookup began.
 
 use super::arena::Offset;
 use super::sync::{AtomicUsize, OnceLock, Ordering};
 use super::words::{WORD_BYTES, WordChunk};
 
-/// Slots of the first table: 512 bytes.
+/// The number of slots in the initial hash table, which takes 512 bytes.
 const SLOTS_MIN: usize = 64;
-/// Half a hash names places up to here.
+/// The number of possible hash table sizes. It is limited because only 32 bits of each hash are stored.
 const GENERATIONS_MAX: usize = 26;
-/// A table within this factor of the expected size grows to that size at once.
+/// Once the hash table is within this factor of its expected final size, it grows straight to that size.
 const LEAP: usize = 16;
-/// A table grows when more than this part of its slots is taken: 3/4.
+/// The maximum load factor, as a numerator and denominator. The hash table grows when it is more than 3/4 full.
 const LOAD_MAX: (usize, usize) = (3, 4);
 
-/// The tables so far, the last of which counts.
+/// A hash index from keys to memtable records. It retains every table that it has outgrown, but uses only the newest.
 #[derive(Debug)]
 pub struct HashIndex {
-    /// The table of `SLOTS_MIN << g` slots, where one was made.
+    /// The hash tables allocated so far. Element `g`, if set, has `SLOTS_MIN << g` slots.
     generations: [OnceLock<WordChunk>; GENERATIONS_MAX],
-    /// The place of the table that counts, plus one; 0 while there is none.
+    /// One plus the index of the current table in `generations`, or 0 if no table has been allocated yet.
     current: AtomicUsize,
-    /// The expected size, to which tables grow in few steps.
+    /// The expected final number of slots. The table grows in large steps until it reaches this size.
     eager_slots: usize,
 }
 
-/// What the writer knows of the index.
+/// The key count and size of the hash index, which only the memtable's writer tracks.
 #[derive(Debug, Default)]
 pub struct IndexFill {
     keys: usize,
@@ -45,14 +44,15 @@ pub struct IndexFill {
 }
 
 impl IndexFill {
-    /// Bytes of all tables, the replaced ones too.
+    /// Returns the memory used by all of the index's hash tables, including outgrown ones, in bytes.
     pub const fn bytes(&self) -> usize {
         self.bytes
     }
 }
 
 impl HashIndex {
-    /// An index without a table. Tables grow to `eager_slots` in few steps, since each that is replaced keeps its memory.
+    /// Creates an empty index without allocating. The index grows to `eager_slots` slots in a few large steps, because
+    /// outgrown tables aren't freed.
     pub fn new(eager_slots: usize) -> Self {
         Self {
             generations: core::array::from_fn(|_| OnceLock::new()),
@@ -67,7 +67,7 @@ impl HashIndex {
         self.generations[current].get()
     }
 
-    /// The record of the key with `hash` that `is_key` confirms.
+    /// Returns the offset of the record that matches `hash` and for which `is_key` returns true.
     #[inline]
     pub fn find(&self, hash: u64, mut is_key: impl FnMut(Offset) -> bool) -> Option<Offset> {
         let table = self.table()?;
@@ -86,7 +86,7 @@ impl HashIndex {
         }
     }
 
-    /// Asks the processor for the slot of `hash`.
+    /// Prefetches the hash table slot for `hash` into the CPU cache.
     #[inline]
     pub fn prefetch(&self, hash: u64) {
         if let Some(table) = self.table() {
@@ -94,14 +94,14 @@ impl HashIndex {
         }
     }
 
-    /// Adds the record of a key that has none yet.
+    /// Adds `record` to the index. Its key must not already be indexed.
     #[inline]
     pub fn insert(&self, fill: &mut IndexFill, hash: u64, record: Offset) {
         if (fill.keys + 1) * LOAD_MAX.1 > fill.slots * LOAD_MAX.0 {
             self.grow(fill);
         }
         let table = self.table().expect("it has just grown if it was empty");
-        // Release: who finds the slot sees the record whole.
+        // Release ordering ensures that a reader that sees the slot also sees the fully written record.
         put(
             table,
             hash & !0xffff_ffff | u64::from(record),
@@ -136,7 +136,8 @@ impl HashIndex {
     }
 }
 
-/// The first place to look for a half hash in a table of `slots`, a power of two.
+/// Returns the first slot to probe for `half`, the upper 32 bits of a hash. `slots` is the table size and must be a
+/// power of two.
 #[inline]
 fn place(half: u64, slots: usize) -> usize {
     (half >> (32 - slots.trailing_zeros())) as usize

@@ -1,28 +1,26 @@
-//! The memtable: what was written since the last flush, sorted, in memory.
+//! The memtable: a sorted, in-memory buffer of the writes since the last flush.
 //!
 //! ```text
 //! insert(key, hash, sequence, value)              get(key, hash, snapshot)      cursor: seek, next, prev
-//!   one writer at a time (a lock, free              |                             |
-//!   because the store has one writer)               v                             v
+//!   one writer at a time (an uncontended            |                             |
+//!   lock, since the store has one writer)           v                             v
 //!        |            +-----------------------> hash index                   radix tree
 //!        v            |                         hash -> record               key order
 //!      arena: record (key) -> version (newest) -> older -> older ...   <----------+
 //! ```
 //!
-//! Readers take no lock and never wait. A record is whole before its place is stored with release ordering, and
-//! readers load with acquire; nothing that was published moves or changes, until the memtable dies whole. A
-//! reader passes its snapshot and goes down a key's versions to the newest that it sees.
+//! Readers take no lock and never block. The writer fully initializes a record before publishing its offset with a
+//! release store, and readers use acquire loads. Published data never moves or changes until the whole memtable is
+//! dropped. A read follows the key's version list to the newest version that is visible at its snapshot.
 //!
-//! What a memtable costs is its misses of the processor's cache. A skip list costs one for each node on
-//! the way, twenty and more in a million keys; here a lookup costs the index slot and the record, and a new
-//! key the few nodes of the tree that are not in the cache. An overwrite finds its record by the index and
-//! leaves the tree alone. `unsafe` stands in `arena.rs`, `words.rs` and `record.rs` only: bytes that are written
-//! once, before they are published. `engine/tests/memtable_concurrency.rs` runs these sources under a model
-//! checker that watches the bytes too.
+//! Memtable performance is dominated by CPU cache misses. A skip list incurs one per node visited, which is twenty or
+//! more for a million keys. Here, a lookup touches only a hash index slot and the record. Inserting a new key also
+//! touches a few uncached tree nodes, while an overwrite doesn't touch the tree at all. Cursors prefetch upcoming
+//! records, which shortens flushes. `engine/benches/README.md` has a comparison with a skip list.
 //!
-//! So a random insert takes a third of the time that one into a skip list takes, and a get an eighth
-//! (`engine/benches/README.md`). A walk asks for records before it comes to them: a flush ends a tenth sooner, and the
-//! next memtable has grown less by then.
+//! Only `arena.rs`, `words.rs` and `record.rs` use `unsafe`, for bytes that are written once before being published.
+//! `engine/tests/memtable_concurrency.rs` runs this code under a model checker that also tracks accesses to those
+//! bytes.
 
 mod append;
 mod arena;

@@ -1,71 +1,72 @@
-//! The nodes of the radix tree, as words of the arena.
+//! The layout of the radix tree's nodes in the arena.
 //!
-//! A link leads to a node or a record and says what it leads to, so that a step down reads the node and nothing
-//! else:
+//! A link is a tagged pointer to a node or a record. It includes the target's type and depth, so descending one level
+//! reads only the node itself:
 //!
-//! | bits | link |
+//! | Bits | Link field |
 //! |---|---|
-//! | 0..32 | the offset |
-//! | 32..36 | the shape |
-//! | 40..64 | the depth: how many bytes all keys below have in common at least; the branch is on the next |
+//! | 0..32 | The arena offset |
+//! | 32..36 | The node type (shape) |
+//! | 40..64 | The depth. All keys in the subtree share this many leading bytes, and the node branches on the next byte. |
 //!
-//! | shape | words | holds |
+//! | Shape | Words | Contents |
 //! |---|---|---|
-//! | none | | nothing |
-//! | leaf | | a record |
-//! | end | 2 | 0: the record of the key that ends at the depth; 1: what goes on |
-//! | list of 3, 7, 15, 31, 63 | 4, 8, 17, 35, 71 | a count and the branches' bytes (word 0: the count, then seven; 8 in each further word), in the order of their making; then a link for each |
-//! | direct | 256 | a link for each byte |
+//! | None | | Nothing |
+//! | Leaf | | A record |
+//! | End | 2 | Word 0 links to the key that ends at this depth, and word 1 links to the longer keys. |
+//! | List of 3, 7, 15, 31 or 63 | 4, 8, 17, 35 or 71 | A one-byte child count, each child's key byte in insertion order (7 in word 0, then 8 per word), and one link per child |
+//! | Direct | 256 | One link for each byte value |
 //!
-//! Only the writer stores, and what it stores a reader may meet at any moment: a link is stored whole; a
-//! branch of a list is there once the count says so; a node that is full is left as it is and a longer copy
-//! linked in its place. So nothing that a reader stands on is ever taken away or changes its meaning.
+//! Only the writer modifies nodes, but a reader can observe any store immediately. Links are therefore stored
+//! atomically, a list node's child becomes visible only when the count is incremented, and a full node is replaced by a
+//! larger copy and left intact. Nothing that a reader is using is ever freed or changes meaning.
 
 use super::arena::{Arena, Bump, Offset};
 use super::sync::{AtomicU64, Ordering};
 
-/// Where a link leads.
+/// A tagged pointer to a radix tree node or record. It packs the arena offset, node type and depth into 64 bits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeLink(u64);
 
-/// What a link leads to.
+/// The type of node that a `NodeLink` points to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NodeShape {
-    /// Nothing.
+    /// A null link.
     None,
-    /// A record.
+    /// A leaf, which points to a key's record.
     Leaf,
-    /// A key that ends, and those that go on.
+    /// A node with two children: a key that ends at this depth, and the subtree of longer keys that have it as a
+    /// prefix.
     End,
-    /// A list of up to this many branches.
+    /// A node that stores its children in an unsorted list with the given capacity.
     List(usize),
-    /// 256 branches.
+    /// A node with 256 child slots, indexed directly by key byte.
     Direct,
 }
 
-/// The longest key, bytes: a depth has 24 bits.
+/// The maximum key length, in bytes. It is limited by the 24-bit depth field of a link.
 pub const DEPTH_MAX: usize = (1 << 24) - 1;
-/// Branches of the shortest list.
+/// The number of children that the smallest list node can hold.
 const LIST_MIN: usize = 3;
-/// Branches of the longest list.
+/// The number of children that the largest list node can hold.
 const LIST_MAX: usize = 63;
-/// Branches of a direct node.
+/// The number of child slots in a direct node, one per byte value.
 const BYTES: usize = 256;
-/// A walk through a direct node asks for memory so many branches before it comes there.
+/// The prefetch distance, in child slots, when iterating over a direct node.
 const BRANCHES_AHEAD: usize = 24;
-/// Lines of the processor's cache that are asked for behind a link: a usual record.
+/// The number of CPU cache lines to prefetch per child, which is enough for a typical record.
 const LINES_AHEAD: usize = 3;
 
-/// The branch of a [`NodeShape::End`] node for the key that ends.
+/// The child index, in a [`NodeShape::End`] node, of the key that ends at the node's depth.
 pub const ENDS: u32 = 0;
-/// The branch of a [`NodeShape::End`] node for the keys that go on.
+/// The child index, in a [`NodeShape::End`] node, of the keys that are longer than the node's depth.
 pub const GOES_ON: u32 = 1;
 
 impl NodeLink {
-    /// Leads nowhere.
+    /// The null link.
     pub const NONE: Self = Self(0);
 
-    /// Leads to a record.
+    /// Creates a leaf link that points to `record`.
     #[inline]
     pub fn leaf(record: Offset) -> Self {
         Self(1 << 32 | u64::from(record))
@@ -76,31 +77,31 @@ impl NodeLink {
         Self((depth as u64) << 40 | code << 32 | u64::from(at))
     }
 
-    /// As a word holds it.
+    /// Creates a link from the raw 64-bit word stored in the arena.
     #[inline]
     pub fn from_word(word: u64) -> Self {
         Self(word)
     }
 
-    /// For a word to hold.
+    /// Returns the link as a raw 64-bit word to store in the arena.
     #[inline]
     pub fn to_word(self) -> u64 {
         self.0
     }
 
-    /// Where it leads.
+    /// Returns the arena offset of the node or record that the link points to.
     #[inline]
     pub fn offset(self) -> Offset {
         self.0 as Offset
     }
 
-    /// How many bytes all keys below have in common at least.
+    /// Returns the node's depth: the length of the prefix, in bytes, that all keys in its subtree are known to share.
     #[inline]
     pub fn depth(self) -> usize {
         (self.0 >> 40) as usize
     }
 
-    /// What it leads to.
+    /// Returns the type of node that the link points to.
     #[inline]
     pub fn shape(self) -> NodeShape {
         match self.0 >> 32 & 0xf {
@@ -112,7 +113,7 @@ impl NodeLink {
         }
     }
 
-    /// The words of the node; none for a leaf.
+    /// Returns the arena words that make up the node, or an empty slice for a leaf or null link.
     #[inline]
     fn words(self, arena: &Arena) -> &[AtomicU64] {
         let count = match self.shape() {
@@ -124,7 +125,8 @@ impl NodeLink {
         arena.words(self.offset(), count)
     }
 
-    /// The link for `branch`: a byte, or [`ENDS`] or [`GOES_ON`].
+    /// Returns the child for `branch`, or a null link if there is none. `branch` is a key byte, or [`ENDS`] or
+    /// [`GOES_ON`] for an `End` node.
     #[inline]
     pub fn child(self, arena: &Arena, branch: u32) -> Self {
         match self.find(arena, branch) {
@@ -133,7 +135,8 @@ impl NodeLink {
         }
     }
 
-    /// Where the link for `branch` stands, if there is a place for it.
+    /// Returns the arena offset of the child slot for `branch`, or `None` if the node has no such slot. In a direct
+    /// node, the slot may hold a null link.
     #[inline]
     pub fn find(self, arena: &Arena, branch: u32) -> Option<Offset> {
         match self.shape() {
@@ -164,7 +167,7 @@ impl NodeLink {
         }
     }
 
-    /// The lowest branch at or after `from` and its link.
+    /// Returns the branch value and link of the first child whose branch value is at least `from`.
     #[inline]
     pub fn at_or_after(self, arena: &Arena, from: u32) -> Option<(u32, Self)> {
         match self.shape() {
@@ -179,7 +182,7 @@ impl NodeLink {
         }
     }
 
-    /// The highest branch before `to` and its link.
+    /// Returns the branch value and link of the last child whose branch value is less than `to`.
     #[inline]
     pub fn before(self, arena: &Arena, to: u32) -> Option<(u32, Self)> {
         match self.shape() {
@@ -196,7 +199,8 @@ impl NodeLink {
         }
     }
 
-    /// The branch of a list with the least distance, of those that have one.
+    /// Returns the key byte and link of the list node's child that minimizes `distance`. Children for which `distance`
+    /// returns `None` are skipped.
     #[inline]
     fn nearest(
         self,
@@ -220,7 +224,8 @@ impl NodeLink {
         Some((branch, link))
     }
 
-    /// Asks the processor for what the node's links lead to; of a direct node the first few.
+    /// Prefetches the node's children into the CPU cache. For a direct node, only the first `BRANCHES_AHEAD` slots are
+    /// prefetched.
     #[inline]
     pub fn prefetch_children(self, arena: &Arena) {
         match self.shape() {
@@ -234,7 +239,7 @@ impl NodeLink {
         }
     }
 
-    /// Keeps ahead of a walk that went from one branch of a direct node to a later one.
+    /// Prefetches upcoming children of a direct node after an iterator advances from child `from` to child `to`.
     #[inline]
     pub fn prefetch_ahead(self, arena: &Arena, from: u32, to: u32) {
         if self.shape() == NodeShape::Direct {
@@ -243,7 +248,8 @@ impl NodeLink {
         }
     }
 
-    /// A node of `depth` for the key that ends there and what goes on.
+    /// Allocates an `End` node at `depth`. `ends` links to the key that ends at that depth, and `goes_on` links to the
+    /// longer keys.
     pub fn make_end(
         arena: &Arena,
         bump: &mut Bump,
@@ -258,7 +264,7 @@ impl NodeLink {
         Self::node(2, depth, at)
     }
 
-    /// A node of `depth` for two branches.
+    /// Allocates a list node at `depth` with two children.
     pub fn make_pair(
         arena: &Arena,
         bump: &mut Bump,
@@ -278,11 +284,11 @@ impl NodeLink {
         Self::node(u64::from(code), depth, at)
     }
 
-    /// Adds a branch that the node has not. Where it has no room, a longer copy is returned, which nobody
-    /// knows of yet.
+    /// Adds a child for a key byte that the node doesn't have yet. If the node is full, returns a larger copy that
+    /// includes the child, which the caller must link into the tree.
     pub fn add(self, arena: &Arena, bump: &mut Bump, branch: (u8, Self)) -> Option<Self> {
         let NodeShape::List(room) = self.shape() else {
-            // Release: who finds the link sees what it leads to.
+            // Release ordering ensures that a reader that sees the link also sees the node or record it points to.
             arena
                 .word(self.offset() + u32::from(branch.0))
                 .store(branch.1.0, Ordering::Release);
@@ -308,7 +314,7 @@ impl NodeLink {
         Some(longer)
     }
 
-    /// Adds a branch to a node that has room.
+    /// Adds a child to a list or direct node that is not full.
     #[inline]
     fn put(self, arena: &Arena, branch: (u8, Self)) {
         if let NodeShape::List(_) = self.shape() {
@@ -320,7 +326,7 @@ impl NodeLink {
         }
     }
 
-    /// Adds a branch to a list that has room.
+    /// Appends a child to a list node that is not full.
     #[inline]
     fn push(self, arena: &Arena, (byte, link): (u8, Self)) {
         let words = self.words(arena);
@@ -337,7 +343,8 @@ impl NodeLink {
             let word = &words[place / 8];
             word.store(word.load(Ordering::Relaxed) | shifted, Ordering::Relaxed);
         }
-        // Release: who counts the branch sees its byte, its link and what that leads to.
+        // Release ordering ensures that a reader that sees the new count also sees the child's key byte, link and
+        // contents.
         words[0].store(first, Ordering::Release);
     }
 }
@@ -348,26 +355,26 @@ fn taken(words: &[AtomicU64], branch: usize) -> Option<(u32, NodeLink)> {
     (link != NodeLink::NONE).then_some((branch as u32, link))
 }
 
-/// The byte of a list's branch `at`, which the list is known to count.
+/// Returns the key byte of child `at` in a list node. `at` must be less than the node's child count.
 #[inline]
 fn byte_of(words: &[AtomicU64], at: usize) -> u8 {
     let place = at + 1;
     (words[place / 8].load(Ordering::Relaxed) >> (place % 8 * 8)) as u8
 }
 
-/// The words that hold a list's count and bytes.
+/// Returns the number of header words, which hold the child count and key bytes, in a list node with capacity `room`.
 #[inline]
 const fn head_words(room: usize) -> usize {
     room.div_ceil(8)
 }
 
-/// The room of a list of so many words.
+/// Returns the child capacity of a list node that occupies `words` words.
 #[inline]
 const fn room_of(words: usize) -> usize {
     words * 8 / 9
 }
 
-/// The high bit of each byte of `word` that equals `byte`.
+/// Compares all eight bytes of `word` with `byte`, and returns a mask with the high bit set in each byte that matches.
 #[inline]
 const fn equal_bytes(word: u64, byte: u8) -> u64 {
     const LOW: u64 = 0x7f7f_7f7f_7f7f_7f7f;

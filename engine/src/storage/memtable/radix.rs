@@ -1,61 +1,62 @@
-//! The order of the keys: a radix tree with nodes that adapt to their branches (Leis, Kemper and Neumann 2013,
-//! "The adaptive radix tree"), for one writer and any number of readers that never wait.
+//! An adaptive radix tree that keeps the memtable's keys in order (Leis, Kemper and Neumann 2013, "The adaptive radix
+//! tree"). It supports one writer and any number of readers, which never block.
 //!
-//! A node stands only where keys part, at the depth of the first byte on which they do; the bytes that all keys
-//! below have in common are stored nowhere but in the keys (the paper's optimistic path compression). So a way
-//! down by a key's bytes ends at a record that may be wrong, but that agrees with the key for longer than any
-//! other: the two keys' first difference says where the key belongs.
+//! Inner nodes exist only where keys diverge, and each branches on the first byte that differs. Shared prefixes are
+//! stored only in the keys themselves (the paper's optimistic path compression). A descent can therefore end at a
+//! record with a different key, but no other record shares a longer prefix with the search key. The first difference
+//! between the two keys shows where the search key belongs.
 //!
-//! Every change is one store of a link or of a list's count (see [`node`](super::node)).
+//! Each change is published by one atomic store, either of a link or of a list node's child count (see
+//! [`node`](super::node)).
 
 use super::arena::{Bump, Offset};
 use super::node::{ENDS, GOES_ON, NodeLink, NodeShape};
 use super::record::Records;
 use super::sync::{AtomicU64, Ordering};
 
-/// The tree.
+/// An adaptive radix tree that orders the memtable's records by key.
 #[derive(Debug)]
 pub struct Radix {
     root: AtomicU64,
 }
 
-/// Where a way down by a key parts from the key that was found there.
+/// The point at which a search key diverges from the closest key in the tree.
 #[derive(Clone, Copy, Debug)]
 pub struct Parting {
-    /// The first byte in which they differ, or the length of the shorter.
+    /// The length of the two keys' common prefix, in bytes.
     pub at: usize,
-    /// The byte of the key that was found, if it goes on there.
+    /// The byte at index `at` of the key found in the tree, or `None` if that key ends there.
     pub found: Option<u8>,
 }
 
 impl Radix {
-    /// Without a key.
+    /// Creates an empty tree.
     pub fn new() -> Self {
         Self {
             root: AtomicU64::new(NodeLink::NONE.to_word()),
         }
     }
 
-    /// The link at the top.
+    /// Returns the link to the root of the tree.
     #[inline]
     pub fn root(&self) -> NodeLink {
         NodeLink::from_word(self.root.load(Ordering::Acquire))
     }
 
-    /// Stores `link` at `slot`, 0 for the root.
+    /// Stores `link` at arena offset `slot`, or in the root pointer if `slot` is 0.
     fn store(&self, records: &Records, slot: Offset, link: NodeLink) {
         let word = match slot {
             0 => &self.root,
             at => records.arena.word(at),
         };
-        // Release: who finds the link sees what it leads to.
+        // Release ordering ensures that a reader that sees the link also sees the node or record it points to.
         word.store(link.to_word(), Ordering::Release);
     }
 
-    /// Adds `record`, whose key the tree has not.
+    /// Inserts `record` into the tree.
     ///
     /// # Panics
-    /// When it has the key.
+    /// Panics if the tree already contains the record's key.
     pub fn insert(&self, records: &Records, bump: &mut Bump, record: Offset) {
         let key = records.key(record);
         let arena = &records.arena;
@@ -65,8 +66,8 @@ impl Radix {
             self.store(records, 0, leaf);
             return;
         }
-        // The first bytes that are known to agree with all keys below `link`, as long as no node skips some;
-        // and the least depth at which a key may be put in at `slot`.
+        // `agreed` is the number of leading key bytes known to match every key under `link`. It stops growing once path
+        // compression skips a byte. `above` is the smallest depth at which a new node can be inserted at `slot`.
         let (mut agreed, mut above) = (0, 0);
         let parting = loop {
             let depth = link.depth();
@@ -105,8 +106,8 @@ impl Radix {
         self.branch_off(records, bump, (slot, link), leaf, parting);
     }
 
-    /// The first link on the way of `key` that is a leaf or whose node's keys have `depth` bytes in common,
-    /// and its slot. An end node of just that depth is passed, if the key goes on.
+    /// Follows `key` from the root to the first leaf, or the first node whose depth is at least `depth`, and returns
+    /// its slot and link. An `End` node at exactly `depth` is passed through if `key` is longer than `depth`.
     fn descend(&self, records: &Records, key: &[u8], depth: usize) -> (Offset, NodeLink) {
         let arena = &records.arena;
         let (mut slot, mut link) = (0, self.root());
@@ -126,7 +127,8 @@ impl Radix {
         }
     }
 
-    /// Puts `leaf` beside the keys below `link`, from which it parts at `parting`.
+    /// Inserts `leaf` next to the subtree `link`, whose keys diverge from the leaf's key at `parting`. This either adds
+    /// a child to the existing node or creates a new parent node.
     fn branch_off(
         &self,
         records: &Records,
@@ -156,7 +158,8 @@ impl Radix {
         self.store(records, slot, node);
     }
 
-    /// The way down by `key` and where it parts from what it finds; `None` in an empty tree.
+    /// Searches for `key` and returns the point at which it diverges from the closest key in the tree. Returns `None`
+    /// if the tree is empty.
     pub fn part(&self, records: &Records, key: &[u8]) -> Option<Parting> {
         let mut link = self.root();
         loop {
@@ -180,7 +183,7 @@ impl Radix {
     }
 }
 
-/// Some record below `link`, which leads somewhere.
+/// Returns a record from the subtree `link`, which must not be `NodeLink::NONE`.
 fn any_record(records: &Records, link: NodeLink) -> Offset {
     let mut link = link;
     while link.shape() != NodeShape::Leaf {
@@ -192,7 +195,7 @@ fn any_record(records: &Records, link: NodeLink) -> Offset {
     link.offset()
 }
 
-/// Where `key` parts from the key of `record`.
+/// Returns the point at which `key` diverges from the key of `record`.
 fn parting(records: &Records, key: &[u8], record: Offset) -> Parting {
     let found = records.key(record);
     let at = common_prefix(key, found);
@@ -202,7 +205,7 @@ fn parting(records: &Records, key: &[u8], record: Offset) -> Parting {
     }
 }
 
-/// How many bytes two keys have in common from the start.
+/// Returns the length of the common prefix of `a` and `b`, in bytes.
 #[inline]
 fn common_prefix(a: &[u8], b: &[u8]) -> usize {
     let (a_words, b_words) = (a.as_chunks::<8>().0, b.as_chunks::<8>().0);

@@ -1,11 +1,13 @@
-//! The range deletes of a memtable, in the order of their writing, and which of them covers a key.
+//! Stores a memtable's range tombstones in write order and finds the newest one that covers a key.
 //!
-//! Delete number `n` (from 1) is kept with a skyline of the deletes `n - l + 1 ..= n`, where `l` is the lowest
-//! bit of `n`: disjoint fragments of the key space, sorted, each with the newest delete that covers it. Any
-//! first `n` deletes are then a handful of skylines, one for each bit of `n` (Fenwick 1994, "A new data
-//! structure for cumulative frequency tables"), newest first, and the first that covers a key answers. A
-//! snapshot sees the first `n` deletes for some `n`, since their sequences increase. Adding one costs the
-//! logarithm of their number on average, a look its square, and nobody waits for anybody.
+//! A *skyline* is a sorted list of disjoint key ranges (fragments), each labeled with the newest tombstone that covers
+//! it. Tombstone number `n`, counting from 1, stores the skyline of tombstones `n - l + 1 ..= n`, where `l` is the
+//! lowest set bit of `n`. The first `n` tombstones are then described by one skyline per set bit of `n`, as in a
+//! Fenwick tree (Fenwick 1994, "A new data structure for cumulative frequency tables").
+//!
+//! Sequence numbers increase, so a snapshot always sees the first `n` tombstones for some `n`. A lookup searches their
+//! skylines from newest to oldest and stops at the first match. An insert takes amortized O(log n) time and a lookup
+//! takes O(log^2 n). Neither blocks the other.
 
 use bytes::Bytes;
 
@@ -13,11 +15,11 @@ use super::append::AppendList;
 use super::sync::{AtomicUsize, Ordering};
 use crate::storage::entry::{RangeDelete, Sequence};
 
-/// The range deletes.
+/// The range tombstones of one memtable.
 #[derive(Debug)]
 pub struct Ranges {
     deletes: AppendList<SkylineLayer>,
-    /// How many there are: what a read looks at before anything else.
+    /// The number of range tombstones. Reads check this first, so they can skip the search when it is 0.
     count: AtomicUsize,
 }
 
@@ -27,7 +29,7 @@ struct SkylineLayer {
     skyline: Box<[Fragment]>,
 }
 
-/// A stretch of the key space and the newest delete that covers it.
+/// A key range, with the sequence number of the newest range tombstone that covers it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Fragment {
     from: Bytes,
@@ -36,7 +38,7 @@ struct Fragment {
 }
 
 impl Ranges {
-    /// Without a delete.
+    /// Creates an empty set of range tombstones.
     pub fn new() -> Self {
         Self {
             deletes: AppendList::new(),
@@ -44,14 +46,14 @@ impl Ranges {
         }
     }
 
-    /// How many there are.
+    /// Returns the number of range tombstones.
     #[inline]
     pub fn count(&self) -> usize {
         self.count.load(Ordering::Acquire)
     }
 
-    /// Adds a delete that is newer than all others, and returns the bytes that it takes. Only one thread at a
-    /// time may add.
+    /// Adds a range tombstone and returns the memory it uses, in bytes. `sequence` must be higher than all earlier
+    /// ones, and only one thread may call this at a time.
     pub fn push(&self, from: &[u8], to: &[u8], sequence: Sequence) -> usize {
         let delete = RangeDelete {
             from: Bytes::copy_from_slice(from),
@@ -65,7 +67,7 @@ impl Ranges {
             to: delete.to.clone(),
             sequence,
         }];
-        // The skylines of the deletes just before, back to where this one's begins.
+        // Merge in the fragment lists (skylines) of the preceding tombstones that this Fenwick tree node covers.
         let mut older = before;
         while older > number & before {
             let layer = self.deletes.get(older - 1).expect("it was added");
@@ -84,7 +86,7 @@ impl Ranges {
         bytes
     }
 
-    /// The highest sequence, up to `snapshot`, of a delete that covers `key`.
+    /// Returns the sequence number of the newest range tombstone that covers `key` and is visible at `snapshot`.
     pub fn covering(&self, key: &[u8], snapshot: Sequence) -> Option<Sequence> {
         let mut number = self.seen(snapshot);
         while number != 0 {
@@ -102,7 +104,7 @@ impl Ranges {
         None
     }
 
-    /// How many deletes are not newer than `snapshot`.
+    /// Returns the number of range tombstones that are visible at `snapshot`.
     fn seen(&self, snapshot: Sequence) -> usize {
         let sequence = |at: usize| self.deletes.get(at).map(|layer| layer.delete.sequence);
         let (mut low, mut high) = (0, self.count());
@@ -120,19 +122,19 @@ impl Ranges {
         low
     }
 
-    /// All of them, oldest first.
+    /// Returns all range tombstones, oldest first.
     pub fn all(&self) -> Vec<RangeDelete> {
         let layers = (0..self.count()).filter_map(|at| self.deletes.get(at));
         layers.map(|layer| layer.delete.clone()).collect()
     }
 }
 
-/// `newer` where it covers, `older` elsewhere.
+/// Merges two sorted lists of disjoint fragments into one. Where they overlap, `newer` takes precedence.
 fn overlay(newer: &[Fragment], older: &[Fragment]) -> Vec<Fragment> {
     let mut merged = Vec::with_capacity(newer.len() + older.len());
     let mut newer = newer.iter().peekable();
     for fragment in older {
-        // What is left of the older fragment begins here.
+        // `from` is the start of the part of the older fragment that hasn't been processed yet.
         let mut from = fragment.from.clone();
         while from < fragment.to {
             let Some(over) = newer.peek() else { break };

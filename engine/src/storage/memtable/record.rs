@@ -1,22 +1,22 @@
-//! What is stored of a key: its record, and the chain of its versions, newest first.
+//! The in-memory layout of a key: one *record*, which heads a linked list of the key's versions, newest first.
 //!
-//! | record, in words | what |
+//! | Record word | Contents |
 //! |---|---|
-//! | 0 | newest version (32 bits) and the key's length (32); the only word that changes |
-//! | 1.. | the key, padded to a word |
-//! | then | the first version |
+//! | 0 | The offset of the newest version (32 bits) and the key length (32 bits). This is the only mutable word. |
+//! | 1.. | The key, padded to a whole word |
+//! | Remaining | The first version written |
 //!
-//! | version, in words | what |
+//! | Version word | Contents |
 //! |---|---|
-//! | 0 | sequence (56 bits) and flags (8) |
-//! | 1 | the next older version, 0 for none (32), and the value's length (32), or its number among the large ones |
-//! | 2, if flagged | the deadline |
-//! | 2 or 3, if there is an older | a leap towards older versions (32) and how many versions are older (32) |
-//! | then | the value, padded to a word, unless it is large |
+//! | 0 | The sequence number (56 bits) and flags (8 bits) |
+//! | 1 | The offset of the next older version or 0 (32 bits), and the value's length or its index in the large value list (32 bits) |
+//! | 2, if flagged | The expiration time |
+//! | 2 or 3, if there is an older version | A skip pointer to an older version (32 bits) and the number of older versions (32 bits) |
+//! | Remaining | The value, padded to a whole word, unless it is large |
 //!
-//! A leap makes an old snapshot's read of a key with many versions logarithmic: every 16th version is a
-//! milestone, milestones leap over each other as in a skew-binary list (Myers 1983, "An applicative
-//! random-access stack"), and the versions between leap to the milestone behind them.
+//! Skip pointers (`Leap`) let an old snapshot find its version of a key in logarithmic time. Every 16th version is a
+//! *milestone*. Milestones point to earlier milestones as in a skew-binary list (Myers 1983, "An applicative
+//! random-access stack"), and every other version points to the most recent milestone before it.
 
 #![expect(
     unsafe_code,
@@ -31,7 +31,7 @@ use super::sync::{AtomicU64, Ordering};
 use super::words::WORD_BYTES;
 use crate::storage::entry::{Entry, EntryKind, NEVER_MS, Sequence};
 
-/// A value of this length or more is allocated by itself: a read then shares it and copies nothing.
+/// Values of at least this many bytes are allocated outside the arena, so that reads can share them without copying.
 pub const LARGE_VALUE_BYTES: usize = 4096;
 
 const PUT: u64 = 1;
@@ -39,49 +39,50 @@ const DEADLINE: u64 = 2;
 const OLDER: u64 = 4;
 const LARGE: u64 = 8;
 
-/// Versions between milestones.
+/// The interval between milestone versions of a key. Only milestones have long-range skip pointers.
 const MILESTONE: u32 = 16;
 
-/// Where records stand.
+/// Storage for a memtable's keys and their versions.
 #[derive(Debug)]
 pub struct Records {
-    /// Shared with the radix tree, which stores its nodes in words of its own.
+    /// The arena that holds the records. The radix tree also allocates its nodes from it.
     pub arena: Arena,
     large: AppendList<Bytes>,
 }
 
-/// What a write says about its key.
+/// A new version of a key, to be written to the memtable.
 #[derive(Clone, Copy, Debug)]
 pub struct NewVersion<'a> {
-    /// Its place in the order of writes.
+    /// The sequence number of the write.
     pub sequence: Sequence,
-    /// Whether it is a value or a tombstone.
+    /// Whether the write is a put or a tombstone.
     pub kind: EntryKind,
-    /// When it expires.
+    /// The expiration time in milliseconds, or `NEVER_MS` if the value has no TTL.
     pub deadline_ms: u64,
-    /// The value.
+    /// The value to store.
     pub value: &'a [u8],
 }
 
-/// A version's fixed part.
+/// The decoded fixed-size header of one version of a key.
 #[derive(Clone, Copy, Debug)]
 struct VersionHead {
     flags: u64,
     sequence: Sequence,
     older: Offset,
-    /// The value's length, or its number among the large ones.
+    /// The length of an inline value in bytes, or the index into `Records::large` if the `LARGE` flag is set.
     length: u32,
 }
 
 impl VersionHead {
-    /// Words before the value.
+    /// Returns the number of words that precede the value, including the optional expiration time and skip pointer.
     #[inline]
     fn words(self) -> usize {
         2 + usize::from(self.flags & DEADLINE != 0) + usize::from(self.flags & OLDER != 0)
     }
 }
 
-/// How a version leaps: 0 versions older and itself for a key's first.
+/// A skip pointer from one version of a key to an older version. `depth` is the number of older versions. A key's
+/// oldest version points to itself and has depth 0.
 #[derive(Clone, Copy, Debug)]
 struct Leap {
     to: Offset,
@@ -89,7 +90,7 @@ struct Leap {
 }
 
 impl Records {
-    /// Nothing.
+    /// Creates empty record storage.
     pub fn new() -> Self {
         Self {
             arena: Arena::new(),
@@ -97,19 +98,19 @@ impl Records {
         }
     }
 
-    /// The key of `record`.
+    /// Returns the key of `record`.
     #[inline]
     pub fn key(&self, record: Offset) -> &[u8] {
         let length = self.arena.word(record).load(Ordering::Relaxed) >> 32;
-        // SAFETY: the key was written before the record's offset was published (or by this thread, the
-        // writer), and is not written again: the tree and the index store only to words of their own.
+        // SAFETY: The key was written before the record's offset was published, or by this thread. It is never
+        // modified, because the tree and the index write only to their own words.
         unsafe { self.arena.bytes(record + 1, length as usize) }
     }
 
-    /// The newest version of `record`.
+    /// Returns the offset of the newest version of `record`.
     #[inline]
     pub fn newest(&self, record: Offset) -> Offset {
-        // Acquire: with the version's offset comes the version.
+        // Acquire ordering ensures that the version's contents are visible once its offset is loaded.
         self.arena.word(record).load(Ordering::Acquire) as Offset
     }
 
@@ -126,13 +127,13 @@ impl Records {
         }
     }
 
-    /// The next older version, 0 for none.
+    /// Returns the offset of the next older version, or 0 if `version` is the oldest.
     #[inline]
     pub fn older(&self, version: Offset) -> Offset {
         self.head(version).older
     }
 
-    /// The sequence of `version`.
+    /// Returns the sequence number of `version`.
     #[inline]
     pub fn sequence(&self, version: Offset) -> Sequence {
         self.head(version).sequence
@@ -153,7 +154,8 @@ impl Records {
         }
     }
 
-    /// The newest version at or behind `version` that is not newer than `snapshot`, 0 for none.
+    /// Returns the newest version that is visible at `snapshot`, searching from `version` toward older versions.
+    /// Returns 0 if none is visible.
     #[inline]
     pub fn visible(&self, version: Offset, snapshot: Sequence) -> Offset {
         let head = self.head(version);
@@ -164,7 +166,8 @@ impl Records {
         self.older(oldest_newer)
     }
 
-    /// The oldest version at or behind `version`, itself newer than `floor`, that is newer than `floor`.
+    /// Returns the oldest version whose sequence number is greater than `floor`, searching from `version` toward older
+    /// versions. `version` itself must be newer than `floor`.
     #[cold]
     pub fn oldest_above(&self, version: Offset, floor: Sequence) -> Offset {
         let mut version = version;
@@ -181,7 +184,7 @@ impl Records {
         }
     }
 
-    /// The oldest version of `record`.
+    /// Returns the offset of the oldest version of `record`.
     pub fn oldest(&self, record: Offset) -> Offset {
         let newest = self.newest(record);
         let mut version = newest;
@@ -195,7 +198,7 @@ impl Records {
         }
     }
 
-    /// The version of `record`, newest or not, that is next newer than `version`; 0 for the newest.
+    /// Returns the version of `record` that was written right after `version`, or 0 if `version` is the newest.
     pub fn newer(&self, record: Offset, version: Offset) -> Offset {
         let newest = self.newest(record);
         if newest == version {
@@ -204,7 +207,7 @@ impl Records {
         self.oldest_above(newest, self.sequence(version))
     }
 
-    /// `version` of `record`, where it stands.
+    /// Returns `version` of `record` as an `Entry` that borrows its key and value without copying.
     #[inline]
     pub fn entry(&self, record: Offset, version: Offset) -> Entry<'_> {
         let head = self.head(version);
@@ -231,10 +234,10 @@ impl Records {
             return self.large_value(head);
         }
         if head.length == 0 {
-            // The version may end where its chunk ends.
+            // Don't look up an empty value in the arena, because its offset may be just past the end of the chunk.
             return &[];
         }
-        // SAFETY: as in `key`.
+        // SAFETY: The value was written before the version was published, and it is never modified.
         unsafe {
             self.arena
                 .bytes(version + head.words() as Offset, head.length as usize)
@@ -247,7 +250,7 @@ impl Records {
             .expect("a large value is kept before its version is written")
     }
 
-    /// The value of `version`: shared if it is large, else copied.
+    /// Returns the value of `version`. Large values are shared by reference count, and small values are copied.
     #[inline]
     pub fn value(&self, version: Offset) -> Bytes {
         let head = self.head(version);
@@ -260,7 +263,8 @@ impl Records {
         }
     }
 
-    /// Writes a record of `key` with its first version. Nobody finds it before its offset is published.
+    /// Allocates a record for `key` with `write` as its first version. Readers can't see the record until the caller
+    /// publishes the returned offset.
     #[inline]
     pub fn create(&self, bump: &mut Bump, key: &[u8], write: NewVersion<'_>) -> Offset {
         let key_words = key.len().div_ceil(WORD_BYTES);
@@ -270,13 +274,13 @@ impl Records {
         let version = record + 1 + key_words as Offset;
         let first = (key.len() as u64) << 32 | u64::from(version);
         self.arena.word(record).store(first, Ordering::Relaxed);
-        // SAFETY: the words were just given out, and only this thread knows of them.
+        // SAFETY: The words were just allocated, and no other thread knows their offset yet.
         unsafe { self.arena.write_bytes(record + 1, key) };
         self.fill(version, head, write, None);
         record
     }
 
-    /// Writes a newer version of `record` and makes it the newest.
+    /// Adds `write` as the newest version of `record` and publishes it to readers.
     #[inline]
     pub fn update(&self, bump: &mut Bump, record: Offset, write: NewVersion<'_>) {
         let older = self.newest(record);
@@ -288,7 +292,7 @@ impl Records {
         self.fill(version, head, write, Some(leap));
         let word = self.arena.word(record);
         let key_length = word.load(Ordering::Relaxed) & !0xffff_ffff;
-        // Release: who finds the version sees it whole.
+        // Release ordering ensures that a reader that sees the offset also sees the fully written version.
         word.store(key_length | u64::from(version), Ordering::Release);
     }
 
@@ -317,7 +321,7 @@ impl Records {
         }
     }
 
-    /// The leap of a version on top of `older`.
+    /// Computes the skip pointer for a new version whose predecessor is `older`.
     #[inline]
     fn draw_leap(&self, older: Offset) -> Leap {
         let below = self.leap(older, self.head(older));
@@ -335,7 +339,9 @@ impl Records {
         Leap { to, depth }
     }
 
-    /// The leap of a milestone on top of `milestone`: over its leap and the next, if they are equally long.
+    /// Returns the skip pointer target for a new milestone version, given the previous `milestone`. If the next two
+    /// jumps from `milestone` are equally long, the new pointer spans both (the skew-binary rule). Otherwise, it points
+    /// to `milestone`.
     #[cold]
     fn leap_milestone(&self, milestone: Offset) -> Offset {
         let near = self.leap(milestone, self.head(milestone));
@@ -364,7 +370,7 @@ impl Records {
             );
         }
         if head.flags & LARGE == 0 && head.length != 0 {
-            // SAFETY: the words were just given out, and only this thread knows of them.
+            // SAFETY: The words were just allocated, and no other thread knows their offset yet.
             unsafe {
                 self.arena
                     .write_bytes(version + head.words() as Offset, write.value);
@@ -373,7 +379,8 @@ impl Records {
     }
 }
 
-/// The words that a value takes beside its version.
+/// Returns the number of arena words needed for `value`. This is 0 for a large value, which is stored outside the
+/// arena.
 #[inline]
 fn inline_words(value: &[u8]) -> usize {
     if value.len() >= LARGE_VALUE_BYTES {

@@ -1,5 +1,5 @@
-//! What is shared between threads, under the names that the model checker's own types stand in for
-//! (`engine/tests/memtable_concurrency.rs`).
+//! Re-exports the synchronization types that the memtable uses, so that `engine/tests/memtable_concurrency.rs` can
+//! substitute the model checker's versions.
 
 pub use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 pub use std::sync::{Mutex, MutexGuard, OnceLock};

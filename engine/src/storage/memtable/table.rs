@@ -1,4 +1,4 @@
-//! The memtable itself: its one writer and its many readers.
+//! The `Memtable` type, which supports one writer and many concurrent readers.
 
 use std::sync::{Arc, PoisonError};
 
@@ -14,10 +14,11 @@ use super::record::{LARGE_VALUE_BYTES, NewVersion, Records};
 use super::sync::{AtomicU64, AtomicUsize, Mutex, MutexGuard, Ordering};
 use crate::storage::entry::{Entry, EntryKind, FoundEntry, RangeDelete, SEQUENCE_MAX, Sequence};
 
-/// The bytes that a key and its value are thought to take, when the index is given its first sizes.
+/// The assumed size of a key and its value, in bytes. It is used to estimate how large the hash index will grow.
 const ENTRY_BYTES_USUAL: usize = 128;
 
-/// What was written since the last flush, sorted. See the [module](super).
+/// A sorted, in-memory buffer of the writes since the last flush. The [module documentation](super) describes its
+/// design.
 #[derive(Debug)]
 pub struct Memtable {
     pub(super) records: Records,
@@ -28,7 +29,8 @@ pub struct Memtable {
     writing: Mutex<Writing>,
 }
 
-/// What is counted for readers, on a cache line of its own: a get reads none of it.
+/// The memtable statistics that the writer publishes. They have their own cache line, so that updating them doesn't
+/// slow down lookups.
 #[derive(Debug)]
 #[repr(align(128))]
 struct MemtableCounts {
@@ -39,12 +41,12 @@ struct MemtableCounts {
     sequence_max: AtomicU64,
 }
 
-/// What only the writer needs.
+/// The memtable state that only the writer accesses.
 #[derive(Debug)]
 struct Writing {
     bump: Bump,
     index: IndexFill,
-    /// Bytes outside the arena and the index: large values and range deletes.
+    /// The memory used outside the arena and the hash index, by large values and range tombstones, in bytes.
     other_bytes: usize,
     entries: usize,
     deletes: usize,
@@ -53,7 +55,7 @@ struct Writing {
 }
 
 impl Memtable {
-    /// An empty memtable that is expected to grow to `capacity_hint_bytes`. It takes some KiB until then.
+    /// Creates an empty memtable that is expected to grow to `capacity_hint_bytes`. It initially uses only a few KiB.
     #[must_use]
     pub fn new(capacity_hint_bytes: usize) -> Self {
         Self {
@@ -80,18 +82,18 @@ impl Memtable {
         }
     }
 
-    /// The writer. There is one at a time: a second waits until the first is dropped.
+    /// Returns a handle for writing to the memtable. Blocks until any existing writer is dropped.
     #[must_use]
     pub fn writer(&self) -> MemtableWriter<'_> {
         MemtableWriter {
             table: self,
-            // A writer that panicked did so before it changed anything.
+            // Ignore lock poisoning, because a writer only panics before it has changed anything.
             writing: self.writing.lock().unwrap_or_else(PoisonError::into_inner),
         }
     }
 
-    /// Asks the processor for the place where a [`get`](Self::get) of a key with `hash` begins: worth its
-    /// while when some other key is looked up first.
+    /// Prefetches the hash index slot that a [`get`](Self::get) with `hash` will read. This helps when the caller looks
+    /// up another key in the meantime.
     #[inline]
     pub fn prefetch(&self, hash: u64) {
         self.index.prefetch(hash);
@@ -113,7 +115,7 @@ impl Memtable {
         }
     }
 
-    /// The newest version of `key` that is not newer than `snapshot`, tombstones included. `hash` is
+    /// Returns the newest version of `key` that is visible at `snapshot`, which may be a tombstone. `hash` must be the
     /// [`hash64`](crate::base::hash::hash64) of the key.
     #[must_use]
     pub fn get(&self, key: &[u8], hash: u64, snapshot: Sequence) -> Option<FoundEntry> {
@@ -127,7 +129,7 @@ impl Memtable {
         })
     }
 
-    /// As [`get`](Self::get), for a look at the version where it stands.
+    /// Like [`get`](Self::get), but passes a borrowed entry to `look` instead of copying the value.
     #[inline]
     pub fn get_with<T>(
         &self,
@@ -140,27 +142,27 @@ impl Memtable {
         Some(look(self.records.entry(record, version)))
     }
 
-    /// Whether a range delete was ever written.
+    /// Returns whether the memtable contains any range tombstones.
     #[inline]
     #[must_use]
     pub fn has_range_deletes(&self) -> bool {
         self.range_delete_count() != 0
     }
 
-    /// How many range deletes were written.
+    /// Returns the number of range tombstones in the memtable.
     #[inline]
     #[must_use]
     pub fn range_delete_count(&self) -> usize {
         self.ranges.count()
     }
 
-    /// The range deletes, oldest first.
+    /// Returns the memtable's range tombstones, oldest first.
     #[must_use]
     pub fn range_deletes(&self) -> Vec<RangeDelete> {
         self.ranges.all()
     }
 
-    /// The highest sequence, up to `snapshot`, of a range delete that covers `key`.
+    /// Returns the sequence number of the newest range tombstone that covers `key` and is visible at `snapshot`.
     #[inline]
     #[must_use]
     pub fn covering_delete(&self, key: &[u8], snapshot: Sequence) -> Option<Sequence> {
@@ -171,51 +173,54 @@ impl Memtable {
         }
     }
 
-    /// A position in the point entries, standing on none. It sees every entry that was written before it was
-    /// last placed by a seek, and may see newer ones.
+    /// Returns an unpositioned cursor over the memtable's puts and point tombstones. The cursor sees every entry
+    /// written before its most recent seek, and may also see newer ones.
     #[must_use]
     pub fn cursor(self: &Arc<Self>) -> MemtableCursor {
         MemtableCursor::new(Arc::clone(self))
     }
 
-    /// The memory that its contents take, bytes: keys, values, and what keeps them in order.
+    /// Returns the memory used by the keys, values and index structures, in bytes.
     #[must_use]
     pub fn bytes(&self) -> usize {
         self.counts.bytes.load(Ordering::Relaxed)
     }
 
-    /// Point entries, tombstones included. This and the other counts change when a writer is dropped.
+    /// Returns the number of puts and point tombstones. Like the other statistics, it is updated when the
+    /// `MemtableWriter` is dropped.
     #[must_use]
     pub fn entries(&self) -> usize {
         self.counts.entries.load(Ordering::Relaxed)
     }
 
-    /// Point tombstones.
+    /// Returns the number of point tombstones.
     #[must_use]
     pub fn deletes(&self) -> usize {
         self.counts.deletes.load(Ordering::Relaxed)
     }
 
-    /// The lowest sequence in it, range deletes included; `None` when it is empty.
+    /// Returns the lowest sequence number in the memtable, including range tombstones, or `None` if the memtable is
+    /// empty.
     #[must_use]
     pub fn sequence_min(&self) -> Option<Sequence> {
         (!self.is_empty()).then(|| self.counts.sequence_min.load(Ordering::Relaxed))
     }
 
-    /// The highest sequence in it, range deletes included; `None` when it is empty.
+    /// Returns the highest sequence number in the memtable, including range tombstones, or `None` if the memtable is
+    /// empty.
     #[must_use]
     pub fn sequence_max(&self) -> Option<Sequence> {
         (!self.is_empty()).then(|| self.counts.sequence_max.load(Ordering::Relaxed))
     }
 
-    /// Whether it holds neither an entry nor a range delete.
+    /// Returns whether the memtable has no entries and no range tombstones.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.entries() == 0 && !self.has_range_deletes()
     }
 }
 
-/// The right to write to a memtable.
+/// A guard that gives exclusive write access to a memtable.
 #[derive(Debug)]
 pub struct MemtableWriter<'a> {
     table: &'a Memtable,
@@ -223,12 +228,12 @@ pub struct MemtableWriter<'a> {
 }
 
 impl MemtableWriter<'_> {
-    /// Adds a version of `key`. `hash` is [`hash64`](crate::base::hash::hash64) of the key; a key that comes
-    /// with two different ones is not found, and panics.
+    /// Adds a new version of `key`. `hash` must be the [`hash64`](crate::base::hash::hash64) of the key.
     ///
     /// # Panics
-    /// Unless `sequence` is higher than every sequence before and at most [`SEQUENCE_MAX`]; for a key of 16 MiB
-    /// or more; past 32 GiB in all. Nothing is lost then.
+    /// Panics if `sequence` is not higher than all earlier sequence numbers or exceeds [`SEQUENCE_MAX`], if the key is
+    /// 16 MiB or longer, or if the memtable would exceed 32 GiB. Also panics if the key was previously inserted with a
+    /// different hash. Existing entries are not lost.
     #[inline]
     pub fn insert(
         &mut self,
@@ -264,11 +269,11 @@ impl MemtableWriter<'_> {
         writing.deletes += usize::from(kind == EntryKind::Delete);
     }
 
-    /// Adds a delete of all keys in `from..to` that were written before. One with nothing between its ends
-    /// changes nothing.
+    /// Adds a range tombstone that deletes all earlier writes to keys in `from..to`. Does nothing if the range is
+    /// empty.
     ///
     /// # Panics
-    /// As [`insert`](Self::insert) for the sequence.
+    /// Panics if `sequence` is out of order or too large, as [`insert`](Self::insert) does.
     pub fn insert_range_delete(&mut self, from: &[u8], to: &[u8], sequence: Sequence) {
         if from >= to {
             return;

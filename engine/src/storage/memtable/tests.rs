@@ -1,4 +1,4 @@
-//! Examples, and long random histories beside a sorted list.
+//! Unit tests for the memtable, and property tests that compare it with a sorted list.
 
 use std::sync::Arc;
 
@@ -180,7 +180,8 @@ fn a_key_longer_than_the_chunk_is_stored() {
     );
 }
 
-/// An old snapshot of a hot key is found by leaps, each version of it.
+/// Checks that every version of a frequently overwritten key can be read at its snapshot, which exercises the skip
+/// pointers.
 #[test]
 fn every_version_of_a_hot_key_is_found() {
     let table = Arc::new(Memtable::new(0));
@@ -239,7 +240,7 @@ fn counts_include_range_deletes() {
     assert!(table.bytes() > 0);
 }
 
-/// The newest of the deletes that covers `key` and that a reader at `snapshot` sees.
+/// Returns the sequence number of the newest range tombstone that covers `key` and is visible at `snapshot`.
 fn covering(deletes: &[RangeDelete], key: &[u8], snapshot: Sequence) -> Option<Sequence> {
     let covers = |delete: &&RangeDelete| {
         delete.from <= key && key < delete.to.as_ref() && delete.sequence <= snapshot
@@ -247,7 +248,8 @@ fn covering(deletes: &[RangeDelete], key: &[u8], snapshot: Sequence) -> Option<S
     deletes.iter().rfind(covers).map(|delete| delete.sequence)
 }
 
-/// Keys that share long beginnings, that begin each other, and whose bytes branch narrowly and widely.
+/// Generates keys that stress the radix tree: long shared prefixes, keys that are prefixes of other keys, and both low
+/// and high fan-out.
 fn key() -> impl Strategy<Value = Bytes> {
     let narrow = vec(prop_oneof![Just(0), Just(1), Just(255), Just(b'a')], 0..6);
     let wide = vec(any::<u8>(), 1..3);
@@ -278,7 +280,7 @@ proptest! {
     ) {
         let table = Arc::new(Memtable::new(0));
         let (mut entries, mut sequence) = (Vec::new(), 0);
-        // Placed again after writes, it sees them.
+        // Reuse one cursor across rounds, to check that it sees new writes after it seeks again.
         let mut cursor = table.cursor();
         for (writes, looks, moves) in rounds {
             for (key, kind, deadline_ms, value) in writes {
@@ -308,7 +310,7 @@ proptest! {
         prop_assert_eq!(table.entries(), entries.len());
     }
 
-    /// A cursor that was placed before a write goes on through all that was there.
+    /// Checks that a cursor still visits every existing key when writes happen during iteration.
     #[test]
     fn a_cursor_outlives_writes_beside_it(
         keys in vec(key(), 1..60),

@@ -1,7 +1,7 @@
-//! A position in the radix tree: the way down to a record, and steps to its neighbours.
+//! In-order iteration over the radix tree.
 //!
-//! The tree may change beside it. A step goes by the branch that was taken in each node on the way, so it
-//! always leads onwards, and it passes over nothing that was there when the way down was taken.
+//! The iterator records which branch it took at each node on the path from the root. Even if the tree changes
+//! concurrently, each step therefore makes progress and never skips a key that existed when the path was recorded.
 
 use core::cmp::Ordering;
 
@@ -10,35 +10,35 @@ use super::node::{GOES_ON, NodeLink, NodeShape};
 use super::radix::Radix;
 use super::record::Records;
 
-/// A position.
+/// A bidirectional iterator over the radix tree's records, in key order.
 #[derive(Clone, Debug, Default)]
 pub struct TreeWalk {
-    /// The nodes above the record, each with the branch that leads to it.
+    /// The path from the root to the current record: each node, with the branch taken from it.
     way: Vec<(NodeLink, u32)>,
-    /// The record, 0 for none.
+    /// The offset of the current record, or 0 if the iterator is not on a record.
     record: Offset,
 }
 
 impl TreeWalk {
-    /// The record it stands on, 0 for none.
+    /// Returns the offset of the current record, or 0 if the iterator is not on a record.
     #[inline]
     pub fn record(&self) -> Offset {
         self.record
     }
 
-    /// Moves to the first record.
+    /// Moves to the record with the smallest key.
     pub fn first(&mut self, tree: &Radix, records: &Records) {
         self.way.clear();
         self.down_first(records, tree.root());
     }
 
-    /// Moves to the last record.
+    /// Moves to the record with the largest key.
     pub fn last(&mut self, tree: &Radix, records: &Records) {
         self.way.clear();
         self.down_last(records, tree.root());
     }
 
-    /// Moves to the next record.
+    /// Moves to the next record in key order.
     #[inline]
     pub fn next(&mut self, records: &Records) {
         while let Some((node, branch)) = self.way.last_mut() {
@@ -53,7 +53,7 @@ impl TreeWalk {
         self.record = 0;
     }
 
-    /// Moves to the record before.
+    /// Moves to the previous record in key order.
     pub fn previous(&mut self, records: &Records) {
         while let Some((node, branch)) = self.way.last_mut() {
             if let Some((before, link)) = node.before(&records.arena, *branch) {
@@ -75,7 +75,8 @@ impl TreeWalk {
         };
         let link = self.down_by(tree, records, key, parting.at);
         match key.get(parting.at) {
-            // The key is a prefix of all keys below, or one of them.
+            // `key` is a prefix of (or equal to) every key in this subtree, so the subtree's first record is the
+            // target.
             None => self.down_first(records, link),
             Some(&byte) => match parting.found {
                 Some(found) if found > byte && !self.stands_beside(parting.at) => {
@@ -94,15 +95,16 @@ impl TreeWalk {
         } else {
             self.previous(records);
         }
-        // A key that was written just now may lie between.
+        // A concurrent insert may have added a key at or after `key` just before the seek position, so keep stepping
+        // back until the key is smaller.
         while self.record != 0 && records.key(self.record).cmp(key) != Ordering::Less {
             self.previous(records);
         }
     }
 
-    /// Takes the way of `key` down to the first leaf, or node whose keys have `depth` bytes in common, and
-    /// returns its link. In a branching node of just that depth it takes the key's branch, whether the node has
-    /// it or not.
+    /// Follows `key` from the root, recording the path, and returns the first leaf or node whose depth is at least
+    /// `depth`. At a list or direct node of exactly that depth, it records the branch for the key's next byte, even if
+    /// no such child exists, and returns a null link.
     fn down_by(&mut self, tree: &Radix, records: &Records, key: &[u8], depth: usize) -> NodeLink {
         let mut link = tree.root();
         loop {
@@ -125,7 +127,7 @@ impl TreeWalk {
         }
     }
 
-    /// Whether the way ends in a branching node of `depth`.
+    /// Returns whether the last node on the current path is a list or direct node at `depth`.
     fn stands_beside(&self, depth: usize) -> bool {
         self.way
             .last()

@@ -1,8 +1,8 @@
-//! A fixed block of memory: 64-bit words that may change, or bytes that are written once.
+//! A fixed-size block of memory that is accessed either as atomic 64-bit words or as write-once bytes.
 //!
-//! Fresh words are zero, and the pages behind them are the operating system's until they are first touched, so
-//! a large block costs nothing before it is used. A word is an atomic, so that no use of words races. Bytes are
-//! a plain copy in and a plain slice out, which is what the two unsafe functions promise about.
+//! The memory starts out zeroed, and the OS commits its pages on first touch, so a large block costs nothing until it
+//! is used. Word access is atomic and can't cause a data race. Byte access is not atomic, which is why the two byte
+//! functions are unsafe.
 
 #![expect(
     unsafe_code,
@@ -12,70 +12,71 @@
 use super::sync::AtomicU64;
 use crate::vfs::pages::{ZeroedWords, prefetch};
 
-/// Bytes of a word.
+/// The size of a word, in bytes.
 pub const WORD_BYTES: usize = 8;
 
-/// The words of an arena's first chunk: 4 KiB.
+/// The size of an arena's first chunk, in words (4 KiB).
 pub const FIRST_CHUNK_WORDS: usize = 512;
 
-/// A block of words.
+/// A fixed-size array of atomic 64-bit words.
 #[derive(Debug)]
 pub struct WordChunk {
     words: ZeroedWords,
 }
 
 impl WordChunk {
-    /// `count` words, all zero.
+    /// Allocates a chunk of `count` zeroed words.
     #[must_use]
     pub fn zeroed(count: usize) -> Self {
         let words = ZeroedWords::new(count);
         Self { words }
     }
 
-    /// How many words it has.
+    /// Returns the number of words in the chunk.
     #[inline]
     #[must_use]
     pub fn len(&self) -> usize {
         self.words.len()
     }
 
-    /// The words from `at` on.
+    /// Returns `count` words starting at index `at`.
     #[inline]
     #[must_use]
     pub fn slice(&self, at: usize, count: usize) -> &[AtomicU64] {
         &self.words[at..at + count]
     }
 
-    /// The word at `at`.
+    /// Returns the word at index `at`.
     #[inline]
     #[must_use]
     pub fn word(&self, at: usize) -> &AtomicU64 {
         &self.words[at]
     }
 
-    /// The `len` bytes that begin at word `at`.
+    /// Returns the `len` bytes that start at word index `at`.
     ///
     /// # Safety
-    /// While the slice lives nothing writes to the words that it covers, neither as bytes nor as words.
+    /// Nothing may write to those words, as bytes or as words, while the returned slice is alive.
     #[inline]
     #[must_use]
     pub unsafe fn bytes(&self, at: usize, len: usize) -> &[u8] {
         let words = &self.words[at..at + len.div_ceil(WORD_BYTES)];
-        // SAFETY: the words are initialised, `len` bytes of them lie in the block, any byte is a u8, and
-        // the caller vouches that they stand still.
+        // SAFETY: The words are initialized, the `len` bytes are within the chunk, and any bit pattern is a valid `u8`.
+        // The caller guarantees that the words aren't modified while the slice is alive.
         unsafe { core::slice::from_raw_parts(words.as_ptr().cast::<u8>(), len) }
     }
 
-    /// Copies `bytes` to word `at` and on. What is left of the last word keeps its bytes.
+    /// Copies `bytes` into the chunk, starting at word index `at`. Any remaining bytes of the last word are left
+    /// unchanged.
     ///
     /// # Safety
-    /// No other thread reads or writes the words that the bytes cover, and no slice of them lives.
+    /// No other thread may access the destination words, and no slice that refers to them may be alive.
     #[inline]
     pub unsafe fn write_bytes(&self, at: usize, bytes: &[u8]) {
         let words = &self.words[at..at + bytes.len().div_ceil(WORD_BYTES)];
-        // SAFETY: the words lie in the block, an atomic's memory may be written through a shared reference,
-        // the caller vouches that nobody else uses it now, and a caller's bytes cannot overlap it, since a
-        // slice of it would live.
+        // SAFETY: The destination is within the chunk, and atomics may be written through a shared reference. The
+        // caller guarantees that no other thread accesses the destination and that no slice refers to it, so it can't
+        // overlap `bytes`.
         unsafe {
             core::ptr::copy_nonoverlapping(
                 bytes.as_ptr(),
@@ -85,7 +86,7 @@ impl WordChunk {
         }
     }
 
-    /// Asks the processor for the cache line of word `at`; nothing where there is no such word.
+    /// Prefetches the CPU cache line that holds word `at`. Does nothing if `at` is out of bounds.
     #[inline]
     pub fn prefetch(&self, at: usize) {
         if let Some(word) = self.words.get(at) {

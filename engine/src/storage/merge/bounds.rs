@@ -1,4 +1,4 @@
-//! The keys that a scan may see.
+//! The lower and upper key bounds of a scan.
 
 use core::ops::Bound;
 
@@ -6,27 +6,27 @@ use smallvec::SmallVec;
 
 use super::prefix::{Prefix, prefix};
 
-/// A bound; a usual key takes no allocation.
+/// A key used as a scan bound. Keys of up to 32 bytes are stored inline, without a heap allocation.
 type BoundKey = SmallVec<[u8; 32]>;
 
-/// A range of keys, `from` inclusive, `to` exclusive.
+/// The key range of a scan. `from` is inclusive and `to` is exclusive.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bounds {
     from: BoundKey,
     from_prefix: Prefix,
-    /// None where there is no end.
+    /// The exclusive upper bound, or `None` if the range has no upper bound.
     to: Option<BoundKey>,
     to_prefix: Prefix,
 }
 
 impl Bounds {
-    /// All keys.
+    /// Returns bounds that include every key.
     #[must_use]
     pub fn all() -> Self {
         Self::half_open(BoundKey::new(), None)
     }
 
-    /// The keys between two bounds. Bounds that cross hold none.
+    /// Creates the key range between `from` and `to`. The range is empty if `from` is greater than `to`.
     #[must_use]
     pub fn new(from: Bound<&[u8]>, to: Bound<&[u8]>) -> Self {
         let from = match from {
@@ -42,7 +42,7 @@ impl Bounds {
         Self::half_open(from, to)
     }
 
-    /// The keys that begin with `prefix`.
+    /// Returns the range of all keys that start with `prefix`.
     #[must_use]
     pub fn prefix(prefix: &[u8]) -> Self {
         Self::half_open(prefix.into(), prefix_end(prefix).map(BoundKey::from_vec))
@@ -51,28 +51,29 @@ impl Bounds {
     fn half_open(from: BoundKey, to: Option<BoundKey>) -> Self {
         Self {
             from_prefix: prefix(&from),
-            // Without an end only the keys that begin with sixteen 0xff bytes need a second look.
+            // With no upper bound, use the maximum prefix. Only keys that start with sixteen 0xff bytes then get past
+            // the fast check in `is_past`.
             to_prefix: to.as_deref().map_or(Prefix::MAX, prefix),
             from,
             to,
         }
     }
 
-    /// The first key that may be seen.
+    /// Returns the inclusive lower bound.
     #[inline]
     #[must_use]
     pub fn from(&self) -> &[u8] {
         &self.from
     }
 
-    /// The first key past them all; none where there is no end.
+    /// Returns the exclusive upper bound, or `None` if the range has no upper bound.
     #[inline]
     #[must_use]
     pub fn to(&self) -> Option<&[u8]> {
         self.to.as_deref()
     }
 
-    /// Whether `key` lies before them.
+    /// Returns whether `key` is below the lower bound.
     #[inline]
     #[must_use]
     pub fn is_before(&self, key: &[u8]) -> bool {
@@ -80,7 +81,7 @@ impl Bounds {
         start < self.from_prefix || (start == self.from_prefix && key < self.from.as_slice())
     }
 
-    /// Whether `key` lies past them.
+    /// Returns whether `key` is at or above the exclusive upper bound.
     #[inline]
     #[must_use]
     pub fn is_past(&self, key: &[u8]) -> bool {
@@ -89,13 +90,14 @@ impl Bounds {
     }
 }
 
-/// The key right after `key`: nothing lies between them.
+/// Returns the smallest key that is greater than `key`.
 #[must_use]
 pub fn successor(key: &[u8]) -> Vec<u8> {
     [key, &[0]].concat()
 }
 
-/// The first key past all that begin with `prefix`; none where it is all 0xff (or empty).
+/// Returns the smallest key that is greater than every key that starts with `prefix`. Returns `None` if `prefix` is
+/// empty or consists only of 0xff bytes.
 #[must_use]
 pub fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
     let last = prefix.iter().rposition(|&byte| byte < 0xff)?;

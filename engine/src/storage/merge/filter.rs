@@ -1,20 +1,21 @@
-//! A say of the application in what compaction keeps.
+//! Compaction filters, which let the application drop or rewrite values during compaction.
 
-/// What a [`CompactionFilter`] makes of a value.
+/// The action that a [`CompactionFilter`] chooses for a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// It stays.
+    /// Keeps the value unchanged.
     Keep,
-    /// It goes, as if deleted when it was written.
+    /// Removes the value, as if it had been written as a tombstone.
     Remove,
-    /// It becomes this value, with the same deadline.
+    /// Replaces the value with the given bytes, keeping its expiration time.
     Replace(Vec<u8>),
 }
 
-/// Looks at values while a compaction rewrites them: to drop what the application no longer needs, or to bring
-/// it into a new form. It sees the newest version of a key, and only once no snapshot sees that version. How often
-/// and when it sees a value is up to the compactions, so its answer must not depend on that.
+/// A hook that lets the application drop or transform values while a compaction rewrites them.
+///
+/// The filter is called only for the newest version of a key, and only if no snapshot can see that version. It may be
+/// called for the same value any number of times and at any time, so its decision must not depend on either.
 pub trait CompactionFilter: core::fmt::Debug + Send + Sync {
-    /// What becomes of `value`, which is on its way to `level`.
+    /// Decides whether to keep, remove or replace `value`. `level` is the compaction's output level.
     fn filter(&self, level: u8, key: &[u8], value: &[u8]) -> Decision;
 }

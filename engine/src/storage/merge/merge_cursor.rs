@@ -1,27 +1,27 @@
-//! Many sorted sources as one.
+//! A k-way merge of sorted [`EntryCursor`]s that can iterate in both directions.
 //!
-//! [`EntryCursor`]s come in, the merge of their entries goes out, both ways. The child whose entry is next is the
-//! *winner*; the others that stand on an entry wait in a binary heap:
+//! The child cursor that holds the current entry is the *winner*. The other non-exhausted children are kept in a binary
+//! heap:
 //!
 //! ```text
 //! winner  rest[0] = runner-up
-//!         rest[1] rest[2]           a step moves the winner and compares it with the runner-up: while the
-//!         ...                       same child keeps winning, that is the only comparison
+//!         rest[1] rest[2]           Each step advances the winner and compares it with the runner-up.
+//!         ...                       While the same child keeps winning, that is the only comparison.
 //! ```
 //!
-//! A single child is passed through. A heap node carries the first 16 bytes of its key as a number
-//! (complemented when going backward, so that lower always wins): keys are looked up and compared only
-//! where those are equal. A step allocates nothing and copies neither key nor value. Sixteen bytes rather than
-//! eight: the same where eight tell keys apart, 1.4 times as fast with 3 sources and 1.8 with 8 where all keys
-//! begin alike (numbers in decimal digits), since a look at a key goes through its cursor (`speed.rs`, prefix
-//! changed to a `u64`).
+//! With a single child, calls are forwarded directly. A step never allocates or copies a key or value. Each heap node
+//! caches the first 16 bytes of its key as an integer, inverted when iterating backward so that the lower value always
+//! wins. Full keys are fetched from the children only to break ties. The prefix is 16 bytes rather than 8 because keys
+//! often share their first bytes, as zero-padded decimal numbers do.
 //!
-//! Invariants while it stands on an entry. Going forward, each child stands on its first entry that is not
-//! before the winner's, or on none past its end; going backward, on its last entry that is not after the
-//! winner's, or on none before its start. So a turn moves every child one step, not by a seek. Equal entries
-//! (same key and sequence) count as ordered by child. A memtable may grow while it is walked: what comes in is
-//! newer than the reader's snapshot, and after a turn it may come out of order, so a reader turns by a seek, as
-//! [`Visible`](super::visible::Visible) does.
+//! While the cursor is on an entry, these invariants hold:
+//! - Moving forward, each child is on its first entry at or after the winner's, or is past its end.
+//! - Moving backward, each child is on its last entry at or before the winner's, or is before its start.
+//! - Entries with the same key and sequence number are ordered by child index.
+//!
+//! Reversing direction therefore takes one step per child instead of a seek. However, a memtable can receive writes
+//! during iteration. Those entries are newer than the reader's snapshot, but they can appear out of order after a
+//! reversal. Readers should reverse with a seek, as [`Visible`](super::visible::Visible) does.
 
 use core::cmp::Ordering;
 
@@ -35,13 +35,13 @@ use crate::storage::entry::{Entry, Sequence, order};
 #[cfg(test)]
 pub(super) mod tests;
 
-/// The merge of several cursors.
+/// A cursor that merges several sorted child cursors into one sorted stream.
 #[derive(Debug)]
 pub struct MergeCursor<C> {
     children: Vec<C>,
     direction: Direction,
     winner: MergeHead,
-    /// A binary heap of the other children that stand on an entry.
+    /// A binary heap of all non-exhausted children other than `winner`.
     rest: Vec<MergeHead>,
 }
 
@@ -51,21 +51,21 @@ enum Direction {
     Backward,
 }
 
-/// A child and the prefix of the key it stands on.
+/// A heap element: the index of a child cursor and the cached prefix of its current key.
 #[derive(Clone, Copy, Debug)]
 struct MergeHead {
     prefix: Prefix,
     child: usize,
 }
 
-/// The winner where no child stands on an entry.
+/// The sentinel value of `winner` when the cursor is unpositioned or all children are exhausted.
 const NONE: MergeHead = MergeHead {
     prefix: Prefix::MAX,
     child: usize::MAX,
 };
 
 impl<C: EntryCursor> MergeCursor<C> {
-    /// The merge of `children`, the newest source first. Not placed yet.
+    /// Creates an unpositioned cursor that merges `children`, which must be ordered from newest to oldest source.
     #[must_use]
     pub fn new(children: Vec<C>) -> Self {
         Self {
@@ -76,19 +76,19 @@ impl<C: EntryCursor> MergeCursor<C> {
         }
     }
 
-    /// How many cursors it merges.
+    /// Returns the number of child cursors.
     #[must_use]
     pub fn width(&self) -> usize {
         self.children.len()
     }
 
-    /// Its cursors. It is not placed any more.
+    /// Returns the child cursors for modification. This invalidates the merge position, so seek before reading again.
     pub(crate) fn children_mut(&mut self) -> &mut [C] {
         self.winner = NONE;
         &mut self.children
     }
 
-    /// Where `child` stands, or none.
+    /// Returns the heap element for the current entry of `child`, or `None` if that child is exhausted.
     #[inline(always)]
     fn head(&self, child: usize) -> Option<MergeHead> {
         let start = prefix(self.children[child].entry()?.key);
@@ -99,7 +99,7 @@ impl<C: EntryCursor> MergeCursor<C> {
         Some(MergeHead { prefix, child })
     }
 
-    /// Whether `a` comes out before `b`.
+    /// Returns whether the entry of `a` comes before the entry of `b` in the current direction.
     #[inline]
     fn precedes(&self, a: MergeHead, b: MergeHead) -> bool {
         if a.prefix == b.prefix {
@@ -114,7 +114,7 @@ impl<C: EntryCursor> MergeCursor<C> {
         let entry = |child: usize| self.children[child].entry();
         let order = match (entry(a), entry(b)) {
             (Some(x), Some(y)) => order(x.key, x.sequence, y.key, y.sequence).then(a.cmp(&b)),
-            // Only children that stand on an entry are compared.
+            // This case shouldn't occur, because exhausted children are never compared.
             _ => a.cmp(&b),
         };
         match self.direction {
@@ -123,7 +123,7 @@ impl<C: EntryCursor> MergeCursor<C> {
         }
     }
 
-    /// Places every child with `place`, then finds the winner. After an error it stands on none.
+    /// Positions every child by calling `place`, then rebuilds the heap. On error, the cursor is left unpositioned.
     fn place(
         &mut self,
         direction: Direction,
@@ -138,7 +138,7 @@ impl<C: EntryCursor> MergeCursor<C> {
         Ok(())
     }
 
-    /// Finds the winner among all children.
+    /// Rebuilds the heap from the children's current entries and pops the first child into `winner`.
     fn build(&mut self) {
         self.rest.clear();
         for child in 0..self.children.len() {
@@ -152,7 +152,7 @@ impl<C: EntryCursor> MergeCursor<C> {
         self.winner = self.pop();
     }
 
-    /// Takes the first of the heap out.
+    /// Removes and returns the top of the heap, or `NONE` if the heap is empty.
     fn pop(&mut self) -> MergeHead {
         let Some(&first) = self.rest.first() else {
             return NONE;
@@ -162,7 +162,7 @@ impl<C: EntryCursor> MergeCursor<C> {
         first
     }
 
-    /// Restores the heap below `at`.
+    /// Moves the element at index `at` down until the heap property holds.
     #[inline(always)]
     fn sift_down(&mut self, mut at: usize) {
         loop {
@@ -184,7 +184,7 @@ impl<C: EntryCursor> MergeCursor<C> {
         }
     }
 
-    /// Finds the winner again after the last one has moved.
+    /// Updates `winner` and the heap after the winning child has advanced.
     #[inline]
     fn settle(&mut self) {
         let Some(&runner_up) = self.rest.first() else {
@@ -201,7 +201,8 @@ impl<C: EntryCursor> MergeCursor<C> {
         }
     }
 
-    /// Turns all children but the winner round.
+    /// Reverses the direction of iteration by moving every child except the current one (`winner`) one step in
+    /// `direction`.
     #[cold]
     fn turn(&mut self, direction: Direction) -> Result<()> {
         let winner = self.winner;

@@ -1,17 +1,17 @@
-//! From many sorted sources to one answer: what a reader sees, and what a compaction writes.
+//! Merging iterators, which combine memtables and SSTables into the results of a scan or the output of a compaction.
 //!
 //! ```text
-//! tables of a run --RunCursor--+
-//! memtables -------------------+--MergeCursor--+--Visible--> pairs of one snapshot, both ways
-//! other runs ------------------+               +--Retain---> the entries and range deletes to write
-//! range deletes of all of them --RangeDeletes--+
+//! SSTables of a run --RunCursor--+
+//! memtables ---------------------+--MergeCursor--+--Visible--> key-value pairs at one snapshot, in either direction
+//! other runs --------------------+               +--Retain---> the entries and range tombstones to write
+//! all range tombstones ------------RangeDeletes--+
 //! ```
 //!
-//! All of it is generic over [`EntryCursor`](super::cursor::EntryCursor) and dispatched statically; nothing here reads a
-//! file or a clock. Entries are ordered by key, then newest first; where two sources hold the same key and
-//! sequence, the source given first is the newer one.
+//! The iterators are generic over [`EntryCursor`](super::cursor::EntryCursor) and use static dispatch. Nothing in this
+//! module reads a file or a clock directly. Entries are ordered by key and then newest first. If two sources have the
+//! same key and sequence number, the source listed first counts as newer.
 //!
-//! It costs 10 to 20 ns an entry on top of the sources (`engine/benches/README.md`).
+//! `engine/benches/README.md` reports the overhead per entry.
 
 pub mod bounds;
 pub mod filter;

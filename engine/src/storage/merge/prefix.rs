@@ -1,9 +1,11 @@
-//! The first bytes of a key as a number, so that most keys compare without a look at memory.
+//! Represents the first 16 bytes of a key as an integer, so that most key comparisons don't have to dereference the
+//! keys.
 
-/// The first 16 bytes of a key, big-endian, filled up with zeros.
+/// The first 16 bytes of a key as a big-endian integer, padded with zeros if the key is shorter.
 pub(super) type Prefix = u128;
 
-/// The prefix of `key`. Where two keys' prefixes differ, the keys compare as the prefixes do.
+/// Returns the first 16 bytes of `key` as an integer. If two keys have different prefixes, the prefixes sort in the
+/// same order as the keys.
 #[inline]
 pub(super) fn prefix(key: &[u8]) -> Prefix {
     match key.first_chunk::<16>() {
@@ -12,7 +14,8 @@ pub(super) fn prefix(key: &[u8]) -> Prefix {
     }
 }
 
-/// Whether two keys are equal. Most that are not differ in their prefixes, which takes no call.
+/// Returns whether two keys are equal. Compares the first 16 bytes inline first, which rules out most unequal keys
+/// without calling `memcmp`.
 #[inline]
 pub(super) fn is_same(a: &[u8], b: &[u8]) -> bool {
     a.first_chunk::<16>() == b.first_chunk::<16>() && a == b

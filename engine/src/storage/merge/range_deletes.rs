@@ -1,26 +1,28 @@
-//! Range tombstones, ready to be asked.
+//! An immutable index of range tombstones.
 //!
-//! Overlapping [`RangeDelete`]s come in, an immutable [`RangeDeletes`] comes out that says which of them is
-//! the newest one that a snapshot sees at a key. The ends of all ranges cut the keys into *fragments*;
-//! inside one, every key is covered by the same deletes:
+//! [`RangeDeletes`] is built from possibly overlapping [`RangeDelete`]s, and finds the newest one that covers a key at
+//! a given snapshot. The endpoints of the ranges split the key space into *fragments*. All keys in a fragment are
+//! covered by the same tombstones:
 //!
 //! ```text
-//! deletes    a-----------------m  @9           @ is the sequence
+//! tombstones a-----------------m  @9           @ marks the sequence number
 //!                  f-----------------t  @4
 //! fragments  a-----f-----------m-----t
 //! newest        9        9        4
 //! covering      9       9 4       4
 //! ```
 //!
-//! Listing the sequences of every fragment takes quadratic space where ranges nest (RocksDB's fragmented list
-//! does so). Here they hang in a segment tree over the fragments (Bentley 1977): a range is kept at the
-//! O(log n) nodes that tile it, and the deletes that cover a fragment stand on the path from its leaf to the
-//! root. So building takes O(n log n) time and space whatever the ranges look like, and asking takes one binary
-//! search among the fragments; the path is only walked for a snapshot that is too old for the fragment's newest
-//! delete. [`Coverage`] remembers the fragment, so an ordered scan does not even search.
+//! Listing the sequence numbers of each fragment, as RocksDB's fragmented tombstone list does, takes quadratic space
+//! when ranges nest. This module stores them in a segment tree over the fragments instead (Bentley 1977). Each range is
+//! stored at O(log n) nodes, and the tombstones that cover a fragment are on the path from its leaf to the root.
 //!
-//! Invariants: the fragments' bounds ascend strictly; each node's sequences descend; no delete is empty and
-//! none has sequence 0, so 0 stands for "not covered".
+//! Building the index always takes O(n log n) time and space. A lookup is one binary search over the fragments, and
+//! walks the tree only if the fragment's newest tombstone is too new for the snapshot. [`Coverage`] caches the current
+//! fragment, so an ordered scan avoids the search as well.
+//!
+//! Invariants:
+//! - Fragment boundaries are strictly ascending, and each node's sequence numbers are descending.
+//! - No tombstone has an empty range or sequence number 0, so 0 can mean "not covered".
 
 use std::sync::Arc;
 
@@ -29,30 +31,32 @@ use crate::storage::entry::{RangeDelete, SEQUENCE_MAX, Sequence};
 #[cfg(test)]
 mod tests;
 
-/// An immutable set of range deletes. Clones share it.
+/// An immutable set of range tombstones. Clones share the same data.
 #[derive(Clone, Debug, Default)]
 pub struct RangeDeletes {
-    /// None where there is none, so that the usual case costs nothing to make, clone and ask.
+    /// The fragment index, or `None` if the set is empty. This makes the common empty set free to create, clone and
+    /// query.
     fragments: Option<Arc<Fragments>>,
 }
 
 #[derive(Debug)]
 struct Fragments {
-    /// By first key, then newest first.
+    /// The range tombstones, sorted by start key and then newest first.
     deletes: Vec<RangeDelete>,
-    /// Fragment `i` is `bounds[i]..bounds[i + 1]`; strictly ascending.
+    /// The fragment boundaries, in strictly ascending order. Fragment `i` covers the keys `bounds[i]..bounds[i + 1]`.
     bounds: Vec<bytes::Bytes>,
-    /// The newest sequence of each fragment; 0 where nothing covers it.
+    /// For each fragment, the sequence number of the newest tombstone that covers it, or 0 if there is none.
     newest: Vec<Sequence>,
-    /// Node `i` of the tree has the sequences `tree[starts[i]..starts[i + 1]]`, descending. Node 1 is the root,
-    /// the parent of `i` is `i / 2`, and fragment `f` is node `newest.len() + f`.
+    /// A flattened segment tree. Node `i` holds the sequence numbers `tree[starts[i]..starts[i + 1]]`, in descending
+    /// order. Node 1 is the root, the parent of node `i` is `i / 2`, and the leaf for fragment `f` is node
+    /// `newest.len() + f`.
     starts: Vec<usize>,
     tree: Vec<Sequence>,
 }
 
 impl RangeDeletes {
-    /// The set of `deletes`, in any order. Empty ranges and those of sequence 0 (they are older than every write)
-    /// are left out.
+    /// Builds a set from range tombstones in any order. Tombstones with an empty range or sequence number 0 are
+    /// ignored, because they can't delete anything.
     #[must_use]
     pub fn new(deletes: impl IntoIterator<Item = RangeDelete>) -> Self {
         let mut deletes: Vec<RangeDelete> = deletes
@@ -71,7 +75,8 @@ impl RangeDeletes {
         }
     }
 
-    /// All deletes of several sets. With at most one that is not empty, nothing is built.
+    /// Returns the union of several sets of range tombstones. If only one set is non-empty, its index is reused rather
+    /// than rebuilt.
     #[must_use]
     pub fn union<'a>(sets: impl IntoIterator<Item = &'a Self>) -> Self {
         let mut some = sets.into_iter().filter(|set| !set.is_empty());
@@ -85,20 +90,20 @@ impl RangeDeletes {
         Self::new(all.flat_map(Self::iter).cloned())
     }
 
-    /// Whether there is none.
+    /// Returns whether the set contains no range tombstones.
     #[inline]
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.fragments.is_none()
     }
 
-    /// How many there are.
+    /// Returns the number of range tombstones in the set.
     #[must_use]
     pub fn len(&self) -> usize {
         self.deletes().len()
     }
 
-    /// Them, by first key, then newest first: what a table stores.
+    /// Iterates over the range tombstones in the order that an SSTable stores them: by start key, then newest first.
     pub fn iter(&self) -> impl Iterator<Item = &RangeDelete> {
         self.deletes().iter()
     }
@@ -109,8 +114,8 @@ impl RangeDeletes {
             .map_or(&[], |fragments| &fragments.deletes)
     }
 
-    /// The newest delete that covers `key` and that a reader at `snapshot` sees. It hides every version of
-    /// `key` with a lower sequence.
+    /// Returns the sequence number of the newest range tombstone that covers `key` and is visible at `snapshot`. That
+    /// tombstone deletes every version of `key` with a lower sequence number.
     #[inline]
     #[must_use]
     pub fn covering(&self, key: &[u8], snapshot: Sequence) -> Option<Sequence> {
@@ -119,7 +124,8 @@ impl RangeDeletes {
         (sequence > 0).then_some(sequence)
     }
 
-    /// What lies in `from..to`; no `to` means to the end of all keys.
+    /// Returns the range tombstones truncated to the key range `from..to`. If `to` is `None`, the range has no upper
+    /// bound.
     #[must_use]
     pub fn clip(&self, from: &[u8], to: Option<&[u8]>) -> Self {
         let Some(fragments) = self.fragments.as_deref() else {
@@ -145,8 +151,9 @@ impl RangeDeletes {
         }))
     }
 
-    /// The same set for every reader that is left: the snapshots in use (ascending), and those to come. At each
-    /// key, of the deletes that no snapshot tells apart, only the newest stays.
+    /// Returns an equivalent set without the parts of range tombstones that no reader needs. `snapshots` lists the open
+    /// snapshots in ascending order. Where tombstones overlap and no snapshot falls between their sequence numbers,
+    /// only the newest is kept.
     #[must_use]
     pub fn condense(&self, snapshots: &[Sequence]) -> Self {
         let mut by_age = self.deletes().to_vec();
@@ -159,7 +166,8 @@ impl RangeDeletes {
         Self::new(kept)
     }
 
-    /// Appends the newest delete of every fragment; neighbours of one sequence become one again.
+    /// Appends each fragment's newest range tombstone to `kept`, coalescing adjacent fragments that have the same
+    /// sequence number.
     fn push_newest(&self, kept: &mut Vec<RangeDelete>) {
         let Some(fragments) = self.fragments.as_deref() else {
             return;
@@ -227,19 +235,22 @@ impl Fragments {
         fragments
     }
 
-    /// How many bounds are at most `key`: fragment `place - 1`, or outside of all.
+    /// Returns the number of fragment boundaries that are at most `key`. For a result `place`, the key is in fragment
+    /// `place - 1` if that exists, and outside all fragments otherwise.
     #[inline]
     fn place(&self, key: &[u8]) -> usize {
         self.bounds.partition_point(|bound| bound.as_ref() <= key)
     }
 
-    /// The newest sequence of the fragment at `place`, 0 for none or outside.
+    /// Returns the sequence number of the newest tombstone that covers fragment `place - 1`, or 0 if there is no such
+    /// fragment or tombstone.
     #[inline]
     fn newest(&self, place: usize) -> Sequence {
         self.newest.get(place.wrapping_sub(1)).copied().unwrap_or(0)
     }
 
-    /// The newest sequence at `place` that is at most `snapshot`, 0 for none.
+    /// Returns the sequence number of the newest tombstone that covers fragment `place - 1` and is visible at
+    /// `snapshot`, or 0 if there is none.
     #[inline]
     fn covering(&self, place: usize, snapshot: Sequence) -> Sequence {
         let newest = self.newest(place);
@@ -250,7 +261,8 @@ impl Fragments {
         }
     }
 
-    /// [`covering`](Self::covering) by the path from the fragment's leaf to the root.
+    /// The slow path of [`covering`](Self::covering), which walks the segment tree from the fragment's leaf to the
+    /// root.
     fn walk(&self, place: usize, snapshot: Sequence) -> Sequence {
         let mut node = self.newest.len() + place - 1;
         let mut newest = 0;
@@ -264,7 +276,8 @@ impl Fragments {
     }
 }
 
-/// Calls `visit` with the O(log n) nodes of a tree of `leaves` that together are the leaves `from..to`.
+/// Calls `visit` for the O(log n) segment tree nodes that exactly cover the leaf range `from..to`. `leaves` is the
+/// total number of leaves.
 fn tiles(leaves: usize, from: usize, to: usize, mut visit: impl FnMut(usize)) {
     let (mut low, mut high) = (from + leaves, to + leaves);
     while low < high {
@@ -281,8 +294,9 @@ fn tiles(leaves: usize, from: usize, to: usize, mut visit: impl FnMut(usize)) {
     }
 }
 
-/// Several sets, asked about keys in some order, ascending or descending: a key in the fragment of the
-/// last one costs two comparisons, a neighbour three, and only a leap searches.
+/// A cursor for range tombstone lookups across several sets, optimized for keys in ascending or descending order. Per
+/// set, a lookup costs two comparisons if the key is in the same fragment as the previous key, three if it is in an
+/// adjacent fragment, and a binary search otherwise.
 #[derive(Clone, Debug, Default)]
 pub struct Coverage {
     steps: Vec<CoverageStep>,
@@ -291,15 +305,15 @@ pub struct Coverage {
 #[derive(Clone, Debug)]
 struct CoverageStep {
     fragments: Arc<Fragments>,
-    /// See [`Fragments::place`].
+    /// The position of the most recently queried key among the fragments, as returned by [`Fragments::place`].
     place: usize,
-    /// What the last question was, and what it found.
+    /// The snapshot of the previous lookup. `sequence` caches that lookup's result.
     snapshot: Sequence,
     sequence: Sequence,
 }
 
 impl Coverage {
-    /// A position in the union of `sets`. Without any delete it allocates nothing.
+    /// Creates a cursor over the range tombstones in all of `sets`. Doesn't allocate if they are all empty.
     #[must_use]
     pub fn new<'a>(sets: impl IntoIterator<Item = &'a RangeDeletes>) -> Self {
         let fragments = sets.into_iter().filter_map(|set| set.fragments.clone());
@@ -315,14 +329,15 @@ impl Coverage {
         }
     }
 
-    /// Whether no key is covered.
+    /// Returns whether there are no range tombstones to check.
     #[inline]
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.steps.is_empty()
     }
 
-    /// The newest sequence at most `snapshot` that covers `key`, 0 for none.
+    /// Returns the sequence number of the newest range tombstone that covers `key` and is visible at `snapshot`, or 0
+    /// if there is none.
     #[inline]
     pub fn covering(&mut self, key: &[u8], snapshot: Sequence) -> Sequence {
         let mut newest = 0;
@@ -344,7 +359,7 @@ impl CoverageStep {
         self.sequence
     }
 
-    /// Moves to `key`; tells whether that is another fragment.
+    /// Moves to the fragment that contains `key`, and returns whether the position changed.
     #[inline]
     fn go(&mut self, key: &[u8]) -> bool {
         let bounds = self.fragments.bounds.as_slice();

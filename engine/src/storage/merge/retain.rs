@@ -1,37 +1,39 @@
-//! Which entries a flush or a compaction writes: the fewest that read the same for every reader left.
+//! Selects the entries that a flush or compaction writes, dropping everything that no current or future reader needs.
 //!
-//! The merged entries and the range deletes of the inputs come in, and what is known of the readers: the
-//! *snapshots* in use. These cut the sequences into *strata*, and of what lies in one stratum no reader can tell
-//! more than the newest part:
+//! The inputs are the merged entries, the range tombstones and the open snapshots. The snapshots divide the sequence
+//! numbers into *strata* (RocksDB calls them snapshot stripes). Within a stratum, only the newest version of a key is
+//! visible to any reader:
 //!
 //! ```text
 //! snapshots             20              50
-//! strata       0 .. =20 | 21 .. =50     | 51 ..          (readers to come see all of the last)
+//! strata       0 .. =20 | 21 .. =50     | 51 ..          (future readers see all of the last stratum)
 //! key k        7   13   |  28   31  44  |  60
 //! written          13   |           44  |  60
 //! ```
 //!
-//! A stratum's newest version of a key is then judged by these rules, of which the first that fits holds:
+//! A key is *bottommost* if the store reports that it has no older version outside the inputs. The first matching rule
+//! below applies to the newest version in each stratum:
 //!
-//! | what | becomes |
+//! | Version | Output |
 //! |---|---|
-//! | a range delete of its stratum covers it and is newer | nothing |
-//! | a value that no snapshot sees, the key's newest, and the filter removes it | a tombstone, judged as below |
-//! | a value that has expired | a tombstone of the same sequence, judged as below |
-//! | a tombstone at the *bottom*, in the lowest stratum or with no older version of the key left | nothing |
-//! | a value at the bottom, in the lowest stratum, under no range delete of the inputs | itself with sequence 0 |
-//! | anything else | itself |
+//! | Covered by a newer range tombstone in the same stratum | Nothing |
+//! | The key's newest value, which no snapshot sees and the compaction filter removes | A tombstone, subject to the rules below |
+//! | An expired value | A tombstone with the same sequence number, subject to the rules below |
+//! | A bottommost tombstone that is in the oldest stratum or has no older version left | Nothing |
+//! | A bottommost value in the oldest stratum that no input range tombstone covers | The value, with sequence number 0 |
+//! | Anything else | The version, unchanged |
 //!
-//! A key is at the bottom where no older version of it exists outside of the inputs; the store says so. Why this
-//! is safe: a reader stands at a snapshot in use or after all inputs, so inside a stratum only the newest thing
-//! decides; what is dropped at the bottom has nothing below it that could come back; a tombstone in place
-//! of an expired value says what the value says to every reader from now on (the clock the store is given must
-//! not run back past a compaction). A sequence is not forgotten under a range delete, even an older one: if that
-//! stays, it would swallow the value.
+//! These rules are safe for the following reasons:
+//! - Every reader is at an open snapshot or is newer than all inputs, so only the newest version in a stratum matters.
+//! - A dropped bottommost tombstone has no older data that could reappear.
+//! - An expired value and a tombstone look the same to all later reads, as long as the store's clock doesn't go back to
+//!   before the compaction.
+//! - A value that a range tombstone covers keeps its sequence number, even if the tombstone is older. With sequence
+//!   number 0, the tombstone would delete it.
 //!
-//! A range delete stays unless, in its stratum, newer ones cover its keys; or it lies in the lowest stratum and
-//! the store says that its range is at the bottom. [`Retain::surviving_range_deletes`] gives them for one
-//! output table, clipped to it.
+//! A range tombstone is dropped where newer ones in its stratum cover its keys, or if it is in the oldest stratum and
+//! its range is bottommost. [`Retain::surviving_range_deletes`] returns the remaining ones for an output SSTable,
+//! truncated to its key range.
 
 use std::sync::Arc;
 
@@ -45,58 +47,61 @@ use crate::{Error, Result};
 #[cfg(test)]
 mod tests;
 
-/// What is known of the readers and the application.
+/// The settings that determine which entries a flush or compaction keeps.
 #[derive(Clone, Default)]
 pub struct RetainOptions {
-    /// The snapshots in use, ascending: read after the inputs were chosen, so that every snapshot taken later
-    /// sees all of them.
+    /// The sequence numbers of the open snapshots, in ascending order. Collect them after choosing the inputs, so that
+    /// any later snapshot sees all of the input entries.
     pub snapshots: Vec<Sequence>,
-    /// A value with this deadline or an earlier one has expired, ms.
+    /// The current time, in milliseconds. Values that expire at or before this time are treated as deleted.
     pub now_ms: u64,
-    /// Where the output goes: for the filter.
+    /// The output level, which is passed to the compaction filter.
     pub level: u8,
-    /// The application's say.
+    /// The application's compaction filter, if any.
     pub filter: Option<Arc<dyn CompactionFilter>>,
 }
 
-/// The entries to write. See the module's documentation.
+/// An iterator over the entries that a flush or compaction should write. It skips overwritten versions, deleted values
+/// and tombstones that are no longer needed.
 pub struct Retain<C, B> {
     cursor: C,
-    /// What decides whether a key is at the bottom.
+    /// A callback that returns true if a key is bottommost, meaning that it has no older data outside the inputs.
     bottom: B,
     options: RetainOptions,
     range_deletes: RangeDeletes,
     coverage: Coverage,
-    /// Whether the cursor's entry has been dealt with.
+    /// Whether the cursor's current entry has been processed, so that the cursor must advance before the next read.
     stale: bool,
     placed: bool,
-    /// The key of the last entry read, if there was one.
+    /// The key of the most recently read entry. It is valid only if `has_key` is true.
     key: Vec<u8>,
     has_key: bool,
-    /// What `bottom` said of it, once asked.
+    /// The cached result of the `bottom` callback for `key`, or `None` if it hasn't been called for this key yet.
     is_bottom: Option<bool>,
     stratum: usize,
     given: Retained,
-    /// The filter's value.
+    /// The replacement value most recently returned by the compaction filter.
     replaced: Vec<u8>,
     failed: Option<Error>,
 }
 
-/// What [`Retain::next`] gives.
+/// Describes the entry that [`Retain::next`] returns.
 #[derive(Clone, Copy)]
 enum Retained {
-    /// The cursor's entry, with this sequence.
+    /// The cursor's current entry, with its sequence number set to this value.
     Entry(Sequence),
-    /// A tombstone of `key`.
+    /// A tombstone for the current key, with this sequence number.
     Tombstone(Sequence),
-    /// The value in `replaced`.
+    /// A put of the compaction filter's replacement value, with this sequence number and expiration time.
     Replaced(Sequence, u64),
 }
 
 impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
-    /// The entries to write of `cursor`'s, from its first. `range_deletes` are those of all inputs. `bottom` says
-    /// whether neither an older version of a key nor an older range delete over it can exist outside of the
-    /// inputs; it is asked about ascending keys, about each at most once.
+    /// Creates an iterator over the entries of `cursor` that must be kept, starting from the first. `range_deletes`
+    /// holds the range tombstones of all inputs.
+    ///
+    /// `bottom` must return true only if the key has no older version or older range tombstone outside the inputs. It
+    /// is called in ascending key order, at most once per key.
     #[must_use]
     pub fn new(cursor: C, range_deletes: &RangeDeletes, bottom: B, options: RetainOptions) -> Self {
         let range_deletes = range_deletes.condense(&options.snapshots);
@@ -118,11 +123,11 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
         }
     }
 
-    /// The next entry to write; none at the end.
+    /// Returns the next entry to write, or `None` at the end of the input.
     ///
     /// # Errors
-    /// What the cursor reports. From then on it gives that error again, so that no part of the inputs passes
-    /// for all of them.
+    /// Returns any error from the input cursor. Every later call returns the same error, so that a partial output can't
+    /// be mistaken for a complete one.
     #[inline]
     #[expect(
         clippy::should_implement_trait,
@@ -142,9 +147,11 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
         }
     }
 
-    /// The range deletes that a table of the keys `from..to` must hold (no `to`: all keys from there on), clipped
-    /// to them. `bottom` says of a range what the other one says of a key, for all keys of the range; it is asked
-    /// about those that every reader sees.
+    /// Returns the range tombstones to write to an output SSTable that covers `from..to`, truncated to that range. If
+    /// `to` is `None`, the range has no upper bound.
+    ///
+    /// `bottom` must return true only if the given key range has no older data outside the inputs. It is called only
+    /// for tombstones that are visible to every snapshot.
     #[must_use]
     pub fn surviving_range_deletes(
         &self,
@@ -200,7 +207,8 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
         }
     }
 
-    /// Whether `sequence` lies in the stratum of the last entry, which is not older.
+    /// Returns whether `sequence` is in the same snapshot stripe (stratum) as the previous entry, meaning that no
+    /// snapshot separates them. `sequence` must not be newer than that entry.
     #[inline]
     fn in_stratum(&self, sequence: Sequence) -> bool {
         match self.stratum.checked_sub(1) {
@@ -209,7 +217,7 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
         }
     }
 
-    /// Whether the last entry's key is at the bottom.
+    /// Returns whether the current key has no older data outside the inputs. The result is cached per key.
     #[inline]
     fn at_bottom(&mut self) -> bool {
         match self.is_bottom {
@@ -218,7 +226,7 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
         }
     }
 
-    /// Finds the next entry to write, into `given`.
+    /// Advances to the next entry to write and records it in `self.given`. Returns false at the end of the input.
     fn advance(&mut self) -> Result<bool> {
         if !self.placed {
             self.cursor.seek_first()?;
@@ -230,7 +238,7 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
             }
             self.stale = true;
             let Some(entry) = self.cursor.entry() else {
-                // The end stays the end.
+                // Clear `stale` so that later calls don't advance the exhausted cursor.
                 self.stale = false;
                 return Ok(false);
             };
@@ -267,7 +275,8 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
         }
     }
 
-    /// What becomes of the cursor's live value; `newest` of its key or not.
+    /// Decides what to write for the live value under the cursor, applying the compaction filter and zeroing the
+    /// sequence number where possible. `newest` is true if this is the key's newest version.
     #[inline]
     fn keep_value(&mut self, newest: bool) -> Result<Option<Retained>> {
         let Some(entry) = self.cursor.entry() else {
@@ -300,13 +309,15 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
         }))
     }
 
-    /// What becomes of the cursor's entry, which counts as a tombstone.
+    /// Handles a tombstone, or a value that has expired or been filtered out. Returns a tombstone to write, or `None`
+    /// if there is no older version left to shadow.
     fn bury(&mut self, sequence: Sequence) -> Result<Option<Retained>> {
         let vanishes = self.at_bottom() && (self.stratum == 0 || !self.look_for_older()?);
         Ok((!vanishes).then_some(Retained::Tombstone(sequence)))
     }
 
-    /// Leaves the stratum; tells whether the next one has a version of the same key.
+    /// Skips the current key's remaining versions in this snapshot stripe (stratum), and returns whether the key has a
+    /// version in an older stripe.
     fn look_for_older(&mut self) -> Result<bool> {
         self.stale = false;
         loop {

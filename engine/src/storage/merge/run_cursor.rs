@@ -1,8 +1,8 @@
-//! The disjoint, sorted tables of one run as one cursor.
+//! A concatenating cursor over the non-overlapping SSTables of one [`SortedRun`].
 //!
-//! A [`SortedRun`] comes in, with a way to open one of its tables; their entries go out in order. A table is opened when
-//! the cursor enters it and let go when it leaves, so a short scan opens one. A table may hold no entry
-//! in its range (its range deletes reach further than its entries): the cursor goes on to the next one.
+//! Each SSTable is opened when the cursor enters it and released when the cursor leaves, so a short scan opens only
+//! one. An SSTable's key range can extend past its entries because of range tombstones. In that case, the cursor
+//! continues with the next SSTable.
 
 use core::ops::Range;
 use std::sync::Arc;
@@ -17,20 +17,22 @@ use crate::storage::levels::SortedRun;
 #[cfg(test)]
 mod tests;
 
-/// A cursor over tables of a run, each of which gives a `C`.
+/// A cursor over the SSTables of one sorted run. `T` is the SSTable type, and `C` is the cursor type for a single
+/// SSTable.
 #[derive(Debug)]
 pub struct RunCursor<T, C> {
     run: Arc<SortedRun<T>>,
-    /// The tables that it goes over.
+    /// The indexes of the SSTables in `run` that this cursor iterates over.
     within: Range<usize>,
     read: fn(&T) -> Result<C>,
-    /// The table that is open.
+    /// The index of the SSTable that the `open` cursor is reading.
     at: usize,
     open: Option<C>,
 }
 
 impl<T, C: EntryCursor> RunCursor<T, C> {
-    /// A cursor over the tables of `run` at `within`, which `read` opens one by one. Not placed yet.
+    /// Creates an unpositioned cursor over the SSTables of `run` whose indexes are in `within`. `read` is called to
+    /// open each SSTable when the cursor reaches it.
     #[must_use]
     pub fn new(run: Arc<SortedRun<T>>, within: Range<usize>, read: fn(&T) -> Result<C>) -> Self {
         Self {
@@ -42,17 +44,17 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
         }
     }
 
-    /// Its run.
+    /// Returns the sorted run that this cursor iterates over.
     pub(crate) fn run(&self) -> &SortedRun<T> {
         &self.run
     }
 
-    /// The cursor of the table that is open.
+    /// Returns the cursor of the currently open SSTable, if any.
     pub(crate) fn open_mut(&mut self) -> Option<&mut C> {
         self.open.as_mut()
     }
 
-    /// Lets go of the table that is open, unless `keep` says so of it and its cursor.
+    /// Releases the currently open SSTable, unless `keep` returns true for that SSTable and its cursor.
     pub(crate) fn close_unless(&mut self, keep: impl FnOnce(&T, &C) -> bool) {
         let is_kept = |open: &C| keep(&self.run.tables()[self.at], open);
         if !self.open.as_ref().is_some_and(is_kept) {
@@ -60,12 +62,13 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
         }
     }
 
-    /// Goes over the tables at `within` from now on.
+    /// Limits the cursor to the SSTables whose indexes are in `within`.
     pub(crate) fn restrict(&mut self, within: Range<usize>) {
         self.within = within;
     }
 
-    /// Opens table `at` unless it is, and places its cursor.
+    /// Opens the SSTable at index `at` if needed, and positions its cursor by calling `place`. Returns whether the
+    /// cursor is on an entry.
     #[inline]
     fn enter(&mut self, at: usize, place: impl FnOnce(&mut C) -> Result<()>) -> Result<bool> {
         let cursor = match &mut self.open {
@@ -80,7 +83,7 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
         Ok(cursor.entry().is_some())
     }
 
-    /// The first entry of table `at` or of one after it.
+    /// Moves to the first entry of the first non-empty SSTable at or after index `at`.
     fn first_from(&mut self, at: usize) -> Result<()> {
         for at in at..self.within.end {
             if self.enter(at, C::seek_first)? {
@@ -91,7 +94,7 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
         Ok(())
     }
 
-    /// The last entry of the tables before `end`.
+    /// Moves to the last entry of the last non-empty SSTable before index `end`.
     fn last_before(&mut self, end: usize) -> Result<()> {
         for at in (self.within.start..end).rev() {
             if self.enter(at, C::seek_last)? {

@@ -1,27 +1,29 @@
-//! What a reader sees of the merged entries at one snapshot and one moment.
+//! The user-facing scan iterator, which turns merged entries into the key-value pairs visible at one snapshot and time.
 //!
-//! Versions come in, keys with their values go out: of each key within the bounds the newest version that the
-//! snapshot sees, unless that is a tombstone, has expired, or lies under a newer range delete of the snapshot.
+//! For each key within the bounds, it returns the newest version that is visible at the snapshot. The key is skipped if
+//! that version is a tombstone, has expired or is covered by a newer visible range tombstone.
 //!
-//! One position, moved both ways:
+//! The iterator moves in both directions and has these states:
 //!
 //! ```text
-//! place            next() gives             prev() gives             where the cursor stands
-//! Unplaced         the first                the last                 anywhere
-//! Gap before key   the first at or after    the last before          anywhere
-//! Forward          the one after            the one before           on the entry
-//! Backward         the one after            the one before           before the entry's versions
-//! BeforeFirst      the first                nothing                  anywhere
-//! AfterLast        nothing                  the last                 anywhere
+//! state            next() returns           prev() returns           underlying cursor
+//! Unplaced         first key                last key                 anywhere
+//! Gap before key   first at or after key    last before key          anywhere
+//! Forward          next key                 previous key             on the current entry
+//! Backward         next key                 previous key             before the current key's versions
+//! BeforeFirst      first key                nothing                  anywhere
+//! AfterLast        nothing                  last key                 anywhere
 //! ```
 //!
-//! So `prev` after `next` gives the entry before the one that `next` gave, as RocksDB's iterators do, and a seek
-//! costs nothing until a direction is known. A turn is a seek of the cursor.
+//! As in RocksDB, `prev` after `next` returns the entry before the one that `next` returned. Seeks are lazy and do no
+//! work until the direction is known. Changing direction seeks the underlying cursor.
 //!
-//! Forward, a key is copied once (to tell the older versions that follow), a value never. Backward, the newest
-//! version of a key comes last, and only the entry after it tells so: a value up to [`COPIED_BYTES_MAX`] is
-//! copied once, a longer one keeps its block alive instead. After [`STEPS_MAX`] hidden versions of one key the
-//! cursor seeks past the rest (RocksDB's `max_sequential_skip_in_iterations`, whose default is also 8).
+//! A forward scan copies each key once, to recognize its older versions, and never copies values. A backward scan meets
+//! a key's newest version last, and knows that only after moving past it, so it has to save the value. It copies values
+//! of up to [`COPIED_BYTES_MAX`] bytes, and keeps a reference to the block for larger ones.
+//!
+//! After skipping [`STEPS_MAX`] versions of one key, the iterator seeks past the rest. This matches RocksDB's
+//! `max_sequential_skip_in_iterations`, which also defaults to 8.
 
 use bytes::Bytes;
 
@@ -35,16 +37,16 @@ use crate::storage::entry::{Entry, EntryKind, NEVER_MS, Sequence};
 #[cfg(test)]
 mod tests;
 
-/// So many hidden versions of one key are stepped over before a seek is tried.
+/// The number of versions of one key that a scan skips one by one before it switches to a seek.
 pub const STEPS_MAX: u32 = 8;
 
-/// Backward, a value up to this size is copied rather than shared, bytes.
+/// The size of the largest value that a backward scan copies, in bytes. Larger values are shared by reference count.
 pub const COPIED_BYTES_MAX: usize = 512;
 
-/// A key and its value.
+/// A borrowed key and its value.
 pub type Pair<'a> = (&'a [u8], &'a [u8]);
 
-/// The keys and values of one snapshot within bounds.
+/// A bidirectional iterator over the key-value pairs that are visible at one snapshot, within a key range.
 #[derive(Debug)]
 pub struct Visible<C> {
     cursor: C,
@@ -53,9 +55,9 @@ pub struct Visible<C> {
     bounds: Bounds,
     coverage: Coverage,
     place: ScanPlace,
-    /// Of the entry it stands on, or where the gap is.
+    /// The key of the current entry, or the seek target if `place` is `Gap`.
     key: Vec<u8>,
-    /// The entry it stands on, going backward.
+    /// The current entry during a backward scan, saved because the underlying cursor has already moved past it.
     saved: SavedVersion,
 }
 
@@ -69,14 +71,14 @@ enum ScanPlace {
     AfterLast,
 }
 
-/// A version that the cursor has left behind; its key is kept apart.
+/// A saved copy of an entry that the underlying cursor has moved past. The key is stored separately, in `Visible::key`.
 #[derive(Debug)]
 struct SavedVersion {
     sequence: Sequence,
     kind: EntryKind,
     deadline_ms: u64,
     value: SavedValue,
-    /// The value, if copied. Kept between entries for its memory.
+    /// The buffer for a copied value. It is reused between entries to avoid allocations.
     copied: Vec<u8>,
 }
 
@@ -87,8 +89,10 @@ enum SavedValue {
 }
 
 impl<C: EntryCursor> Visible<C> {
-    /// What a reader at `snapshot` sees of `cursor`'s entries under `range_deletes`, within `bounds`. A value whose
-    /// deadline is `now_ms` or earlier has expired. Not placed: `next` gives the first, `prev` the last.
+    /// Creates an iterator over the entries of `cursor` that are within `bounds`, visible at `snapshot` and not deleted
+    /// by `range_deletes`. Values that expire at or before `now_ms` are skipped.
+    ///
+    /// The iterator starts unpositioned: `next` returns the first key, and `prev` returns the last.
     #[must_use]
     pub fn new<'a>(
         cursor: C,
@@ -109,7 +113,8 @@ impl<C: EntryCursor> Visible<C> {
         }
     }
 
-    /// As [`new`](Self::new) over the same cursor, in the memory that it has.
+    /// Reconfigures the iterator for a new scan. Takes the same parameters as [`new`](Self::new), but reuses the
+    /// existing cursor and buffers.
     pub(crate) fn renew(
         &mut self,
         snapshot: Sequence,
@@ -127,24 +132,25 @@ impl<C: EntryCursor> Visible<C> {
         &self.cursor
     }
 
-    /// Its cursor. It is not placed any more, and keeps no value.
+    /// Returns the underlying cursor for modification. This unpositions the iterator and releases any shared value that
+    /// it holds.
     pub(crate) fn cursor_mut(&mut self) -> &mut C {
         self.place = ScanPlace::Unplaced;
         self.saved.value = SavedValue::Copied;
         &mut self.cursor
     }
 
-    /// Moves to the gap before `key` (or before the first key of the bounds, or after the last): `next` then gives
-    /// the first key that is not before `key`, and `prev` the last that is before it.
+    /// Positions the iterator just before `key`, clamped to the bounds. After this, `next` returns the first key at or
+    /// after `key`, and `prev` returns the last key before it.
     pub fn seek(&mut self, key: &[u8]) {
         copy(&mut self.key, key);
         self.place = ScanPlace::Gap;
     }
 
-    /// Moves to the next key and gives it with its value; none at the end.
+    /// Moves to the next visible key and returns it with its value, or `None` at the end.
     ///
     /// # Errors
-    /// What the cursor reports. It is not placed afterwards.
+    /// Returns any error from the underlying cursor, which leaves the iterator unpositioned.
     #[inline]
     #[expect(
         clippy::should_implement_trait,
@@ -164,10 +170,10 @@ impl<C: EntryCursor> Visible<C> {
         }
     }
 
-    /// Moves to the key before and gives it with its value; none at the start.
+    /// Moves to the previous visible key and returns it with its value, or `None` at the start.
     ///
     /// # Errors
-    /// As [`next`](Self::next).
+    /// Fails in the same way as [`next`](Self::next).
     #[inline]
     pub fn prev(&mut self) -> Result<Option<Pair<'_>>> {
         match self.backward() {
@@ -186,7 +192,7 @@ impl<C: EntryCursor> Visible<C> {
         }
     }
 
-    /// The entry it stands on: what the last `next` or `prev` gave.
+    /// Returns the current entry, which is the one that the last `next` or `prev` call returned.
     #[inline]
     fn entry(&self) -> Option<Entry<'_>> {
         match self.place {
@@ -201,10 +207,10 @@ impl<C: EntryCursor> Visible<C> {
         self.entry().map(|entry| (entry.key, entry.value))
     }
 
-    /// Finds the next key that is visible. The place is `Forward` then.
+    /// Advances to the next visible key and sets `place` to `Forward`. Returns false if there is no such key.
     #[inline]
     fn forward(&mut self) -> Result<bool> {
-        // Whether `self.key` is a key whose versions are all behind or to be skipped.
+        // `done` is true if `self.key` has already been handled, so its remaining versions must be skipped.
         let mut done = true;
         let mut steps = 0;
         if self.place == ScanPlace::Forward {
@@ -219,7 +225,8 @@ impl<C: EntryCursor> Visible<C> {
             if done && is_same(entry.key, &self.key) {
                 steps += 1;
                 if steps > STEPS_MAX {
-                    // Lands on sequence 0 of this key if there is one, else past it.
+                    // Seek past the remaining versions. This lands on the key's version with sequence number 0 if it
+                    // has one, and otherwise on the next key.
                     self.cursor.seek(&self.key, 0)?;
                     steps = 0;
                     if self
@@ -251,7 +258,7 @@ impl<C: EntryCursor> Visible<C> {
                 }
                 continue;
             }
-            // The newest version that the snapshot sees.
+            // This is the newest version of the key that is visible at the snapshot.
             copy(&mut self.key, entry.key);
             if entry.kind == EntryKind::Put
                 && !expired(entry.deadline_ms, self.now_ms)
@@ -267,8 +274,8 @@ impl<C: EntryCursor> Visible<C> {
         Ok(false)
     }
 
-    /// Places the cursor for a way forward that does not go on from one. Gives whether the versions of
-    /// `self.key` are done with; none where nothing can follow.
+    /// Positions the underlying cursor to start a forward scan, or to switch to one. Returns whether the remaining
+    /// versions of `self.key` must be skipped, or `None` if the iterator is already past the end.
     fn enter_forward(&mut self) -> Result<Option<bool>> {
         let from = self.bounds.from();
         match self.place {
@@ -286,7 +293,8 @@ impl<C: EntryCursor> Visible<C> {
         Ok(Some(false))
     }
 
-    /// Finds the key before that is visible, into `self.key` and `self.saved`.
+    /// Moves to the previous visible key and saves it in `self.key` and `self.saved`. Returns false if there is no such
+    /// key.
     fn backward(&mut self) -> Result<bool> {
         if !self.enter_backward()? {
             return Ok(false);
@@ -297,7 +305,8 @@ impl<C: EntryCursor> Visible<C> {
                 return Ok(false);
             }
             if entry.sequence > self.snapshot {
-                // What the snapshot sees of this key, if anything, has come already: its older versions do.
+                // This version is too new for the snapshot. A backward scan meets older versions first, so any visible
+                // version of this key has already been handled.
                 if newer > 0 && entry.key == self.key.as_slice() {
                     newer += 1;
                 } else {
@@ -326,7 +335,8 @@ impl<C: EntryCursor> Visible<C> {
         Ok(false)
     }
 
-    /// Places the cursor for a way backward; tells whether something can come.
+    /// Positions the underlying cursor for a backward step. Returns false if the iterator is already before the first
+    /// key.
     fn enter_backward(&mut self) -> Result<bool> {
         let to = self.bounds.to();
         let key = self.key.as_slice();
@@ -344,8 +354,8 @@ impl<C: EntryCursor> Visible<C> {
         Ok(true)
     }
 
-    /// The cursor stands on the oldest version of `self.key`, which the snapshot sees: saves the newest that it
-    /// sees, and leaves the cursor before it.
+    /// Saves the newest version of `self.key` that is visible at the snapshot, and leaves the cursor before that
+    /// version. The cursor must start on the key's oldest version, which must be visible.
     fn save_newest_visible(&mut self) -> Result<()> {
         for _ in 0..STEPS_MAX {
             self.saved.save(&self.cursor);
@@ -405,7 +415,7 @@ impl Default for SavedVersion {
     }
 }
 
-/// Whether a value of this deadline counts as deleted.
+/// Returns whether a value with expiration time `deadline_ms` has expired at `now_ms`.
 #[inline]
 pub(super) fn expired(deadline_ms: u64, now_ms: u64) -> bool {
     deadline_ms <= now_ms && deadline_ms != NEVER_MS

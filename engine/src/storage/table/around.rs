@@ -1,19 +1,19 @@
-//! Reading around a block that is missed, in a store that fits its cache.
+//! Read-around on block cache misses, for stores that fit entirely in the cache.
 //!
-//! A disk takes little longer for eight blocks than for one. Where all data has room in memory, the other seven will be
-//! wanted too and drive nothing out; where it has not, they would, and a miss reads its block alone.
-//!
-//! Gets that begin with nothing in memory are 2.7 times as fast for it. Extents of 32 KiB bought less, larger ones no more.
+//! Reading eight adjacent blocks from disk takes little longer than reading one. If all data fits in memory, the other
+//! seven will probably be needed and won't evict anything, so reading them early speeds up lookups on a cold cache. In
+//! a larger store, they would evict useful data, so a miss reads only its own block.
 
 use core::sync::atomic::{AtomicU64, Ordering};
 
 use super::index::Handle;
 use crate::vfs::{File, FileAdvice};
 
-/// What is read at a time, bytes.
+/// The size of an extent, the aligned file region that one read-around hint covers, in bytes.
 const EXTENT_BYTES: u64 = 64 << 10;
 
-/// The extents of one table that were asked for, a bit each: asking again would cost a system call for nothing.
+/// A bitmap of the SSTable's 64 KiB extents that the OS has already been asked to prefetch. It avoids repeating the
+/// system call.
 #[derive(Debug)]
 pub(super) struct AskedExtents(Box<[AtomicU64]>);
 
@@ -23,7 +23,8 @@ impl AskedExtents {
         Self((0..words).map(|_| AtomicU64::new(0)).collect())
     }
 
-    /// Has the disk begin with the extent in which the block at `handle` begins, unless it has before.
+    /// Asks the OS to prefetch the extent that contains the start of the block at `handle`, unless that extent was
+    /// already requested.
     pub(super) fn ask(&self, file: &dyn File, handle: Handle) {
         let extent = handle.offset / EXTENT_BYTES;
         let (word, bit) = (self.0.get((extent / 64) as usize), 1 << (extent % 64));

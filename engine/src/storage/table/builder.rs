@@ -1,4 +1,4 @@
-//! Writing a table, front to back, from sorted entries.
+//! Writes an SSTable sequentially from sorted entries.
 
 use bytes::Bytes;
 
@@ -16,16 +16,16 @@ use crate::storage::entry::{Entry, EntryKind, RangeDelete, SEQUENCE_MAX, Sequenc
 use crate::vfs::File;
 use crate::{Error, Result};
 
-/// The file is written in pieces of this size, bytes: a call each, and few of them.
+/// The number of bytes to buffer before appending to the file, which keeps the number of system calls low.
 const CHUNK_BYTES: usize = 256 << 10;
-/// A table of more than a few keys gets room for the hashes of many at once. An allocator takes so much (32 MiB) from the
-/// system untouched, and gives it back; of a list that doubles it would keep every size. That is 14 MiB off the
-/// peak of a fill of 20 million entries.
+/// Once an SSTable has `HASHES_FEW` keys, the builder reserves space for `HASHES_MANY` more filter hashes (32 MiB) at
+/// once. This lowers peak memory: the allocator maps such a large buffer lazily and returns it to the OS, whereas it
+/// would retain every intermediate buffer of a vector that grows by doubling.
 const HASHES_FEW: usize = 1 << 16;
 const HASHES_MANY: usize = 1 << 22;
 
-/// Writes a table. Entries come in their order; [`finish`](Self::finish) makes the file whole and durable.
-/// A builder that is dropped, or that returned an error, leaves a file that is no table.
+/// Builds an SSTable from entries added in sorted order. [`finish`](Self::finish) completes the file and fsyncs it. If
+/// the builder is dropped early or returns an error, the file is not a valid SSTable.
 ///
 /// ```
 /// use kvorum::storage::entry::{Entry, EntryKind, NEVER_MS};
@@ -47,15 +47,15 @@ const HASHES_MANY: usize = 1 << 22;
 pub struct TableBuilder {
     file: Box<dyn File>,
     options: TableOptions,
-    /// Bytes that the file has got already.
+    /// The number of bytes appended to the file so far.
     written_bytes: u64,
-    /// What comes next in the file.
+    /// Buffered output that hasn't been appended to the file yet.
     chunk: Vec<u8>,
     body: crc32fast::Hasher,
     scratch: Vec<u8>,
 
     block: BlockWriter,
-    /// The lower bound of the block that is being filled.
+    /// The index separator (lower bound) of the data block that is being built.
     bound: BlockBound,
     index: IndexWriter,
     hashes: Vec<u64>,
@@ -67,7 +67,7 @@ pub struct TableBuilder {
 }
 
 impl TableBuilder {
-    /// A table that goes to `file`, which must be empty.
+    /// Creates a builder that writes an SSTable to `file`, which must be empty.
     #[must_use]
     pub fn new(file: Box<dyn File>, options: TableOptions) -> Self {
         let mut options = options;
@@ -101,12 +101,12 @@ impl TableBuilder {
         }
     }
 
-    /// Adds the next entry, which must come after the last in the order of entries.
+    /// Adds an entry. Entries must be added in ascending key order, and newest first within a key.
     ///
     /// # Errors
-    /// - [`TooLarge`](Error::TooLarge) where key and value pass
-    ///   [`RECORD_BYTES_MAX`]: nothing was added.
-    /// - What the disk reports.
+    /// - Returns [`TooLarge`](Error::TooLarge), without adding the entry, if the key and value together exceed
+    ///   [`RECORD_BYTES_MAX`].
+    /// - Returns an I/O error if a write fails.
     pub fn add(&mut self, entry: Entry<'_>) -> Result<()> {
         let raw_bytes = entry.key.len() + entry.value.len();
         if raw_bytes > RECORD_BYTES_MAX {
@@ -157,10 +157,11 @@ impl TableBuilder {
         Ok(())
     }
 
-    /// Adds a range tombstone; they come in any order.
+    /// Adds a range tombstone. Range tombstones can be added in any order.
     ///
     /// # Errors
-    /// [`InvalidArgument`](Error::InvalidArgument) where it covers nothing: its end is not above its start.
+    /// Returns [`InvalidArgument`](Error::InvalidArgument) if the range is empty, meaning that its end is not greater
+    /// than its start.
     pub fn add_range_delete(&mut self, delete: RangeDelete) -> Result<()> {
         if delete.from >= delete.to {
             return Err(Error::invalid(
@@ -176,26 +177,26 @@ impl TableBuilder {
         Ok(())
     }
 
-    /// About how long the file would be, were it finished now.
+    /// Returns the estimated size of the file, in bytes, if it were finished now.
     #[must_use]
     pub fn estimated_bytes(&self) -> u64 {
         let filter = self.hashes.len() as f64 * self.options.bits_per_key / 8.0;
         self.position() + (self.block.bytes() + self.index.bytes()) as u64 + filter as u64
     }
 
-    /// The point entries so far.
+    /// Returns the number of entries added so far, excluding range tombstones.
     #[must_use]
     pub fn entries(&self) -> u64 {
         self.properties.meta.entries
     }
 
-    /// Whether nothing has been added: such a table cannot be finished.
+    /// Returns whether no entries or range tombstones have been added. An empty SSTable can't be finished.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.entries() == 0 && self.range_deletes.is_empty()
     }
 
-    /// Where the next byte goes.
+    /// Returns the file offset of the next byte to be written, including buffered output.
     fn position(&self) -> u64 {
         self.written_bytes + self.chunk.len() as u64
     }
@@ -228,7 +229,7 @@ impl TableBuilder {
         Ok(())
     }
 
-    /// Adds a sealed block that is not compressed.
+    /// Appends `payload` as an uncompressed block with a checksum trailer, and returns its location.
     fn section(&mut self, payload: &[u8]) -> Section {
         let (at, offset) = (self.chunk.len(), self.position());
         self.chunk.extend_from_slice(payload);
@@ -240,11 +241,12 @@ impl TableBuilder {
         }
     }
 
-    /// Completes the file, which gets the number `id`, and syncs it. The caller syncs the folder.
+    /// Writes the index, filter, other metadata and footer, then fsyncs the file. `id` is recorded as the SSTable's
+    /// file ID. The caller must fsync the directory.
     ///
     /// # Errors
-    /// - [`InvalidArgument`](Error::InvalidArgument) for an empty table.
-    /// - What the disk reports.
+    /// - Returns [`InvalidArgument`](Error::InvalidArgument) if the SSTable is empty.
+    /// - Returns an I/O error if a write or the fsync fails.
     pub fn finish(mut self, id: FileId) -> Result<TableMeta> {
         if self.is_empty() {
             return Err(Error::invalid("a table holds at least one entry"));
@@ -286,7 +288,7 @@ impl TableBuilder {
         Ok(meta)
     }
 
-    /// What keys and range tombstones touch.
+    /// Sets the key range in the SSTable's metadata to cover all of its entries and range tombstones.
     fn set_range(&mut self) {
         let mut end = Bytes::new();
         if self.first_key.is_some() {
@@ -303,7 +305,8 @@ impl TableBuilder {
     }
 }
 
-/// A block's length as the index stores it. Blocks hold an entry of [`RECORD_BYTES_MAX`] or little.
+/// Converts a block length to the `u32` that the index stores. The conversion should always succeed, because a block is
+/// either small or holds one entry of at most [`RECORD_BYTES_MAX`] bytes.
 fn bytes_of(bytes: usize) -> Result<u32> {
     u32::try_from(bytes).map_err(|_| Error::TooLarge {
         what: "a table's block",

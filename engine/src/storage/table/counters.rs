@@ -1,41 +1,41 @@
-//! What the tables of a store count while they are read.
+//! Statistics on SSTable filter checks and block reads.
 
 use crate::storage::striped::StripedCounts;
 
-/// Counts that all tables of a store add to, from any thread.
+/// Thread-safe read counters that are shared by all SSTables of a store.
 #[derive(Debug, Default)]
 pub struct TableCounters(StripedCounts<6>);
 
-/// The counts besides those of [`FilterOutcome`].
+/// The indexes of the I/O counters. Indexes 0 to 3 count the [`FilterOutcome`] variants.
 const BLOCKS_READ: usize = 4;
 const BLOCK_BYTES_READ: usize = 5;
 
-/// The sums of [`TableCounters`] at a moment. Hits and misses of the block cache are counted by the
+/// A point-in-time copy of the values in [`TableCounters`]. Block cache hits and misses are reported separately, by the
 /// [cache](crate::storage::cache::BlockCacheStats).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct TableCounts {
-    /// Filters that were asked for a key.
+    /// The number of times that an SSTable's filter was checked for a key.
     pub filter_checks: u64,
-    /// Those that said that the key is not there: a table that need not be looked at.
+    /// The number of filter checks that ruled out the key, so that the SSTable wasn't searched.
     pub filter_negatives: u64,
-    /// Those that said "perhaps" and the table did not have the key.
+    /// The number of filter checks that matched a key that the SSTable didn't contain.
     pub filter_false_positives: u64,
-    /// Lookups that searched a table's blocks, cached or not: where the filter said "perhaps", and where there
-    /// is none. Over the number of lookups it is the read amplification.
+    /// The number of times that a lookup searched an SSTable's blocks, cached or not, because its filter matched or it
+    /// had none. Dividing this by the number of lookups gives the read amplification.
     pub searches: u64,
-    /// Data blocks and index partitions read from files.
+    /// The number of file reads for data blocks and index partitions. A readahead counts as one read.
     pub blocks_read: u64,
-    /// The bytes that these reads asked for, read-ahead included.
+    /// The number of bytes read from files for data blocks and index partitions, including readahead.
     pub block_bytes_read: u64,
 }
 
-/// What a filter said, and what was true.
+/// The result of a filter check, classified by whether the key was really in the SSTable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FilterOutcome {
     Negative,
     TruePositive,
     FalsePositive,
-    /// The table has no filter and was searched.
+    /// The SSTable has no filter, so it had to be searched.
     Unfiltered,
 }
 
@@ -50,7 +50,7 @@ impl TableCounters {
         self.0.add(BLOCK_BYTES_READ, bytes);
     }
 
-    /// The sums now. Threads that count meanwhile may be in them or not.
+    /// Returns the current counter values. Concurrent updates may or may not be included.
     #[must_use]
     pub fn counts(&self) -> TableCounts {
         let of = |outcome: FilterOutcome| self.0.sum(outcome as usize);

@@ -1,4 +1,4 @@
-//! A position in a table.
+//! A bidirectional cursor over the entries of one SSTable.
 
 use std::sync::Arc;
 
@@ -12,24 +12,24 @@ use crate::Result;
 use crate::storage::cursor::{EntryCursor, SeekStage};
 use crate::storage::entry::{Entry, SEQUENCE_MAX, Sequence};
 
-/// A scan asks for memory so many entries before it comes there.
+/// The number of entries that a forward scan prefetches ahead of its position.
 const ENTRIES_AHEAD: usize = 5;
 
-/// A position in a table. It keeps the table open.
+/// A bidirectional cursor over the entries of one SSTable. It keeps the SSTable open.
 ///
-/// A step inside a block decodes one entry where it lies; only the key is put together, from the block's
-/// prefix and the entry's part, in a buffer that is reused.
+/// Each step decodes one entry in place. Only the key is copied: it is rebuilt in a reusable buffer from the block's
+/// shared prefix and the entry's suffix.
 #[derive(Debug)]
 pub struct TableCursor {
     table: Arc<TableReader>,
     fill: FillCache,
     ahead: ReadAhead,
-    /// The partition it stands in; `fetched` holds it where it is not pinned.
+    /// The number of the current index partition. If partitions aren't pinned, `fetched` holds the loaded partition.
     partition: usize,
     fetched: Option<Block>,
-    /// Its block's place in the partition.
+    /// The position of the current data block within its index partition.
     block_index: usize,
-    /// The block it stands in; None where it stands on no entry.
+    /// The current data block, or `None` if no block is loaded.
     block: Option<Arc<Block>>,
     index: usize,
     slot: Option<EntrySlot>,
@@ -37,7 +37,7 @@ pub struct TableCursor {
 }
 
 impl TableCursor {
-    /// A cursor on `table` that stands nowhere yet.
+    /// Creates an unpositioned cursor over `table`.
     #[must_use]
     pub fn new(table: Arc<TableReader>, fill: FillCache) -> Self {
         Self {
@@ -54,13 +54,13 @@ impl TableCursor {
         }
     }
 
-    /// The table that it reads.
+    /// Returns the SSTable that this cursor reads.
     #[must_use]
     pub fn table(&self) -> &Arc<TableReader> {
         &self.table
     }
 
-    /// Stands nowhere, and lets go of all blocks. Returns how often it read from the file since the last time.
+    /// Unpositions the cursor and releases all of its blocks. Returns the number of file reads since the previous call.
     pub(crate) fn rest(&mut self) -> u64 {
         (self.slot, self.block, self.fetched) = (None, None, None);
         core::mem::take(&mut self.ahead).reads
@@ -70,7 +70,7 @@ impl TableCursor {
         self.table.top().map_or(0, Block::count)
     }
 
-    /// Goes to a partition and asks it something.
+    /// Makes index partition `index` the current one, loading it if needed, and calls `ask` on it.
     #[inline]
     fn in_partition<T>(
         &mut self,
@@ -94,7 +94,8 @@ impl TableCursor {
         }
     }
 
-    /// Loads block `index` of `partition`. `follows` says that it comes behind the last one that was loaded.
+    /// Loads data block `index` of `partition` as the current block. `follows` is true if it directly follows the
+    /// previous block, which is how readahead detects a scan.
     fn load(&mut self, partition: usize, index: usize, follows: bool) -> Result<&Block> {
         self.ahead.follow(follows);
         let block = match self.table.hot_block(partition, index, self.fill) {
@@ -110,10 +111,11 @@ impl TableCursor {
         Ok(self.block.insert(block))
     }
 
-    /// A block that is not hot.
+    /// The slow path of `load`, which gets the data block from the block cache or the file when its hot slot is empty.
     #[inline(never)]
     fn load_cold(&mut self, partition: usize, index: usize) -> Result<Arc<Block>> {
-        // The block that it leaves may be the last share of a window, whose memory the next one can have.
+        // Drop the current block first. It may hold the last reference to the readahead buffer, which can then be
+        // reused.
         self.block = None;
         let data_end = self.table.data_end;
         let handle = self.in_partition(partition, |block| handle_at(block, index, data_end))?;
@@ -122,7 +124,8 @@ impl TableCursor {
         self.table.data_block(place, handle, self.fill, ahead)
     }
 
-    /// Notes the block where the place of `(key, sequence)` is, if the table has any, and asks for its memory.
+    /// The first stage of a seek. Uses the index to find the data block for `(key, sequence)`, records its position and
+    /// prefetches it.
     #[inline]
     fn find_block(&mut self, key: &[u8], sequence: Sequence) -> Result<()> {
         let Some(top) = self.table.top() else {
@@ -139,7 +142,8 @@ impl TableCursor {
             .prefetch_block(self.partition, self.block_index + 1);
     }
 
-    /// Stands on entry `index` of the block, or on the first of the next where that is behind its last.
+    /// Moves to entry `index` of the current block, or to the first entry of the next block if `index` is past the end.
+    /// Also prefetches upcoming entries.
     #[inline]
     fn stand_from(&mut self, index: usize) -> Result<()> {
         let Some(block) = self.block.as_ref().filter(|block| index < block.count()) else {
@@ -153,7 +157,7 @@ impl TableCursor {
         self.stand(index)
     }
 
-    /// Stands on entry `index` of the block.
+    /// Moves to entry `index` of the current block and decodes it.
     #[inline(always)]
     fn stand(&mut self, index: usize) -> Result<()> {
         let Some(block) = &self.block else {
@@ -166,7 +170,7 @@ impl TableCursor {
         Ok(())
     }
 
-    /// Stands on the first entry of the next block, if there is one.
+    /// Moves to the first entry of the next data block, if there is one.
     fn next_block(&mut self) -> Result<()> {
         let (mut partition, mut index) = (self.partition, self.block_index + 1);
         if index >= self.in_partition(partition, |block| Ok(block.count()))? {
@@ -180,7 +184,7 @@ impl TableCursor {
         self.stand(0)
     }
 
-    /// Stands on the last entry of the block before, if there is one.
+    /// Moves to the last entry of the previous data block, if there is one.
     fn previous_block(&mut self) -> Result<()> {
         let (mut partition, index) = (self.partition, self.block_index);
         let index = match index.checked_sub(1) {
@@ -197,7 +201,7 @@ impl TableCursor {
         self.stand(last)
     }
 
-    /// Moves as `go` says from a cursor that stands nowhere: after an error it still does.
+    /// Clears the current entry and runs the cursor movement `go`. If `go` fails, the cursor is left unpositioned.
     #[inline]
     fn placed(&mut self, go: impl FnOnce(&mut Self) -> Result<()>) -> Result<()> {
         self.slot = None;

@@ -1,4 +1,4 @@
-//! Blocks from the file or the cache.
+//! Loads SSTable blocks from the block cache or the file, with readahead for scans.
 
 use std::sync::Arc;
 
@@ -14,40 +14,42 @@ use crate::storage::describe::FileId;
 use crate::vfs::{File, FileAdvice};
 use crate::{Error, Result};
 
-/// Whether blocks that a cursor reads from the file stay in the block cache. A long scan that fills it
-/// drives out what lookups need.
+/// Whether a cursor adds the blocks that it reads from disk to the block cache. A long scan that fills the cache evicts
+/// blocks that point lookups need.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FillCache {
-    /// They do.
+    /// Blocks read from disk are added to the cache.
     #[default]
     Yes,
-    /// They do not; blocks that are there already are used all the same.
+    /// Blocks read from disk are not added to the cache. Blocks that are already cached are still used.
     No,
 }
 
-/// The first read-ahead, and the largest: it doubles as long as the scan goes on, bytes.
+/// The initial and maximum readahead sizes, in bytes. The size doubles with each read while a scan stays sequential.
 const AHEAD_BYTES_MIN: u64 = 16 << 10;
 const AHEAD_BYTES_MAX: u64 = 256 << 10;
-/// The disk is told of so many windows behind the one that a long scan is in.
+/// How far ahead a long scan asks the OS to prefetch, as a multiple of the readahead size.
 const WINDOWS_SOON: u64 = 4;
-/// So many blocks in a row make a scan; a seek that runs over the end of its block makes none.
+/// The number of sequential block loads that triggers readahead. It is 2 so that a seek that spills into the next block
+/// doesn't count as a scan.
 const FOLLOWED_MIN: u32 = 2;
 
-/// Bytes of the file that a scan has read and not used up.
+/// A cursor's readahead buffer, and the state that detects sequential access.
 #[derive(Debug, Default)]
 pub(super) struct ReadAhead {
     window: Bytes,
     window_at: u64,
-    /// How many blocks in a row have followed the one before.
+    /// The number of consecutive block loads that were sequential.
     followed: u32,
-    /// How much the last read took, where it read ahead.
+    /// The size of the most recent readahead in bytes, or 0 if the last read didn't use readahead.
     last_bytes: u64,
-    /// Reads from the file so far.
+    /// The number of file reads so far.
     pub(super) reads: u64,
 }
 
 impl ReadAhead {
-    /// The next block is the one behind the last, or another.
+    /// Records whether the block that is about to be loaded directly follows the previous one. Non-sequential access
+    /// resets the count.
     #[inline]
     pub(super) fn follow(&mut self, follows: bool) {
         self.followed = match follows {
@@ -63,21 +65,22 @@ impl ReadAhead {
     }
 }
 
-/// A data block's hot slot: the table's, and the block's number.
+/// Identifies one data block's hot slot (its direct block cache pointer) by the SSTable's slot array and the block's
+/// number.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct HotPlace<'a> {
     pub(super) slots: &'a Arc<HotSlots<Block>>,
     pub(super) number: u32,
 }
 
-/// The file of a table, and the cache of its blocks.
+/// Loads one SSTable's blocks from the block cache, falling back to the file.
 pub(super) struct BlockSource<'a> {
     pub(super) file: &'a dyn File,
     pub(super) id: FileId,
     pub(super) cache: &'a BlockCache,
     pub(super) counters: &'a TableCounters,
     pub(super) extents: &'a AskedExtents,
-    /// Where the section ends that the blocks lie in.
+    /// The file offset at which the section being read ends. Readahead stops there.
     pub(super) end: u64,
 }
 
@@ -88,7 +91,8 @@ impl BlockSource<'_> {
         Ok(())
     }
 
-    /// The block at `handle`, which ends in its section.
+    /// Returns the block at `handle`, from the cache if possible and otherwise from the file. The caller must have
+    /// checked that the block is within its section.
     #[inline]
     pub(super) fn block(&self, handle: Handle, fill: FillCache) -> Result<Block> {
         if let Some(bytes) = self.cache.get(self.id, handle.offset) {
@@ -97,7 +101,8 @@ impl BlockSource<'_> {
         self.read_block(handle, fill)
     }
 
-    /// As [`block`](Self::block), for one that has a hot slot but is not hot.
+    /// Like [`block`](Self::block), but on a cache hit also stores the block in its empty hot slot `hot`, so that later
+    /// reads skip the cache lookup.
     pub(super) fn block_at(
         &self,
         handle: Handle,
@@ -110,7 +115,8 @@ impl BlockSource<'_> {
         }
     }
 
-    /// The block at `handle`, if it is in the cache; makes it hot where that is wanted.
+    /// Returns the block at `handle` if it is cached. If `hot` is given and `fill` is `Yes`, also stores the block in
+    /// that hot slot.
     fn cached(
         &self,
         handle: Handle,
@@ -135,7 +141,8 @@ impl BlockSource<'_> {
         if self.cache.is_roomy() {
             self.extents.ask(self.file, handle);
         }
-        // The caller has checked that the file has these bytes, so the frame is no larger than the file.
+        // The caller has checked that the block is within the file, so a corrupt handle can't cause an allocation
+        // larger than the file.
         let mut frame = self.cache.frame(handle.sealed_bytes() as usize);
         self.read(handle.offset, frame.as_mut())?;
         match check(frame.as_ref(), handle.offset)? {
@@ -158,8 +165,8 @@ impl BlockSource<'_> {
         })
     }
 
-    /// As [`block_at`](Self::block_at), for a scan: where block follows block and none is cached, each read
-    /// takes more of the file.
+    /// Like [`block_at`](Self::block_at), but with readahead for scans. While uncached blocks are read sequentially,
+    /// each file read fetches more data than the last.
     pub(super) fn block_ahead(
         &self,
         handle: Handle,
@@ -189,7 +196,8 @@ impl BlockSource<'_> {
             SealedForm::Raw(bytes) if fill == FillCache::No => {
                 return Block::parse(sealed.slice(..bytes)).map(Arc::new);
             }
-            // A copy of its own: the cache counts this block, not the whole window it came in.
+            // Copy the block out of the readahead buffer. Otherwise, the cache would keep the whole buffer alive while
+            // charging for only one block.
             SealedForm::Raw(bytes) => {
                 let mut frame = self.cache.frame(bytes);
                 frame.as_mut().copy_from_slice(&sealed[..bytes]);
@@ -199,12 +207,13 @@ impl BlockSource<'_> {
         self.keep(handle, frame, fill).map(Arc::new)
     }
 
-    /// Reads the next window of a scan, from `handle` on, and has the disk go on behind it meanwhile.
+    /// Refills the readahead buffer, starting at the block `handle`. Once readahead is at its maximum size, also asks
+    /// the OS to prefetch the data that follows.
     fn read_window(&self, handle: Handle, ahead: &mut ReadAhead) -> Result<()> {
         ahead.last_bytes = (ahead.last_bytes * 2).clamp(AHEAD_BYTES_MIN, AHEAD_BYTES_MAX);
         let left = self.end - handle.offset;
         let bytes = ahead.last_bytes.min(left).max(handle.sealed_bytes());
-        // The last one's memory, unless a reader still has a block of it.
+        // Reuse the previous readahead buffer, unless one of its blocks is still referenced.
         let window = core::mem::take(&mut ahead.window).try_into_mut();
         let mut window = window.unwrap_or_else(|_| BytesMut::new());
         window.resize(bytes as usize, 0);

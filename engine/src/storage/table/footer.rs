@@ -1,16 +1,16 @@
-//! The end of a table's file: where everything is.
+//! The SSTable footer, which records the location of each metadata section.
 //!
 //! ```text
 //! file   = data-block*  partition*  filter  top  range-deletes  properties  footer
 //! footer = filter top range-deletes properties     offset u64, payload-length u64 each
-//!          body-checksum u32                       CRC-32 (IEEE) of all that comes before the footer
+//!          body-checksum u32                       CRC-32 (IEEE) of everything before the footer
 //!          format-version u32
-//!          footer-checksum u32                     of the footer so far
+//!          footer-checksum u32                     CRC-32 of the preceding footer fields
 //!          "KVTABLE" and a zero byte
 //! ```
 //!
-//! Every part is a [sealed](super::block::seal) block, and they follow each other without a gap: no byte of
-//! the file lies outside a checksum.
+//! Each part before the footer is a block with a [checksum trailer](super::block::seal). The parts are contiguous, so
+//! every byte of the file is verified.
 
 use super::block::seal::SEAL_BYTES;
 use crate::base::codec::Reader;
@@ -19,11 +19,11 @@ use crate::{Error, Result};
 const MAGIC: &[u8; 8] = b"KVTABLE\0";
 const FORMAT_VERSION: u32 = 1;
 
-/// The footer's length, bytes.
+/// The size of the footer, in bytes.
 pub(super) const FOOTER_BYTES: usize = 4 * 16 + 3 * 4 + 8;
 const CHECKSUM_AT: usize = FOOTER_BYTES - 12;
 
-/// Where a sealed block stands, and its payload's length.
+/// The file offset and payload length of one section of an SSTable.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Section {
     pub(super) offset: u64,
@@ -37,7 +37,7 @@ impl Section {
     }
 }
 
-/// Where a table's parts are.
+/// The decoded SSTable footer: the locations of the metadata sections, and the checksum of the file's body.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct TableFooter {
     pub(super) filter: Section,
@@ -65,7 +65,7 @@ impl TableFooter {
         out
     }
 
-    /// Reads the footer of a file of `file_bytes`, whose last bytes are `bytes`.
+    /// Decodes and validates a footer. `bytes` is the end of the file, and `file_bytes` is the file's total length.
     pub(super) fn decode(bytes: &[u8; FOOTER_BYTES], file_bytes: u64) -> Result<Self> {
         if &bytes[FOOTER_BYTES - MAGIC.len()..] != MAGIC {
             return Err(Error::corruption(
@@ -100,7 +100,7 @@ impl TableFooter {
         Ok(footer)
     }
 
-    /// The sections must fill the file from the first of them to the footer.
+    /// Checks that the metadata sections are contiguous and end exactly where the footer begins.
     fn check(&self, file_bytes: u64) -> Result<()> {
         let mut at = self.filter.offset;
         for section in self.sections() {

@@ -1,35 +1,35 @@
-//! The index: which data block a place in the order lies in.
+//! The SSTable index, which maps a key and sequence number to a data block.
 //!
-//! Two levels of the same [block](super::block) as the data's. A partition has an entry for each of its
-//! data blocks, the top one for each partition:
+//! The index has two levels, and both use the same [block](super::block) format as the data. An index *partition* has
+//! one entry per data block, and the *top-level* index has one entry per partition:
 //!
 //! ```text
-//! key      = a lower bound: at most the block's first key, above every key before it, and as short as
-//!            that allows (suffix truncation: Bayer and Unterauer, "Prefix B-Trees", 1977)
-//! sequence = how far below SEQUENCE_MAX the bound's is: 0 for nearly all. Where the versions of a key
-//!            span blocks, the bound is that key and the sequence just below the last before
+//! key      = a lower bound: the shortest key that is at most the block's first key and greater than all
+//!            earlier keys (suffix truncation: Bayer and Unterauer, "Prefix B-Trees", 1977)
+//! sequence = SEQUENCE_MAX minus the bound's sequence number, which is usually 0. If a key's versions span
+//!            blocks, the bound is that key with a sequence number one below the previous block's last
 //! value    = offset u48, payload length u32
 //! ```
 //!
-//! So the last entry whose bound is at most the target names the one block where the target's place is,
-//! also when the versions of one key fill many blocks.
+//! A search takes the last entry whose bound is at most the target. That identifies exactly one block, even if the
+//! versions of a key fill many blocks.
 
 use super::block::seal::SEAL_BYTES;
 use super::block::{Block, BlockWriter, EntrySlot, malformed};
 use crate::storage::entry::{Entry, EntryKind, NEVER_MS, SEQUENCE_MAX, Sequence};
 use crate::{Error, Result};
 
-/// A partition's size, bytes.
+/// The target size of an index partition, in bytes.
 const PARTITION_BYTES: usize = 4 << 10;
 const HANDLE_BYTES: usize = 10;
 const OFFSET_BYTES: usize = 6;
 const OFFSET_MASK: u64 = (1 << (8 * OFFSET_BYTES)) - 1;
 
-/// Where a block stands in the file.
+/// The location of a block in an SSTable file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Handle {
     pub(super) offset: u64,
-    /// Of the payload: the seal comes behind it.
+    /// The length of the block's payload in bytes, excluding the checksum trailer that follows it.
     pub(super) bytes: u32,
 }
 
@@ -52,20 +52,20 @@ impl Handle {
         })
     }
 
-    /// The length of the sealed block.
+    /// Returns the block's size on disk in bytes, including its checksum trailer.
     #[inline]
     pub(super) fn sealed_bytes(self) -> u64 {
         u64::from(self.bytes) + SEAL_BYTES as u64
     }
 
-    /// Where the sealed block ends.
+    /// Returns the file offset just past the block's checksum trailer.
     #[inline]
     pub(super) fn end(self) -> u64 {
         self.offset.wrapping_add(self.sealed_bytes())
     }
 }
 
-/// The lower bound of a block.
+/// The separator that the index stores for a block: a lower bound on the block's entries.
 #[derive(Clone, Debug, Default)]
 pub(super) struct BlockBound {
     pub(super) key: Vec<u8>,
@@ -73,12 +73,12 @@ pub(super) struct BlockBound {
 }
 
 impl BlockBound {
-    /// The shortest bound between the last entry of one block and the first key of the next.
+    /// Returns the shortest separator between the last entry of one block and the first key of the next block.
     pub(super) fn between(last_key: &[u8], last_sequence: Sequence, first_key: &[u8]) -> Self {
         if last_key == first_key {
             return Self {
                 key: first_key.to_vec(),
-                // The next version is older, so there is room below.
+                // This can't underflow, because the next version of the key has a lower sequence number.
                 sequence: last_sequence - 1,
             };
         }
@@ -101,13 +101,13 @@ fn push(block: &mut BlockWriter, bound: &BlockBound, handle: Handle, bytes_max: 
     block.push_within(&entry, bytes_max)
 }
 
-/// The index of a table that is being written. It is kept in memory until the data is complete: about
-/// 25 bytes for each data block.
+/// Builds an SSTable's index. The index is buffered in memory, at about 25 bytes per data block, until all data blocks
+/// are written.
 #[derive(Debug, Default)]
 pub(super) struct IndexWriter {
     open: BlockWriter,
     open_bound: BlockBound,
-    /// Each partition's lower bound and its bytes.
+    /// The completed index partitions, each as its lower bound and its encoded block.
     finished: Vec<(BlockBound, Vec<u8>)>,
     finished_bytes: usize,
 }
@@ -133,12 +133,12 @@ impl IndexWriter {
             .push((core::mem::take(&mut self.open_bound), bytes));
     }
 
-    /// About how many bytes it will take.
+    /// Returns the estimated size of the encoded index so far, in bytes.
     pub(super) fn bytes(&self) -> usize {
         self.finished_bytes + self.open.bytes()
     }
 
-    /// The partitions, each with its lower bound, in order.
+    /// Finishes the index and returns the encoded partitions in key order, each with its lower bound.
     pub(super) fn into_partitions(mut self) -> Vec<(BlockBound, Vec<u8>)> {
         if !self.open.is_empty() {
             self.finish_partition();
@@ -147,7 +147,7 @@ impl IndexWriter {
     }
 }
 
-/// The top of the index over partitions that have been written.
+/// Encodes the top-level index block from the lower bound and file location of each index partition.
 pub(super) fn top_of(partitions: &[(BlockBound, Handle)]) -> Vec<u8> {
     let mut block = BlockWriter::default();
     let mut bytes = Vec::new();
@@ -161,8 +161,8 @@ pub(super) fn top_of(partitions: &[(BlockBound, Handle)]) -> Vec<u8> {
     bytes
 }
 
-/// The entry of an index block that leads to the place of `(key, sequence)`: the last whose bound is at
-/// most that. A place before every bound lies in the first.
+/// Returns the position of the last entry in the index `block` whose lower bound is at most `(key, sequence)`. Returns
+/// 0 if the target is below every bound.
 #[inline]
 pub(super) fn position(block: &Block, key: &[u8], sequence: Sequence) -> Result<usize> {
     let below = SEQUENCE_MAX.saturating_sub(sequence);
@@ -170,7 +170,8 @@ pub(super) fn position(block: &Block, key: &[u8], sequence: Sequence) -> Result<
     Ok(rank.saturating_sub(1))
 }
 
-/// The block that entry `index` of an index block names, which must end at `limit` or before.
+/// Decodes the block handle in entry `index` of an index block. Returns a corruption error if the handle extends past
+/// file offset `limit`.
 #[inline]
 pub(super) fn handle_at(block: &Block, index: usize, limit: u64) -> Result<Handle> {
     let handle = Handle::decode(block.value(&block.slot(index)?))?;
@@ -182,7 +183,8 @@ pub(super) fn handle_at(block: &Block, index: usize, limit: u64) -> Result<Handl
     Ok(handle)
 }
 
-/// The bound at `index` of an index block: its key goes into `key`.
+/// Decodes entry `index` of an index block. Returns the entry's slot, from which its key can be rebuilt, and the
+/// sequence number of its lower bound.
 pub(super) fn bound_at(block: &Block, index: usize) -> Result<(EntrySlot, Sequence)> {
     let slot = block.slot(index)?;
     let sequence = SEQUENCE_MAX

@@ -1,51 +1,49 @@
-//! Sorted tables: the files that a store's entries come to rest in.
+//! SSTables: the immutable, sorted files that hold a store's entries on disk.
 //!
-//! Entries in their order go in once, through a [`TableBuilder`]; lookups ([`TableReader::get`]) and cursors
-//! ([`TableCursor`]) read them from any thread until the file is removed. A table never changes.
+//! A [`TableBuilder`] writes an SSTable once, from sorted entries. Any thread can then read it with point lookups
+//! ([`TableReader::get`]) or cursors ([`TableCursor`]) until the file is deleted.
 //!
 //! ```text
-//!                     filter: not here ----------------------------------------> None
+//!                     filter: absent ------------------------------------------------> None
 //!                    /
-//! key, hash, snapshot                 top of the index    partition    hot slot, block cache, or file
-//!                    \                (pinned)            (pinned      |
-//!                     filter: perhaps -> which partition -> which block -> search -> value
+//! key, hash, snapshot                  top-level index    partition     hot slot, block cache or file
+//!                    \                 (pinned)           (pinned)      |
+//!                     filter: maybe -> find partition --> find block -> search block -> value
 //! ```
 //!
-//! The file, front to back; every part is sealed under a checksum of its own (see `block/seal.rs`), and the
-//! parts follow each other without a gap:
+//! The file consists of these parts, in order and without gaps. Each has its own checksum (see `block/seal.rs`).
 //!
-//! | part | holds | in memory |
+//! | Part | Contents | Kept in memory |
 //! |---|---|---|
-//! | data blocks | entries, about [`BLOCK_BYTES`] each (`block/mod.rs`) | in the block cache |
-//! | partitions | for each data block a short lower bound of its keys, and where it is (`index.rs`) | pinned within [`PinBudget`], else cached |
-//! | filter | [`filter::BlockedBloom`], or another's | as long as the table is open |
-//! | top | the same for each partition | as long as the table is open |
-//! | range deletes | range tombstones (`range_deletes.rs`) | as long as the table is open |
-//! | properties | the [`TableMeta`](crate::storage::describe::TableMeta) (`properties.rs`) | as long as the table is open |
-//! | footer | where the others are, format version, checksum of all before it (`footer.rs`) | checked when it is opened |
+//! | Data blocks | Entries, about [`BLOCK_BYTES`] per block (`block/mod.rs`) | In the block cache |
+//! | Index partitions | A short lower bound and the location of each data block (`index.rs`) | Pinned if the [`PinBudget`] allows, otherwise cached |
+//! | Filter | A [`filter::BlockedBloom`] or a custom filter | While the SSTable is open |
+//! | Top-level index | A lower bound and the location of each index partition | While the SSTable is open |
+//! | Range deletes | Range tombstones (`range_deletes.rs`) | While the SSTable is open |
+//! | Properties | The [`TableMeta`](crate::storage::describe::TableMeta) (`properties.rs`) | While the SSTable is open |
+//! | Footer | Section locations, the format version and a checksum of the preceding bytes (`footer.rs`) | Checked on open |
 //!
 //! Invariants:
-//! - entries are strictly ascending by key, then newest first; versions of one key may span blocks;
-//! - a byte that changed fails a checksum before anything is made of it; bytes that were forged under a true
-//!   checksum give errors or other answers, never a panic or an allocation larger than the file allows;
-//! - a filter never denies a key of its table; [`TableReader::verify`] checks this and all the rest.
+//! - Entries are strictly ordered by key and then newest first. The versions of one key may span blocks.
+//! - A corrupted byte fails a checksum before it is interpreted. Malformed data with a valid checksum can cause errors
+//!   or wrong results, but never a panic or an allocation larger than the file's size justifies.
+//! - A filter has no false negatives. [`TableReader::verify`] checks this and the other invariants.
 //!
-//! What the choices bought (figures: `engine/benches/README.md`):
-//! - heads in one piece and entries that stand alone, instead of restarts and chained prefixes: a search
-//!   inside a block is one vector count and one entry, and 26 ns a step backwards as forwards;
-//! - 8 KiB blocks instead of 4: a lookup 1.15 times as fast ([`BLOCK_BYTES`]);
-//! - pointers from an open table to its cached blocks instead of a lookup in the cache (`cache/hot.rs`): a
-//!   lookup 1.2 times as fast, a seek 1.2 times, a scan 1.17 times;
-//! - the count of users beside the block's bytes, and its first lines asked for at once: 1.1 times;
-//! - a seek in stages (`SeekStage`) and entries asked for ahead: a scan of ten keys over three runs, each 1.3 times;
-//! - the system told that reads are random: gets 1.2 times where most of the data is on the disk alone; and told what a
-//!   long scan reads next: 1.4 times there. Mapping the files would spare a miss its copy, but a disk's error would
-//!   end the process, and a page that came back from the disk would meet no checksum;
-//! - sequence 0 takes no byte, others as many as they need: 116 bytes of key and value take 110 in the
-//!   file where keys are near each other and sequences gone, 124 where keys and sequences are random;
-//! - CRC-32 (IEEE) rather than CRC-32C: three times as fast, with the two crates at hand;
-//! - lz4 in safe Rust: it compresses 1.5 times as fast as the crate's unsafe form and decompresses 0.84
-//!   times as fast.
+//! Design choices (measurements are in `engine/benches/README.md`):
+//! - Blocks use a contiguous array of key heads and self-contained entries, instead of restart points and delta-encoded
+//!   keys. A search is one SIMD scan plus one entry decode, and iteration costs the same in both directions.
+//! - Blocks are 8 KiB rather than 4 KiB, which makes lookups faster (see [`BLOCK_BYTES`]).
+//! - An open SSTable points directly at its cached blocks, which avoids a cache lookup (`cache/hot.rs`).
+//! - A cached block is stored next to its reference count, and its first cache lines are prefetched together.
+//! - Seeks run in stages (`SeekStage`) and scans prefetch entries, which speeds up short scans over several runs.
+//! - Files are opened with a random-access hint, and long scans request their own readahead. Using `mmap` would save a
+//!   copy on each cache miss, but a disk error would kill the process, and a page that was reloaded from disk would
+//!   skip checksum verification.
+//! - Sequence numbers are variable-length, and 0 takes no space. An entry with 116 bytes of key and value takes 110
+//!   bytes on disk with similar keys and zeroed sequence numbers, or 124 bytes with random ones.
+//! - Checksums use CRC-32 (IEEE), because the available crate for it is faster than the one for CRC-32C.
+//! - LZ4 uses the crate's safe Rust implementation, which compresses faster than the unsafe one and decompresses
+//!   slightly slower.
 
 mod around;
 mod block;
@@ -77,13 +75,13 @@ pub use pins::PinBudget;
 pub use reader::{TableContext, TableReader};
 pub use table_cache::{ReaderGuard, TableCache, TableHandle};
 
-/// The name of a table's file: `000123.kvt`.
+/// Returns the file name of the SSTable with the given ID, such as `000123.kvt`.
 #[must_use]
 pub fn table_file_name(id: FileId) -> String {
     format!("{id:06}.kvt")
 }
 
-/// The number in the name of a table's file; none for another file's name.
+/// Parses the ID from an SSTable file name. Returns `None` if `name` is not an SSTable file name.
 #[must_use]
 pub fn table_file_id(name: &str) -> Option<FileId> {
     let id = name.strip_suffix(".kvt")?.parse().ok()?;

@@ -1,48 +1,50 @@
-//! How a table is written.
+//! Options for writing SSTables.
 
 use std::sync::Arc;
 
 use super::filter::FilterPolicy;
 
-/// What a block is pressed with before it is written.
+/// The compression algorithm for data blocks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Compression {
-    /// Nothing: for the levels that are read and rewritten most.
+    /// No compression. This suits the levels that are read and rewritten most often.
     #[default]
     None,
-    /// LZ4's block format. A block that it shrinks by less than an eighth stays as it is.
+    /// The LZ4 block format. A block is stored uncompressed if LZ4 would shrink it by less than an eighth.
     Lz4,
 }
 
-/// Whose filter a table carries.
+/// The type of key filter to store in each SSTable.
 #[derive(Clone, Debug, Default)]
 pub enum FilterChoice {
     /// The built-in [`BlockedBloom`](super::filter::BlockedBloom).
     #[default]
     BlockedBloom,
-    /// Another's: a table that was written with a policy of another name is read without its filter.
+    /// A filter policy supplied by the application. If an SSTable was written with a custom policy of a different name,
+    /// its filter is ignored.
     Custom(Arc<dyn FilterPolicy>),
 }
 
-/// A data block's size where nothing else is asked for, bytes. The search inside hardly grows with the block, while
-/// index and cache shrink until they fit the processor's own cache: larger ones make lookups hardly faster.
+/// The default size of a data block, in bytes. Larger blocks barely slow down the search within a block, and they
+/// shrink the index and the block cache's metadata. At this size, those already fit in the CPU cache, so going larger
+/// gains little.
 pub const BLOCK_BYTES: usize = 8 << 10;
-/// The least and the greatest size of a block that holds more than one entry, bytes.
+/// The allowed range for the data block size, in bytes. A block with a single large entry can exceed it.
 pub const BLOCK_BYTES_RANGE: core::ops::RangeInclusive<usize> = 256..=1 << 20;
 
-/// How a table is written.
+/// Options for writing an SSTable.
 #[derive(Clone, Debug)]
 pub struct TableOptions {
-    /// A data block's size before compression, bytes; an entry that is larger has a block of its own. Kept
-    /// within [`BLOCK_BYTES_RANGE`].
+    /// The target size of a data block before compression, in bytes, clamped to [`BLOCK_BYTES_RANGE`]. An entry that is
+    /// larger than this gets its own block.
     pub block_bytes: usize,
-    /// What data blocks are pressed with.
+    /// The compression algorithm for data blocks.
     pub compression: Compression,
-    /// Bits of filter for each key; 0 for no filter.
+    /// The number of filter bits per key. 0 disables the filter.
     pub bits_per_key: f64,
-    /// Whose filter it is.
+    /// The type of filter to build: the built-in Bloom filter or a custom one.
     pub filter: FilterChoice,
-    /// When the table is written, by the store's clock, milliseconds since the Unix epoch.
+    /// The SSTable's creation time on the store's clock, in milliseconds since the Unix epoch.
     pub created_ms: u64,
 }
 

@@ -1,4 +1,4 @@
-//! The budget for index partitions that stay in memory as long as their table is open.
+//! The memory budget for index partitions that are pinned in memory while their SSTable is open.
 
 use core::sync::atomic::{AtomicU64, Ordering};
 use std::sync::Arc;
@@ -9,14 +9,15 @@ struct PinTotal {
     bytes: AtomicU64,
 }
 
-/// A store-wide limit on pinned index bytes. Clones share it.
+/// A store-wide limit on the memory used by pinned SSTable indexes. Clones share the same budget.
 #[derive(Clone, Debug)]
 pub struct PinBudget {
     shared: Arc<PinTotal>,
 }
 
 impl PinBudget {
-    /// A budget of `bytes_max`; 0 sends every partition through the block cache.
+    /// Creates a budget of `bytes_max` bytes. With a budget of 0, every index partition is read through the block
+    /// cache.
     #[must_use]
     pub fn new(bytes_max: u64) -> Self {
         Self {
@@ -27,13 +28,14 @@ impl PinBudget {
         }
     }
 
-    /// Bytes that are pinned now.
+    /// Returns the number of bytes that are currently pinned.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.shared.bytes.load(Ordering::Relaxed)
     }
 
-    /// Takes `bytes` of the budget until the charge is dropped, if they are left.
+    /// Reserves `bytes` from the budget until the returned guard is dropped. Returns `None` if that would exceed the
+    /// budget.
     pub(super) fn charge(&self, bytes: u64) -> Option<PinCharge> {
         let fits = |used: u64| -> Option<u64> {
             let used = used.checked_add(bytes)?;
@@ -51,7 +53,7 @@ impl PinBudget {
     }
 }
 
-/// A part of a budget in use.
+/// A reservation of memory from a `PinBudget`, which is released on drop.
 #[derive(Debug)]
 pub(super) struct PinCharge {
     budget: PinBudget,

@@ -1,13 +1,14 @@
-//! What a table says about itself: its [`TableMeta`], so that a store whose manifest is lost can be
-//! rebuilt from its tables, and how it was written.
+//! The SSTable properties section. It stores the [`TableMeta`], so that a lost manifest can be rebuilt from the
+//! SSTables, along with the block counts and the filter name.
 //!
 //! ```text
 //! properties = id raw-bytes entries deletes range-deletes sequence-min sequence-max deadline-max
 //!              created  partitions  data-blocks                                    LEB128 each
-//!              smallest end filter-name                                length and bytes each
+//!              smallest end filter-name                                   length-prefixed each
 //! ```
 //!
-//! The file's length and its checksum are not here but measured and in the footer.
+//! The file's length and checksum aren't stored here. The length comes from the file system, and the checksum is in the
+//! footer.
 
 use bytes::Bytes;
 
@@ -15,14 +16,14 @@ use crate::base::codec::{Reader, put_slice, put_varint};
 use crate::storage::describe::TableMeta;
 use crate::{Error, Result};
 
-/// The properties section.
+/// The decoded properties section of an SSTable.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Properties {
-    /// Without `bytes` and `checksum`.
+    /// The SSTable's metadata. Its `bytes` and `checksum` fields are unset, because this section doesn't store them.
     pub(super) meta: TableMeta,
     pub(super) partitions: u64,
     pub(super) data_blocks: u64,
-    /// The policy that built the filter; empty where there is none.
+    /// The name of the policy that built the SSTable's filter, or an empty string if there is no filter.
     pub(super) filter_name: String,
 }
 

@@ -1,11 +1,11 @@
-//! The section of range tombstones.
+//! The encoding of an SSTable's range tombstone section.
 //!
 //! ```text
-//! range-deletes = count  range-delete*                    count is LEB128
-//! range-delete  = from to  sequence                       length and bytes; LEB128
+//! range-deletes = count  range-delete*      count is LEB128
+//! range-delete  = from to  sequence         from and to are length-prefixed; sequence is LEB128
 //! ```
 //!
-//! They are sorted by their start, the newest first among equals; they may overlap.
+//! The tombstones are sorted by start key and then newest first. They may overlap.
 
 use bytes::Bytes;
 
@@ -13,7 +13,7 @@ use crate::base::codec::{Reader, put_slice, put_varint};
 use crate::storage::entry::RangeDelete;
 use crate::{Error, Result};
 
-/// The least that one takes: two lengths and a sequence.
+/// The minimum encoded size of a range tombstone, in bytes: two key lengths and a sequence number.
 const BYTES_MIN: u64 = 3;
 
 pub(super) fn sort(deletes: &mut [RangeDelete]) {

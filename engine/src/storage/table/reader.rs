@@ -1,4 +1,4 @@
-//! Reading a table.
+//! Opens SSTables and serves point lookups from them.
 
 use core::ops::Deref;
 use std::sync::Arc;
@@ -25,39 +25,39 @@ use crate::storage::merge::RangeDeletes;
 use crate::vfs::{File, FileAdvice};
 use crate::{Error, Result};
 
-/// What the open tables of a store share.
+/// The resources and settings shared by all open SSTables of a store.
 #[derive(Clone, Debug)]
 pub struct TableContext {
-    /// The blocks that stay in memory.
+    /// The store's block cache.
     pub cache: Arc<BlockCache>,
-    /// How much index may be pinned.
+    /// The memory budget for pinned index partitions.
     pub pins: PinBudget,
-    /// What reads count.
+    /// The counters for filter checks and block reads.
     pub counters: Arc<TableCounters>,
-    /// Whose filters the tables carry.
+    /// The filter policy used to interpret each SSTable's filter.
     pub filter: FilterChoice,
 }
 
-/// The partitions of the index.
+/// How an open SSTable accesses its index partitions: pinned in memory, or through the block cache.
 #[derive(Debug)]
 enum IndexPartitions {
     Pinned(
         Vec<PinnedPartition>,
         #[expect(dead_code, reason = "held for its drop")] PinCharge,
     ),
-    /// Read through the block cache.
+    /// The partitions are loaded on demand through the block cache.
     Cached,
 }
 
-/// A partition in memory. Where these are, the data blocks have numbers.
+/// An index partition that is pinned in memory. Pinning lets the reader number the SSTable's data blocks consecutively.
 #[derive(Debug)]
 struct PinnedPartition {
     block: Block,
-    /// The number of its first data block.
+    /// The SSTable-wide number of the first data block that this partition indexes.
     first: u32,
 }
 
-/// The way past the cache's locks to the data blocks that are in it.
+/// The SSTable's hot slots, which are direct pointers to its cached data blocks that bypass the block cache's locks.
 #[derive(Debug)]
 struct Hot {
     slots: Arc<HotSlots<Block>>,
@@ -65,7 +65,7 @@ struct Hot {
     charge: PinCharge,
 }
 
-/// A partition to look into.
+/// An index partition, either borrowed from pinned memory or fetched through the block cache.
 pub(super) enum Partition<'a> {
     Pinned(&'a Block),
     Fetched(Block),
@@ -83,10 +83,11 @@ impl Deref for Partition<'_> {
     }
 }
 
-/// An open table: immutable, shared by any number of threads. Its filter and the top of its index are in
-/// memory, and its partitions too while the budget lasts.
+/// An open SSTable, which is immutable and can be shared between threads. Its filter and top-level index are always in
+/// memory. Its index partitions are too, if the pin budget has room.
 #[derive(Debug)]
-// Scans change its count of users, which must not share a cache line with what they all read.
+// The alignment prevents false sharing between the `Arc` reference count, which every scan updates, and the fields that
+// every reader uses.
 #[repr(align(128))]
 pub struct TableReader {
     file: Box<dyn File>,
@@ -95,12 +96,13 @@ pub struct TableReader {
     pub(super) footer: TableFooter,
     pub(super) properties: Properties,
     pub(super) filter: TableFilter,
-    /// None in a table of range tombstones alone.
+    /// The top-level index block, or `None` if the SSTable contains only range tombstones.
     top: Option<Block>,
     partitions: IndexPartitions,
-    /// None where the partitions are not pinned, or the budget has no room for it.
+    /// Direct pointers to the cached data blocks. This is `None` if the index partitions aren't pinned, the cache is
+    /// disabled or the pin budget has no room.
     hot: Option<Hot>,
-    /// Where the data blocks end and the partitions begin.
+    /// The file offset at which the data blocks end and the index partitions begin.
     pub(super) data_end: u64,
     range_deletes: RangeDeletes,
     extents: AskedExtents,
@@ -108,18 +110,18 @@ pub struct TableReader {
 }
 
 impl TableReader {
-    /// Opens the table in `file`. `meta` is what the manifest knows of it; None takes the table's word for
-    /// it, for a repair.
+    /// Opens the SSTable in `file` and checks it against `meta`, its metadata from the manifest. During repair, pass
+    /// `None` to trust the metadata stored in the file.
     ///
     /// # Errors
-    /// [`Corruption`](Error::Corruption) where this is no whole table, or not the one that `meta` describes;
-    /// what the disk reports.
+    /// Returns [`Corruption`](Error::Corruption) if the file is not a complete SSTable or doesn't match `meta`, or an
+    /// I/O error if a read fails.
     pub fn open(
         file: Box<dyn File>,
         meta: Option<Arc<TableMeta>>,
         context: &TableContext,
     ) -> Result<Arc<Self>> {
-        // Gets want their block alone, and scans say themselves what they will read.
+        // Disable the OS's readahead. Point lookups need only one block, and scans issue their own readahead hints.
         file.advise(FileAdvice::Random);
         let file_bytes = file.len()?;
         let footer = read_footer(file.as_ref(), file_bytes)?;
@@ -173,7 +175,7 @@ impl TableReader {
         Ok(Arc::new(reader))
     }
 
-    /// Reads all partitions at once, if the budget has room for them.
+    /// Loads all index partitions with one read and pins them in memory, if the pin budget has room.
     fn pin_partitions(&mut self) -> Result<()> {
         let (Some(top), end) = (&self.top, self.footer.filter.offset) else {
             return Ok(());
@@ -204,7 +206,8 @@ impl TableReader {
         Ok(())
     }
 
-    /// Gives each data block a hot slot, if the cache keeps any and the budget has room for the slots.
+    /// Allocates a hot slot (a direct pointer into the block cache) for each data block, if the cache is enabled and
+    /// the pin budget has room.
     fn add_hot_slots(&mut self, data_blocks: usize) {
         let bytes = (data_blocks * HOT_SLOT_BYTES) as u64;
         if self.context.cache.capacity_bytes() == 0 {
@@ -219,36 +222,37 @@ impl TableReader {
         }
     }
 
-    /// What is known of the table.
+    /// Returns the SSTable's metadata.
     #[must_use]
     pub fn meta(&self) -> &Arc<TableMeta> {
         &self.meta
     }
 
-    /// The range tombstones, ready to be asked which of them covers a key.
+    /// Returns the SSTable's range tombstones, indexed for lookup by key.
     #[must_use]
     pub fn range_deletes(&self) -> &RangeDeletes {
         &self.range_deletes
     }
 
-    /// Memory that the open table holds: filter, index, not the cached blocks; bytes.
+    /// Returns the memory held by the open SSTable's filter and index, in bytes. Cached blocks are not included.
     #[must_use]
     pub fn pinned_bytes(&self) -> u64 {
         self.pinned_bytes
     }
 
-    /// Whether the table may have an entry of the key with this [hash](crate::base::hash::hash64).
+    /// Checks the SSTable's filter, and returns false if the key with this [hash](crate::base::hash::hash64) is
+    /// definitely absent.
     #[inline]
     #[must_use]
     pub fn may_contain(&self, hash: u64) -> bool {
         self.filter.may_contain(hash)
     }
 
-    /// The newest version of `key` that `snapshot` sees; its range tombstones are not asked. `hash` is the
-    /// key's [`hash64`](crate::base::hash::hash64).
+    /// Returns the newest version of `key` that is visible at `snapshot`, ignoring range tombstones. `hash` must be the
+    /// [`hash64`](crate::base::hash::hash64) of the key.
     ///
     /// # Errors
-    /// [`Corruption`](Error::Corruption) where the block is damaged; what the disk reports.
+    /// Returns [`Corruption`](Error::Corruption) if a block is corrupt, or an I/O error if a read fails.
     #[inline]
     pub fn get(&self, key: &[u8], hash: u64, snapshot: Sequence) -> Result<Option<FoundEntry>> {
         let counters = &*self.context.counters;
@@ -283,7 +287,8 @@ impl TableReader {
         }
     }
 
-    /// Looks for a key in the block where it must be.
+    /// Searches for `key` in the data block that the index selected, and records whether the filter's match was a false
+    /// positive.
     #[inline]
     fn look_into(
         &self,
@@ -333,7 +338,7 @@ impl TableReader {
         self.source(self.data_end)
     }
 
-    /// Partition `index`, below the count that the top has.
+    /// Returns index partition number `index`, which must be less than the number of entries in the top-level index.
     #[inline]
     pub(super) fn partition(&self, index: usize) -> Result<Partition<'_>> {
         match &self.partitions {
@@ -354,7 +359,8 @@ impl TableReader {
         Ok(Partition::Fetched(block))
     }
 
-    /// The hot slot of data block `index` of `partition`, if it has one.
+    /// Returns the hot slot (the direct block cache pointer) for data block `index` of `partition`, or `None` if this
+    /// SSTable has no hot slots.
     #[inline]
     fn hot_place(&self, partition: usize, index: usize) -> Option<HotPlace<'_>> {
         let (Some(hot), IndexPartitions::Pinned(partitions, _)) = (&self.hot, &self.partitions)
@@ -367,15 +373,15 @@ impl TableReader {
         })
     }
 
-    /// Whether data block `index` of `partition` is hot; this is no hit.
+    /// Returns whether the hot slot for data block `index` of `partition` is set, without counting a cache hit.
     #[cfg(test)]
     pub(super) fn is_hot(&self, partition: usize, index: usize) -> bool {
         let place = self.hot_place(partition, index);
         place.is_some_and(|place| place.slots.load(place.number, false).is_some())
     }
 
-    /// Asks the processor for data block `index` of `partition`, if it is hot. Behind a partition's last block comes the
-    /// first of the next.
+    /// Prefetches data block `index` of `partition` into the CPU cache, if its hot slot is set. An `index` one past the
+    /// end refers to the first block of the next partition.
     #[inline]
     pub(super) fn prefetch_block(&self, partition: usize, index: usize) {
         if let Some(HotPlace { slots, number }) = self.hot_place(partition, index) {
@@ -383,7 +389,8 @@ impl TableReader {
         }
     }
 
-    /// Data block `index` of `partition`, if it is hot; for a cursor.
+    /// Returns data block `index` of `partition` without locking the block cache, or `None` if the block's hot slot is
+    /// empty. Cursors use this as their fast path.
     #[inline]
     pub(super) fn hot_block(
         &self,
@@ -392,14 +399,16 @@ impl TableReader {
         fill: FillCache,
     ) -> Option<Arc<Block>> {
         let HotPlace { slots, number } = self.hot_place(partition, index)?;
-        // A scan that leaves the cache alone does not count as use.
+        // A scan that doesn't fill the cache shouldn't affect eviction either, so it doesn't mark the block as
+        // accessed.
         let guard = slots.load(number, fill == FillCache::Yes)?;
         let block = Guard::into_inner(guard)?;
         self.context.cache.count_hot_hit();
         Some(block)
     }
 
-    /// Data block `index` of `partition`, which is at `handle` and not hot; for a cursor.
+    /// Loads data block `index` of `partition`, located at `handle`, from the block cache or the file. Cursors call
+    /// this when the block's hot slot is empty.
     pub(super) fn data_block(
         &self,
         (partition, index): (usize, usize),
@@ -423,7 +432,8 @@ pub(super) fn read_footer(file: &dyn File, file_bytes: u64) -> Result<TableFoote
     TableFooter::decode(&bytes, file_bytes)
 }
 
-/// A section's payload. The footer has been checked: it lies in the file.
+/// Reads a section, verifies its checksum and returns its payload. `section` must come from a validated footer, which
+/// guarantees that it is within the file.
 fn read_section(file: &dyn File, section: Section) -> Result<Bytes> {
     let mut sealed = vec![0; (section.bytes + super::block::seal::SEAL_BYTES as u64) as usize];
     file.read_exact_at(section.offset, &mut sealed)?;

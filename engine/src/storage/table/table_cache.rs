@@ -1,10 +1,9 @@
-//! The table cache: which tables are open.
+//! The table cache, which limits the number of open SSTables.
 //!
-//! A store may have more tables than it wants open: each takes a file descriptor, and memory for its filter
-//! and index. A [`TableHandle`] stands for a table whether it is open or not. Asking an open one for its
-//! reader is one load without a lock; opening one may close another, the first that nobody has asked for
-//! since a hand last passed it (the clock algorithm). Who reads a table that is being closed keeps it open
-//! to the end.
+//! Each open SSTable uses a file descriptor, plus memory for its filter and index, so a store may not be able to keep
+//! them all open. A [`TableHandle`] represents an SSTable whether or not it is open. Getting the reader of an open
+//! SSTable takes one lock-free load. Opening an SSTable may close another, chosen by the CLOCK algorithm. Reads in
+//! progress keep a closed SSTable's reader alive until they finish.
 
 use core::fmt;
 use core::ops::Deref;
@@ -19,7 +18,7 @@ use crate::storage::describe::TableMeta;
 use crate::vfs::Vfs;
 use crate::{Error, Result};
 
-/// Opens tables, and closes them when too many are open.
+/// Opens SSTables on demand, and closes those that haven't been used recently when too many are open.
 #[derive(Debug)]
 pub struct TableCache {
     vfs: Arc<dyn Vfs>,
@@ -28,20 +27,20 @@ pub struct TableCache {
     ring: Mutex<OpenTables>,
 }
 
-/// The open tables. One that is gone altogether stays until the hand passes.
+/// The CLOCK ring of open SSTables. The entry for a dropped handle remains until the clock hand reaches it.
 #[derive(Debug, Default)]
 struct OpenTables {
     handles: Vec<Weak<TableHandle>>,
     hand: usize,
 }
 
-/// The lists and the flags are whole at every moment a panic could leave a lock.
+/// Locks `mutex`, ignoring poisoning. The protected state is consistent at every point where a panic could occur.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl TableCache {
-    /// Keeps at most `open_max` tables of `vfs` open, but at least one.
+    /// Creates a table cache that keeps at most `open_max` SSTables from `vfs` open. A limit of 0 is treated as 1.
     #[must_use]
     pub fn new(vfs: Arc<dyn Vfs>, context: TableContext, open_max: usize) -> Arc<Self> {
         Arc::new(Self {
@@ -52,13 +51,13 @@ impl TableCache {
         })
     }
 
-    /// What the tables share.
+    /// Returns the block cache, counters and settings that all SSTables share.
     #[must_use]
     pub fn context(&self) -> &TableContext {
         &self.context
     }
 
-    /// A handle on the table that `meta` describes. Nothing is opened yet.
+    /// Creates a handle for the SSTable that `meta` describes. The file is opened on first use.
     #[must_use]
     pub fn handle(self: &Arc<Self>, meta: Arc<TableMeta>) -> Arc<TableHandle> {
         Arc::new_cyclic(|this| TableHandle {
@@ -71,7 +70,7 @@ impl TableCache {
         })
     }
 
-    /// How many tables are open.
+    /// Returns the number of open SSTables.
     #[must_use]
     pub fn open_tables(&self) -> usize {
         let ring = lock(&self.ring);
@@ -79,7 +78,8 @@ impl TableCache {
         handles.filter(|handle| handle.is_open()).count()
     }
 
-    /// Memory that the open tables hold: filters and indexes, not the cached blocks; bytes.
+    /// Returns the memory held by the filters and indexes of all open SSTables, in bytes. Cached blocks are not
+    /// included.
     #[must_use]
     pub fn pinned_bytes(&self) -> u64 {
         let ring = lock(&self.ring);
@@ -89,7 +89,7 @@ impl TableCache {
             .sum()
     }
 
-    /// Enters a table that was opened, and closes others while they are too many.
+    /// Registers a newly opened SSTable, then closes SSTables until at most `open_max` are open.
     fn opened(&self, handle: &Weak<TableHandle>) {
         let mut ring = lock(&self.ring);
         ring.handles.push(Weak::clone(handle));
@@ -120,41 +120,42 @@ impl OpenTables {
     }
 }
 
-/// A table of the store, open or not.
+/// A handle to an SSTable that opens the file on demand. The table cache may close the file again when it is idle.
 pub struct TableHandle {
     meta: Arc<TableMeta>,
     cache: Arc<TableCache>,
     this: Weak<TableHandle>,
     reader: ArcSwapOption<TableReader>,
-    /// Asked for since the hand last passed.
+    /// The CLOCK reference bit. It is set when the SSTable is used, and cleared when the clock hand passes.
     asked: AtomicBool,
-    /// Held while it is opened, so that it is opened once.
+    /// Held while the SSTable is being opened, so that concurrent readers don't open it twice.
     opening: Mutex<()>,
 }
 
-/// An open table, for as long as this lives. Short lives: a cursor keeps the `Arc` instead.
+/// A guard that keeps an SSTable's reader alive for a short operation. Long-lived users such as cursors should hold an
+/// `Arc` instead.
 pub struct ReaderGuard {
     reader: Guard<Option<Arc<TableReader>>>,
 }
 
 impl TableHandle {
-    /// What is known of the table.
+    /// Returns the SSTable's metadata.
     #[must_use]
     pub fn meta(&self) -> &Arc<TableMeta> {
         &self.meta
     }
 
-    /// Whether it is open now.
+    /// Returns whether the SSTable is currently open.
     #[must_use]
     pub fn is_open(&self) -> bool {
         self.reader.load().is_some()
     }
 
-    /// The reader; opens the table where it is not open.
+    /// Returns the SSTable's reader, opening the file if necessary.
     ///
     /// # Errors
-    /// [`Corruption`](Error::Corruption) where the file is missing, damaged or another table's; what the
-    /// disk reports. The next call tries again.
+    /// Returns [`Corruption`](Error::Corruption) if the file is missing, is corrupt or doesn't match its metadata, or
+    /// an I/O error if a read fails. Failures aren't cached, so the next call tries again.
     #[inline]
     pub fn reader(&self) -> Result<ReaderGuard> {
         let reader = self.reader.load();
@@ -167,21 +168,22 @@ impl TableHandle {
         Ok(ReaderGuard { reader })
     }
 
-    /// As [`reader`](Self::reader), for a long time: a cursor's.
+    /// Like [`reader`](Self::reader), but returns an `Arc` that is suitable for long-lived users such as cursors.
     ///
     /// # Errors
-    /// As [`reader`](Self::reader).
+    /// Fails in the same cases as [`reader`](Self::reader).
     pub fn reader_arc(&self) -> Result<Arc<TableReader>> {
         self.reader().map(ReaderGuard::into_arc)
     }
 
-    /// As [`reader_arc`](Self::reader_arc), for one pass: a table that was not open is closed again with this reader.
-    /// That is 18 MiB off the peak of a fill of 20 million entries.
+    /// Like [`reader_arc`](Self::reader_arc), but for a single pass over the SSTable. If the SSTable isn't already
+    /// open, it isn't added to the table cache and closes when the reader is dropped. This lowers peak memory use.
     pub(crate) fn passing_reader(&self) -> Result<Arc<TableReader>> {
         self.reader.load_full().map_or_else(|| self.read_file(), Ok)
     }
 
-    /// Whether [`reader`](Self::reader) would give `reader`; if so, this counts as asking for it.
+    /// Returns whether `reader` is still the one that [`reader`](Self::reader) would return. If so, also marks the
+    /// SSTable as recently used.
     pub(crate) fn is_read_by(&self, reader: &Arc<TableReader>) -> bool {
         let open = self.reader.load();
         let is = open.as_ref().is_some_and(|open| Arc::ptr_eq(open, reader));
@@ -218,10 +220,10 @@ impl TableHandle {
 }
 
 impl ReaderGuard {
-    /// A share of the reader that may live longer.
+    /// Converts the guard into an `Arc` that can be held for a long time.
     ///
     /// # Panics
-    /// Never: a guard is made of a reader.
+    /// Never panics in practice, because a guard always holds a reader.
     #[must_use]
     pub fn into_arc(self) -> Arc<TableReader> {
         Guard::into_inner(self.reader).expect("a guard is made of a reader")

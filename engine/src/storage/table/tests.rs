@@ -1,4 +1,4 @@
-//! What a table must do, against a sorted vector of entries.
+//! SSTable tests, which use a sorted vector of entries as the reference model.
 
 mod damage;
 mod forged;

@@ -1,4 +1,4 @@
-//! Checking a whole table against itself.
+//! Verifies the checksums and internal consistency of a whole SSTable.
 
 use bytes::Bytes;
 
@@ -13,15 +13,15 @@ use crate::storage::describe::TableMeta;
 use crate::storage::entry::{EntryKind, SEQUENCE_MAX, Sequence, order};
 use crate::{Error, Result};
 
-/// The file is read in pieces of about this size, bytes.
+/// The approximate size of each file read during verification, in bytes.
 const CHUNK_BYTES: u64 = 256 << 10;
 
-/// Reads the file once from its start, and hands out sealed blocks, which must follow each other.
+/// Reads an SSTable file sequentially, computing its whole-file checksum and checking that its blocks are contiguous.
 struct FileScan<'a> {
     table: &'a TableReader,
     body: crc32fast::Hasher,
     chunk: Bytes,
-    /// Where the chunk starts in the file.
+    /// The file offset at which the buffered `chunk` starts.
     chunk_at: u64,
     at: u64,
     progress: &'a mut dyn FnMut(u64),
@@ -32,7 +32,7 @@ impl FileScan<'_> {
         self.table.meta().bytes - FOOTER_BYTES as u64
     }
 
-    /// The next `bytes` of the file.
+    /// Returns the next `bytes` bytes of the file, refilling the buffer if needed.
     fn take(&mut self, bytes: u64) -> Result<Bytes> {
         let held = self.chunk_at + self.chunk.len() as u64 - self.at;
         if bytes > held {
@@ -40,7 +40,8 @@ impl FileScan<'_> {
             if bytes > left {
                 return Err(self.wrong("has a block that reaches into its footer"));
             }
-            // What is held of the block is read again: a few KiB of each chunk.
+            // Refill from the start of the block. This rereads the part that is already buffered, which is only a few
+            // KiB per chunk.
             let mut chunk = vec![0; bytes.max(CHUNK_BYTES.min(left)) as usize];
             self.table.file().read_exact_at(self.at, &mut chunk)?;
             let fresh = &chunk[held as usize..];
@@ -71,19 +72,18 @@ fn wrong(id: u64, at: u64, what: &str) -> Error {
     Error::corruption(format!("table {id} {what}, near offset {at}"))
 }
 
-/// What the entries add up to.
+/// The SSTable properties recomputed from the entries, for comparison with the stored properties.
 struct TableTally {
     properties: Properties,
     last: Option<(Vec<u8>, Sequence)>,
 }
 
 impl TableReader {
-    /// Reads the whole table and checks everything that it says: every checksum, the order of the entries,
-    /// the index's bounds, that the filter passes every key, and the counts. `progress` is told how many
-    /// more bytes have been read, each time some have.
+    /// Reads the whole SSTable and verifies its checksums, entry order, index bounds and stored counts, and that its
+    /// filter matches every key. After each read, `progress` is called with the number of new bytes read.
     ///
     /// # Errors
-    /// [`Corruption`](Error::Corruption) at the first thing that is wrong; what the disk reports.
+    /// Returns [`Corruption`](Error::Corruption) for the first problem found, or an I/O error if a read fails.
     pub fn verify(&self, progress: &mut dyn FnMut(u64)) -> Result<()> {
         let mut scan = FileScan {
             table: self,
@@ -208,7 +208,7 @@ impl TableReader {
         Ok(())
     }
 
-    /// The properties must be what entries and range tombstones add up to.
+    /// Checks that the stored properties match those recomputed from the entries and range tombstones.
     fn verify_counts(&self, tally: TableTally) -> Result<()> {
         let mut counted = tally.properties;
         let meta = &mut counted.meta;

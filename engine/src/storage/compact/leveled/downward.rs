@@ -1,4 +1,4 @@
-//! From one level into the next, a table at a time.
+//! Compaction from one level into the next, one SSTable at a time, for level 1 and deeper.
 
 use core::ops::Range;
 
@@ -8,9 +8,9 @@ use crate::storage::compact::plan::{RunInput, Sizes};
 use crate::storage::compact::{CompactionPlan, PickState, Reason, RunTarget, TableLevels};
 use crate::storage::describe::TableMeta;
 
-/// The merge (or move) of the table of `level` that costs least for its size: the bytes it overlaps in the next
-/// level over its own. Tombstones count double and expired tables fourfold, since merging those down frees
-/// space. (RocksDB's minimal overlapping ratio.)
+/// Plans a compaction or trivial move for the SSTable in `level` with the lowest ratio of overlapping bytes in the next
+/// level to its own size (RocksDB's minimum overlapping ratio). Tombstones count double toward an SSTable's size and an
+/// expired SSTable counts four times, because compacting them frees space.
 pub(super) fn cheapest(
     sizes: Sizes,
     levels: &TableLevels,
@@ -29,7 +29,8 @@ pub(super) fn cheapest(
     (costs.into_iter()).find_map(|(_, index)| hand_down(sizes, levels, state, level, index, reason))
 }
 
-/// The merge (or move) of the first table of `level` that is mostly tombstones, or has expired.
+/// Plans a compaction or trivial move for the first SSTable in `level` that has fully expired or is more than `percent`
+/// percent tombstones.
 pub(super) fn dense(
     sizes: Sizes,
     levels: &TableLevels,
@@ -58,8 +59,8 @@ fn cost(levels: &TableLevels, state: &PickState<'_>, level: u8, table: &TableMet
     below as f64 / (table.bytes.max(1) as f64 * worth)
 }
 
-/// The table at `index` of `level`'s one run with what it overlaps in the next, and those neighbours that
-/// overlap nothing else there: they come along at no further cost.
+/// Plans a compaction of the SSTable at `index` in `level` with the SSTables it overlaps in the next level, or a
+/// trivial move if there are none. Adjacent SSTables are included if they add no inputs from the next level.
 fn hand_down(
     sizes: Sizes,
     levels: &TableLevels,
@@ -71,7 +72,8 @@ fn hand_down(
     let run = levels.level(level).first()?;
     let table = run.tables().get(index)?;
     let Some(next) = levels.level(level + 1).first() else {
-        // Two runs would come to stand in the empty level if two plans made one each.
+        // Wait if a running compaction already writes to the empty level. Otherwise, both would create a run there, and
+        // a level may have only one.
         if state.claims.iter().any(|claim| claim.level == level + 1) {
             return None;
         }
@@ -113,8 +115,9 @@ fn hand_down(
     plan(index..index + 1)
 }
 
-/// The neighbours of `tables[index]`, itself included, that touch no table of `next` outside `below`, as long as
-/// the merge stays within the bytes that one table may cost further down.
+/// Expands `tables[index]` to the adjacent SSTables that overlap nothing in `next` outside the index range `below`, and
+/// returns their indexes. The expansion stops before the total input exceeds `overlap_tables + 1` times the target
+/// SSTable size.
 fn along(
     sizes: Sizes,
     tables: &[std::sync::Arc<TableMeta>],

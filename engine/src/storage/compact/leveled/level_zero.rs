@@ -1,9 +1,8 @@
-//! Out of level 0, whose runs overlap.
+//! Compaction of level 0, whose runs can overlap each other.
 //!
-//! The tables of level 0 and of the base level fall into *groups*: tables that overlap, directly or through
-//! others. What is in one group has no key in common with what is in another, so each can be merged down
-//! without the rest, and a group of one table needs no merge at all. Keys in random order make one group of
-//! everything; keys in ascending order make a group of each table.
+//! The SSTables of level 0 and the base level are partitioned into *groups* that overlap directly or transitively.
+//! Groups share no keys, so each can be compacted independently, and a group of one SSTable can be moved without a
+//! rewrite. Random inserts produce a single group, while sequential inserts produce one group per SSTable.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,23 +15,24 @@ use crate::storage::compact::plan::{RunInput, Sizes};
 use crate::storage::compact::{CompactionPlan, PickState, Reason, RunTarget, TableLevels};
 use crate::storage::describe::TableMeta;
 
-/// Level 0 is merged within itself while a group's bytes are less than this share of what it overlaps below
-/// (and of `level_base_bytes`): merging it down would write several times its size.
+/// Level 0 is compacted within itself while every group of overlapping SSTables in it is smaller than `1 / SMALL_SHARE`
+/// of both its overlap in the base level and `level_base_bytes`. Compacting such a group into the base level would
+/// rewrite several times its size.
 const SMALL_SHARE: u64 = 4;
 
-/// Tables of level 0 and of the base level that overlap, directly or through others.
+/// A set of SSTables from level 0 and the base level whose key ranges overlap, directly or transitively.
 #[derive(Clone, Debug, Default)]
 struct OverlapGroup {
-    /// In level 0: the index of the run, and of the table in it. Sorted.
+    /// The group's level 0 SSTables, as sorted pairs of run index and SSTable index within the run.
     zero: Vec<(usize, usize)>,
     zero_bytes: u64,
-    /// In the base level's one run.
+    /// The indexes of the group's SSTables in the base level's only run.
     base: core::ops::Range<usize>,
     base_bytes: u64,
 }
 
 impl OverlapGroup {
-    /// How many runs of level 0 it has tables of.
+    /// Returns the number of level 0 runs that have an SSTable in this group.
     fn depth(&self) -> usize {
         let runs: BTreeSet<usize> = self.zero.iter().map(|&(run, _)| run).collect();
         runs.len()
@@ -52,7 +52,8 @@ impl OverlapGroup {
     }
 }
 
-/// How much level 0 asks for a merge: from 1 on it is due. Runs that running plans have taken do not count.
+/// Returns the compaction score of level 0, based on its run count and size. A score of 1 or more means that a
+/// compaction is due. SSTables that are already being compacted don't count.
 pub(super) fn score(options: &LeveledOptions, levels: &TableLevels, state: &PickState<'_>) -> f64 {
     let mut runs = 0_usize;
     let mut bytes = 0_u64;
@@ -71,9 +72,9 @@ pub(super) fn score(options: &LeveledOptions, levels: &TableLevels, state: &Pick
     by_runs.max(by_bytes)
 }
 
-/// Whether its tombstones are more than `tombstone_percent` of all values, in a store that is worth the merge. They take so
-/// little room that neither runs nor bytes would ever ask for one: a million values of 1 KiB, all deleted, would leave
-/// 573 MiB in place of 0.02.
+/// Returns whether the tombstones in level 0 exceed `tombstone_percent` of all values, and the store is large enough to
+/// be worth compacting. Tombstones are too small to reach the run count or size triggers, so without this check a mass
+/// delete would never free its space.
 pub(super) fn hides_much(options: &LeveledOptions, levels: &TableLevels) -> bool {
     let (mut tombstones, mut values) = (0, 0);
     for (place, table) in levels.tables() {
@@ -85,7 +86,8 @@ pub(super) fn hides_much(options: &LeveledOptions, levels: &TableLevels) -> bool
         && tombstones * 100 > values * u128::from(options.tombstone_percent)
 }
 
-/// The merge or move of some group into the base level, where its tombstones meet what they hide.
+/// Plans a compaction or trivial move of level 0 SSTables that contain tombstones into the base level, so that the
+/// deleted values can be dropped.
 pub(super) fn hand_down_tombstones(
     sizes: Sizes,
     levels: &TableLevels,
@@ -98,8 +100,8 @@ pub(super) fn hand_down_tombstones(
         .find_map(|group| merge_down(sizes, levels, state, targets, group, Reason::Tombstones))
 }
 
-/// The move into the base level of every table of level 0 that overlaps nothing there, if that makes the
-/// runs fewer: it goes along with others, or joins a run that is there.
+/// Plans a trivial move into the base level for every level 0 SSTable that overlaps nothing else in either level.
+/// Returns `None` unless the move reduces the total number of sorted runs.
 pub(super) fn move_free(
     levels: &TableLevels,
     state: &PickState<'_>,
@@ -141,8 +143,9 @@ pub(super) fn move_free(
     })
 }
 
-/// What to do about a level 0 that is due: a group goes down, the one of most runs first; or, while that is
-/// not worth it or must wait, its newest runs become one.
+/// Plans a compaction for level 0 once one is due. Prefers to compact the group of overlapping SSTables that spans the
+/// most runs into the base level. If all groups are too small for that, or are blocked by running compactions, merges
+/// the newest runs within level 0 instead.
 pub(super) fn relieve(
     options: &LeveledOptions,
     sizes: Sizes,
@@ -197,9 +200,11 @@ fn merge_down(
     state.is_free(levels, &plan).then_some(plan)
 }
 
-/// The merge of level 0's newest runs into one, which stays there: as many as no running plan has, each at
-/// most twice as large as those before it together, so that a large run is not written again for a small
-/// one. At least `runs_min`.
+/// Plans an intra-level-0 compaction that merges the newest runs into one. Returns `None` if fewer than `runs_min` runs
+/// qualify.
+///
+/// Selection stops at the first run that is already being compacted or is more than twice the total size selected so
+/// far. This avoids rewriting a large run just to absorb a small one.
 fn merge_newest(
     sizes: Sizes,
     levels: &TableLevels,
@@ -231,8 +236,8 @@ fn merge_newest(
     state.is_free(levels, &plan).then_some(plan)
 }
 
-/// The groups that have a table of level 0, by key. None when the base level is several runs: it has to
-/// become one first.
+/// Partitions level 0 and the base level into groups of overlapping SSTables, and returns the groups that include level
+/// 0, in key order. Returns `None` if the base level has several runs, which must be combined first.
 fn groups(levels: &TableLevels, targets: &Targets) -> Option<Vec<OverlapGroup>> {
     let base: &[Arc<TableMeta>] = match levels.level(targets.base) {
         [] => &[],

@@ -1,23 +1,24 @@
-//! Leveled compaction: below level 0, each level is one run, a ratio larger than the one above.
+//! Leveled compaction: each level below level 0 is one sorted run, `ratio` times larger than the level above.
 //!
-//! Flushes gather in level 0; once there are enough, they are merged, all at once, with what they overlap in
-//! the *base* level. A level that outgrows its target hands down one table at a time, the one that costs
-//! least for its size. (LevelDB; RocksDB's leveled compaction with dynamic level sizes.)
+//! Flushed SSTables accumulate in level 0. Once there are enough, they are merged together with the SSTables they
+//! overlap in the *base* level. A level that exceeds its target size compacts one SSTable at a time into the next
+//! level, choosing the one with the least overlap for its size. This follows LevelDB, and RocksDB's leveled compaction
+//! with dynamic level sizes.
 //!
-//! | what | rule |
+//! | Item | Rule |
 //! |---|---|
-//! | last level | as large as the data; past `level_base_bytes * ratio^(level - 1)` it becomes the next one, unread |
-//! | target of a level above it | the last level's bytes, divided by `ratio` for each level between |
-//! | base level | the first that holds tables or whose target is worth a level; those above it stay empty |
-//! | level 0 | worth a merge from `level0_runs` runs on, or `level_base_bytes`, or tombstones for `tombstone_percent` of all values |
-//! | for scans | level 0 goes down, then each level above the last, until one run is left |
+//! | Last level | Grows with the data. Past `level_base_bytes * ratio^(level - 1)`, it moves down one level without being rewritten. |
+//! | Target size of a higher level | The last level's size, divided by `ratio` once per level of distance. |
+//! | Base level | The first level that has SSTables or a large enough target size. Levels between it and level 0 stay empty. |
+//! | Level 0 | Compacted at `level0_runs` runs, at `level_base_bytes`, or when its tombstones exceed `tombstone_percent` of all values. |
+//! | Scan-triggered compaction | Compacts level 0, then each level above the last, until one run is left. |
 //!
-//! Targets that follow the last level keep space amplification near `1 + 1/ratio` whatever the size, where
-//! fixed targets let the last two levels be of one size. Leaving levels out keeps a store that is small
-//! against its memtables at two levels: merging 256 MiB of level 0 through a level of 30 MiB buys nothing.
+//! Deriving the targets from the last level keeps space amplification near `1 + 1/ratio` at any data size. With fixed
+//! targets, the last two levels can be the same size. Skipping levels keeps a small store at two levels, since nothing
+//! is gained by passing 256 MiB of level 0 through a 30 MiB level.
 //!
-//! The steps that need no bytes come first: tables that overlap nothing on their way move. So keys written in
-//! order are written to disk once, at the flush.
+//! Trivial moves, which relocate a non-overlapping SSTable without rewriting it, take priority. As a result, keys
+//! inserted in order are written to an SSTable only once, by the flush.
 
 mod downward;
 mod level_zero;
@@ -33,26 +34,28 @@ use crate::{Error, Result};
 
 use targets::Targets;
 
-/// What [`Leveled`] trades.
+/// Tuning options for [`Leveled`] compaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LeveledOptions {
-    /// Runs in level 0 that set off a merge, at least 2. More: fewer bytes written, more runs to ask, more
-    /// to merge at a time. RocksDB's default is the same, so a store of two or three memtables stays as
-    /// flushed there and here.
+    /// The number of runs in level 0 that triggers a compaction. Must be at least 2. A higher value lowers write
+    /// amplification, but raises read amplification and makes each compaction larger. The default matches RocksDB's, so
+    /// neither engine compacts a store of two or three memtables.
     pub level0_runs: usize,
-    /// Bytes of level 0 that set off a merge, and the last level's limit while it is level 1. About
-    /// `level0_runs` memtables, so that one merge fills a level of that size.
+    /// The size of level 0 that triggers a compaction, in bytes. It is also the size limit of level 1 while that is the
+    /// last level. Set it to about `level0_runs` memtables, so that one compaction fills a level of this size.
     pub level_base_bytes: u64,
-    /// Size of a level over the one above, at least 2. More: fewer levels to ask and less space
-    /// (`1 + 1/ratio`), and more bytes written: up to `ratio + 1` for each level.
+    /// The size ratio between adjacent levels. Must be at least 2. A higher ratio means fewer levels to read and lower
+    /// space amplification (`1 + 1/ratio`), but higher write amplification (up to `ratio + 1` per level).
     pub ratio: u64,
-    /// Length of the tables that merges write. Less: smaller merges with less needless overlap, more files.
+    /// The target size of the SSTables that compaction writes, in bytes. Smaller SSTables mean smaller compactions with
+    /// less needless overlap, but more files.
     pub table_bytes: u64,
-    /// See [`OVERLAP_TABLES`].
+    /// The maximum overlap between an output SSTable and the level below it, as a multiple of `table_bytes`. Defaults
+    /// to [`OVERLAP_TABLES`].
     pub overlap_tables: u64,
-    /// Share of tombstones beyond which a table is merged downwards although nothing else asks for it,
-    /// and level 0 where they hide that share of the store; percent, 100 turns it off. Less: space and scans
-    /// recover sooner from deletes, more bytes written.
+    /// The percentage of tombstones above which an SSTable is compacted even if its level is within its target size.
+    /// Level 0 is also compacted when its tombstones exceed this percentage of all values in the store. 100 disables
+    /// both triggers. A lower value recovers space and scan speed sooner after deletes, at the cost of more writes.
     pub tombstone_percent: u64,
 }
 
@@ -69,17 +72,17 @@ impl Default for LeveledOptions {
     }
 }
 
-/// Leveled compaction: see the [module](self).
+/// The compaction picker for leveled compaction. The [module documentation](self) describes its rules.
 #[derive(Clone, Debug)]
 pub struct Leveled {
     options: LeveledOptions,
 }
 
 impl Leveled {
-    /// A picker.
+    /// Creates a leveled compaction picker.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for fewer than 2 runs, a ratio below 2, or a size of 0.
+    /// Returns [`Error::InvalidArgument`] if `level0_runs` or `ratio` is less than 2, or if a size is 0.
     pub fn new(options: LeveledOptions) -> Result<Self> {
         if options.level0_runs < 2 {
             return Err(Error::invalid("level0_runs must be at least 2"));
@@ -100,8 +103,8 @@ impl Leveled {
         }
     }
 
-    /// A level that should be one run and is several (another picker made them) becomes one: unread where
-    /// they are disjoint.
+    /// Plans to combine the runs of a level, other than level 0, that has more than one. This can happen after a switch
+    /// from another compaction strategy. Runs that don't overlap are combined without being rewritten.
     fn join_runs(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
         (1..LEVELS_MAX as u8).find_map(|level| {
             let runs = levels.level(level);
@@ -138,7 +141,7 @@ impl Leveled {
         })
     }
 
-    /// The levels that are past their target, the worst first.
+    /// Returns the levels that need compaction, ordered by how far they exceed their limits, highest score first.
     fn by_score(&self, levels: &TableLevels, state: &PickState<'_>, targets: &Targets) -> Vec<u8> {
         let mut scores: Vec<(f64, u8)> = Vec::new();
         let zero = level_zero::score(&self.options, levels, state);

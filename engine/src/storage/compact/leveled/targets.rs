@@ -1,24 +1,24 @@
-//! How large each level should be.
+//! Computes the target size of each level for leveled compaction.
 
 use crate::storage::compact::leveled::LeveledOptions;
 use crate::storage::compact::plan::RunInput;
 use crate::storage::compact::{CompactionPlan, PickState, Reason, RunTarget, TableLevels};
 use crate::storage::levels::LEVELS_MAX;
 
-/// A level comes into use when its target reaches `level_base_bytes` over this. Below, a merge of level 0
-/// is several times the level, and taking it through the level would only write it once more.
+/// A level starts being used when its target size reaches `level_base_bytes / BASE_SHARE`. A smaller level would be
+/// several times smaller than one level 0 compaction, so passing data through it would only add a rewrite.
 const BASE_SHARE: u64 = 3;
 
-/// The level that may not be left: there is none below.
+/// The number of the deepest possible level. Data in this level can't move further down.
 const LEVEL_LAST: u8 = LEVELS_MAX as u8 - 1;
 
-/// The targets for one picture.
+/// The target size of each level, computed from the current set of SSTables.
 #[derive(Clone, Debug)]
 pub(super) struct Targets {
     bytes: [u64; LEVELS_MAX],
-    /// The level that level 0 is merged into.
+    /// The level that level 0 is compacted into.
     pub base: u8,
-    /// The deepest that holds tables, or 1.
+    /// The deepest level that contains SSTables, but at least 1.
     pub last: u8,
 }
 
@@ -35,8 +35,8 @@ impl Targets {
         let mut target = levels.bytes(last);
         for level in (1..last).rev() {
             target /= options.ratio;
-            // A level that has come into use stays until its target has shrunk a good deal further, so
-            // that a store of about that size does not fill and empty it in turn.
+            // Hysteresis: a level stays in use until its target falls below half the size at which it came into use.
+            // Otherwise, a store near that size would repeatedly fill and empty the level.
             if target >= options.level_base_bytes / (2 * BASE_SHARE) {
                 bytes[usize::from(level)] = target;
             }
@@ -50,12 +50,13 @@ impl Targets {
         Self { bytes, base, last }
     }
 
-    /// The target of `level`, bytes; 0 for one that should be empty.
+    /// Returns the target size of `level` in bytes, or 0 if the level should be empty.
     pub(super) fn bytes(&self, level: u8) -> u64 {
         self.bytes[usize::from(level)]
     }
 
-    /// The bytes of `level` that no running plan has taken, over its target.
+    /// Returns the compaction score of `level`: its size divided by its target size. SSTables that are already being
+    /// compacted don't count.
     pub(super) fn score(&self, levels: &TableLevels, state: &PickState<'_>, level: u8) -> f64 {
         let free: u64 = (levels.level(level).iter())
             .flat_map(|run| run.tables())
@@ -70,7 +71,8 @@ impl Targets {
     }
 }
 
-/// The last level becomes the next one, unread, when it is past its limit.
+/// Plans a trivial move of the whole last level to the next level down. Called when the last level exceeds its size
+/// limit.
 pub(super) fn hand_over(
     levels: &TableLevels,
     state: &PickState<'_>,

@@ -1,4 +1,5 @@
-//! What the pickers cost, on a workload small enough for a test and large enough for every level.
+//! Measures each picker's write, space and read amplification on a workload that is small but still fills several
+//! levels.
 
 use super::*;
 
@@ -9,7 +10,8 @@ struct Cost {
     runs: f64,
 }
 
-/// `puts` random overwrites of `keys` keys, each of which is written first. Space is the mean of 16 moments.
+/// Loads `keys` keys, performs `puts` random overwrites and returns the measured amplification. Space amplification is
+/// averaged over 16 samples.
 fn overwrite(kind: usize, keys: u64, puts: u64) -> Cost {
     let mut model = Model::new(picker(kind), MEMTABLE_BYTES);
     fill(&mut model, keys, |at| at * 7919 % keys);
@@ -33,12 +35,13 @@ fn each_picker_trades_as_it_says() {
     assert!(tiered.writes < lazy.writes && lazy.writes < leveled.writes);
     assert!(leveled.space < lazy.space && lazy.space < tiered.space);
     assert!(leveled.runs < lazy.runs && lazy.runs < tiered.runs);
-    // An entry is flushed, then written at most ratio + 1 times in each level.
+    // With leveled compaction, an entry is flushed once and then written at most `ratio + 1` times per level.
     assert!(leveled.writes < 1.0 + leveled.deepest * 11.0);
-    // Once in each level, and in the last at most ratio + 1 times.
+    // With lazy leveling, an entry is written once per upper level and at most `ratio + 1` times in the last level.
     assert!(lazy.writes < 1.0 + (lazy.deepest - 1.0) + 5.0);
     assert!(tiered.writes < 1.0 + tiered.deepest);
-    // The levels above the last, a geometric series, and what level 0 holds before it is merged.
+    // The space overhead is a geometric series for the levels above the last, plus the most that level 0 holds before
+    // it is compacted.
     let level0 = 4.0 * 100.0 / 8_000.0;
     assert!(leveled.space < 1.0 + 1.0 / 9.0 + level0);
     assert!(lazy.space < 1.0 + 1.0 / 3.0 + level0);
@@ -46,7 +49,8 @@ fn each_picker_trades_as_it_says() {
 
 #[test]
 fn tiered_writes_each_entry_once_a_level() {
-    // 256 flushes of distinct keys, merged by fours: 64 of 4, 16 of 16, 4 of 64, 1 of 256.
+    // The 256 flushes have distinct keys and are merged four at a time, into 64, 16, 4 and finally 1 run. Each entry is
+    // therefore written 5 times.
     let mut model = Model::new(picker(1), MEMTABLE_BYTES);
     fill(&mut model, 25_600, |at| at * 7919 % 25_600);
     assert!((model.write_amplification() - 5.0).abs() < 1e-9);

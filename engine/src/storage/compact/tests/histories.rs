@@ -1,5 +1,5 @@
-//! Random histories under every picker: whatever happens in whatever order, reads find what was written, plans
-//! are sound and the picker comes to rest.
+//! Property tests that run random operations under every compaction picker. They check that reads return what was
+//! written, that plans are valid, and that compaction eventually stops.
 
 use proptest::prelude::*;
 
@@ -11,13 +11,13 @@ const KEYS: u64 = 600;
 
 #[derive(Clone, Debug)]
 enum Step {
-    /// So many puts of random keys.
+    /// Writes random keys. The fields are the RNG seed and the number of puts.
     Scatter(u64, u16),
-    /// So many puts of ascending keys from here on.
+    /// Writes consecutive keys. The fields are the first key and the number of puts.
     Ascend(u64, u16),
-    /// Puts that expire after so many ms.
+    /// Writes random keys with a TTL. The fields are the RNG seed, the number of puts and the TTL in milliseconds.
     Lease(u64, u16, u64),
-    /// So many deletes of ascending keys.
+    /// Deletes consecutive keys. The fields are the first key and the number of deletes.
     Delete(u64, u16),
     Flush,
     Start,

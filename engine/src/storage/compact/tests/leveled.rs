@@ -1,4 +1,4 @@
-//! The rules of leveled compaction.
+//! Tests for leveled compaction.
 
 use super::*;
 
@@ -6,7 +6,7 @@ fn model() -> Model {
     Model::new(picker(0), MEMTABLE_BYTES)
 }
 
-/// The picker with its usual options, and a table of a usual memtable.
+/// Returns a leveled compaction picker with the default options.
 fn usual() -> Leveled {
     Leveled::new(LeveledOptions::default()).unwrap()
 }
@@ -96,7 +96,7 @@ fn every_level_is_within_its_target_at_rest() {
 fn a_small_store_has_one_run_below_level_0() {
     let mut model = model();
     let mut rng = rng();
-    // Up to three times what level 1 may hold, there is nothing to gain from a level between.
+    // The data is less than three times the size limit of level 1, which is too small to need an intermediate level.
     fill(&mut model, 5_000, |_| rng.below(1000));
     assert_eq!(
         model
@@ -119,10 +119,10 @@ fn the_table_that_overlaps_least_goes_down_first() {
     for at in 0..6 {
         tables.push((2, 40, flushed(40 + at, at * 10, at * 10 + 9)));
     }
-    // Level 1 holds 192 MiB, a tenth of level 2 is 38.
+    // Level 1 holds 192 MiB, which exceeds its target of 38 MiB (a tenth of level 2).
     let plan = pick(&usual(), &picture(&tables), 0).unwrap();
     assert_eq!(plan.files().collect::<Vec<_>>(), [51, 42]);
-    // Most of another is tombstones: they count double.
+    // Make SSTable 50 almost all tombstones. Tombstones count double toward its size, so it is now picked first.
     tables[0].2.deletes = 50;
     tables[0].2.entries = 51;
     tables.retain(|(_, _, meta)| meta.id != 41);
@@ -168,7 +168,8 @@ fn disjoint_plans_run_beside_each_other() {
         busy.extend(plan.files());
         plans += 1;
     }
-    // 512 MiB, the target is 51: each plan takes one table of 64.
+    // Level 1 holds 512 MiB against a target of 51 MiB. Each plan takes one 64 MiB SSTable, so it takes 8 plans to get
+    // below the target.
     assert_eq!(plans, 8);
 }
 
@@ -228,7 +229,7 @@ fn small_runs_wait_in_level_0_until_they_are_worth_the_way_down() {
     let plan = pick(&usual(), &picture(&tables), 0).unwrap();
     assert_eq!(plan.reason(), Reason::Level0Inner);
     assert_eq!(plan.files().collect::<Vec<_>>(), [14, 13, 12, 11]);
-    // One that is larger than the rest together is not written again for them.
+    // A run that is much larger than the newer runs combined is left out of the compaction.
     tables[0].2.bytes = 20 << 20;
     let plan = pick(&usual(), &picture(&tables), 0).unwrap();
     assert_eq!(plan.files().collect::<Vec<_>>(), [14, 13, 12]);
@@ -317,7 +318,7 @@ fn tombstones_go_down_and_then_go() {
     assert_eq!(plan.reason(), Reason::Tombstones);
     assert_eq!(plan.files().collect::<Vec<_>>(), [50, 40]);
 
-    // At the bottom, as soon as no snapshot needs them.
+    // In the last level, an SSTable is rewritten to drop its tombstones as soon as no snapshot needs them.
     levels.remove(0);
     levels[0].2.deletes = 51;
     let bottom = picture(&levels);
@@ -370,7 +371,7 @@ fn deletes_of_everything_leave_nothing() {
 
 #[test]
 fn what_a_running_plan_writes_across_is_left_free() {
-    // A running plan reads files 90 and 91 of levels that have moved on, and writes keys 0 to 60 of level 2.
+    // Picks a plan while another compaction is reading files 90 and 91 and writing keys 0 to 60 of `level`.
     let running = |levels: &TableLevels, level: u8| {
         let claims = [RangeClaim {
             level,
@@ -387,7 +388,8 @@ fn what_a_running_plan_writes_across_is_left_free() {
             .pick(levels, &state)
             .map(|plan| plan.files().collect::<Vec<_>>())
     };
-    // Level 1 is past its target; two of its tables touch nothing in level 2, one lies in the claimed keys.
+    // Level 1 exceeds its target size. SSTables 50 and 51 overlap nothing in level 2, but 50 is in the key range that
+    // the running compaction writes.
     let below = picture(&[
         (1, 50, flushed(50, 20, 29)),
         (1, 50, flushed(51, 100, 110)),
@@ -396,14 +398,15 @@ fn what_a_running_plan_writes_across_is_left_free() {
     ]);
     assert_eq!(pick(&usual(), &below, 0).unwrap().files().next(), Some(50));
     assert_eq!(running(&below, 2), Some(vec![51]));
-    // A level that has no run yet takes what one plan at a time writes.
+    // Only one compaction at a time may write to an empty level.
     let empty = picture(&[
         (1, 50, flushed(50, 100, 110)),
         (3, 40, flushed(40, 150, 210)),
     ]);
     assert_eq!(pick(&usual(), &empty, 0).unwrap().files().next(), Some(50));
     assert_eq!(running(&empty, 2), None);
-    // Two flushes beside each other would move to level 1.
+    // Both level 0 SSTables could move to level 1, but SSTable 9 is in the key range that the running compaction
+    // writes.
     let zero = picture(&[
         (0, 9, flushed(9, 20, 29)),
         (0, 8, flushed(8, 100, 110)),
@@ -413,7 +416,8 @@ fn what_a_running_plan_writes_across_is_left_free() {
     assert_eq!(running(&zero, 1), Some(vec![8]));
 }
 
-/// A million entries of 116 bytes over memtables of 64 MiB and the usual options, all a thousandth in size.
+/// Models one million 116-byte entries with 64 MiB memtables and the default options, all scaled down by a factor of
+/// 1,000.
 #[test]
 fn a_million_entries_in_miniature() {
     let options = LeveledOptions {

@@ -1,8 +1,8 @@
-//! A store without files: what pickers do to real entries, held in memory.
+//! An in-memory model of an LSM tree, for testing compaction pickers on real entries.
 //!
-//! Writes fill a memtable, flushes make runs of level 0, plans are carried out on the entries themselves. Each
-//! step is checked: the plan is sound, its inputs are free, the next version of the tables is whole, and
-//! reads still find the newest value.
+//! Writes fill a memtable, flushes create level 0 runs, and compaction plans are executed on the entries. The model
+//! checks that each plan is valid, that its inputs are not already being compacted, that the resulting levels are
+//! consistent, and that reads still return the newest value.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,11 +13,12 @@ use super::*;
 use crate::storage::entry::NEVER_MS;
 use crate::storage::levels::{Describe, RunPlace};
 
-/// Bytes of a key, and of a value.
+/// The sizes of every key and value in the model, in bytes.
 pub const KEY_BYTES: u64 = 16;
 pub const VALUE_BYTES: u64 = 100;
 
-/// One version of a key. `value` is the sequence it was written with, which outlives `sequence`.
+/// One version of a key. `value` holds the write's original sequence number, which still identifies the write after
+/// compaction resets `sequence` to 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Row {
     pub key: u64,
@@ -36,7 +37,7 @@ impl Row {
     }
 }
 
-/// A table with its entries.
+/// An in-memory SSTable: its metadata and its entries.
 #[derive(Debug)]
 pub struct Table {
     pub meta: Arc<TableMeta>,
@@ -49,7 +50,7 @@ impl Describe for Arc<Table> {
     }
 }
 
-/// A plan that has been carried out and not yet installed.
+/// A compaction whose output has been computed but not yet installed.
 struct Running {
     plan: CompactionPlan,
     claim: Option<RangeClaim>,
@@ -57,7 +58,7 @@ struct Running {
     fresh: u64,
 }
 
-/// What was counted.
+/// Counters for the bytes that the model has written and the compaction plans that it has run.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Counts {
     pub user_bytes: u64,
@@ -66,7 +67,7 @@ pub struct Counts {
     pub plans: u64,
 }
 
-/// The store without files.
+/// An in-memory LSM tree that executes a picker's compaction plans.
 pub struct Model {
     picker: Box<dyn Picker>,
     pub levels: Levels<Arc<Table>>,
@@ -77,14 +78,15 @@ pub struct Model {
     next: u64,
     pub sequence: Sequence,
     pub now_ms: u64,
-    /// One reader's snapshot, with what it saw.
+    /// The open snapshot, if any: its sequence number and the rows that were visible when it was taken.
     snapshot: Option<(Sequence, BTreeMap<u64, Row>)>,
-    /// The newest row of every key.
+    /// The most recently written row for each key, which is what reads are expected to return.
     newest: BTreeMap<u64, Row>,
     pub counts: Counts,
     pub reasons: BTreeMap<Reason, u64>,
     samples: (f64, u64),
-    /// Whether values may be dropped for being old: then a read finds the newest or nothing.
+    /// Whether the picker may drop old data, as FIFO compaction does. If so, a read may return nothing instead of the
+    /// newest value.
     pub forgets: bool,
 }
 
@@ -117,7 +119,7 @@ impl Model {
         }
     }
 
-    /// Goes on with another picker, as a store that is opened with other options.
+    /// Switches to another compaction picker, as if the store were reopened with different options.
     pub fn use_picker(&mut self, picker: Box<dyn Picker>) {
         self.picker = picker;
     }
@@ -173,7 +175,7 @@ impl Model {
         self.memtable_bytes >= self.memtable_bytes_max
     }
 
-    /// Writes the memtable as a run of level 0.
+    /// Flushes the memtable to a new run in level 0.
     pub fn flush(&mut self) {
         if self.memtable.is_empty() {
             return;
@@ -215,7 +217,7 @@ impl Model {
         self.levels = self.levels.apply(added, removed).unwrap();
     }
 
-    /// Starts the next plan, if there is one.
+    /// Starts the next compaction that the picker proposes. Returns false if there is none.
     pub fn start(&mut self) -> bool {
         let picture = self.picture();
         let busy: BTreeSet<FileId> = (self.running.iter())
@@ -297,7 +299,7 @@ impl Model {
         self.running.len()
     }
 
-    /// Installs what the running plan at `at` has done.
+    /// Finishes the running compaction at index `at` by installing its output.
     pub fn finish(&mut self, at: usize) {
         let done = self.running.swap_remove(at);
         check_plan(&self.levels, &done.plan).expect("it held when the plan started");
@@ -305,7 +307,7 @@ impl Model {
         self.install(change.added, &change.removed);
     }
 
-    /// Carries out one plan, if there is one.
+    /// Runs one compaction to completion. Returns false if the picker proposes none.
     pub fn step(&mut self) -> bool {
         let started = self.start();
         if started {
@@ -314,7 +316,7 @@ impl Model {
         started
     }
 
-    /// Carries out plans until the picker rests.
+    /// Finishes all running compactions, then runs more until the picker proposes none.
     pub fn settle(&mut self) {
         while let Some(last) = self.running.len().checked_sub(1) {
             self.finish(last);
@@ -328,7 +330,7 @@ impl Model {
         panic!("no rest after {most} plans:\n{}", self.levels.to_text());
     }
 
-    /// Carries out `plan`, which someone asked for.
+    /// Runs the given `plan` to completion, like a manual compaction.
     pub fn carry_out(&mut self, plan: CompactionPlan) {
         self.begin(plan);
         self.finish(self.running.len() - 1);
@@ -355,7 +357,8 @@ impl Model {
         None
     }
 
-    /// Checks what reads find, now and at the snapshot.
+    /// Asserts that every key reads back its expected value, both at the latest sequence number and at the open
+    /// snapshot.
     pub fn check_reads(&self) {
         for (key, row) in &self.newest {
             let found = self.read(*key, self.sequence);
@@ -375,13 +378,13 @@ impl Model {
         }
     }
 
-    /// Bytes written for each byte of the user, the log left out.
+    /// Returns the bytes written by flushes and compactions per byte of user data. WAL writes are not counted.
     pub fn write_amplification(&self) -> f64 {
         (self.counts.flushed_bytes + self.counts.merged_bytes) as f64
             / self.counts.user_bytes as f64
     }
 
-    /// Bytes in tables for each byte of values that a read finds.
+    /// Returns the total SSTable size divided by the size of the live data.
     pub fn space_amplification(&self) -> f64 {
         let live: u64 = (self.newest.values())
             .filter(|row| row.seen(self.now_ms).is_some())
@@ -390,7 +393,8 @@ impl Model {
         self.levels.bytes_total() as f64 / live as f64
     }
 
-    /// Runs whose range spans a key, on the average over the keys and over the flushes so far.
+    /// Returns the average number of runs whose key range contains a given key. The model samples this after each
+    /// flush.
     pub fn runs_per_read(&self) -> f64 {
         self.samples.0 / self.samples.1 as f64
     }
@@ -411,7 +415,7 @@ impl Model {
         self.samples.1 += 1;
     }
 
-    /// The keys of the tables at `level`, for tests that look inside.
+    /// Returns the keys of all entries stored in `level`.
     pub fn keys(&self, level: u8) -> Vec<u64> {
         let tables = self.levels.level(level).iter().flat_map(|run| run.tables());
         tables
@@ -423,7 +427,7 @@ impl Model {
     }
 }
 
-/// Sorted, and without the versions that neither a reader of now nor one at `snapshot` or later sees.
+/// Sorts `rows` and removes the overwritten versions that no reader at `snapshot` or later can see.
 fn newest_of(mut rows: Vec<Row>, snapshot: Sequence) -> Vec<Row> {
     rows.sort_by_key(|row| (row.key, core::cmp::Reverse(row.sequence)));
     let mut hidden: Option<u64> = None;

@@ -1,4 +1,4 @@
-//! What a plan may not do, and what a merge may let go.
+//! Tests that unsafe compaction plans are rejected and that tombstones are dropped only when it is safe.
 
 use super::*;
 
@@ -26,7 +26,8 @@ fn refusal(levels: &TableLevels, plan: &CompactionPlan) -> String {
     check_plan(levels, plan).unwrap_err().to_string()
 }
 
-/// Runs 30, 20, 10 in level 0, all over the same keys, above a run of three tables.
+/// Returns a layout with three fully overlapping level 0 runs (IDs 30, 20 and 10) above a level 1 run of three
+/// SSTables.
 fn stacked() -> TableLevels {
     picture(&[
         (0, 30, meta(30, 0, 99)),
@@ -162,7 +163,7 @@ fn tombstones_stay_above_what_they_hide() {
     assert!(older.holds_any(&key_bytes(40), &key_bytes(41)));
     assert!(older.holds_any(&key_bytes(41), &key_bytes(81)));
 
-    // What lies above the target is newer, and does not count.
+    // SSTables above the output level hold newer data, so they don't prevent dropping tombstones.
     let lower = merge(
         vec![input(2, 4, &[4, 3]), input(3, 2, &[2])],
         3,

@@ -1,4 +1,4 @@
-//! The rules of tiered compaction and of lazy leveling.
+//! Tests for size-tiered compaction and lazy leveling.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! What goes by time: expiry, windows, first in first out.
+//! Tests for time-based compaction: TTL expiry, time windows and FIFO.
 
 use super::*;
 
@@ -160,7 +160,7 @@ fn fifo_drops_what_is_too_old() {
 fn windows_are_merged_within_themselves() {
     let mut model = Model::new(picker(3), MEMTABLE_BYTES);
     model.now_ms = 0;
-    // Ten flushes in each window of 1000 ms.
+    // Load 5,000 keys, then flush ten times in each 1,000 ms window.
     fill(&mut model, 5_000, |at| at * 7919 % 5_000);
     let mut rng = rng();
     for _ in 0..50 {

@@ -1,4 +1,4 @@
-//! A merge against the sorted list of everything.
+//! Tests that compare `MergeCursor` with a sorted list of all its children's entries.
 
 use core::cell::Cell;
 use std::rc::Rc;
@@ -15,7 +15,7 @@ pub fn entries(count: usize) -> impl Strategy<Value = Vec<Owned>> {
     prop::collection::vec(one, 0..count).prop_map(sorted)
 }
 
-/// Names each child's entries, and sorts all of them as the merge does.
+/// Sets each entry's value to the index of its child, and returns all entries in the expected merge order.
 fn named(children: &mut [Vec<Owned>]) -> Vec<Owned> {
     for (entries, name) in children.iter_mut().zip(0_u8..) {
         for entry in entries {

@@ -1,4 +1,4 @@
-//! Range deletes against a list that is searched from end to end.
+//! Tests that compare the range tombstone index with a linear search of a list.
 
 use bytes::Bytes;
 use proptest::prelude::*;

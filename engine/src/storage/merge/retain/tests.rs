@@ -1,5 +1,5 @@
-//! The proof that compaction changes nothing for any reader: random histories, parted into runs, of which
-//! random neighbours are compacted, read as the history says before and after, now and later.
+//! Tests that compaction never changes what a reader sees. The property tests split a random write history into runs,
+//! compact random adjacent runs, and compare reads at every snapshot and later time with the history.
 
 use bytes::Bytes;
 use proptest::prelude::*;
@@ -13,19 +13,19 @@ use crate::storage::merge::merge_cursor::MergeCursor;
 use crate::storage::merge::tests::history::{END_MS, History, Run, Write, history, key};
 use crate::storage::merge::visible::Visible;
 
-/// One compaction of a random history of them.
+/// The randomly generated parameters of one compaction.
 #[derive(Clone, Debug)]
 struct Compaction {
-    /// Which neighbours: the first, and how many.
+    /// The index of the first input run. The compaction merges `count` adjacent runs from there.
     first: usize,
     count: usize,
-    /// Where the output's tables part.
+    /// The keys at which the output is split into separate SSTables.
     splits: Vec<Bytes>,
-    /// Snapshots let go before it: those whose bit is set.
+    /// A bitmask of the snapshots to release before the compaction.
     released: u8,
-    /// How much time passes before it, ms.
+    /// The time that passes before the compaction, in milliseconds.
     elapsed_ms: u64,
-    /// Whether the store may say less than it could about what is at the bottom.
+    /// Whether to conservatively report some keys as having older data below the compaction, even if they have none.
     shy: bool,
 }
 
@@ -56,7 +56,7 @@ fn merge(runs: &[Run]) -> MergeCursor<VecCursor> {
     MergeCursor::new(runs.iter().map(Run::cursor).collect())
 }
 
-/// All entries that `retain` gives.
+/// Collects all entries that `retain` outputs, asserting that they are sorted and unique.
 fn drain<C: EntryCursor, B: FnMut(&[u8]) -> bool>(retain: &mut Retain<C, B>) -> Vec<Owned> {
     let mut entries: Vec<Owned> = Vec::new();
     while let Some(entry) = retain.next().unwrap() {
@@ -72,7 +72,7 @@ fn drain<C: EntryCursor, B: FnMut(&[u8]) -> bool>(retain: &mut Retain<C, B>) -> 
     entries
 }
 
-/// Compacts `inputs` above `older` into one run.
+/// Compacts the runs in `inputs` into one run. `older` holds the older runs that are not part of the compaction.
 fn compact(inputs: &[Run], older: &[Run], options: &RetainOptions, plan: &Compaction) -> Run {
     let sets: Vec<_> = inputs.iter().map(Run::set).collect();
     let mut asked: Option<Vec<u8>> = None;
@@ -284,7 +284,7 @@ fn a_sequence_is_not_forgotten_under_a_range_delete_that_may_stay() {
     let entries = drain(&mut retain);
     let kept = [Owned::put(b"k", 5, b"new"), Owned::put(b"z", 0, b"out")];
     assert_eq!(entries, kept);
-    // The store knows of something older elsewhere in the range.
+    // Report that older data exists below the compaction, so the range tombstone must be kept.
     let survivors = retain.surviving_range_deletes(b"c", Some(b"m"), |_, _| false);
     let survivor = survivors.iter().next().unwrap();
     assert_eq!(

@@ -1,4 +1,4 @@
-//! A run of tables against the list of all their entries.
+//! Tests that compare `RunCursor` with a flat list of the entries in all of its SSTables.
 
 use core::cell::Cell;
 use std::rc::Rc;
@@ -19,7 +19,8 @@ use crate::storage::merge::tests::history::key;
 struct Table {
     meta: TableMeta,
     entries: Vec<Owned>,
-    /// How often one was opened, and after how many moves one fails; both shared by the tables of a run.
+    /// Counters shared by all SSTables in the run: `opened` counts the cursors opened, and `moves_left` is the number
+    /// of cursor moves before an injected error.
     opened: Rc<Cell<u32>>,
     moves_left: Rc<Cell<u32>>,
 }
@@ -36,7 +37,8 @@ fn read(table: &Table) -> Result<VecCursor> {
     Ok(cursor.failing(Rc::clone(&table.moves_left)))
 }
 
-/// A cursor over the tables that [`tables`] makes.
+/// Splits `entries` into SSTables with [`tables`], and returns a cursor over them along with a counter of SSTable
+/// opens.
 fn cursor(
     entries: &[Owned],
     size: usize,
@@ -82,8 +84,8 @@ fn cursor(
 
 const PLACE: RunPlace = RunPlace { level: 1, run: 1 };
 
-/// Cuts `entries` into tables of about `size`; every third reaches as far as it can, and one without an entry
-/// follows where there is room.
+/// Splits `entries` into SSTables of about `size` entries, each returned as `(start key, end key, entries)`. Where the
+/// keys leave a gap, some SSTables are followed by an empty one that covers the gap.
 fn tables(mut entries: Vec<Owned>, size: usize) -> Vec<(Vec<u8>, Vec<u8>, Vec<Owned>)> {
     entries.sort_by(|a, b| order(&a.key, a.sequence, &b.key, b.sequence));
     let mut tables: Vec<(Vec<u8>, Vec<u8>, Vec<Owned>)> = Vec::new();

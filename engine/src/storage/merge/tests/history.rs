@@ -1,4 +1,5 @@
-//! Random histories of a store, for tests: what every reader must see, and the sorted runs that hold them.
+//! Random write histories for tests. A history provides both the expected read results and the sorted runs that store
+//! its writes.
 
 use std::collections::BTreeMap;
 
@@ -9,45 +10,46 @@ use crate::storage::cursor::tests::{Owned, VecCursor};
 use crate::storage::entry::{EntryKind, NEVER_MS, RangeDelete, Sequence};
 use crate::storage::merge::RangeDeletes;
 
-/// Moments run from 0 to this one, ms.
+/// The latest simulated time, in milliseconds. The test clock starts at 0.
 pub const END_MS: u64 = 10;
 
-/// What a write does.
+/// One write operation in a test history.
 #[derive(Clone, Debug)]
 pub enum Write {
-    /// Sets a key until a deadline, ms. The value tells the write's place.
+    /// A put of the given key with an expiration time in milliseconds. The value is derived from the write's sequence
+    /// number.
     Put(Bytes, u64),
     /// Deletes a key.
     Delete(Bytes),
-    /// Deletes the keys from the first to before the second.
+    /// Deletes the range from the first key (inclusive) to the second key (exclusive).
     DeleteRange(Bytes, Bytes),
 }
 
-/// Writes in order; the first has sequence 1.
+/// A list of writes in order. The first write has sequence number 1.
 #[derive(Clone, Debug)]
 pub struct History(pub Vec<Write>);
 
-/// A part of a history, sorted.
+/// A sorted run that holds a consecutive part of a write history.
 #[derive(Clone, Debug, Default)]
 pub struct Run {
-    /// Entries, in any order.
+    /// The run's puts and point tombstones, in any order.
     pub entries: Vec<Owned>,
-    /// Range deletes, in any order.
+    /// The run's range tombstones, in any order.
     pub range_deletes: Vec<RangeDelete>,
 }
 
 impl Run {
-    /// A position in the entries.
+    /// Returns a cursor over the run's entries in sorted order.
     pub fn cursor(&self) -> VecCursor {
         VecCursor::new(self.entries.clone())
     }
 
-    /// The range deletes, fragmented.
+    /// Returns the run's range tombstones as an indexed set.
     pub fn set(&self) -> RangeDeletes {
         RangeDeletes::new(self.range_deletes.clone())
     }
 
-    /// Whether it says anything about `key`.
+    /// Returns whether the run has an entry for `key` or a range tombstone that covers it.
     pub fn touches(&self, key: &[u8]) -> bool {
         self.entries.iter().any(|entry| entry.key == key)
             || self
@@ -56,7 +58,7 @@ impl Run {
                 .any(|delete| delete.from <= key && key < delete.to.as_ref())
     }
 
-    /// Whether it says anything about a key of `from..to`.
+    /// Returns whether the run has an entry or a range tombstone that overlaps `from..to`.
     pub fn touches_range(&self, from: &[u8], to: &[u8]) -> bool {
         self.entries
             .iter()
@@ -69,12 +71,12 @@ impl Run {
 }
 
 impl History {
-    /// The sequence of the last write.
+    /// Returns the sequence number of the last write.
     pub fn last(&self) -> Sequence {
         self.0.len() as Sequence
     }
 
-    /// Every key with the value that a reader at `snapshot` sees at `now_ms`.
+    /// Returns the keys and values that a reader should see at `snapshot` and time `now_ms`.
     pub fn seen(&self, snapshot: Sequence, now_ms: u64) -> BTreeMap<Bytes, Bytes> {
         let mut map = BTreeMap::new();
         for (write, sequence) in self.0.iter().zip(1..=snapshot) {
@@ -94,7 +96,8 @@ impl History {
             .collect()
     }
 
-    /// The runs that `cuts` (sequences) part the history into, newest first.
+    /// Splits the history into runs, starting a new run at each sequence number in `cuts`. The runs are returned newest
+    /// first.
     pub fn runs(&self, cuts: &[Sequence]) -> Vec<Run> {
         let mut runs = vec![Run::default()];
         for (write, sequence) in self.0.iter().zip(1..) {
@@ -120,13 +123,13 @@ impl History {
     }
 }
 
-/// The value of the write at `sequence`; each seventh is long.
+/// Returns the value for the write with the given sequence number. Every seventh value is large.
 fn value(sequence: Sequence) -> Bytes {
     let copies = if sequence.is_multiple_of(7) { 300 } else { 1 };
     format!("v{sequence}").repeat(copies).into()
 }
 
-/// A key of few, some alike in their first 16 bytes, some shorter than that.
+/// Generates keys from a small set. Some share their first 16 bytes, and the others are shorter than 16 bytes.
 pub fn key() -> impl Strategy<Value = Bytes> {
     (
         any::<bool>(),
@@ -138,7 +141,7 @@ pub fn key() -> impl Strategy<Value = Bytes> {
         })
 }
 
-/// A history of up to `writes`.
+/// Generates a random history of fewer than `writes` writes.
 pub fn history(writes: usize) -> impl Strategy<Value = History> {
     let deadline = prop_oneof![3 => Just(NEVER_MS), 2 => 0..=END_MS + 1];
     let write = prop_oneof![

@@ -1,4 +1,4 @@
-//! What merging costs, and the histories that its tests merge.
+//! The merge microbenchmark, and the random write histories that the merge tests share.
 
 pub mod history;
 mod speed;

@@ -1,4 +1,4 @@
-//! What the merge costs on top of its sources. Prints figures:
+//! A microbenchmark of the overhead that merging adds to the underlying cursors. Run it with:
 //! `cargo test --release -p kvorum --lib storage::merge::tests::speed -- --ignored --nocapture`
 
 use core::hint::black_box;
@@ -16,14 +16,15 @@ use crate::storage::merge::range_deletes::RangeDeletes;
 use crate::storage::merge::retain::{Retain, RetainOptions};
 use crate::storage::merge::visible::Visible;
 
-/// So few that they stay in the cache: what is measured is the merge, not memory.
+/// The number of entries. It is small enough to fit in the CPU cache, so that the benchmark measures merging rather
+/// than memory latency.
 const ENTRIES: u64 = 20_000;
 const KEY_BYTES: usize = 16;
 const VALUE_BYTES: usize = 100;
 const ENTRY_BYTES: usize = KEY_BYTES + VALUE_BYTES;
 const ROUNDS: usize = 200;
 
-/// Entries one after the other in memory, as cheap to walk as can be.
+/// A cursor over fixed-size entries in one contiguous buffer, which has minimal iteration overhead.
 #[derive(Clone)]
 struct Flat {
     bytes: Arc<[u8]>,
@@ -123,7 +124,7 @@ impl EntryCursor for Flat {
     }
 }
 
-/// `ENTRIES` keys dealt out to `count` sources at random.
+/// Returns `count` cursors, with `ENTRIES` keys distributed randomly among them.
 fn sources(count: usize, spread: bool) -> Vec<Flat> {
     let mut random = rand_xoshiro::Xoshiro256PlusPlus::seed_from_u64(7);
     let mut dealt = vec![Vec::new(); count];
@@ -137,7 +138,8 @@ fn sources(count: usize, spread: bool) -> Vec<Flat> {
         .collect()
 }
 
-/// The least time of an entry, ns: others share the machine.
+/// Runs `round` repeatedly and prints the minimum time per entry, in nanoseconds. Using the minimum filters out noise
+/// from other processes.
 #[expect(clippy::disallowed_methods, reason = "a measurement needs a clock")]
 fn measure(name: &str, mut round: impl FnMut() -> u64) {
     let mut times: Vec<f64> = (0..ROUNDS)

@@ -1,4 +1,4 @@
-//! What is visible, against a map that replays the history.
+//! Tests that compare `Visible` with a map built by replaying the write history.
 
 use core::cell::Cell;
 use core::ops::Bound;
@@ -48,7 +48,7 @@ fn bounds() -> impl Strategy<Value = Bounds> {
     ]
 }
 
-/// Where the model stands.
+/// The expected position of the iterator under test.
 #[derive(Clone, Debug)]
 enum At {
     Unplaced,
@@ -72,7 +72,8 @@ fn expected(map: &BTreeMap<Bytes, Bytes>, at: &At, step: &Step) -> Option<(Bytes
     found.map(|(key, value)| (key.clone(), value.clone()))
 }
 
-/// Takes the steps; after an error both are unplaced.
+/// Applies `steps` to `visible` and checks each result against `map`. After an error, the iterator is expected to be
+/// unpositioned.
 fn walk<C: EntryCursor>(visible: &mut Visible<C>, map: &BTreeMap<Bytes, Bytes>, steps: &[Step]) {
     let mut at = At::Unplaced;
     for step in steps {
@@ -127,7 +128,7 @@ proptest! {
     }
 }
 
-/// One key with many versions between two others.
+/// Returns a cursor over three keys, where the middle key has `versions` versions.
 fn hot(versions: u64) -> VecCursor {
     let mut entries = vec![Owned::put(b"a", 1, b"first"), Owned::put(b"z", 2, b"last")];
     entries.extend((3..3 + versions).map(|sequence| Owned::put(b"hot", sequence, b"new")));

@@ -1,26 +1,25 @@
-//! A block: a few dozen sorted entries, searched and read where they lie.
+//! The block format: a few dozen sorted entries that are searched and read in place.
 //!
 //! ```text
-//! block  = count u32        entries; bit 31 is set where starts are wide
+//! block  = count u32        number of entries; bit 31 is set if starts are u32
 //!          prefix-length u16
-//!          prefix           what all keys begin with
-//!          heads            u32 x count: the four bytes after the prefix, the first the most significant,
-//!                           zeros where the key is shorter
-//!          starts           u16 x count (u32 where wide): where an entry starts, from the first entry's start
+//!          prefix           the prefix shared by all keys
+//!          heads            u32 x count: the four key bytes after the prefix, first byte most significant,
+//!                           zero-padded if the key is shorter
+//!          starts           u16 (or u32) x count: each entry's offset, relative to the first entry
 //!          entry x count
-//! entry  = flags u8         bits 0-2: bytes of the sequence; bit 3: a value; bit 4: a deadline follows
-//!          suffix-length    LEB128: bytes of the key after the prefix
-//!          sequence         0 to 7 bytes; none for sequence 0, the common one in the last level
-//!          deadline         LEB128, where bit 4 is set
-//!          rest of the key  what comes after prefix and head
-//!          value            up to the next entry's start
+//! entry  = flags u8         bits 0-2: length of the sequence number; bit 3: is a put; bit 4: has a deadline
+//!          suffix-length    LEB128: length of the key after the prefix
+//!          sequence         0 to 7 bytes; empty for sequence number 0, which is common in the last level
+//!          deadline         LEB128 expiration time, present if bit 4 is set
+//!          rest of the key  the key bytes after the prefix and the head
+//!          value            extends to the start of the next entry
 //! ```
 //!
-//! Numbers are little-endian. This is a B-tree's page (prefix truncation, and the heads of Graefe and
-//! Larson, "B-tree indexes and CPU caches", ICDE 2001) rather than LevelDB's block of restarts: the heads
-//! lie in one piece, so a search counts the smaller heads in a few vector instructions with no branch to
-//! guess and no line of memory to wait for but theirs, then looks at one entry. Every entry can be decoded
-//! by itself, so a step back costs what a step on does.
+//! Integers are little-endian. The layout resembles a B-tree page, with prefix truncation and key heads (Graefe and
+//! Larson, "B-tree indexes and CPU caches", ICDE 2001), rather than LevelDB's block with restart points. The heads are
+//! contiguous, so a search scans them with a few branch-free SIMD instructions, touching no other cache lines, and then
+//! decodes one entry. Each entry can be decoded independently, so iterating backward is as cheap as iterating forward.
 
 pub(super) mod seal;
 mod search;
@@ -40,14 +39,15 @@ pub(super) const COUNT_MAX: usize = (1 << 24) - 1;
 const WIDE: u32 = 1 << 31;
 const HEADER_BYTES: usize = 6;
 const HEAD_BYTES: usize = 4;
-/// What is asked for of an entry before a scan comes there, bytes. The processor goes on from there by itself.
+/// The number of bytes to prefetch from the start of an upcoming entry during a scan. The hardware prefetcher loads the
+/// rest.
 const ENTRY_AHEAD_BYTES: usize = 128;
 
 const FLAG_SEQUENCE_BYTES: u8 = 0b0_0111;
 const FLAG_PUT: u8 = 0b0_1000;
 const FLAG_DEADLINE: u8 = 0b1_0000;
 
-/// The bits of a number of so many bytes.
+/// Bit masks for decoding variable-width integers. `MASKS[n]` selects the low `n` bytes of a `u64`.
 const MASKS: [u64; 8] = [
     0,
     0xff,
@@ -59,7 +59,7 @@ const MASKS: [u64; 8] = [
     0xff_ffff_ffff_ffff,
 ];
 
-/// A block's bytes and where its parts begin in them.
+/// A parsed block: its uncompressed bytes and the offsets of its sections.
 #[derive(Clone, Debug)]
 pub(super) struct Block {
     bytes: Bytes,
@@ -70,7 +70,7 @@ pub(super) struct Block {
     wide: bool,
 }
 
-/// An entry's fields, and where its parts lie in the block.
+/// The decoded header of a block entry, with the offsets of its key suffix and value within the block.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct EntrySlot {
     pub(super) sequence: Sequence,
@@ -94,7 +94,8 @@ fn u32_at(bytes: &[u8], at: usize) -> Option<u32> {
     Some(u32::from_le_bytes([four[0], four[1], four[2], four[3]]))
 }
 
-/// The four bytes that a search compares first.
+/// Returns the key's *head*: the first four bytes of `suffix`, zero-padded, as a big-endian integer. Searches compare
+/// heads before full keys.
 #[inline]
 fn head_of(suffix: &[u8]) -> u32 {
     match suffix {
@@ -113,8 +114,8 @@ fn rest_of(suffix: &[u8]) -> &[u8] {
 }
 
 impl Block {
-    /// Finds the parts of a block. The bytes have passed their checksum, but whoever wrote them may have
-    /// computed it over anything.
+    /// Parses a block's header and checks that its sections are in bounds. A valid checksum doesn't make this
+    /// unnecessary, because a buggy or malicious writer can checksum malformed data.
     #[inline]
     pub(super) fn parse(bytes: Bytes) -> Result<Self> {
         Self::parse_checked(bytes).ok_or_else(malformed)
@@ -129,7 +130,7 @@ impl Block {
         if count == 0 || count > COUNT_MAX as u32 {
             return None;
         }
-        // None of these sums reaches 2^28.
+        // These sums can't overflow: `count` is below 2^24, so they all stay below 2^28.
         let heads_at = HEADER_BYTES as u32 + prefix_bytes;
         let starts_at = heads_at + count * HEAD_BYTES as u32;
         let entries_at = starts_at + count * if wide { 4 } else { 2 };
@@ -156,7 +157,7 @@ impl Block {
         &self.bytes
     }
 
-    /// What all keys begin with.
+    /// Returns the prefix shared by all keys in the block.
     #[inline]
     pub(super) fn prefix(&self) -> &[u8] {
         &self.bytes[HEADER_BYTES..self.heads_at as usize]
@@ -167,7 +168,8 @@ impl Block {
         &self.bytes[self.heads_at as usize..self.starts_at as usize]
     }
 
-    /// Where entry `index` starts in the block, or the block's end behind the last.
+    /// Returns the byte offset of entry `index` within the block, or the block's length if `index` is past the last
+    /// entry.
     #[inline(always)]
     fn start(&self, index: usize) -> Option<usize> {
         if index >= self.count as usize {
@@ -184,7 +186,7 @@ impl Block {
         Some(start.wrapping_add(self.entries_at as usize))
     }
 
-    /// Asks the processor for the first lines of `count` entries from `index` on, as far as there are any.
+    /// Prefetches the first bytes of up to `count` entries, starting at entry `index`.
     #[inline]
     pub(super) fn prefetch_entries(&self, index: usize, count: usize) {
         for index in index..index.wrapping_add(count).min(self.count()) {
@@ -193,13 +195,14 @@ impl Block {
         }
     }
 
-    /// Decodes entry `index`, which must be below [`count`](Self::count).
+    /// Decodes entry `index`, which must be less than [`count`](Self::count).
     #[inline(always)]
     pub(super) fn slot(&self, index: usize) -> Result<EntrySlot> {
         self.slot_checked(index).ok_or_else(malformed)
     }
 
-    // Returned through memory, a slot is read in other pieces than it was written in, which stalls a scan at each entry.
+    // Always inline this function. Otherwise, the `EntrySlot` is returned through memory and loaded with different
+    // widths than it was stored with, which stalls the CPU on every entry of a scan.
     #[inline(always)]
     fn slot_checked(&self, index: usize) -> Option<EntrySlot> {
         let bytes: &[u8] = &self.bytes;
@@ -263,15 +266,15 @@ impl Block {
         &self.bytes[slot.rest_at as usize..slot.value_at as usize]
     }
 
-    /// An entry's value. The slot comes from this block.
+    /// Returns the value of the entry described by `slot`, which must come from this block.
     #[inline]
     pub(super) fn value(&self, slot: &EntrySlot) -> &[u8] {
         &self.bytes[slot.value_at as usize..slot.end as usize]
     }
 
-    /// An entry's value, to be kept. Only one that is too long for a frame shares the block's memory: who kept a short
-    /// one would keep a part of the cache that the cache does not count. Gets of 100 bytes and of 1 KiB are no slower
-    /// for the copy.
+    /// Returns an entry's value as owned `Bytes`. The value is copied unless the block is larger than
+    /// `PACKED_BYTES_MAX`, in which case it shares the block's memory. Sharing a small value would keep its whole block
+    /// alive after eviction, outside the cache's memory accounting.
     #[inline]
     pub(super) fn shared_value(&self, slot: &EntrySlot) -> Bytes {
         if self.bytes.len() <= PACKED_BYTES_MAX {
@@ -280,7 +283,7 @@ impl Block {
         self.bytes.slice(slot.value_at as usize..slot.end as usize)
     }
 
-    /// Puts an entry's key into `key`, which holds a key of this block or its prefix.
+    /// Reconstructs an entry's full key in `key`. The buffer must already start with this block's shared prefix.
     #[inline(always)]
     pub(super) fn rebuild_key(&self, slot: &EntrySlot, key: &mut Vec<u8>) {
         key.truncate((self.heads_at as usize).wrapping_sub(HEADER_BYTES));
@@ -295,7 +298,7 @@ impl Block {
     }
 }
 
-/// The LEB128 number at `at`, and where it ends.
+/// Decodes the LEB128 varint at offset `at`, and returns its value and the offset just past it.
 #[inline(never)]
 fn varint_at(bytes: &[u8], at: usize) -> Option<(u64, usize)> {
     let mut reader = crate::base::codec::Reader::new(bytes.get(at..)?);

@@ -1,4 +1,5 @@
-//! A block on disk: compressed where that pays, and under a checksum.
+//! The on-disk form of a block. *Sealing* a block optionally compresses it and appends a trailer with the compression
+//! type and a checksum.
 //!
 //! ```text
 //! sealed block = payload  form u8  checksum u32
@@ -6,22 +7,23 @@
 //!              | raw-length u32  lz4 of the block       form 1
 //! ```
 //!
-//! The checksum is CRC-32 (IEEE) of payload, form and the block's offset in the file: a block that the disk
-//! returns from the wrong place fails it.
+//! The checksum is the CRC-32 (IEEE) of the payload, the form byte and the block's file offset. Including the offset
+//! detects a block that the disk returns from the wrong location.
 
 use bytes::Bytes;
 
 use crate::storage::table::options::Compression;
 use crate::{Error, Result};
 
-/// What a block takes on disk besides its payload, bytes.
+/// The size of a block's trailer, in bytes: one byte for the compression type and four for the checksum.
 pub(in crate::storage::table) const SEAL_BYTES: usize = 5;
 
 const FORM_RAW: u8 = 0;
 const FORM_LZ4: u8 = 1;
 const RAW_LENGTH_BYTES: usize = 4;
 
-/// lz4 spends at least a byte on 255 of its output (its length codes), and some at either end.
+/// The highest compression ratio that LZ4 can achieve, since one length byte encodes at most 255 output bytes. A block
+/// that claims a higher ratio is corrupt.
 const LZ4_RATIO_MAX: usize = 255;
 
 fn checksum(payload_and_form: &[u8], offset: u64) -> u32 {
@@ -31,8 +33,8 @@ fn checksum(payload_and_form: &[u8], offset: u64) -> u32 {
     hasher.finalize()
 }
 
-/// Seals the block that `out` holds from `at` on and that goes to `offset` of the file. Returns the
-/// payload's length.
+/// Optionally compresses the block in `out[at..]`, then appends its checksum trailer. `offset` is the block's position
+/// in the file. Returns the payload length, excluding the trailer.
 pub(in crate::storage::table) fn seal(
     out: &mut Vec<u8>,
     at: usize,
@@ -51,8 +53,8 @@ pub(in crate::storage::table) fn seal(
     payload_bytes
 }
 
-/// Puts the compressed form in the place of the raw one, unless it saves less than an eighth: then reading
-/// it would cost more than the space is worth.
+/// Compresses `out[at..]` in place and returns true. Leaves the data unchanged and returns false if compression would
+/// save less than an eighth, which isn't worth the cost of decompressing.
 fn compress(out: &mut Vec<u8>, at: usize, scratch: &mut Vec<u8>) -> bool {
     let raw = &out[at..];
     let Ok(raw_bytes) = u32::try_from(raw.len()) else {
@@ -78,21 +80,22 @@ fn damaged(offset: u64, what: &str) -> Error {
     Error::corruption(format!("the block at offset {offset} of a table {what}"))
 }
 
-/// What a sealed block holds, once its checksum has passed.
+/// The payload of an on-disk block whose checksum has been verified.
 pub(in crate::storage::table) enum SealedForm<'a> {
-    /// The block is its first so many bytes.
+    /// An uncompressed block. The field is the payload's length in bytes, counted from the start of the buffer.
     Raw(usize),
     Lz4(Lz4Block<'a>),
 }
 
-/// A compressed block.
+/// An LZ4-compressed block that hasn't been decompressed yet.
 pub(in crate::storage::table) struct Lz4Block<'a> {
     compressed: &'a [u8],
     offset: u64,
     pub(in crate::storage::table) raw_bytes: usize,
 }
 
-/// Checks the sealed block that was read at `offset`.
+/// Verifies the checksum of the block that was read from file offset `offset`, and returns its payload's compression
+/// form.
 pub(in crate::storage::table) fn check(sealed: &[u8], offset: u64) -> Result<SealedForm<'_>> {
     let Some(payload_bytes) = sealed.len().checked_sub(SEAL_BYTES) else {
         return Err(damaged(offset, "is shorter than a seal"));
@@ -108,7 +111,7 @@ pub(in crate::storage::table) fn check(sealed: &[u8], offset: u64) -> Result<Sea
     }
 }
 
-/// [Checks](check) a sealed block and returns what was sealed, without a copy where it was not compressed.
+/// [Verifies](check) an on-disk block's checksum and returns its uncompressed contents. A block that was stored uncompressed isn't copied.
 pub(in crate::storage::table) fn unseal(sealed: Bytes, offset: u64) -> Result<Bytes> {
     match check(&sealed, offset)? {
         SealedForm::Raw(bytes) => Ok(sealed.slice(..bytes)),
@@ -136,7 +139,7 @@ impl<'a> Lz4Block<'a> {
         })
     }
 
-    /// Fills `raw`, which has [`raw_bytes`](Self::raw_bytes).
+    /// Decompresses the block into `raw`, whose length must be [`raw_bytes`](Self::raw_bytes).
     pub(in crate::storage::table) fn decompress_into(&self, raw: &mut [u8]) -> Result<()> {
         match lz4_flex::block::decompress_into(self.compressed, raw) {
             Ok(written) if written == self.raw_bytes => Ok(()),

@@ -1,4 +1,4 @@
-//! Finding a place in a block.
+//! Searches for a key within a block.
 
 use core::cmp::Ordering;
 
@@ -6,23 +6,24 @@ use super::{Block, EntrySlot, HEAD_BYTES, head_of, malformed, rest_of, u32_at};
 use crate::Result;
 use crate::storage::entry::Sequence;
 
-/// So many heads are counted rather than halved: 16 vectors of four.
+/// The number of candidate entries at which a search switches from binary search to a SIMD linear scan, which takes 16
+/// vectors of four values.
 const COUNTED_MAX: usize = 64;
 
-/// What a block holds of a key, as a snapshot sees it.
+/// The result of looking up a key in a block at a given snapshot.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::storage::table) enum BlockLookup {
-    /// The newest version that the snapshot sees.
+    /// The newest version of the key that is visible at the snapshot.
     Visible(EntrySlot),
-    /// Only versions that are newer than the snapshot.
+    /// The block contains the key, but only in versions newer than the snapshot.
     Hidden,
-    /// Nothing.
+    /// The block doesn't contain the key.
     Absent,
 }
 
-/// How a key stands to all keys of a block.
+/// How a search key compares with the prefix that all keys in a block share.
 enum KeySide<'a> {
-    /// It has the block's prefix; what follows.
+    /// The key starts with the block's shared prefix. The field is the rest of the key.
     Inside(&'a [u8]),
     Before,
     After,
@@ -33,7 +34,8 @@ fn head_at(heads: &[u8], index: usize) -> u32 {
     u32_at(heads, index.wrapping_mul(HEAD_BYTES)).unwrap_or(u32::MAX)
 }
 
-/// How many of these heads are smaller. Written so that the compiler makes vectors of it.
+/// Counts the values in `heads`, an array of little-endian `u32`s, that are less than `head`. The loop is branch-free
+/// so that the compiler can vectorize it.
 #[inline]
 fn count_smaller(heads: &[u8], head: u32) -> usize {
     let (heads, _) = heads.as_chunks::<HEAD_BYTES>();
@@ -58,7 +60,8 @@ impl Block {
         }
     }
 
-    /// The range of entries whose head is `head`.
+    /// Returns the index range of the entries whose head (the first four key bytes after the block's shared prefix)
+    /// equals `head`.
     #[inline]
     fn same_head(&self, head: u32) -> (usize, usize) {
         let heads = self.heads();
@@ -76,7 +79,7 @@ impl Block {
         (low, self.end_of_head(low, head))
     }
 
-    /// Where the entries with this head end that start at `from`.
+    /// Returns the index of the first entry at or after `from` whose four-byte key head differs from `head`.
     #[inline]
     fn end_of_head(&self, from: usize, head: u32) -> usize {
         let (heads, count) = (self.heads(), self.count());
@@ -99,16 +102,17 @@ impl Block {
         low
     }
 
-    /// How an entry's key compares with a key of the same prefix and head. Behind equal bytes the longer
-    /// key is the greater: a head's padding zeros are no bytes.
+    /// Compares an entry's key with a search key that has the same block prefix and four-byte head. `suffix` is the
+    /// search key without the block prefix. Ties are broken by length, because the heads of short keys are padded with
+    /// zeros.
     #[inline]
     fn compare_suffix(&self, slot: &EntrySlot, suffix: &[u8]) -> Ordering {
         let rest = self.rest(slot).cmp(rest_of(suffix));
         rest.then((slot.suffix_bytes as usize).cmp(&suffix.len()))
     }
 
-    /// How many entries come before a place: those with a smaller key, and those of `key` itself whose
-    /// sequence `comes_before` it.
+    /// Returns the number of entries that sort before a search target. These are the entries with a key less than
+    /// `key`, plus the versions of `key` for whose sequence number `comes_before` returns true.
     #[inline]
     pub(in crate::storage::table) fn rank(
         &self,
@@ -138,7 +142,7 @@ impl Block {
         Ok(low)
     }
 
-    /// The newest version of `key` that `snapshot` sees.
+    /// Looks up the newest version of `key` that is visible at `snapshot`.
     #[inline]
     pub(in crate::storage::table) fn find(
         &self,
@@ -165,7 +169,8 @@ impl Block {
         })
     }
 
-    /// [`find`](Self::find) where several entries share the key's head: versions, or long common parts.
+    /// The slow path of [`find`](Self::find), used when several entries have the same four-byte key head. This happens
+    /// with multiple versions of a key, or with keys that share a long prefix.
     fn find_among(&self, key: &[u8], suffix: &[u8], snapshot: Sequence) -> Result<BlockLookup> {
         let rank = self.rank(key, |sequence| sequence > snapshot)?;
         let same = |index: usize| -> Result<Option<EntrySlot>> {

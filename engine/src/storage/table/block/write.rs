@@ -1,4 +1,5 @@
-//! Building a block: entries are staged until their common prefix is known.
+//! Builds blocks. Entries are buffered until the block is full, because their shared key prefix isn't known before
+//! then.
 
 use super::{COUNT_MAX, FLAG_DEADLINE, FLAG_PUT, HEAD_BYTES, HEADER_BYTES, WIDE, head_of, rest_of};
 use crate::base::codec::put_varint;
@@ -13,20 +14,22 @@ struct StagedEntry {
     kind: EntryKind,
 }
 
-/// The entries of the block that is being filled.
+/// Buffers the entries of one block and then encodes them.
 #[derive(Debug, Default)]
 pub(in crate::storage::table) struct BlockWriter {
-    /// Keys and values, one behind the other.
+    /// The keys and values of the buffered entries, concatenated.
     staged: Vec<u8>,
     entries: Vec<StagedEntry>,
-    /// How many bytes the first and the last key share; so do all between.
+    /// The length of the prefix shared by the first and last buffered keys. The keys are sorted, so all of them share
+    /// it.
     shared: usize,
     key_bytes: usize,
-    /// What the entries take besides their keys' bytes, and besides their heads and starts.
+    /// The estimated encoded size of the entries' values and per-entry headers, in bytes. It excludes the keys and the
+    /// block's head and offset arrays.
     other_bytes: usize,
 }
 
-/// How many bytes a sequence takes: none for 0, at most 7.
+/// Returns the number of bytes needed to encode `sequence`, from 0 (for sequence number 0) to 7.
 #[inline]
 fn sequence_bytes(sequence: Sequence) -> usize {
     8 - sequence.leading_zeros() as usize / 8
@@ -37,7 +40,7 @@ fn varint_bytes(number: u64) -> usize {
     (70 - (number | 1).leading_zeros() as usize) / 7
 }
 
-/// How many bytes `a` and `b` share at their start.
+/// Returns the length of the common prefix of `a` and `b`, in bytes.
 #[inline]
 pub(in crate::storage::table) fn shared_bytes(a: &[u8], b: &[u8]) -> usize {
     let (a_words, _) = a.as_chunks::<8>();
@@ -94,13 +97,13 @@ impl BlockWriter {
         once + count * (HEAD_BYTES + 2) + key_bytes - cut + other_bytes
     }
 
-    /// About how many bytes the block takes.
+    /// Returns the estimated size of the encoded block, in bytes.
     pub(in crate::storage::table) fn bytes(&self) -> usize {
         Self::estimate(self.count(), self.shared, self.key_bytes, self.other_bytes)
     }
 
-    /// Adds `entry` unless there are entries already and the block would pass `bytes_max` with it. Whether
-    /// it was added.
+    /// Adds `entry` if the block would stay within `bytes_max`, and returns whether it was added. An empty block always
+    /// accepts the entry.
     #[inline]
     pub(in crate::storage::table) fn push_within(
         &mut self,
@@ -131,12 +134,13 @@ impl BlockWriter {
         true
     }
 
-    /// Appends the block to `out` and starts the next.
+    /// Encodes the block, appends it to `out` and resets the writer for the next block.
     pub(in crate::storage::table) fn finish_into(&mut self, out: &mut Vec<u8>) {
         assert!(!self.entries.is_empty(), "a block holds entries");
         let count = self.entries.len();
         let prefix_bytes = self.shared;
-        // An upper bound of where the last entry starts.
+        // Use 32-bit entry offsets if the last entry might start beyond the range of a `u16`. The total entry size is
+        // an upper bound on that offset.
         let wide = self.key_bytes + self.other_bytes > usize::from(u16::MAX);
         let start_bytes = if wide { 4 } else { 2 };
 
@@ -174,7 +178,8 @@ impl BlockWriter {
             if entry.deadline_ms != NEVER_MS {
                 put_varint(out, entry.deadline_ms);
             }
-            // The key's rest and the value lie side by side in the stage as in the block.
+            // The key's remaining bytes and the value are adjacent in both the staging buffer and the block, so copy
+            // them together.
             let rest_at = entry.value_at - rest_of(suffix).len();
             out.extend_from_slice(&self.staged[rest_at..end]);
         }

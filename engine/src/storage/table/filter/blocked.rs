@@ -1,12 +1,12 @@
-//! The built-in filter: a Bloom filter in blocks of one cache line.
+//! The built-in filter: a cache-line-blocked Bloom filter.
 //!
-//! All bits of a key lie in one line of 64 bytes, so a look costs one line of memory where Bloom's own
-//! filter costs up to one a bit (Putze, Sanders, Singler, "Cache-, Hash- and Space-Efficient Bloom
-//! Filters", 2007). The price: keys do not spread evenly over the lines, and the full lines err more often.
-//! With `b` bits for each key a line holds `512 / b` keys on average, Poisson distributed, and the rate is
-//! the mean over that ([`expected_rate`]):
+//! All of a key's bits are in one 64-byte line, so a lookup costs one CPU cache miss instead of up to one per probe
+//! (Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient Bloom Filters", 2007). In exchange, the false
+//! positive rate is slightly higher, because some lines receive more keys than others. With `b` bits per key, the
+//! number of keys per line is Poisson distributed with mean `512 / b`. [`expected_rate`] averages over that
+//! distribution:
 //!
-//! | bits per key | probes | rate here | rate of a plain Bloom filter, 0.6185^b |
+//! | Bits per key | Probes | False positive rate | Rate of a standard Bloom filter, 0.6185^b |
 //! |---|---|---|---|
 //! | 4 | 2 | 15.9% | 14.6% |
 //! | 8 | 5 | 2.31% | 2.14% |
@@ -17,8 +17,8 @@
 //! filter = line*  probes u8        line = 64 bytes; bit n of a line is bit n % 64 of its n / 64th u64
 //! ```
 //!
-//! The hash's upper half picks the line, its lower half the bits: multiplied by 2^32 over the golden ratio
-//! again for each, nine upper bits at a time.
+//! The upper half of the hash selects the line. For each probe, the lower half is multiplied by 2^32 divided by the
+//! golden ratio, and the top nine bits of the product select a bit in the line.
 
 use crate::{Error, Result};
 
@@ -31,27 +31,27 @@ const LINES_MAX: usize = u32::MAX as usize;
 #[repr(align(64))]
 struct CacheLine([u64; 8]);
 
-/// A Bloom filter whose keys have all their bits in one cache line each.
+/// A Bloom filter that keeps all of a key's bits in one CPU cache line.
 #[derive(Debug)]
 pub struct BlockedBloom {
     lines: Box<[CacheLine]>,
     probes: u32,
 }
 
-/// The bits of a key in its line, one after another.
+/// Advances the hash `state` and returns the next bit position to probe within a 512-bit line.
 #[inline]
 fn next_bit(state: &mut u32) -> usize {
     *state = state.wrapping_mul(0x9e37_79b9);
     (*state >> 23) as usize
 }
 
-/// How many bits a key sets: about the count that makes errors rarest, which lies a little below that of a
-/// plain Bloom filter (`b` times ln 2).
+/// Returns the number of bits to set per key, chosen to roughly minimize false positives. The optimum is slightly lower
+/// than a standard Bloom filter's `bits_per_key * ln 2`.
 fn probes(bits_per_key: f64) -> u32 {
     ((bits_per_key * 0.62 + 0.5) as u32).clamp(1, PROBES_MAX)
 }
 
-/// The share of absent keys that a filter of so many bits per key lets pass.
+/// Returns the expected false positive rate of a blocked Bloom filter with `bits_per_key` bits per key.
 #[must_use]
 pub fn expected_rate(bits_per_key: f64) -> f64 {
     let probes = i32::try_from(probes(bits_per_key)).unwrap_or(i32::MAX);
@@ -67,7 +67,7 @@ pub fn expected_rate(bits_per_key: f64) -> f64 {
 }
 
 impl BlockedBloom {
-    /// The filter of these hashes.
+    /// Builds a filter from key `hashes`, using about `bits_per_key` bits per key.
     #[must_use]
     pub fn build(hashes: &[u64], bits_per_key: f64) -> Self {
         let bits = hashes.len() as f64 * bits_per_key.max(0.0);
@@ -88,14 +88,14 @@ impl BlockedBloom {
         filter
     }
 
-    /// Multiply and shift maps the upper half of the hash evenly onto the lines without a division
-    /// (Lemire, "Fast Random Integer Generation in an Interval", 2019).
+    /// Returns the index of the cache line for `hash`. A multiply and shift maps the upper half of the hash evenly onto
+    /// the lines without a division (Lemire, "Fast Random Integer Generation in an Interval", 2019).
     #[inline]
     fn line_of(&self, hash: u64) -> usize {
         (((hash >> 32).wrapping_mul(self.lines.len() as u64)) >> 32) as usize
     }
 
-    /// Whether the key with this hash may be one of those that it was built from.
+    /// Returns false if the key with this hash is definitely not in the filter, and true if it may be.
     #[inline]
     #[must_use]
     pub fn may_contain(&self, hash: u64) -> bool {
@@ -109,13 +109,13 @@ impl BlockedBloom {
         all & 1 == 1
     }
 
-    /// Memory that it holds, bytes.
+    /// Returns the size of the filter's bit array, in bytes.
     #[must_use]
     pub fn bytes(&self) -> usize {
         self.lines.len() * LINE_BYTES
     }
 
-    /// Its bytes in a table.
+    /// Serializes the filter for storage in an SSTable.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let mut out = Vec::with_capacity(self.bytes() + 1);
@@ -126,10 +126,10 @@ impl BlockedBloom {
         out
     }
 
-    /// Reads what [`encode`](Self::encode) wrote.
+    /// Deserializes a filter that was written by [`encode`](Self::encode).
     ///
     /// # Errors
-    /// [`Corruption`](Error::Corruption) where it did not write this.
+    /// Returns [`Corruption`](Error::Corruption) if the length or the probe count is invalid.
     pub fn decode(bytes: &[u8]) -> Result<Self> {
         let wrong = || Error::corruption("a table's filter makes no sense");
         let (&probes, bits) = bytes.split_last().ok_or_else(wrong)?;

@@ -1,10 +1,10 @@
-//! Filters: a few bits for each key say which tables need not be looked at.
+//! SSTable filters, which use a few bits per key to let lookups skip SSTables that don't contain the key.
 //!
-//! The hashes of a table's keys come in, bytes go out that answer "perhaps" for each of them and "no" for
-//! most others. The hash is [`hash64`](crate::base::hash::hash64) of the key, computed once for a lookup
-//! however many tables it asks. A filter never says "no" to a key of its table.
+//! A filter is built from the hashes of an SSTable's keys. It can return false positives, but never false negatives.
+//! The hash is the [`hash64`](crate::base::hash::hash64) of the key, which a lookup computes once and reuses for every
+//! SSTable.
 //!
-//! The built-in filter is a [`BlockedBloom`]; a [`FilterPolicy`] puts another in its place.
+//! The built-in filter is [`BlockedBloom`]. Implement [`FilterPolicy`] to use a different one.
 
 mod blocked;
 mod monkey;
@@ -21,32 +21,34 @@ use super::options::FilterChoice;
 pub use blocked::{BlockedBloom, expected_rate};
 pub use monkey::monkey_bits;
 
-/// The name under which a table's properties keep the built-in filter.
+/// The name that identifies the built-in filter in an SSTable's properties.
 const BLOCKED_BLOOM_NAME: &str = "kvorum.blocked-bloom";
 
-/// A filter of someone else's making.
+/// A custom SSTable filter, which replaces the built-in Bloom filter.
 pub trait FilterPolicy: Debug + Send + Sync {
-    /// What a table's properties call it. A filter is asked only by a policy of the name that built it.
+    /// Returns the policy's name, which is stored in each SSTable's properties. A stored filter is only queried by a
+    /// policy with the same name.
     fn name(&self) -> &str;
 
-    /// The filter of these keys' hashes, each key once, at about `bits_per_key`.
+    /// Builds a filter from `hashes`, which has one hash per distinct key, using about `bits_per_key` bits per key.
     fn build(&self, hashes: &[u64], bits_per_key: f64) -> Vec<u8>;
 
-    /// Whether the key with this hash may be among those that `filter` was built from. Damaged bytes never
-    /// come here: they fail their checksum.
+    /// Returns whether `filter` may contain the key with this hash. The filter's checksum has already been verified, so
+    /// implementations don't need to handle disk corruption.
     fn may_contain(&self, filter: &[u8], hash: u64) -> bool;
 }
 
-/// The filter of an open table.
+/// The in-memory filter of an open SSTable.
 #[derive(Debug)]
 pub(super) enum TableFilter {
-    /// Every key is possible.
+    /// The SSTable has no usable filter, so any key may be present.
     None,
     Blocked(BlockedBloom),
     Custom(Arc<dyn FilterPolicy>, Bytes),
 }
 
-/// The filter section's bytes and the name that goes with them; empty where there is no filter.
+/// Builds an SSTable's filter, and returns the policy name and the encoded filter. Both are empty if there are no keys
+/// or filters are disabled.
 pub(super) fn build(choice: &FilterChoice, hashes: &[u64], bits_per_key: f64) -> (String, Vec<u8>) {
     if hashes.is_empty() || bits_per_key <= 0.0 || bits_per_key.is_nan() {
         return (String::new(), Vec::new());
@@ -63,7 +65,8 @@ pub(super) fn build(choice: &FilterChoice, hashes: &[u64], bits_per_key: f64) ->
 }
 
 impl TableFilter {
-    /// Reads a filter section that was written under `name`.
+    /// Decodes a filter section that was written by the policy called `name`. Returns `TableFilter::None` if that
+    /// policy is unknown.
     pub(super) fn decode(choice: &FilterChoice, name: &str, section: Bytes) -> crate::Result<Self> {
         Ok(match choice {
             FilterChoice::Custom(policy) if policy.name() == name => {
@@ -88,7 +91,7 @@ impl TableFilter {
         matches!(self, Self::None)
     }
 
-    /// Memory that it holds, bytes.
+    /// Returns the memory used by the filter, in bytes.
     pub(super) fn bytes(&self) -> usize {
         match self {
             Self::None => 0,

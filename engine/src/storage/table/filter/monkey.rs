@@ -1,22 +1,22 @@
-//! How many filter bits each run deserves.
+//! Monkey: the optimal allocation of Bloom filter memory among sorted runs.
 
-/// The shape of a Bloom filter's errors: `rate = exp(-bits * LN2_SQUARED)`.
+/// The constant in a Bloom filter's false positive rate: `rate = exp(-bits_per_key * LN2_SQUARED)`.
 const LN2_SQUARED: f64 = core::f64::consts::LN_2 * core::f64::consts::LN_2;
 
-/// Allots filter memory to sorted runs of these sizes (entries; the same unit for all), `bits_per_key` on
-/// average, so that a lookup of an absent key reads as few blocks as that memory allows. Returns the bits
-/// per key of each run, in the order given; a level of several runs is given as so many sizes.
+/// Divides filter memory among sorted runs so that a lookup of an absent key reads as few blocks as possible. `sizes`
+/// holds the number of entries in each run (or any proportional measure), and `bits_per_key` is the average budget.
+/// Returns the bits per key for each run, in the same order. For a level with several runs, pass one size per run.
 ///
-/// The cost of such a lookup is the sum of the runs' error rates, and a bit for each key of a small run is
-/// cheaper than of a large one. The sum is least where each rate is proportional to the run's size, with
-/// rate 1 (no filter) where that would pass 1 (Monkey: Dayan, Athanassoulis, Idreos, SIGMOD 2017, section
-/// 4.1 and appendix B).
+/// The cost of such a lookup is the sum of the runs' false positive rates, and an extra bit per key uses less memory in
+/// a small run than in a large one. The sum is minimal when each rate is proportional to the run's size. A run whose
+/// rate would exceed 1 gets no filter (Monkey: Dayan, Athanassoulis and Idreos, SIGMOD 2017, section 4.1 and appendix
+/// B).
 ///
 /// ```
 /// use kvorum::storage::table::filter::monkey_bits;
 ///
 /// let bits = monkey_bits(&[1_000, 10_000, 100_000], 10.0);
-/// // Ten times the keys: a tenth of the care, 4.8 bits less.
+/// // A run that is 10 times larger gets 10 times the false positive rate, or 4.8 fewer bits per key.
 /// assert!((bits[0] - bits[1] - 4.79).abs() < 0.01);
 /// assert!((bits[1] - bits[2] - 4.79).abs() < 0.01);
 /// assert!(bits[2] > 9.0);
@@ -27,8 +27,8 @@ pub fn monkey_bits(sizes: &[u64], bits_per_key: f64) -> Vec<f64> {
     let mut bits = vec![0.0; sizes.len()];
     let mut filtered: Vec<usize> = (0..sizes.len()).filter(|&run| sizes[run] > 0).collect();
     filtered.sort_by_key(|&run| sizes[run]);
-    // With rate = c * size in each run, and the budget spent, ln c follows. Where the largest run's rate
-    // would be above 1 it gets no filter and the others share the budget.
+    // Set each run's false positive rate to `c * size`, and solve for `ln c` so that the whole budget is used. If the
+    // largest run's rate would exceed 1, give that run no filter and solve again for the others.
     while let Some(&largest) = filtered.last() {
         let (mut entries, mut weighted) = (0.0, 0.0);
         for &run in &filtered {

@@ -8,7 +8,7 @@ fn hashes(keys: core::ops::Range<u64>) -> Vec<u64> {
     keys.map(|key| hash64(&key.to_be_bytes())).collect()
 }
 
-/// The share of 400,000 absent keys that pass a filter of 100,000.
+/// Builds a filter from 100,000 keys and returns its false positive rate on 400,000 absent keys.
 fn measured_rate(bits_per_key: f64) -> f64 {
     let filter = BlockedBloom::build(&hashes(0..100_000), bits_per_key);
     let absent = hashes(1_000_000..1_400_000);
@@ -80,7 +80,8 @@ proptest! {
     }
 }
 
-/// The sum of the rates that a lookup of an absent key pays, were the filters plain Bloom filters.
+/// Returns the sum of the false positive rates of standard Bloom filters with the given bits per key. This is the
+/// expected number of wasted reads when looking up an absent key.
 fn cost(bits: &[f64]) -> f64 {
     let rate = |bits: &f64| (-bits * core::f64::consts::LN_2.powi(2)).exp();
     bits.iter().map(rate).sum()

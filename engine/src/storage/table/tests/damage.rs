@@ -1,4 +1,4 @@
-//! Damaged files: an error or the right answer, never a wrong one.
+//! Tests with corrupted SSTables. Every read must return either the correct result or an error.
 
 use std::sync::Arc;
 
@@ -45,7 +45,8 @@ fn small_table(compression: Compression) -> (Vec<Owned>, Vec<RangeDelete>, Vec<u
     (samples, deletes, bytes, meta)
 }
 
-/// Every read of the table errs or answers rightly. Whether all answered.
+/// Asserts that every read of `table` either fails or returns the correct result. Returns true if all lookups of
+/// `samples` and both full scans succeeded.
 fn reads_are_right(table: &Arc<TableReader>, samples: &[Owned]) -> bool {
     let mut all = true;
     for sample in samples {
@@ -161,7 +162,7 @@ fn another_table_under_the_name_is_noticed() {
     }
 }
 
-/// Gives at most three bytes at a time.
+/// A file wrapper that simulates short reads by returning at most three bytes per call.
 #[derive(Debug)]
 struct Trickle(Box<dyn File>);
 
@@ -217,7 +218,7 @@ fn verify_reports_its_progress() {
     assert_eq!(read, crc_covered(&meta));
 }
 
-/// Everything but the footer.
+/// Returns the number of bytes that the whole-file checksum covers, which is everything except the footer.
 fn crc_covered(meta: &TableMeta) -> u64 {
     meta.bytes - crate::storage::table::footer::FOOTER_BYTES as u64
 }

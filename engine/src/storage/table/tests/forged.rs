@@ -1,4 +1,5 @@
-//! Files whose checksums hold and whose contents are hostile: no panic, no allocation beyond the file.
+//! Tests with malformed SSTables that have valid checksums. Reading them must not panic or allocate more memory than
+//! the file's size justifies.
 
 use std::sync::Arc;
 
@@ -15,7 +16,8 @@ use crate::storage::table::footer::{FOOTER_BYTES, Section, TableFooter};
 use crate::storage::table::index::handle_at;
 use crate::storage::table::{Compression, FillCache, TableCursor, TableReader};
 
-/// Reads all there is to read, whatever comes of it.
+/// Runs scans, seeks, lookups and verification on `table`. The results are ignored, because the test only checks for
+/// panics.
 fn exercise(table: &Arc<TableReader>) {
     let mut cursor = TableCursor::new(Arc::clone(table), FillCache::Yes);
     let _ = cursor.seek_first();
@@ -38,7 +40,7 @@ fn exercise(table: &Arc<TableReader>) {
     let _ = table.verify(&mut |_| {});
 }
 
-/// Where the sealed blocks of a table start, and their payloads' lengths.
+/// Returns the offset and payload length of every checksummed block in the SSTable.
 fn sealed_blocks(table: &TableReader, footer: &TableFooter) -> Vec<Section> {
     let mut sections = vec![
         footer.filter,
@@ -76,7 +78,8 @@ fn any_byte_may_be_forged_under_a_true_checksum() {
     let footer = table.footer;
     for section in sealed_blocks(&table, &footer) {
         let (start, len) = (section.offset as usize, section.bytes as usize);
-        // Of the filter, whose bits mean nothing by themselves, only its ends.
+        // In the filter section, modify only the first and last few bytes. The rest is a bit array in which any value
+        // is valid.
         for at in (0..len).filter(|at| section != footer.filter || *at < 8 || at + 8 > len) {
             for value in [0, 1, 127, 128, 255] {
                 let mut forged = bytes.clone();
@@ -160,7 +163,8 @@ proptest! {
 
     #[test]
     fn any_bytes_are_a_block_or_none(mut bytes in prop::collection::vec(any::<u8>(), 0..400)) {
-        // Small counts and prefixes, so that the rest is looked at.
+        // Force a small entry count and prefix length, so that the header usually parses and entry decoding gets
+        // tested.
         for (at, modulus) in [(0, 40), (1, 1), (2, 1), (3, 2), (4, 20), (5, 1)] {
             if let Some(byte) = bytes.get_mut(at) {
                 *byte = (*byte % modulus) << if at == 3 { 7 } else { 0 };

@@ -1,4 +1,4 @@
-//! Tables that open when they are asked for, and close when too many are open.
+//! Tests for the table cache, which opens SSTables on demand and closes them when too many are open.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Data blocks that are read past the cache's locks.
+//! Tests for hot slots, which let an SSTable reach its cached data blocks without taking the block cache's locks.
 
 use std::sync::Arc;
 
@@ -38,7 +38,7 @@ fn scan(table: &Arc<TableReader>, fill: FillCache) -> usize {
     count
 }
 
-/// How many data blocks are hot; each must be in the cache.
+/// Returns the number of data blocks whose hot slot is set, asserting that each of them is in the block cache.
 fn hot_blocks(table: &TableReader, context: &TableContext) -> usize {
     let mut hot = 0;
     for partition in 0..table.top().unwrap().count() {
@@ -115,7 +115,7 @@ fn a_table_larger_than_the_cache_has_no_more_hot_than_cached_blocks() {
     };
     let (samples, context, table) = table(&setup);
     for step in 0..20_000_usize {
-        // Some keys are asked for again and again, others come by.
+        // Two thirds of the lookups go to five popular keys, and the rest are spread over all keys.
         let at = if step % 3 == 0 {
             step * 37
         } else {

@@ -1,4 +1,4 @@
-//! Entries, the table that holds them, and the sorted vector that says what it must answer.
+//! Test helpers that generate entries, build SSTables from them and compute the expected results from a sorted vector.
 
 use std::sync::Arc;
 
@@ -19,10 +19,10 @@ use crate::storage::table::{
 use crate::vfs::{MemoryDisk, Vfs};
 use crate::{Error, Result};
 
-/// The file id that every table of these tests has.
+/// The file ID of every SSTable in these tests.
 pub(super) const ID: u64 = 7;
 
-/// How a table is written and read.
+/// The options that a test uses to write and read an SSTable.
 #[derive(Clone, Debug)]
 pub(super) struct Setup {
     pub(super) options: TableOptions,
@@ -82,7 +82,8 @@ pub(super) fn setups() -> impl Strategy<Value = Setup> {
         )
 }
 
-/// Keys that meet: few letters, long common parts, zeros and 255s at the ends, and the empty one.
+/// Generates edge-case keys that often collide: small alphabets, long shared prefixes, 0x00 and 0xff bytes, and the
+/// empty key.
 pub(super) fn keys() -> impl Strategy<Value = Vec<u8>> {
     prop_oneof![
         "[ab]{0,5}".prop_map(String::into_bytes),
@@ -122,12 +123,12 @@ fn samples_of_key() -> impl Strategy<Value = Owned> {
     )
 }
 
-/// Sorted entries, at least one, no two of the same key and sequence.
+/// Generates a non-empty, sorted list of entries in which no two have the same key and sequence number.
 pub(super) fn samples() -> impl Strategy<Value = Vec<Owned>> {
     prop::collection::vec(samples_of_key(), 1..250).prop_map(sorted)
 }
 
-/// The file that these entries and range tombstones make, and its description.
+/// Builds an SSTable from the given entries and range tombstones, and returns the file's contents and metadata.
 pub(super) fn file_of(
     samples: &[Owned],
     deletes: &[RangeDelete],
@@ -146,7 +147,7 @@ pub(super) fn file_of(
     (disk.open("table").unwrap().read_all().unwrap(), meta)
 }
 
-/// Opens a table whose file holds these bytes.
+/// Writes `bytes` to an in-memory file and opens it as an SSTable.
 pub(super) fn open(
     bytes: &[u8],
     meta: Option<&TableMeta>,
@@ -182,7 +183,7 @@ pub(super) fn get(
     table.get(key, hash64(key), snapshot)
 }
 
-/// Where a cursor must stand: on this entry, or on none.
+/// Asserts that `cursor` is on `entry`, or that it is not on any entry if `entry` is `None`.
 pub(super) fn stands_on(cursor: &TableCursor, entry: Option<&Owned>) {
     assert_eq!(cursor.entry(), entry.map(Owned::entry));
 }

@@ -1,4 +1,4 @@
-//! What goes in comes out: by lookup, by scan either way, by seek.
+//! Round-trip tests: entries written to an SSTable must be returned by lookups, seeks and scans in both directions.
 
 use bytes::Bytes;
 use proptest::prelude::*;
@@ -9,7 +9,7 @@ use crate::seeded::cases;
 use crate::storage::entry::{SEQUENCE_MAX, Sequence};
 use crate::storage::table::{Compression, FillCache, TableCursor, TableOptions};
 
-/// From one end to the other and back.
+/// Checks that full forward and backward scans with `cursor` both return `entries`.
 fn scans(cursor: &mut TableCursor, entries: &[Owned]) {
     let steps = |step: Move| vec![step; entries.len()];
     walk(
@@ -24,7 +24,7 @@ fn scans(cursor: &mut TableCursor, entries: &[Owned]) {
     );
 }
 
-/// Seeks to the place, and to what lies before the key, and walks a little from there.
+/// Checks `seek` and `seek_before` for `key`, and a step after each seek, against `entries`.
 fn seeks(cursor: &mut TableCursor, entries: &[Owned], key: &Bytes, sequence: Sequence) {
     let (seek, before) = (Move::Seek(key.clone(), sequence), Move::Before(key.clone()));
     let moves = [

@@ -1,4 +1,4 @@
-//! What a table says of itself, what it costs, and what a builder refuses.
+//! Tests for SSTable metadata, size and I/O costs, and for the input that the builder rejects.
 
 use std::sync::Arc;
 
@@ -25,7 +25,7 @@ fn range(from: &str, to: &str, sequence: u64) -> RangeDelete {
     }
 }
 
-/// `count` keys of six digits with values of 20 bytes.
+/// Returns `count` entries with six-digit keys and 20-byte values.
 fn numbered(count: u32) -> Vec<Owned> {
     let sample = |n: u32| Owned::put(format!("{n:06}").as_bytes(), u64::from(n) + 1, &[7; 20]);
     (0..count).map(sample).collect()
@@ -252,7 +252,7 @@ fn the_filter_spares_reads_and_counts() {
     assert_eq!(after.filter_false_positives, counts.filter_false_positives);
 }
 
-/// Keeps every hash.
+/// A filter policy that stores every key hash in full, so that it has practically no false positives.
 #[derive(Debug)]
 struct Exact;
 

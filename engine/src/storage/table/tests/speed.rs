@@ -1,7 +1,7 @@
-//! Figures, not tests: `cargo test --release -p kvorum --lib storage::table::tests::speed -- --ignored
-//! --nocapture`.
+//! SSTable microbenchmarks. Run them with:
+//! `cargo test --release -p kvorum --lib storage::table::tests::speed -- --ignored --nocapture`
 
-#![allow(clippy::disallowed_methods)] // A figure is measured by the clock.
+#![allow(clippy::disallowed_methods)] // Benchmarks need the real clock.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -29,7 +29,7 @@ fn context(cache_bytes: usize) -> TableContext {
     }
 }
 
-/// 16-byte keys that look random, and are sorted.
+/// Returns pseudorandom 16-byte keys in sorted order.
 fn keys(seed: u64) -> Vec<[u8; 16]> {
     let mut keys: Vec<[u8; 16]> = (0..ENTRIES)
         .map(|n| {
@@ -49,7 +49,7 @@ fn decimal_keys() -> Vec<[u8; 16]> {
         .collect()
 }
 
-/// Half of it can be pressed.
+/// Returns 100-byte values that are half random bytes and half zeros, so they compress by about 50%.
 fn values() -> Vec<[u8; 100]> {
     let mut rng = Rng::from_seed(3);
     (0..1024)
@@ -68,8 +68,8 @@ fn per(what: &str, count: u64, start: Instant) {
     println!("    {what:<34}{ns:8.1} ns");
 }
 
-/// Times `act` on each item: the tenth and the half of the runs of 2,000 that were fastest, since other work
-/// on the machine only ever slows a run down.
+/// Times `act` on `items` in batches of 2,000, and prints the 10th percentile and median time per item. Low percentiles
+/// are used because other processes can only slow a batch down.
 fn each<T>(what: &str, items: &[T], mut act: impl FnMut(&T)) {
     let mut runs: Vec<f64> = items
         .chunks(2000)
@@ -120,7 +120,7 @@ fn build(
     (handle, Arc::clone(&cache.context().cache))
 }
 
-/// Where the data blocks are.
+/// Returns the file offsets of all data blocks in the SSTable.
 fn block_offsets(handle: &TableHandle) -> Vec<u64> {
     let reader = handle.reader().unwrap();
     let mut offsets = Vec::new();
