@@ -111,7 +111,8 @@ pub(in crate::storage::table) fn check(sealed: &[u8], offset: u64) -> Result<Sea
     }
 }
 
-/// [Verifies](check) an on-disk block's checksum and returns its uncompressed contents. A block that was stored uncompressed isn't copied.
+/// [Verifies](check) an on-disk block's checksum and returns its uncompressed contents. A block that was stored
+/// uncompressed isn't copied.
 pub(in crate::storage::table) fn unseal(sealed: Bytes, offset: u64) -> Result<Bytes> {
     match check(&sealed, offset)? {
         SealedForm::Raw(bytes) => Ok(sealed.slice(..bytes)),
