@@ -1,23 +1,23 @@
-//! A token bucket: so much at once, so much a second (Turner 1986, "New Directions in Communications").
+//! A token bucket rate limiter (Turner 1986, "New Directions in Communications").
 
 use crate::base::time::Mono;
 
 const NS_PER_SECOND: u128 = 1_000_000_000;
 
-/// Lets through `burst` at once and then `rate` a second, of whatever is counted. Whole numbers only, so that it
-/// is the same on every machine.
+/// A rate limiter that allows a burst of `burst` tokens and refills at `rate` tokens per second. It uses only integer
+/// arithmetic, so it behaves the same on every machine.
 #[derive(Clone, Debug)]
 pub struct TokenBucket {
     rate: u64,
     burst: u64,
     tokens: u64,
-    /// What was earned since `at` and is less than one token, in tokens times nanoseconds.
+    /// The fraction of a token left over from the last refill, in billionths of a token.
     fraction: u128,
     at: Mono,
 }
 
 impl TokenBucket {
-    /// A full bucket. A `rate` of zero lets everything through.
+    /// Creates a full bucket. A `rate` of zero disables the limit.
     #[must_use]
     pub fn new(rate: u64, burst: u64) -> Self {
         Self {
@@ -38,8 +38,10 @@ impl TokenBucket {
         self.tokens = self.tokens.saturating_add(tokens).min(self.burst);
     }
 
-    /// Takes `cost` tokens when they are there, and says whether they were. What costs more than the bucket
-    /// holds passes when the bucket is full, and empties it: nothing is refused for ever.
+    /// Takes `cost` tokens and returns `true`, or returns `false` if the bucket has too few.
+    ///
+    /// A cost larger than the bucket's capacity is allowed when the bucket is full, and empties it. This keeps large
+    /// requests from being rejected forever.
     pub fn take(&mut self, now: Mono, cost: u64) -> bool {
         if self.rate == 0 {
             return true;

@@ -1,5 +1,4 @@
-//! Bytes in and out: LEB128 varints and length-prefixed slices. What a decoder reads may be hostile, so
-//! every read checks what is left before it takes it.
+//! Binary encoding with LEB128 varints and length-prefixed slices. Input is untrusted, so every read is bounds-checked.
 
 use crate::{Error, Result};
 
@@ -12,48 +11,48 @@ pub fn put_varint(out: &mut Vec<u8>, mut value: u64) {
     out.push(value as u8);
 }
 
-/// Puts a signed number, small ones of either sign in few bytes (zigzag).
+/// Appends a signed integer as a zigzag varint, which keeps small negative numbers short.
 pub fn put_signed(out: &mut Vec<u8>, value: i64) {
     put_varint(out, ((value << 1) ^ (value >> 63)) as u64);
 }
 
-/// How many bytes [`put_varint`] appends for `value`, 1 to 10.
+/// Returns the number of bytes (1 to 10) that [`put_varint`] appends for `value`.
 #[must_use]
 pub fn varint_len(value: u64) -> usize {
-    // Seven bits a byte; zero takes one byte, too.
+    // Each byte holds seven bits. The `| 1` makes zero take one byte too.
     let bits = 64 - (value | 1).leading_zeros() as usize;
     bits.div_ceil(7)
 }
 
-/// Appends `bytes` behind their length.
+/// Appends the length of `bytes` as a varint, followed by the bytes.
 pub fn put_slice(out: &mut Vec<u8>, bytes: &[u8]) {
     put_varint(out, bytes.len() as u64);
     out.extend_from_slice(bytes);
 }
 
-/// A cursor over bytes that may be cut short or forged.
+/// A bounds-checked cursor over bytes that may be truncated or malformed.
 #[derive(Clone, Copy, Debug)]
 pub struct Reader<'a> {
     rest: &'a [u8],
 }
 
 impl<'a> Reader<'a> {
-    /// Starts at the first of `bytes`.
+    /// Creates a reader positioned at the start of `bytes`.
     #[must_use]
     pub fn new(bytes: &'a [u8]) -> Self {
         Self { rest: bytes }
     }
 
-    /// What has not been read yet.
+    /// Returns the bytes that have not been read yet.
     #[must_use]
     pub fn rest(&self) -> &'a [u8] {
         self.rest
     }
 
-    /// The next `count` bytes.
+    /// Reads the next `count` bytes.
     ///
     /// # Errors
-    /// [`Error::Corruption`] when fewer are left; the cursor stays.
+    /// Returns [`Error::Corruption`] if fewer than `count` bytes remain. The cursor does not advance in that case.
     pub fn take(&mut self, count: usize) -> Result<&'a [u8]> {
         let Some((head, rest)) = self.rest.split_at_checked(count) else {
             return Err(Error::corruption(format!(
@@ -65,18 +64,18 @@ impl<'a> Reader<'a> {
         Ok(head)
     }
 
-    /// The next byte.
+    /// Reads one byte.
     ///
     /// # Errors
-    /// [`Error::Corruption`] at the end.
+    /// Returns [`Error::Corruption`] if no bytes remain.
     pub fn byte(&mut self) -> Result<u8> {
         Ok(self.take(1)?[0])
     }
 
-    /// The next varint.
+    /// Reads an unsigned varint.
     ///
     /// # Errors
-    /// [`Error::Corruption`] when it is cut short or passes 64 bits.
+    /// Returns [`Error::Corruption`] if the varint is truncated or does not fit in 64 bits.
     pub fn varint(&mut self) -> Result<u64> {
         let mut value = 0_u64;
         for shift in (0..64).step_by(7) {
@@ -93,27 +92,27 @@ impl<'a> Reader<'a> {
         Err(Error::corruption("a number longer than 64 bits"))
     }
 
-    /// A signed number, as [`put_signed`] wrote it.
+    /// Reads a signed integer written by [`put_signed`].
     ///
     /// # Errors
-    /// As [`Reader::varint`].
+    /// Returns the same errors as [`Reader::varint`].
     pub fn signed(&mut self) -> Result<i64> {
         let zigzag = self.varint()?;
         Ok((zigzag >> 1) as i64 ^ -((zigzag & 1) as i64))
     }
 
-    /// The next varint as a `u32`.
+    /// Reads a varint as a `u32`.
     ///
     /// # Errors
-    /// [`Error::Corruption`] when it is cut short or passes 32 bits.
+    /// Returns [`Error::Corruption`] if the varint is truncated or does not fit in 32 bits.
     pub fn varint32(&mut self) -> Result<u32> {
         u32::try_from(self.varint()?).map_err(|_| Error::corruption("a number longer than 32 bits"))
     }
 
-    /// The next length-prefixed slice, of at most `limit` bytes.
+    /// Reads a length-prefixed slice of at most `limit` bytes.
     ///
     /// # Errors
-    /// [`Error::Corruption`] when it is longer than `limit` or than what is left.
+    /// Returns [`Error::Corruption`] if the length exceeds `limit` or the remaining input.
     pub fn slice(&mut self, limit: usize) -> Result<&'a [u8]> {
         let length = self.varint()?;
         match usize::try_from(length) {
@@ -124,10 +123,10 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Checks that nothing is left.
+    /// Checks that the whole input has been consumed.
     ///
     /// # Errors
-    /// [`Error::Corruption`] when something is.
+    /// Returns [`Error::Corruption`] if there are trailing bytes.
     pub fn end(&self) -> Result<()> {
         if self.rest.is_empty() {
             return Ok(());

@@ -1,36 +1,36 @@
-//! One error tree for every face. A variant says what happened, whether the request may have taken
-//! effect, and whether a retry helps; Python and Java see the same tree under the same names.
+//! The error type shared by all of Kvorum's APIs. Each variant documents what happened, whether the request may have
+//! taken effect, and whether a retry helps. The Python and Java bindings expose the same errors under the same names.
 
-/// What an operation of the store returns.
+/// The result type of store operations.
 pub type Result<T> = core::result::Result<T, Error>;
 
-/// Why a request did not succeed.
+/// The reason a request failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
-    /// Too few replicas could be reached, and nothing was sent that could change one.
+    /// Too few replicas were reachable, and no replica was sent anything that could modify its data.
     ///
     /// State: unchanged. Retry: helps once the fault has passed, or through another node.
     #[error("unavailable: {detail}")]
     Unavailable {
-        /// Who was asked and who answered.
+        /// Describes which replicas were contacted and which responded.
         detail: String,
     },
-    /// A write ran out of time before enough replicas acknowledged it. It may live on: some replicas may
-    /// hold it, and repair may spread it.
+    /// A write timed out before enough replicas acknowledged it. The write may still take effect: some replicas may
+    /// have stored it, and repair may copy it to the others.
     ///
-    /// State: unknown. Retry: safe only for a write that may be applied twice.
+    /// State: unknown. Retry: safe only if the write is idempotent.
     #[error("ambiguous: {detail}")]
     Ambiguous {
-        /// How many acknowledgements came, of how many needed.
+        /// Describes how many acknowledgments were received and how many were required.
         detail: String,
     },
-    /// A conditional write found another version than the one it named.
+    /// A conditional write found a different version than the one it expected.
     ///
-    /// State: unchanged. Retry: after a fresh read.
+    /// State: unchanged. Retry: helps after reading the key again.
     #[error("conflict: {detail}")]
     Conflict {
-        /// What stood there.
+        /// Describes the version that the write found.
         detail: String,
     },
     /// An argument is larger than its limit in [`crate::base::limits`].
@@ -38,11 +38,11 @@ pub enum Error {
     /// State: unchanged. Retry: does not help.
     #[error("too large: {what} has {actual} bytes, the limit is {limit}")]
     TooLarge {
-        /// Which argument.
+        /// The name of the argument that is too large.
         what: &'static str,
-        /// Its size, in bytes unless `what` says otherwise.
+        /// The size of the argument, in bytes unless `what` names another unit.
         actual: usize,
-        /// The limit, in the same unit.
+        /// The maximum allowed size, in the same unit as `actual`.
         limit: usize,
     },
     /// A bounded queue or table is full.
@@ -50,15 +50,15 @@ pub enum Error {
     /// State: unchanged. Retry: helps later, after backing off.
     #[error("overloaded: {detail}")]
     Overloaded {
-        /// Which queue, and its limit.
+        /// Names the queue or table that is full, and its limit.
         detail: String,
     },
-    /// Stored bytes fail their checksum or make no sense.
+    /// Stored data failed its checksum or could not be decoded.
     ///
-    /// State: the damaged bytes are kept for inspection. Retry: does not help on this node.
+    /// State: the corrupt data is kept for inspection. Retry: does not help on this node.
     #[error("corruption: {detail}")]
     Corruption {
-        /// Which file, which offset, what was expected.
+        /// Describes the file, the offset and what was expected there.
         detail: String,
     },
     /// The cluster or store has been closed.
@@ -66,43 +66,43 @@ pub enum Error {
     /// State: unchanged. Retry: does not help.
     #[error("closed: open a new one first")]
     Closed,
-    /// An argument makes no sense. The text says what would.
+    /// An argument is invalid. The message explains which values are accepted.
     ///
     /// State: unchanged. Retry: does not help.
     #[error("invalid argument: {detail}")]
     InvalidArgument {
-        /// What is wrong, and what would be right.
+        /// Describes what is wrong with the argument and how to fix it.
         detail: String,
     },
-    /// The disk failed. What it holds of the latest writes is unknown.
+    /// A disk operation failed, so it is unknown which of the most recent writes reached the disk.
     ///
-    /// State: a write in flight may or may not survive; the store reads on, and refuses writes until it is
-    /// opened again. Retry: does not help.
+    /// State: an in-flight write may or may not survive. The store keeps serving reads but rejects writes until it is
+    /// reopened. Retry: does not help.
     #[error("io: {detail}")]
     Io {
-        /// Which file, which operation, what the system said.
+        /// Describes the file, the operation and the operating system's error.
         detail: String,
     },
-    /// The disk has no room left.
+    /// The disk is out of space.
     ///
-    /// State: unchanged, and reads go on. Retry: helps once space is freed.
+    /// State: unchanged, and reads still work. Retry: helps once space is freed.
     #[error("disk full: {detail}")]
     DiskFull {
-        /// Which file, which operation.
+        /// Describes the file and the operation that ran out of space.
         detail: String,
     },
-    /// A part that is not built in raised an exception, or gave an answer that makes no sense.
+    /// A user-supplied component (a "part") raised an exception or returned an invalid result.
     ///
-    /// State: the request may live on, with the built-in decision in that place; the cluster goes on. Retry: does not help
-    /// before the part is mended.
+    /// State: the request may still take effect, using the built-in component's result instead. The cluster keeps
+    /// running. Retry: does not help until the component is fixed.
     #[error("part failed: {detail}")]
     PartFailed {
-        /// Which part, which method with which arguments, and what was wrong.
+        /// Names the component, the method and its arguments, and describes the failure.
         detail: String,
     },
 }
 
-/// The stable name of an error's kind, the same in every language.
+/// A stable code for each kind of error, identical in Rust, Python and Java.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Code {
@@ -131,7 +131,7 @@ pub enum Code {
 }
 
 impl Code {
-    /// Every code, in the order of their numbers.
+    /// All error codes, in numeric order.
     pub const ALL: [Self; 11] = [
         Self::Unavailable,
         Self::Ambiguous,
@@ -146,7 +146,7 @@ impl Code {
         Self::PartFailed,
     ];
 
-    /// The name in scripts: `-> error unavailable`.
+    /// Returns the name that scenario scripts use for this code, as in `-> error unavailable`.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -164,7 +164,7 @@ impl Code {
         }
     }
 
-    /// The name of the class in Python and Java (`TooLarge`; a Java class adds `Exception`).
+    /// Returns the name of the exception class in Python and Java, such as `TooLarge`. Java appends `Exception`.
     #[must_use]
     pub fn class_name(self) -> &'static str {
         match self {
@@ -182,7 +182,7 @@ impl Code {
         }
     }
 
-    /// True where the same request may succeed later.
+    /// Returns `true` if retrying the same request later may succeed.
     #[must_use]
     pub fn retryable(self) -> bool {
         matches!(
@@ -193,7 +193,7 @@ impl Code {
 }
 
 impl Error {
-    /// The kind of this error.
+    /// Returns the code that identifies this kind of error.
     #[must_use]
     pub fn code(&self) -> Code {
         match self {
@@ -211,28 +211,28 @@ impl Error {
         }
     }
 
-    /// An [`Error::InvalidArgument`] from a text.
+    /// Creates an [`Error::InvalidArgument`] with the given message.
     pub fn invalid(detail: impl Into<String>) -> Self {
         Self::InvalidArgument {
             detail: detail.into(),
         }
     }
 
-    /// An [`Error::Corruption`] from a text.
+    /// Creates an [`Error::Corruption`] with the given message.
     pub fn corruption(detail: impl Into<String>) -> Self {
         Self::Corruption {
             detail: detail.into(),
         }
     }
 
-    /// An [`Error::Io`] from a text.
+    /// Creates an [`Error::Io`] with the given message.
     pub fn io(detail: impl Into<String>) -> Self {
         Self::Io {
             detail: detail.into(),
         }
     }
 
-    /// An [`Error::DiskFull`] from a text.
+    /// Creates an [`Error::DiskFull`] with the given message.
     pub fn disk_full(detail: impl Into<String>) -> Self {
         Self::DiskFull {
             detail: detail.into(),

@@ -1,11 +1,11 @@
-//! Who is who: nodes, zones, requests.
+//! Identifiers for nodes, zones, requests, storage operations and timers.
 
 use core::fmt;
 use core::str::FromStr;
 
 use smallvec::SmallVec;
 
-/// A node of the cluster, written `n1`, `n2`, … Zero is not a node.
+/// The ID of a cluster node, written `n1`, `n2`, and so on. Zero is not a valid ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId(pub u32);
 
@@ -13,22 +13,22 @@ pub struct NodeId(pub u32);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Zone(pub u32);
 
-/// A few nodes, such as the owners of a key: up to five take no allocation.
+/// A short list of nodes, such as the replicas of a key. Up to five are stored inline, without a heap allocation.
 pub type Nodes = SmallVec<[NodeId; 5]>;
 
-/// A client's request, unique in one run.
+/// The ID of a client request, unique within one run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RequestId(pub u64);
 
-/// One storage operation of one node, so that its completion finds its request.
+/// The ID of a storage operation on one node, used to match the completion to its request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct OpId(pub u64);
 
-/// One armed timer of one node.
+/// The ID of a scheduled timer on one node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TimerId(pub u64);
 
-/// Why a text is no node or zone name.
+/// The error returned when a string is not a valid node or zone name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("'{text}' is not a {what}: write '{letter}' and a number from 1, like {letter}3")]
 pub struct BadName {

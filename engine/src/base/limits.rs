@@ -1,189 +1,198 @@
-//! Every limit of the store, by name and unit. Past one comes [`Error::TooLarge`],
-//! [`Error::Overloaded`] or [`Error::InvalidArgument`], never unbounded memory.
+//! All of the store's limits, with their units. They keep memory use bounded. An operation that would exceed one fails
+//! with [`Error::TooLarge`], [`Error::Overloaded`] or [`Error::InvalidArgument`].
 //!
 //! [`Error::TooLarge`]: crate::Error::TooLarge
 //! [`Error::Overloaded`]: crate::Error::Overloaded
 //! [`Error::InvalidArgument`]: crate::Error::InvalidArgument
 
-/// A key's length, bytes.
+/// The maximum length of a key, in bytes.
 pub const KEY_BYTES_MAX: usize = 1 << 10;
-/// A value's length, bytes.
+/// The maximum length of a value, in bytes.
 pub const VALUE_BYTES_MAX: usize = 1 << 20;
-/// Versions of a key beside which one more may be written; a merge may bring more together.
+/// The maximum number of concurrent versions (siblings) that a write may leave on a key. A merge may exceed it.
 pub const SIBLINGS_MAX: usize = 64;
-/// Idempotency tokens that a key remembers, the newest ones.
+/// The number of recent idempotency keys that are remembered for each key.
 pub const TOKENS_MAX: usize = 32;
-/// Actors (node, incarnation and epoch) of a key that takes one more write; a merge may bring more together.
+/// The maximum number of actors (node, incarnation and epoch) that a write may leave in a key's version vector. A merge
+/// may exceed it.
 pub const ACTORS_MAX: usize = 1 << 10;
-/// A causal context's length on the wire, bytes.
+/// The maximum size of an encoded causal context, in bytes.
 pub const CONTEXT_BYTES_MAX: usize = 1 << 16;
-/// One record of the log, bytes: a whole cell of siblings fits.
+/// The maximum size of a WAL record, in bytes. It is large enough for a key with all of its siblings.
 pub const RECORD_BYTES_MAX: usize = 1 << 27;
-/// Items of one list in a message between nodes.
+/// The maximum number of items in any one list in a message between nodes.
 pub const MESSAGE_ITEMS_MAX: usize = 1 << 18;
-/// Nodes in one cluster.
+/// The maximum number of nodes in a cluster.
 pub const NODES_MAX: u32 = 128;
-/// Tokens of one node at weight 1.
+/// The maximum number of ring tokens (virtual nodes) for a node of weight 1.
 pub const TOKENS_PER_NODE_MAX: u32 = 1 << 10;
-/// Tokens of a whole ring: 16 MiB of them.
+/// The maximum number of tokens in a ring. That many tokens take 16 MiB.
 pub const RING_TOKENS_MAX: u64 = 1 << 20;
-/// Tokens of a ring for which more are allocated: a search looks at each of them for each token of a joiner.
+/// The maximum number of tokens in a ring that uses token allocation. The limit is low because the allocator examines
+/// every existing token for each token of a joining node.
 pub const ALLOCATION_TOKENS_MAX: u64 = 1 << 13;
-/// Partitions of a ring that is cut into equal ones.
+/// The maximum number of partitions in a ring that is divided into fixed, equal partitions.
 pub const PARTITIONS_MAX: u32 = 1 << 14;
-/// Keys of one assignment with bounded loads.
+/// The maximum number of keys that consistent hashing with bounded loads can place.
 pub const BOUNDED_KEYS_MAX: usize = 1 << 20;
-/// A node's weight.
+/// The maximum placement weight of a node.
 pub const WEIGHT_MAX: u32 = 64;
-/// Requests that one node coordinates at a time.
+/// The maximum number of requests that one node coordinates at a time.
 pub const REQUESTS_PENDING_MAX: usize = 1 << 12;
-/// A simulated node's memtable, at least: it holds a key of the longest.
+/// The minimum memtable size of a simulated node, in bytes. It must be able to hold a key of the maximum length.
 pub const MEMTABLE_BYTES_MIN: u64 = 2 << 10;
-/// What a cluster's journal holds.
+/// The maximum number of actions recorded in a cluster's journal.
 pub const JOURNAL_DEEDS_MAX: usize = 1 << 17;
-/// Keys and values in it.
+/// The maximum total size of the keys and values in a cluster's journal, in bytes.
 pub const JOURNAL_BYTES_MAX: usize = 64 << 20;
-/// Lists of owners that a cluster remembers of a placement of one's own.
+/// The maximum number of replica lists that a cluster caches for a user-supplied placement.
 pub const OWNER_LISTS_MAX: usize = 1 << 16;
-/// What a node of one's own may want done while its disk works.
+/// The maximum number of actions that a user-supplied node may queue while it waits for its disk.
 pub const DEEDS_MAX: usize = 1 << 16;
-/// Requests of one cluster that were started and not waited for.
+/// The maximum number of requests per cluster that have been started but not yet awaited.
 pub const TICKETS_MAX: usize = 1 << 16;
-/// Messages and timers that a simulated world holds at a time.
+/// The maximum number of pending messages and timers in the simulator's event queue.
 pub const WORLD_QUEUE_MAX: usize = 1 << 20;
-/// Trace events kept for drawing; later ones still count into the trace hash.
+/// The maximum number of trace events kept for drawing diagrams. Later events still contribute to the trace hash.
 pub const TRACE_EVENTS_MAX: usize = 1 << 18;
-/// Frames of a film.
+/// The maximum number of frames in a recording (film) of a simulation.
 pub const FILM_FRAMES_MAX: usize = 1 << 14;
-/// Keys that a film follows.
+/// The maximum number of keys that a recording (film) tracks.
 pub const FILM_KEYS_MAX: usize = 8;
-/// Requests in one take of a film.
+/// The maximum number of requests in one segment (take) of a recording.
 pub const TAKE_CALLS_MAX: usize = 12;
-/// Messages of one kind in one take of a film; and as many syncs, and notes.
+/// The maximum number of messages of each type in one segment (take) of a recording. The same limit applies to fsyncs
+/// and to notes.
 pub const TAKE_ALIKE_MAX: usize = 36;
-/// Changes of nodes in one take of a film; at its end every node is looked at once more.
+/// The maximum number of node state changes in one segment (take) of a recording. Every node's state is captured once
+/// more at the end of the segment.
 pub const TAKE_SIGHTS_MAX: usize = 256;
-/// Faults and requests that wait for their time.
+/// The maximum number of faults and requests that can be scheduled for a later time.
 pub const PLANNED_MAX: usize = 1 << 10;
-/// Keys named in one repair message.
+/// The maximum number of keys listed in one repair message.
 pub const REPAIR_KEYS_MAX: usize = 1 << 10;
-/// Cells sent in one repair message, bytes; a cell that is larger goes alone.
+/// The maximum total size of the cells in one repair message, in bytes. A larger cell is sent in a message of its own.
 pub const REPAIR_BYTES_MAX: usize = 1 << 22;
-/// A scenario script's length, bytes.
+/// The maximum size of a scenario script, in bytes.
 pub const SCRIPT_BYTES_MAX: usize = 1 << 20;
-/// One line of a scenario script, bytes.
+/// The maximum length of one line of a scenario script, in bytes.
 pub const SCRIPT_LINE_BYTES_MAX: usize = 1 << 16;
-/// The longest stretch of virtual time that one command may run, seconds (ten days).
+/// The maximum virtual time that one command may simulate, in seconds (10 days).
 pub const RUN_SECONDS_MAX: u64 = 864_000;
-/// The virtual time at which a run ends, seconds (100 years): well before the clock, which has 64 bits of
-/// nanoseconds, would stand still.
+/// The maximum total virtual time of a run, in seconds (100 years). This is well below the point at which the 64-bit
+/// nanosecond clock saturates.
 pub const TIME_SECONDS_MAX: u64 = 100 * 365 * 86_400;
-/// Requests of one run that are recorded for the checkers.
+/// The maximum number of requests per run that are recorded for the consistency checkers.
 pub const HISTORY_OPERATIONS_MAX: usize = 1 << 21;
-/// Named requests, or variables, of one script at a time.
+/// The maximum number of named requests, or of variables, that a script may have at one time.
 pub const SCRIPT_NAMES_MAX: usize = 1 << 12;
-/// Lines of one torture scenario.
+/// The maximum number of steps (script lines) in one torture test scenario.
 pub const TORTURE_STEPS_MAX: usize = 1 << 14;
-/// Operations of one `load`.
+/// The maximum number of operations in one `load` command.
 pub const LOAD_OPERATIONS_MAX: u64 = 1_000_000;
-/// Keys sampled for one movement or balance figure.
+/// The maximum number of keys sampled to measure key movement or load balance.
 pub const SAMPLE_KEYS_MAX: u64 = 1_000_000;
-/// A memtable's configured size, bytes.
+/// The largest memtable size that can be configured, in bytes.
 pub const MEMTABLE_BYTES_MAX: usize = 2_usize.saturating_pow(32);
-/// A block cache's configured size, bytes.
+/// The largest block cache size that can be configured, in bytes.
 pub const CACHE_BYTES_MAX: usize = 2_usize.saturating_pow(40);
-/// Snapshots that a store keeps at a time.
+/// The maximum number of snapshots that a store keeps open at a time.
 pub const SNAPSHOTS_MAX: usize = 1 << 16;
-/// Changes that a register remembers, so that each takes effect once.
+/// The number of recent operations that a Paxos register remembers so that none is applied twice.
 pub const REGISTER_OPS_REMEMBERED: usize = 64;
-/// Moves that a topology remembers, where the placement goes by what was.
+/// The maximum number of past member lists that a topology keeps for placements that depend on membership history.
 pub const TOPOLOGY_PAST_MAX: usize = 1 << 9;
-/// The last epoch of a topology: a document that claims to be later is not believed.
+/// The highest valid topology epoch. A topology with a higher epoch is rejected.
 pub const TOPOLOGY_EPOCH_MAX: u64 = 1 << 56;
-/// The last round of a ballot: a proposal that claims to be later is not believed, or nobody could go beyond it.
+/// The highest valid Paxos ballot round. A proposal with a higher round is rejected, because it could leave no higher
+/// round for other proposers to use.
 pub const BALLOT_ROUND_MAX: u64 = 1 << 56;
-/// Messages of epochs to come that a node keeps until it has adopted their document; later ones are lost.
+/// The maximum number of messages from future topology epochs that a node buffers until it learns the new topology.
+/// Further messages are dropped.
 pub const PARKED_MESSAGES_MAX: usize = 1 << 10;
-/// Registers that a node begins to forget at one look, and how many a look goes through.
+/// The maximum number of deleted registers that a node starts to purge in one garbage collection pass.
 pub const COLLECTED_AT_ONCE: usize = 16;
-/// Registers that one look for deleted ones goes through.
+/// The maximum number of registers that one garbage collection pass scans for deletes.
 pub const REGISTERS_LOOKED_AT: usize = 1 << 10;
-/// Conditions of one change of a register.
+/// The maximum number of conditions on one register update.
 pub const REGISTER_CONDITIONS_MAX: usize = 16;
-/// Changes of one register that one proposal carries.
+/// The maximum number of updates to one register that are batched into a single Paxos proposal.
 pub const REGISTER_BATCH_MAX: usize = 8;
-/// Registers whose next ballot a node has had promised, and keeps.
+/// The maximum number of registers for which a node caches an already prepared Paxos ballot for its next proposal.
 pub const REGISTERS_PREPARED_MAX: usize = 1 << 10;
-/// Conditions of one conditional write.
+/// The maximum number of conditions on one conditional write.
 pub const CONDITIONS_MAX: usize = 1 << 10;
-/// Tables of one cluster.
+/// The maximum number of tables in a cluster.
 pub const TABLES_MAX: usize = 200;
-/// How long a value may be told to live, milliseconds (100 years).
+/// The maximum TTL of a value, in milliseconds (100 years).
 pub const TTL_MS_MAX: u64 = 100 * 365 * 86_400_000;
-/// Storage operations that one node has under way before it refuses a peer's.
+/// The number of in-flight storage operations at which a node starts to reject operations from its peers.
 pub const OPERATIONS_PENDING_MAX: usize = 1 << 12;
-/// Keys whose requests a node counts, to find the hot ones.
+/// The number of keys for which a node counts requests in order to detect hot keys.
 pub const HOT_KEYS_TRACKED: usize = 16;
-/// Bytes of hints in one message.
+/// The size limit for the hints sent in one hinted handoff message, in bytes.
 pub const HINT_BATCH_BYTES: usize = 1 << 18;
-/// Hints that a receiver takes in one message.
+/// The maximum number of hints that a node accepts in one hinted handoff message.
 pub const REPLAY_CELLS_MAX: usize = 1 << 14;
-/// Keys of one page of a range scan.
+/// The maximum number of keys in one page of a range scan.
 pub const SCAN_KEYS_MAX: usize = 1 << 10;
-/// Bytes of one page of a range scan, and of the cells that one node sends for it; what is larger goes alone.
+/// The maximum size of one page of a range scan, and of the cells that one node sends for that page, in bytes. A larger
+/// cell is sent on its own.
 pub const SCAN_BYTES_MAX: usize = 1 << 22;
-/// Tombstones of one round of purging.
+/// The maximum number of tombstones purged in one round.
 pub const PURGE_KEYS_MAX: usize = 1 << 8;
-/// Keys that one look for tombstones goes through.
+/// The maximum number of keys examined in one scan for tombstones to purge.
 pub const PURGE_KEYS_LOOKED_AT: usize = 1 << 12;
-/// The last repair epoch: what claims to be later is not believed.
+/// The highest valid repair epoch. Higher values are rejected.
 pub const REPAIR_EPOCH_MAX: u64 = 1 << 56;
-/// Sessions of one cluster.
+/// The maximum number of client sessions in a cluster.
 pub const SESSIONS_MAX: usize = 1 << 12;
-/// Keys that one session remembers.
+/// The maximum number of keys that one client session tracks.
 pub const SESSION_KEYS_MAX: usize = 1 << 16;
-/// Keys of one batch of gets or puts.
+/// The maximum number of keys in one batch of gets or puts.
 pub const BATCH_KEYS_MAX: usize = 1 << 12;
-/// Requests a second of one `load`.
+/// The maximum rate of a `load` command, in requests per second.
 pub const LOAD_RATE_MAX: u64 = 1_000_000;
-/// Keys, values and contexts of the requests that one run records, bytes: 1 GiB.
+/// The maximum total size of the keys, values and contexts in a run's recorded request history, in bytes (1 GiB).
 pub const HISTORY_BYTES_MAX: usize = 1 << 30;
-/// Operations that the search for a linear order of one key places, those it takes back included; past it the
-/// verdict is "not decided".
+/// The maximum number of search steps that the linearizability checker takes for one key, including steps that it later
+/// backtracks. Beyond this, the result is "not decided".
 pub const LINEARIZABLE_STEPS_MAX: u64 = 1 << 24;
-/// What that search remembers, bytes; past it the verdict is "not decided".
+/// The maximum size of the linearizability checker's memoization table, in bytes. Beyond this, the result is "not
+/// decided".
 pub const LINEARIZABLE_MEMO_BYTES_MAX: usize = 1 << 28;
-/// Messages that wait on the held links of a simulated world.
+/// The maximum number of messages queued on simulated network links that are holding back delivery.
 pub const HELD_MESSAGES_MAX: usize = 1 << 16;
-/// Inputs that wait for one paused node of a simulated world; later messages to it are lost.
+/// The maximum number of inputs queued for a paused node in the simulator. Further messages to that node are dropped.
 pub const PAUSED_INPUTS_MAX: usize = 1 << 14;
-/// Storage operations that wait for one simulated disk; later ones are refused.
+/// The maximum number of operations queued for one simulated disk. Further operations are rejected.
 pub const DISK_QUEUE_MAX: usize = 1 << 16;
-/// Keys that one step of a repair looks at.
+/// The maximum number of keys that one repair step scans.
 pub const REPAIR_LOOKS_MAX: usize = 1 << 14;
-/// Groups of owners whose roots one repair message names.
+/// The maximum number of Merkle tree roots (one per replica set) in one repair message.
 pub const REPAIR_ROOTS_MAX: usize = 1 << 10;
-/// Groups of owners that one round of a repair descends into.
+/// The maximum number of replica sets whose Merkle trees are compared below the root in one repair round.
 pub const REPAIR_GROUPS_MAX: usize = 1 << 6;
-/// Rows of 32 leaves in one repair message: 64 KiB of them.
+/// The maximum number of Merkle tree rows in one repair message. Each row has 32 leaves, for a total of 64 KiB.
 pub const REPAIR_ROWS_MAX: usize = 1 << 8;
-/// Hints that one node keeps for another.
+/// The maximum number of hints that a node stores for one target node.
 pub const HINTS_PER_TARGET_MAX: usize = 1 << 17;
-/// Hints for one node that wait in memory for room on the disk.
+/// The maximum number of hints for one target node that are held in memory while the disk is full.
 pub const HINTS_UNWRITTEN_MAX: usize = 1 << 10;
-/// What all hints of one node take on its disk, bytes (256 MiB).
+/// The maximum disk space that a node uses for hints, in bytes (256 MiB).
 pub const HINT_BYTES_MAX: u64 = 1 << 28;
-/// Elements of a set, or fields of a map with the removed ones, that a change may leave; a merge may bring
-/// more together.
+/// The maximum number of set elements or map fields (including removed fields) that an update may leave in a CRDT. A
+/// merge may exceed it.
 pub const CRDT_ENTRIES_MAX: usize = 1 << 12;
-/// The encoded state of a counter, set or map that a change may leave, bytes. Half a value: what two sides of a
-/// partition have filled can still be merged, stored and emptied.
+/// The maximum encoded size that an update may leave a counter, set or map at, in bytes. It is half the value size
+/// limit, so that two full states from either side of a network partition can still be merged, stored and then emptied.
 pub const CRDT_BYTES_MAX: usize = VALUE_BYTES_MAX / 2;
-/// Increments with a token that a counter remembers singly.
+/// The maximum number of increments with an idempotency key that a counter stores individually to detect retries.
 pub const COUNTER_RECENT_MAX: usize = 1 << 8;
-/// How long after its first try a write with a token may be tried again and still count once, milliseconds
-/// (ten minutes).
+/// How long after the first attempt a write with an idempotency key can be retried and still count only once, in
+/// milliseconds (10 minutes).
 pub const IDEMPOTENCY_WINDOW_MS: u64 = 600_000;
-/// The age at which any node folds an increment with a token, milliseconds (an hour): the node that wrote it may
-/// never come back. Until then it alone does.
+/// The age, in milliseconds (1 hour), after which any node may compact an increment with an idempotency key into the
+/// counter's sums. Before that, only the node that wrote the increment may do so. The limit exists because that node
+/// may never come back.
 pub const COUNTER_ADOPT_MS: u64 = 6 * IDEMPOTENCY_WINDOW_MS;

@@ -1,5 +1,5 @@
-//! Floor 1: what every other module speaks. Time, identities, randomness, hashing, limits, encoding, text
-//! and errors; no state, and no input or output of its own.
+//! Layer 1: the basic types that every other module uses. It covers time, identifiers, randomness, hashing, limits,
+//! encoding, text and errors. It keeps no state and performs no I/O.
 
 pub mod bucket;
 pub mod codec;

@@ -1,7 +1,10 @@
-//! Making a case that fails small.
+//! Shrinks a failing test case to a smaller one that still fails.
 
-/// Leaves out items, in halves and then fewer at a time, as long as `fails` says that the rest still fails; and starts
-/// over while that helps. The first `kept` items stay. `fails` is asked `tries_max` times at most.
+/// Shrinks `items` to a smaller list for which `fails` still returns `true`.
+///
+/// The search removes chunks of items, starting with half the list and halving the chunk size each round. It starts
+/// over until a full pass removes nothing. The first `kept` items are never removed, and `fails` is called at most
+/// `tries_max` times.
 ///
 /// ```
 /// use kvorum::base::shrink::leave_out;
@@ -11,7 +14,7 @@
 /// ```
 ///
 /// # Errors
-/// What `fails` reports.
+/// Returns any error that `fails` returns.
 pub fn leave_out<T: Clone, E>(
     mut items: Vec<T>,
     kept: usize,

@@ -1,7 +1,8 @@
-//! Slots that are handed out and taken back: constant time, and no allocation once it has grown.
+//! A slab allocator with constant-time insert and remove. Freed slots are reused, so it stops allocating once it has
+//! reached its peak size.
 
-/// Values under keys that it chooses. A key is never given twice: the upper half counts how often its slot was
-/// used, so that a late key of an earlier use finds nothing.
+/// Stores values under keys that the slab assigns. The low 32 bits of a key are the slot index and the high 32 bits are
+/// the slot's generation, so a stale key does not match a later value in the same slot.
 #[derive(Clone, Debug)]
 pub struct Slab<T> {
     slots: Vec<(u32, Option<T>)>,
@@ -18,7 +19,7 @@ impl<T> Default for Slab<T> {
 }
 
 impl<T> Slab<T> {
-    /// Keeps `value`, and returns its key.
+    /// Stores `value` and returns its key.
     pub fn insert(&mut self, value: T) -> u64 {
         let slot = self.free.pop().unwrap_or_else(|| {
             self.slots.push((0, None));
@@ -30,7 +31,7 @@ impl<T> Slab<T> {
         u64::from(*uses) << 32 | u64::from(slot)
     }
 
-    /// Takes out what is kept under `key`.
+    /// Removes and returns the value stored under `key`, if any.
     pub fn remove(&mut self, key: u64) -> Option<T> {
         let slot = key as u32;
         let (uses, place) = self.slots.get_mut(slot as usize)?;
@@ -42,7 +43,7 @@ impl<T> Slab<T> {
         Some(value)
     }
 
-    /// Whether something is kept under `key`.
+    /// Returns `true` if a value is stored under `key`.
     #[must_use]
     pub fn contains(&self, key: u64) -> bool {
         self.slots
@@ -50,13 +51,13 @@ impl<T> Slab<T> {
             .is_some_and(|(uses, place)| *uses == (key >> 32) as u32 && place.is_some())
     }
 
-    /// How many values are kept.
+    /// Returns the number of stored values.
     #[must_use]
     pub fn len(&self) -> usize {
         self.slots.len() - self.free.len()
     }
 
-    /// True when none is.
+    /// Returns `true` if the slab holds no values.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0

@@ -1,4 +1,4 @@
-//! Ending a run from outside of it: from another thread, or for a part that has failed.
+//! Cancellation of a running cluster, from another thread or after a user-supplied component fails.
 
 use core::fmt;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -6,18 +6,20 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::{Error, Result};
 
-/// Events between two looks of a [watcher](Stop::watched): a millisecond or two.
+/// The number of events between two calls to the [watcher](Stop::watched), which is about 1 to 2 ms of real time.
 const LOOK_EVERY: u64 = 256;
 
-/// A switch that ends what runs in a cluster: for a server whose reader has left, a Ctrl-C, a learner's part that has
-/// failed. Clones are the same switch. It is looked at between two events, and never by a node.
+/// A cancellation handle for a running cluster. It is triggered by, for example, a client disconnecting from a server,
+/// Ctrl-C, or a failure in a learner's component.
+///
+/// Clones share the same state. The handle is checked between events, and never by node code.
 #[derive(Clone, Default)]
 pub struct Stop(Arc<Switch>);
 
 #[derive(Default)]
 struct Switch {
     is_stopped: AtomicBool,
-    /// Why, where the cluster goes on after it.
+    /// The error that interrupted the current operation. It is set only if the cluster remains usable afterward.
     broken_off: Mutex<Option<Error>>,
     watcher: Option<Watcher>,
 }
@@ -25,7 +27,8 @@ struct Switch {
 type Watcher = Box<dyn Fn() -> Result<()> + Send + Sync>;
 
 impl Stop {
-    /// A switch that asks `watcher` now and then, on the thread that the cluster runs on; an error breaks off what runs.
+    /// Creates a handle that calls `watcher` periodically on the cluster's thread. If `watcher` returns an error, the
+    /// current operation is interrupted with that error.
     #[must_use]
     pub fn watched(watcher: impl Fn() -> Result<()> + Send + Sync + 'static) -> Self {
         Self(Arc::new(Switch {
@@ -34,23 +37,24 @@ impl Stop {
         }))
     }
 
-    /// Closes the cluster: what runs on it, and what is asked of it later, ends with [`Error::Closed`].
+    /// Closes the cluster. The current operation and all later ones fail with [`Error::Closed`].
     pub fn stop(&self) {
         self.0.is_stopped.store(true, Ordering::Relaxed);
     }
 
-    /// Opens it again: a run that was stopped stands between two events, and can go on from there.
+    /// Clears the stop flag. A stopped run is paused between two events, so it can continue from there.
     pub fn resume(&self) {
         self.0.is_stopped.store(false, Ordering::Relaxed);
     }
 
-    /// Whether it was stopped.
+    /// Returns `true` if the stop flag is set.
     #[must_use]
     pub fn is_stopped(&self) -> bool {
         self.0.is_stopped.load(Ordering::Relaxed)
     }
 
-    /// Ends what runs now with `error`, and nothing after it. Of several errors the first is told.
+    /// Interrupts the current operation with `error`, without affecting later operations. If this is called several
+    /// times, only the first error is reported.
     pub fn break_off(&self, error: Error) {
         let mut broken_off = self.broken_off();
         if !self.is_stopped() {
@@ -59,10 +63,11 @@ impl Stop {
         }
     }
 
-    /// Whether what runs may go on.
+    /// Checks whether the current operation may continue.
     ///
     /// # Errors
-    /// [`Error::Closed`] when it was stopped; what [`break_off`](Self::break_off) was told, once.
+    /// Returns [`Error::Closed`] if the cluster was stopped. Returns the error passed to [`break_off`](Self::break_off)
+    /// once, and then clears it.
     pub fn check(&self) -> Result<()> {
         if !self.is_stopped() {
             return Ok(());
@@ -76,10 +81,11 @@ impl Stop {
         }
     }
 
-    /// The same between two events, of which this is the `number`-th: the watcher is asked, too, when it is time.
+    /// Checks whether the current operation may continue at event `number`, and calls the watcher every `LOOK_EVERY`
+    /// events.
     ///
     /// # Errors
-    /// As [`check`](Self::check).
+    /// Returns the same errors as [`check`](Self::check).
     #[inline]
     pub fn check_at(&self, number: u64) -> Result<()> {
         if number.is_multiple_of(LOOK_EVERY)

@@ -1,11 +1,12 @@
-//! Text that came from outside.
+//! Normalization of text from external sources.
 
 use std::borrow::Cow;
 
-/// What editors and spreadsheets write before a text, and programs put between two that they join.
+/// The Unicode byte-order mark. Editors and spreadsheets write it at the start of a file, and it ends up in the middle
+/// when files are concatenated.
 pub(crate) const MARK: char = '\u{feff}';
 
-/// A text that is decoded already: without a byte-order mark, its lines ended by LF.
+/// Strips a leading byte-order mark from `text` and converts all line endings to LF.
 #[must_use]
 pub fn plain(text: &str) -> Cow<'_, str> {
     let text = text.strip_prefix(MARK).unwrap_or(text);
@@ -15,9 +16,9 @@ pub fn plain(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// Bytes as text of one line, of so many characters at most.
+/// Formats `bytes` as a single line of text, truncated to `chars_max` characters plus an ellipsis.
 pub(crate) fn one_line(bytes: &[u8], chars_max: usize) -> String {
-    // Enough bytes for every character, so that a long value costs no more than a short one.
+    // Decode only a prefix (at most 4 bytes per character), so that a long value is as cheap as a short one.
     let head = &bytes[..bytes.len().min(4 * chars_max + 4)];
     let text = String::from_utf8_lossy(head);
     let mut line: String = text

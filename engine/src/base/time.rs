@@ -1,4 +1,4 @@
-//! The two kinds of time. A node is handed both with every input and reads neither by itself.
+//! Monotonic time and wall-clock time. A node receives both with every input and never reads a clock itself.
 
 use core::fmt;
 use core::time::Duration;
@@ -7,35 +7,34 @@ use core::time::Duration;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Mono(pub u64);
 
-/// A wall-clock reading: milliseconds since the Unix epoch, as one node believes it to be. Version
-/// stamps use it, and it may be wrong.
+/// A node's wall-clock time, in milliseconds since the Unix epoch. Version timestamps use it. It may be skewed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Wall(pub u64);
 
-/// Both clocks of one node at one instant.
+/// A node's monotonic time and wall-clock time at the same instant.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Now {
     /// The monotonic clock.
     pub mono: Mono,
-    /// The wall clock, with this node's skew.
+    /// The wall-clock time, including this node's clock skew.
     pub wall: Wall,
 }
 
 impl Mono {
-    /// The instant `span` later; stays at the end of time rather than wrapping.
+    /// Returns the instant `span` after this one, saturating on overflow.
     #[must_use]
     pub fn after(self, span: Duration) -> Self {
         Self(self.0.saturating_add(nanos(span)))
     }
 
-    /// How long ago `earlier` was; zero when it lies ahead.
+    /// Returns the time elapsed since `earlier`, or zero if `earlier` is in the future.
     #[must_use]
     pub fn since(self, earlier: Self) -> Duration {
         Duration::from_nanos(self.0.saturating_sub(earlier.0))
     }
 }
 
-/// `span` in nanoseconds, at most `u64::MAX`.
+/// Converts `span` to nanoseconds, saturating at `u64::MAX`.
 #[must_use]
 pub fn nanos(span: Duration) -> u64 {
     u64::try_from(span.as_nanos()).unwrap_or(u64::MAX)
@@ -47,7 +46,7 @@ impl fmt::Display for Mono {
     }
 }
 
-/// A point of time, fine enough to tell two near ones apart late in a run: `1.25ms`, `10.0012s`.
+/// Formats an instant with enough precision to tell nearby events apart late in a run, such as `1.25ms` or `10.0012s`.
 #[must_use]
 pub fn clock(at: Mono) -> String {
     match at.0 {
@@ -61,7 +60,7 @@ pub fn clock(at: Mono) -> String {
     }
 }
 
-/// A duration as people write it: `250us`, `1.5ms`, `2s`, `3m`.
+/// Displays a duration in a human-readable form, such as `250us`, `1.5ms` or `2s`.
 #[derive(Clone, Copy, Debug)]
 pub struct Pretty(pub Duration);
 

@@ -1,8 +1,8 @@
-//! Which versions stand beside each other, as a part that can be swapped.
+//! A pluggable policy that decides which versions of a key are concurrent siblings and which are superseded.
 //!
 //! ```text
 //!   Cell::write --> update --.
-//!                             > Standing --> the cell keeps these versions, and has seen these writes
+//!                             > Standing --> the versions that the cell keeps, and the writes it has seen
 //!   Cell::merge --> sync   --'
 //! ```
 
@@ -15,22 +15,23 @@ use super::live::{Live, Version};
 use super::resolve::{KeepSiblings, Resolve};
 use super::vector::VersionVector;
 
-/// Tells siblings from versions that were replaced. One of the parts that can be swapped; a [`Cell`] by itself does it by
-/// dotted version vectors, and so does [`KeepSiblings`] as such a part.
+/// A pluggable component that distinguishes concurrent versions (siblings) from superseded ones. By default a [`Cell`]
+/// uses dotted version vectors for this, and [`KeepSiblings`] implements the trait the same way.
 pub trait Causality: fmt::Debug + Send + Sync {
-    /// What stands in `cell` after a write under `dot`, the next one of its actor, whose writer had seen `context`.
+    /// Returns the live versions and seen writes of `cell` after a new write. `dot` is the write's ID (the next one for
+    /// its actor), and `context` is the set of writes that the client had seen.
     fn update(&self, cell: &Cell, dot: Dot, context: &VersionVector) -> Standing;
 
-    /// What stands in `cell` after it has taken in all that `other` knows.
+    /// Returns the live versions and seen writes of `cell` after merging `other` into it.
     fn sync(&self, cell: &Cell, other: &Cell) -> Standing;
 }
 
-/// What a cell comes to.
+/// The causal state of a cell after a write or a merge: the writes it has seen and the versions it keeps.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Standing {
-    /// The writes seen: what a reader of the cell hands back with its next write.
+    /// The writes that the cell has seen. A client that reads the cell sends this back with its next write.
     pub seen: VersionVector,
-    /// Those whose versions stand. One whose version the cell cannot know is passed over.
+    /// The dots (write IDs) of the versions to keep. A dot is ignored if the cell has no version for it.
     pub live: Vec<Dot>,
 }
 
@@ -58,7 +59,7 @@ impl Causality for KeepSiblings {
     }
 }
 
-/// Every version stays that this part says stands.
+/// A conflict resolution policy that keeps every version that the wrapped `Causality` reports as live.
 #[derive(Clone, Debug)]
 pub struct KeepStanding(pub Arc<dyn Causality>);
 
@@ -75,7 +76,7 @@ impl Resolve for KeepStanding {
 }
 
 impl Cell {
-    /// Adds a version as `own` has it.
+    /// Adds a version, letting the custom causality policy `own` decide which versions remain.
     pub(super) fn update_by(
         &mut self,
         own: &dyn Causality,
@@ -83,12 +84,12 @@ impl Cell {
         context: &VersionVector,
     ) {
         let standing = own.update(self, dot, context);
-        // Even where it does not stand: a dot is given once.
+        // Mark the dot as seen even if the policy drops the version, so that the dot is never reused.
         self.seen.see(dot);
         self.stand(standing, [(dot, version)].into_iter());
     }
 
-    /// Takes in another cell as `own` has it.
+    /// Merges `other` into this cell, letting the custom causality policy `own` decide which versions remain.
     pub(super) fn sync_by(&mut self, own: &dyn Causality, other: &Self) -> Merged {
         let (before, standing) = (self.clone(), own.sync(self, other));
         self.tokens.merge(&other.tokens);
@@ -110,8 +111,10 @@ impl Cell {
         }
     }
 
-    /// Keeps what stands of its versions and `more`. A part may forget; a cell whose own writes it has not seen could not
-    /// be read back.
+    /// Adds the versions in `more`, then keeps only the versions listed in `standing.live`.
+    ///
+    /// A custom policy may omit writes from `standing.seen`, so every dot that the cell still refers to is marked as
+    /// seen here. Otherwise the cell would fail to decode.
     fn stand(&mut self, standing: Standing, more: impl Iterator<Item = (Dot, Version)>) {
         self.live.add(more, &KeepSiblings);
         self.live.retain(|dot, _| standing.live.contains(&dot));

@@ -1,5 +1,5 @@
-//! All that a replica knows of one key: a dotted version vector set (Preguiça et al. 2010, "Dotted
-//! Version Vectors"; Almeida et al. 2014).
+//! The state that a replica stores for one key: a dotted version vector set (Preguiça et al. 2010, "Dotted Version
+//! Vectors"; Almeida et al. 2014).
 
 use bytes::Bytes;
 
@@ -15,38 +15,41 @@ use crate::base::limits::{ACTORS_MAX, SIBLINGS_MAX};
 use crate::base::time::Wall;
 use crate::{Error, Result};
 
-/// The versions of a key that no other supersedes, and every write ever seen.
+/// A replica's state for one key: the versions that have not been superseded, and the set of all writes seen.
 ///
-/// Invariants: each live dot is covered by `seen`; a dot that is covered but not live was superseded; a
-/// token's dot is covered.
+/// Invariants:
 ///
-/// Two cells are equal when they hold the same. That leaves out which actor the replica itself writes
-/// under: it is of this copy alone, and no merge passes it on.
+/// - `seen` covers the dot (write ID) of every live version and of every remembered idempotency key.
+/// - A dot that `seen` covers but that is not live has been superseded.
+///
+/// Equality ignores the actor under which the local replica writes. That field is local to this replica and is never
+/// merged.
 #[derive(Clone, Debug, Default)]
 pub struct Cell {
     pub(super) seen: VersionVector,
     pub(super) live: Live,
     pub(super) tokens: TokenLog,
-    /// Under which actor the replica that keeps this copy has written the key; none before it has. It goes
-    /// on under that one, see [`Actor`].
+    /// The actor under which the local replica has written this key, or `None` if it has not written it. Later writes
+    /// in the same incarnation reuse this actor; see [`Actor`].
     pub(super) own: Option<Actor>,
 }
 
-/// What [`Cell::write`] did.
+/// The result of [`Cell::write`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Wrote {
-    /// The dot of the write.
+    /// The dot (unique write ID) assigned to the write.
     pub dot: Dot,
-    /// True when its token was known: nothing was written now, and the dot is that of the first time.
+    /// Whether the write was a retry with a known idempotency key. If so, nothing was written, and `dot` is the dot of
+    /// the original write.
     pub repeated: bool,
 }
 
 /// Whether a merge changed a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Merged {
-    /// The other side knew nothing new.
+    /// The merge left the cell unchanged.
     Nothing,
-    /// Something new was taken in.
+    /// The merge changed the cell.
     News,
 }
 
@@ -59,13 +62,15 @@ impl PartialEq for Cell {
 impl Eq for Cell {}
 
 impl Cell {
-    /// Adds a write under the next dot of `actor`, or of the actor under which this life of the node has
-    /// written this copy before. It supersedes what `context` has seen, or, where `resolve` keeps one version
-    /// only, what has a lower stamp. A write whose `token` the cell knows changes nothing.
+    /// Adds a new version and assigns it the next dot (write ID) of `actor`. If this incarnation of the node has
+    /// already written the cell, the actor from that write is used instead.
+    ///
+    /// The new version supersedes the versions that `context` covers. Under last-write-wins, it supersedes versions
+    /// with a lower timestamp instead. If the cell already knows the idempotency key `token`, nothing is written.
     ///
     /// # Errors
-    /// [`Error::Conflict`] when [`SIBLINGS_MAX`] versions would stand beside each other,
-    /// [`Error::Overloaded`] when [`ACTORS_MAX`] actors have written the key; the cell stays as it was.
+    /// Returns [`Error::Conflict`] if the key would have more than [`SIBLINGS_MAX`] siblings, and [`Error::Overloaded`]
+    /// if it would have more than [`ACTORS_MAX`] actors. The cell is unchanged on error.
     pub fn write(
         &mut self,
         actor: Actor,
@@ -83,7 +88,7 @@ impl Cell {
         let dot = self.next_dot(actor, context)?;
         self.check_room(dot, context, &version, resolve)?;
         if version.value.is_none() {
-            // A delete does not end; with a deadline it would look like an expired value.
+            // Deletes have no TTL. A tombstone with a deadline would be mistaken for an expired value.
             version.deadline = None;
         }
         if let Some(token) = token {
@@ -103,13 +108,14 @@ impl Cell {
         })
     }
 
-    /// The dot that [`write`](Self::write) would give, unless it knows the token.
+    /// Returns the dot (write ID) that [`write`](Self::write) would assign to a write that is not a retry.
     ///
     /// # Errors
-    /// [`Error::Overloaded`] when the actor has counted to the end.
+    /// Returns [`Error::Overloaded`] if the actor's counter would overflow.
     pub fn next_dot(&self, actor: Actor, context: &VersionVector) -> Result<Dot> {
-        // Not the highest epoch in `seen`: a peer's vector, or an old context, may name an epoch from before
-        // this node removed the cell, and not all of its dots. See `Actor`.
+        // Use the actor recorded in this cell rather than the highest epoch in `seen`. A peer's vector or an old
+        // context may contain only some of the dots of an epoch from before this node removed the cell, so continuing
+        // that epoch could reuse a dot. See `Actor`.
         let own = self.own.filter(|own| own.same_life(actor));
         let actor = own.unwrap_or(actor);
         let highest = self.seen.highest(actor).max(context.highest(actor));
@@ -121,7 +127,8 @@ impl Cell {
         }
     }
 
-    /// Refuses a write that would leave too much. Most are far from the limits, and cost a comparison.
+    /// Rejects a write that would exceed the sibling limit or the actor limit. Most cells are far below both limits and
+    /// skip the expensive check.
     fn check_room(
         &self,
         dot: Dot,
@@ -152,13 +159,15 @@ impl Cell {
         Ok(())
     }
 
-    /// Takes in what another replica knows. A version that only one side holds stays, unless the other
-    /// has seen it and dropped it: then something superseded it. An expired value whose bytes one side has
-    /// dropped has none afterwards.
+    /// Merges another replica's cell into this one, and reports whether this cell changed.
     ///
-    /// A state is the set of writes seen, the set of those superseded, the set of those whose bytes were
-    /// dropped, and the newest tokens. Merging is the union of each, of the last cut to the newest, and so
-    /// commutative, associative and idempotent; `resolve` must keep it so.
+    /// A version that only one side holds is kept, unless the other side has seen it and dropped it, which means it was
+    /// superseded. If either side has discarded the bytes of an expired value, the merged cell discards them too.
+    ///
+    /// A cell's state consists of four sets: the writes seen, the writes superseded, the writes whose bytes were
+    /// discarded, and the most recent idempotency keys. Merging takes the union of each set and truncates the last one
+    /// to its newest entries. It is therefore commutative, associative and idempotent, and `resolve` must preserve
+    /// these properties.
     pub fn merge(&mut self, other: &Self, resolve: &dyn Resolve) -> Merged {
         if let Some(own) = resolve.causality() {
             return self.sync_by(own, other);
@@ -174,7 +183,8 @@ impl Cell {
                 None => !other.seen.covers(dot),
             });
         news |= self.live.len() < before;
-        // Also when nothing is added: what stands here may have been written under another way to resolve.
+        // Run `resolve` even if no version is added, because the existing versions may have been written under a
+        // different conflict resolution policy.
         let before = self.live.len();
         if self.seen == other.seen {
             self.live.add(core::iter::empty(), resolve);
@@ -192,31 +202,31 @@ impl Cell {
         }
     }
 
-    /// The values whose bytes are there, whatever the time, sorted by bytes.
+    /// Returns the cell's values in byte order, including expired values whose bytes have not been discarded yet.
     #[must_use]
     pub fn shown_values(&self) -> Vec<Bytes> {
         self.values(Wall(0))
     }
 
-    /// When the latest write with an idempotency token was stamped, if the cell remembers one.
+    /// Returns the timestamp of the most recent write that had an idempotency key, if the cell remembers one.
     #[must_use]
     pub fn latest_token(&self) -> Option<Stamp> {
         self.tokens.all().last().map(|known| known.stamp)
     }
 
-    /// The same versions with other deadlines: what a planted bug does, and nothing else.
+    /// Returns the cell with each expiry time replaced by the result of `deadline`. Only an injected bug uses this.
     #[must_use]
     pub fn with_deadlines(mut self, deadline: impl Fn(Wall, Stamp) -> Wall) -> Self {
         self.live.change_deadlines(deadline);
         self
     }
 
-    /// The values at `now`, sorted by bytes. Tombstones and what has expired are left out; a write that came
-    /// in twice counts once.
+    /// Returns the values visible at `now`, in byte order. Tombstones and expired values are omitted, and a write that
+    /// was applied twice appears once.
     #[must_use]
     pub fn values(&self, now: Wall) -> Vec<Bytes> {
-        // A node that died and came back within one millisecond may give a stamp twice, to two different
-        // writes: only with the value, too, is a version known to be another's copy.
+        // Deduplicate by both value and timestamp. The timestamp alone is not enough, because a node that restarts
+        // within one millisecond can give two different writes the same timestamp.
         let valued = self.shown().filter_map(|(_, version)| {
             let value = version.value_at(now)?.clone();
             Some((value, version.stamp))
@@ -227,16 +237,19 @@ impl Cell {
         valued.into_iter().map(|(value, _)| value).collect()
     }
 
-    /// The live versions without the second copies of one write.
+    /// Returns the live versions, hiding duplicates caused by retries.
     ///
-    /// A retry that two coordinators both applied stands under two dots with one token. Where the cell knows
-    /// of another dot with a live version's token, this version is left out when that other one is lower, or
-    /// was superseded: a writer that saw one copy saw the write. It is left out here, and not removed by a
-    /// merge, since tokens are forgotten: merges that met the token's other dot, and merges that had
-    /// forgotten it before, would leave different versions for ever.
+    /// If two coordinators both applied a retried write, the cell holds it under two dots (write IDs) with the same
+    /// idempotency key. A version is hidden if another dot with its key is lower or has been superseded, because a
+    /// client that saw one duplicate saw the write.
     ///
-    /// Not all are left out: then all are shown. So with last-write-wins, where each version stands alone,
-    /// no token decides; and clients who retry with another context than before cannot hide a key.
+    /// Duplicates are hidden at read time rather than removed during a merge because idempotency keys are eventually
+    /// evicted. A replica that merged before the eviction and one that merged after it would otherwise diverge
+    /// permanently.
+    ///
+    /// If these rules would hide every version, all versions are returned. So idempotency keys have no effect here
+    /// under last-write-wins, which keeps a single version, and a client that retries with a different context cannot
+    /// make a key disappear.
     pub fn shown(&self) -> impl Iterator<Item = (Dot, &Version)> {
         let all =
             self.tokens.all().is_empty() || self.live.dots().all(|dot| self.is_second_copy(dot));
@@ -253,8 +266,8 @@ impl Cell {
         others.any(|other| other < dot || !self.live.contains(other))
     }
 
-    /// True when there is something, and at `now` all of it is deleted or expired: reads show no value, now
-    /// and later.
+    /// Returns `true` if the cell has been written and all of its visible versions are deleted or expired at `now`.
+    /// Reads then return no value, now or later.
     #[must_use]
     pub fn is_dead(&self, now: Wall) -> bool {
         !self.is_empty()
@@ -263,8 +276,8 @@ impl Cell {
                 .all(|(_, version)| version.value_at(now).is_none())
     }
 
-    /// Drops the bytes of what has expired at `now`, and says whether there were any. What the cell means,
-    /// and its digest, stay.
+    /// Discards the bytes of values that have expired at `now`, and returns `true` if there were any. The cell's
+    /// logical content and digest do not change.
     pub fn expire(&mut self, now: Wall) -> bool {
         let versions = self.live.versions_mut();
         versions.fold(false, |dropped, version| {
@@ -272,8 +285,8 @@ impl Cell {
         })
     }
 
-    /// True when both mean the same, and so have the same digest: they are equal but for bytes of expired
-    /// values that one side has dropped.
+    /// Returns `true` if the two cells are equal, ignoring whether the bytes of expired values have been discarded.
+    /// Such cells have the same digest.
     #[must_use]
     pub fn agrees_with(&self, other: &Self) -> bool {
         let mut versions = self.live.iter().zip(other.live.iter());
@@ -282,7 +295,7 @@ impl Cell {
             && versions.all(|(mine, theirs)| mine.0 == theirs.0 && mine.1.same_write(theirs.1))
     }
 
-    /// What a client that is shown this cell has seen.
+    /// Returns the causal context to give to a client that reads this cell.
     #[must_use]
     pub fn context(&self) -> Context {
         Context {
@@ -292,7 +305,7 @@ impl Cell {
         }
     }
 
-    /// The highest stamp among the live versions.
+    /// Returns the highest timestamp among the live versions.
     #[must_use]
     pub fn stamp(&self) -> Stamp {
         self.live
@@ -302,57 +315,58 @@ impl Cell {
             .unwrap_or_default()
     }
 
-    /// Under which actor the replica that keeps this copy has written the key; none before it has.
+    /// Returns the actor under which the local replica has written this key, or `None` if it has not written it.
     #[must_use]
     pub fn own(&self) -> Option<Actor> {
         self.own
     }
 
-    /// The writes seen.
+    /// Returns the version vector of all writes that this cell has seen.
     #[must_use]
     pub fn seen(&self) -> &VersionVector {
         &self.seen
     }
 
-    /// The versions that no other supersedes.
+    /// Returns the versions that have not been superseded.
     #[must_use]
     pub fn live(&self) -> &Live {
         &self.live
     }
 
-    /// True when no write was seen.
+    /// Returns `true` if the cell has not seen any write.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.seen.is_empty()
     }
 
-    /// A hash of what it means: cells that [agree](Self::agrees_with) have equal digests. It costs no memory.
+    /// Returns a hash of the cell's logical content, without allocating. Cells that [agree](Self::agrees_with) have
+    /// equal digests.
     ///
-    /// Values are not hashed. A dot names one write for ever, so where dots are equal values are; and one
-    /// replica may have dropped the bytes of an expired value that another still holds. Damage to stored
-    /// values is found by the store's checksums, not here.
+    /// Values are not hashed, for two reasons. A dot identifies exactly one write, so equal dots imply equal values.
+    /// Also, one replica may have discarded the bytes of an expired value that another still holds. Corrupt values are
+    /// detected by the storage engine's checksums instead.
     #[must_use]
     pub fn digest(&self) -> u64 {
         digest(self)
     }
 }
 
-/// Marks a write, and what its writer had seen, as seen.
+/// Adds the new write's `dot` to `seen`. If siblings are kept, also adds the writes in the client's `context`.
 pub(super) fn see(
     seen: &mut VersionVector,
     dot: Dot,
     context: &VersionVector,
     resolve: &dyn Resolve,
 ) {
-    // Where the latest stamp wins, a context supersedes nothing. Marked as seen, a version that this replica
-    // does not hold would be taken for one that lost here, even where its stamp is the latest.
+    // Last-write-wins ignores the context. If a version that this replica has not received were marked as seen, it
+    // would later be treated as superseded, even if it has the highest timestamp.
     if resolve.keeps_siblings() {
         seen.join(context);
     }
     seen.see(dot);
 }
 
-/// Adds a version to `live`, which then holds what stays of it.
+/// Adds a version to `live` and removes the versions that are superseded as a result.
 pub(super) fn add(
     live: &mut Live,
     dot: Dot,
@@ -360,8 +374,8 @@ pub(super) fn add(
     context: &VersionVector,
     resolve: &dyn Resolve,
 ) {
-    // Where the latest stamp wins it must win alone: a context that removed a later stamp would make the
-    // outcome depend on which replica met which write first.
+    // Under last-write-wins only the timestamp may decide. If a context could remove a version with a later timestamp,
+    // the result would depend on the order in which each replica received the writes.
     if resolve.keeps_siblings() {
         live.retain(|dot, _| !context.covers(dot));
     }

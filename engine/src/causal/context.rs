@@ -1,4 +1,4 @@
-//! What a client carries from one request to the next.
+//! The causal context that a client gets from a read and sends back with its next write.
 
 use bytes::Bytes;
 
@@ -9,21 +9,22 @@ use crate::base::hash::{hash64, hash64_with};
 use crate::base::limits::CONTEXT_BYTES_MAX;
 use crate::{Error, Result};
 
-/// What a client has seen of a key. It travels as opaque bytes, comes back with the client's next write
-/// of that key, and says which versions that write supersedes.
+/// The causal context: a record of which writes of a key a client has seen. The client receives it as opaque bytes and
+/// sends it with its next write of that key, which then supersedes the versions that the context covers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Context {
-    /// The writes seen.
+    /// The writes that the client has seen.
     pub seen: VersionVector,
-    /// The highest stamp among them, so that the next stamp is higher still.
+    /// The highest timestamp that the client has seen. Its next write gets a higher one.
     pub stamp: Stamp,
-    /// Of a replicated counter, its state as it was seen: a delete takes away what that has counted, and no more.
-    /// Empty elsewhere, and where nobody knows it.
+    /// For a CRDT counter, the encoded state that the client read, so that a delete removes only the increments the
+    /// client saw. It is empty for other data types and when the state is unknown.
     pub counted: Bytes,
 }
 
 impl Context {
-    /// Takes in what another context has seen, too. What neither of them has counted whole, nobody knows.
+    /// Merges `other` into this context. If the two contexts are concurrent, neither counter state covers both, so
+    /// `counted` is cleared.
     pub fn join(&mut self, other: &Self) {
         let (mine, theirs) = (&self.seen, &other.seen);
         if !mine.includes(theirs) {
@@ -36,12 +37,14 @@ impl Context {
         self.stamp = self.stamp.max(other.stamp);
     }
 
-    /// As bytes for the client. They carry a checksum over the key, too: a context of one key would claim
-    /// writes of another that it has never seen, and a put with it would lose them.
+    /// Encodes the context as opaque bytes for the client.
+    ///
+    /// The checksum also covers `key`. This prevents a context from being used with a different key, where it would
+    /// supersede writes that the client never saw.
     #[must_use]
     pub fn encode(&self, key: &[u8]) -> Vec<u8> {
         let bytes = self.seen.encoded_len() + self.stamp.encoded_len() + size_of::<u64>();
-        // Without a state that would not fit, the next delete reads it.
+        // Omit the counter state if it would exceed the size limit. A later delete then has to read the state first.
         let counted = match bytes + self.counted.len() <= CONTEXT_BYTES_MAX {
             true => &self.counted[..],
             false => &[],
@@ -55,10 +58,11 @@ impl Context {
         out
     }
 
-    /// From bytes that a client handed back; no bytes are the empty context.
+    /// Decodes a context sent by a client. Empty input decodes to the empty context.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when they are not a context of `key`, [`Error::TooLarge`] when too many.
+    /// Returns [`Error::InvalidArgument`] if the bytes are not a context for `key`, and [`Error::TooLarge`] if they
+    /// exceed the size limit.
     pub fn decode(key: &[u8], bytes: &[u8]) -> Result<Self> {
         if bytes.is_empty() {
             return Ok(Self::default());

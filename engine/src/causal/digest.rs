@@ -1,14 +1,16 @@
-//! A hash of a cell that costs no memory.
+//! Computes the digest of a cell without allocating.
 
 use super::cell::Cell;
 use super::dot::Dot;
 use super::hlc::Stamp;
 use crate::base::hash::hash64_with;
 
-/// XXH3 has its fast path up to 240 bytes: one block holds the words of a usual cell.
+/// The hash block size, in bytes. XXH3 has a fast path for inputs of up to 240 bytes, and a typical cell fits in one
+/// block.
 const BLOCK_BYTES: usize = 240;
 
-/// Words on their way into a hash: each full block is hashed under the hash of the one before.
+/// An incremental hasher for 64-bit words. It buffers the words into blocks and hashes each full block with the
+/// previous block's hash as the seed.
 struct WordHash {
     hash: u64,
     block: [u8; BLOCK_BYTES],
@@ -43,7 +45,8 @@ impl WordHash {
     }
 }
 
-/// Counts come before what they count, so no two different cells give the same words.
+/// Returns the digest of `cell`. The list lengths are hashed before the lists, so different cells never produce the
+/// same hash input.
 pub(super) fn digest(cell: &Cell) -> u64 {
     let mut words = WordHash {
         hash: 0,

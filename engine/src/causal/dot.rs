@@ -1,4 +1,4 @@
-//! Names of single writes.
+//! Dots, which uniquely identify writes, and the actors that issue them.
 
 use core::cmp::Ordering;
 use core::fmt;
@@ -7,40 +7,41 @@ use core::str::FromStr;
 use crate::base::codec::{Reader, put_varint, varint_len};
 use crate::{Error, NodeId, Result};
 
-/// Who writes a key: a node, in one of its lives, in one of its epochs.
+/// The identity under which a node writes a key: its node ID, its incarnation and its epoch.
 ///
-/// A [`Dot`] must never name two writes. A node counts its writes of a key in the key's [`Cell`](super::Cell), and
-/// could give a dot again only where it has lost that count:
+/// A [`Dot`] must never identify two different writes. A node keeps its write counter for a key in that key's
+/// [`Cell`](super::Cell), so it could reuse a dot only after losing the counter. That can happen in two ways:
 ///
-/// - It restarted, perhaps without its memory or its disk. Each start is a new incarnation.
-/// - It removed the cell. Before it removes any cell, the node raises its epoch, and the next write of the key takes
-///   the new one. It cannot count on from what clients' contexts and other replicas remember: they may not know its
-///   last writes.
+/// - The node restarts, possibly losing its memory or its disk. Every start therefore begins a new incarnation.
+/// - The node removes the cell. It therefore increments its epoch before removing any cell, and the key's next write
+///   uses the new epoch. The node cannot recover the counter from client contexts or other replicas, because they may
+///   have missed its last writes.
 ///
-/// The epoch need not outlive the incarnation.
+/// The epoch does not need to survive a restart.
 ///
-/// Ordered by node, then incarnation, then epoch.
+/// Actors are ordered by node, then incarnation, then epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Actor {
-    /// The node.
+    /// The node that performs the writes.
     pub node: NodeId,
-    /// Which of its lives, from 1.
+    /// The node's incarnation number, which starts at 1 and increases with every restart.
     pub incarnation: u32,
-    /// How often this life had removed cells when it first wrote the key; usually 0, which is not shown.
+    /// How many times this incarnation had removed cells when it first wrote the key. It is usually 0, which is omitted
+    /// when the actor is displayed.
     pub epoch: u32,
 }
 
-/// One write of one key: its actor, and the actor's counter for this key, from 1.
+/// The unique ID of one write to a key: the actor that wrote it and that actor's counter for the key, starting at 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Dot {
-    /// Who wrote.
+    /// The actor that performed the write.
     pub actor: Actor,
-    /// The number of this write among the actor's writes of the key.
+    /// The sequence number of this write among the actor's writes to the key.
     pub counter: u64,
 }
 
 impl Actor {
-    /// A life of a node that has removed nothing yet: epoch 0.
+    /// Creates an actor in epoch 0, for an incarnation that has not removed any cells yet.
     #[must_use]
     pub const fn new(node: NodeId, incarnation: u32) -> Self {
         Self {
@@ -50,7 +51,7 @@ impl Actor {
         }
     }
 
-    /// True when both are of one life of one node, whatever the epoch.
+    /// Returns `true` if both actors have the same node and incarnation, regardless of epoch.
     #[must_use]
     pub fn same_life(self, other: Self) -> bool {
         (self.node, self.incarnation) == (other.node, other.incarnation)
@@ -78,13 +79,14 @@ impl Actor {
 }
 
 impl Actor {
-    /// One number to compare: vectors are searched by actor all the time.
+    /// Packs the actor into one integer for fast comparison, because version vectors are constantly searched by actor.
     fn rank(self) -> u128 {
         u128::from(self.node.0) << 64 | u128::from(self.incarnation) << 32 | u128::from(self.epoch)
     }
 }
 
-/// As it is shown: a node, its life, and how often that had removed cells. What is left out is that of a new cluster.
+/// Parses an actor from its display form, `node.incarnation.epoch`. If omitted, the incarnation defaults to 1 and the
+/// epoch to 0, as in a new cluster.
 impl FromStr for Actor {
     type Err = Error;
 
@@ -126,7 +128,7 @@ impl PartialOrd for Actor {
 }
 
 impl Dot {
-    /// As four bytes, where each of its numbers is a varint of one; most are.
+    /// Returns the dot's four-byte encoding if each of its fields fits in a one-byte varint, which is the common case.
     fn short(self) -> Option<[u8; 4]> {
         let Self { actor, counter } = self;
         let all = actor.node.0 | actor.incarnation | actor.epoch;

@@ -1,14 +1,14 @@
-//! Cells as bytes.
+//! The binary encoding of a cell.
 //!
 //! ```text
-//! seen   counters: count, then (actor, counter) each; single dots: count, then each
-//! live   count, then each: dot, stamp, flags, deadline if flag 2, value behind its length if flag 1
-//! tokens count, then each: stamp, token (8 bytes), dot
-//! own    0, or 1 and the actor
+//! seen   counters: count, then (actor, counter) each; single dots: count, then each dot
+//! live   count, then for each: dot, stamp, flags, deadline (if flag 2), length-prefixed value (if flag 1)
+//! tokens count, then for each: stamp, token (8 bytes), dot
+//! own    0, or 1 followed by the actor
 //! ```
 //!
-//! Numbers are varints; lists ascend, so a cell has one form. What was stored may have been damaged since:
-//! decoding gives an error for whatever [`Cell::encode`] would not have written.
+//! Numbers are varints. Lists are sorted in ascending order, so each cell has a single canonical encoding. Stored bytes
+//! may be corrupt, so decoding rejects input that [`Cell::encode`] would not have produced.
 
 use bytes::Bytes;
 
@@ -27,7 +27,7 @@ const HAS_VALUE: u8 = 1;
 const HAS_DEADLINE: u8 = 2;
 
 impl Cell {
-    /// As bytes for the disk.
+    /// Encodes the cell for storage on disk.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let mut out = Vec::new();
@@ -35,7 +35,7 @@ impl Cell {
         out
     }
 
-    /// Appends what [`encode`](Self::encode) gives; a buffer with room for it does not grow.
+    /// Appends the output of [`encode`](Self::encode) to `out`, without reallocating if `out` has enough capacity.
     pub fn encode_into(&self, out: &mut Vec<u8>) {
         out.reserve(self.encoded_len());
         self.seen.encode(out);
@@ -54,7 +54,7 @@ impl Cell {
         }
     }
 
-    /// How many bytes [`encode`](Self::encode) gives.
+    /// Returns the length of the output of [`encode`](Self::encode), in bytes.
     #[must_use]
     pub fn encoded_len(&self) -> usize {
         let live = self.live.iter();
@@ -67,19 +67,19 @@ impl Cell {
             + self.own.map_or(0, Actor::encoded_len)
     }
 
-    /// From bytes of the disk.
+    /// Decodes a cell from its on-disk encoding.
     ///
     /// # Errors
-    /// [`Error::Corruption`] when they are not a cell.
+    /// Returns [`Error::Corruption`] if `bytes` is not a valid cell.
     pub fn decode(bytes: &[u8]) -> Result<Self> {
         decode(bytes, Bytes::copy_from_slice)
     }
 
-    /// As [`decode`](Self::decode), but the values are parts of `bytes` rather than copies: nothing is
-    /// copied, and all of `bytes` stays in memory for as long as one of them does.
+    /// A zero-copy version of [`decode`](Self::decode). The values are slices of `bytes`, so the whole buffer stays in
+    /// memory as long as any of them is alive.
     ///
     /// # Errors
-    /// [`Error::Corruption`] when they are not a cell.
+    /// Returns [`Error::Corruption`] if `bytes` is not a valid cell.
     pub fn decode_shared(bytes: &Bytes) -> Result<Self> {
         decode(bytes, |value| bytes.slice_ref(value))
     }

@@ -1,4 +1,4 @@
-//! Stamps that order writes in time, as far as clocks can.
+//! Write timestamps and the clocks that generate them, including the hybrid logical clock.
 
 use core::fmt;
 
@@ -6,19 +6,21 @@ use crate::base::codec::{Reader, put_varint, varint_len};
 use crate::base::time::Wall;
 use crate::{Error, NodeId, Result};
 
-/// How far ahead of a node's own clock another's stamp may be, milliseconds. Further ahead is a broken
-/// clock, and taking it over would spread the damage.
+/// The maximum amount by which a received timestamp may be ahead of the local clock, in milliseconds. A timestamp
+/// further ahead indicates a broken clock, and adopting it would spread the error to other nodes.
 pub const HLC_AHEAD_MS_MAX: u64 = 60_000;
 
-/// When a write happened, with ties broken by a counter and then by node. Stamps of one life of a node
-/// never repeat; a node that dies and comes back within a millisecond may give one again.
+/// The timestamp of a write: the wall-clock time, with ties broken by a logical counter and then by node ID.
+///
+/// Timestamps are unique within one incarnation of a node. A node that restarts within one millisecond may repeat one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Stamp {
-    /// Wall-clock milliseconds.
+    /// The wall-clock time, in milliseconds since the Unix epoch.
     pub wall_ms: u64,
-    /// Counts the stamps within one millisecond, or while the clock stands behind what was seen.
+    /// A counter that orders timestamps with the same `wall_ms`. It increases within one millisecond, and while the
+    /// local clock is behind the highest timestamp seen.
     pub logical: u32,
-    /// Who stamped.
+    /// The node that generated the timestamp.
     pub node: NodeId,
 }
 
@@ -60,21 +62,21 @@ impl fmt::Display for Stamp {
     }
 }
 
-/// Hands out stamps. One of the parts of a node that can be swapped.
+/// A pluggable clock that generates write timestamps for a node.
 pub trait StampClock: fmt::Debug + Send {
-    /// A stamp for a write that happens now.
+    /// Returns a timestamp for a write that `node` makes at wall-clock time `wall`.
     fn stamp(&mut self, wall: Wall, node: NodeId) -> Stamp;
 
-    /// Takes note of a stamp that another node, or a client, has shown.
+    /// Updates the clock with a timestamp received from another node or a client.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when it lies more than [`HLC_AHEAD_MS_MAX`] ahead of `wall`; the clock
-    /// stays as it was.
+    /// Returns [`Error::InvalidArgument`] if `seen` is more than [`HLC_AHEAD_MS_MAX`] ahead of `wall`. The clock is
+    /// unchanged in that case.
     fn observe(&mut self, seen: Stamp, wall: Wall) -> Result<()>;
 }
 
-/// A hybrid logical clock (Kulkarni et al. 2014): close to the wall clock, and never behind anything seen,
-/// so a write that has seen another gets the higher stamp even where clocks disagree.
+/// A hybrid logical clock (Kulkarni et al. 2014). It stays close to the wall clock but never falls behind a timestamp
+/// it has observed. A write that has seen another write therefore gets a higher timestamp, even if clocks are skewed.
 #[derive(Clone, Debug, Default)]
 pub struct Hlc {
     wall_ms: u64,
@@ -82,7 +84,7 @@ pub struct Hlc {
 }
 
 impl Hlc {
-    /// A clock that starts behind nothing up to `seen`.
+    /// Creates a clock whose timestamps are all greater than `seen`.
     #[must_use]
     pub fn starting_after(seen: Stamp) -> Self {
         Self {
@@ -127,7 +129,8 @@ pub(crate) fn refuse_far_ahead(seen: Stamp, wall: Wall) -> Result<()> {
     )))
 }
 
-/// The wall clock as it is, right or wrong. It shows in lesson 7 what last-write-wins loses with it.
+/// A clock that uses the raw wall-clock time, even if it is skewed. Lesson 7 uses it to show how last-write-wins loses
+/// writes.
 #[derive(Clone, Debug, Default)]
 pub struct RawWall {
     last: Stamp,
@@ -135,7 +138,7 @@ pub struct RawWall {
 
 impl StampClock for RawWall {
     fn stamp(&mut self, wall: Wall, node: NodeId) -> Stamp {
-        // Only the counter within one millisecond is kept: two writes must not share a stamp.
+        // Use the logical counter only to keep two writes in the same millisecond from sharing a timestamp.
         let logical = if self.last.wall_ms == wall.0 {
             self.last.logical.saturating_add(1)
         } else {

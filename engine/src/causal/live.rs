@@ -1,4 +1,4 @@
-//! Versions, and the set of those that stand.
+//! Versions of a key, and the set of live versions (those not superseded).
 
 use bytes::Bytes;
 use smallvec::SmallVec;
@@ -8,25 +8,26 @@ use super::hlc::Stamp;
 use super::resolve::Resolve;
 use crate::base::time::Wall;
 
-/// The deadline of a data type that was deleted. It lies before every time, so that nobody is shown the state.
+/// The sentinel deadline that marks a deleted CRDT. It is always in the past, so reads never return the stored state.
 const DELETED: Wall = Wall(0);
 
-/// One written value, or the tombstone of a delete.
+/// One version of a key: a written value or a tombstone.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Version {
-    /// The value. None is a tombstone: of a delete where there is no deadline, else of a value that was
-    /// dropped after it had expired.
+    /// The value, or `None` for a tombstone. A tombstone without a deadline comes from a delete. A tombstone with a
+    /// deadline is an expired value whose bytes were discarded.
     pub value: Option<Bytes>,
-    /// When it was written. A request is stamped once, so two versions with one stamp and one value are one
-    /// write that came in twice.
+    /// The timestamp of the write. Each request is timestamped once, so two versions with the same timestamp and value
+    /// are duplicates of one write.
     pub stamp: Stamp,
-    /// From this millisecond on it counts as a tombstone. The coordinator fixes it once, and it travels as
-    /// data, so every replica ends the same version. None never ends; a delete has none.
+    /// The wall-clock time at which the value expires and starts to count as a tombstone. The coordinator computes it
+    /// once and replicates it with the value, so all replicas agree on it. It is `None` for values without a TTL and
+    /// for plain deletes.
     pub deadline: Option<Wall>,
 }
 
 impl Version {
-    /// A value that never expires.
+    /// Creates a version whose value never expires.
     #[must_use]
     pub fn new(value: Bytes, stamp: Stamp) -> Self {
         Self {
@@ -36,7 +37,7 @@ impl Version {
         }
     }
 
-    /// What a delete writes.
+    /// Creates the tombstone that a delete writes.
     #[must_use]
     pub fn tombstone(stamp: Stamp) -> Self {
         Self {
@@ -45,8 +46,8 @@ impl Version {
         }
     }
 
-    /// What a delete of a replicated data type writes: a tombstone that holds the state, in which what was there is
-    /// marked as deleted. It takes its part out of every state that was built upon it elsewhere.
+    /// Creates the tombstone for a deleted CRDT. It carries the CRDT's state with all contents marked as deleted, so
+    /// that merging it removes those contents from any state that another replica derived from them.
     #[must_use]
     pub fn deleted(state: Bytes, stamp: Stamp) -> Self {
         Self {
@@ -56,7 +57,7 @@ impl Version {
         }
     }
 
-    /// The state of a data type that was deleted.
+    /// Returns the stored CRDT state if this version is a CRDT tombstone.
     #[must_use]
     pub fn deleted_state(&self) -> Option<&Bytes> {
         self.value
@@ -64,19 +65,19 @@ impl Version {
             .filter(|_| self.deadline == Some(DELETED))
     }
 
-    /// The value, unless it is a tombstone at `now`.
+    /// Returns the value, or `None` if the version is deleted or has expired at `now`.
     #[must_use]
     pub fn value_at(&self, now: Wall) -> Option<&Bytes> {
         self.value.as_ref().filter(|_| !self.is_expired(now))
     }
 
-    /// True when its deadline has come.
+    /// Returns `true` if the version has a deadline at or before `now`.
     #[must_use]
     pub fn is_expired(&self, now: Wall) -> bool {
         self.deadline.is_some_and(|deadline| deadline <= now)
     }
 
-    /// True for what a delete wrote, false for what expired.
+    /// Returns `true` if this version was written by a delete. Expired values do not count as deletes.
     #[must_use]
     pub fn is_delete(&self) -> bool {
         match self.deadline {
@@ -85,31 +86,32 @@ impl Version {
         }
     }
 
-    /// True when it expired and its bytes were dropped.
+    /// Returns `true` if the value has expired and its bytes have been discarded.
     #[must_use]
     pub fn is_dropped(&self) -> bool {
         self.value.is_none() && !self.is_delete()
     }
 
-    /// True when both are one write, whether or not one side has dropped the bytes.
+    /// Returns `true` if both versions describe the same write, even if one has discarded its expired value.
     pub(super) fn same_write(&self, other: &Self) -> bool {
         (self.stamp, self.deadline, self.is_delete())
             == (other.stamp, other.deadline, other.is_delete())
     }
 
-    /// Drops the bytes where another copy of this write has; true when there were some.
+    /// Discards this version's value if `copy`, the same write on another replica, has discarded it. Returns `true` if
+    /// a value was discarded.
     pub(super) fn drop_as(&mut self, copy: &Self) -> bool {
         copy.is_dropped() && self.value.take().is_some()
     }
 
-    /// Drops the bytes where the deadline has come; true when there were some.
+    /// Discards the value if it has expired at `now`. Returns `true` if a value was discarded.
     pub(super) fn drop_expired(&mut self, now: Wall) -> bool {
         self.is_expired(now) && !self.is_delete() && self.value.take().is_some()
     }
 }
 
-/// The versions of a key that no other supersedes, ascending by dot. One version, which is what most keys
-/// have, takes no memory besides this struct and its value.
+/// The versions of a key that have not been superseded, sorted by dot (write ID). Most keys have a single version,
+/// which is stored inline without a heap allocation.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Live(SmallVec<[(Dot, Version); 1]>);
 
@@ -117,7 +119,7 @@ impl Clone for Live {
     fn clone(&self) -> Self {
         let mut copy = SmallVec::new();
         match self.0.as_slice() {
-            // Most are of one, and get by without the growing that a list needs.
+            // Fast path: most keys have one version, so skip the capacity handling of `extend`.
             [one] => copy.push(one.clone()),
             all => copy.extend(all.iter().cloned()),
         }
@@ -134,47 +136,47 @@ impl Live {
         }
     }
 
-    /// How many there are.
+    /// Returns the number of live versions.
     #[must_use]
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// True when there is none.
+    /// Returns `true` if there are no live versions.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The version of `dot`.
+    /// Returns the version with the given dot, if it is live.
     #[must_use]
     pub fn get(&self, dot: Dot) -> Option<&Version> {
         let at = self.place_of(dot).ok()?;
         Some(&self.0[at].1)
     }
 
-    /// True when `dot` is among them.
+    /// Returns `true` if a live version has the given dot.
     #[must_use]
     pub fn contains(&self, dot: Dot) -> bool {
         self.place_of(dot).is_ok()
     }
 
-    /// Each with its dot, ascending.
+    /// Iterates over the `(dot, version)` pairs in ascending dot order.
     pub fn iter(&self) -> impl Iterator<Item = (Dot, &Version)> {
         self.0.iter().map(|(dot, version)| (*dot, version))
     }
 
-    /// The dots, ascending.
+    /// Iterates over the dots of the live versions in ascending order.
     pub fn dots(&self) -> impl Iterator<Item = Dot> + '_ {
         self.0.iter().map(|(dot, _)| *dot)
     }
 
-    /// The versions, ascending by dot.
+    /// Iterates over the versions in ascending dot order.
     pub fn versions(&self) -> impl Iterator<Item = &Version> {
         self.0.iter().map(|(_, version)| version)
     }
 
-    /// Removes each version of which `keep` says false.
+    /// Keeps only the versions for which `keep` returns `true`.
     pub fn retain(&mut self, mut keep: impl FnMut(Dot, &Version) -> bool) {
         self.0.retain(|(dot, version)| keep(*dot, version));
     }
@@ -191,7 +193,7 @@ impl Live {
         self.0.retain(|(dot, version)| keep(*dot, version));
     }
 
-    /// Adds versions under dots that are not there yet, and removes what `resolve` does not keep.
+    /// Adds `versions`, whose dots must not be present yet, and then lets `resolve` remove the versions that lose.
     pub(super) fn add(
         &mut self,
         versions: impl Iterator<Item = (Dot, Version)>,
@@ -208,7 +210,7 @@ impl Live {
             }
             self.0.push((dot, version));
         }
-        // One sort for all, so that many newcomers do not each shift the rest.
+        // Sort once at the end, rather than shifting elements for every inserted version.
         if !self.0.is_sorted_by_key(|entry| entry.0) {
             self.0.sort_unstable_by_key(|entry| entry.0);
         }
@@ -217,7 +219,7 @@ impl Live {
         }
     }
 
-    /// Adds a version whose dot must be above all that are there; false when it is not.
+    /// Appends a version if its dot is greater than every existing dot. Otherwise returns `false` and changes nothing.
     pub(super) fn push(&mut self, dot: Dot, version: Version) -> bool {
         let ascends = self.0.last().is_none_or(|last| last.0 < dot);
         if ascends {

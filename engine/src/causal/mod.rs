@@ -1,13 +1,17 @@
-//! Lesson 7: what came before what, and what is kept when nothing did.
+//! Causality tracking and conflict resolution (lesson 7).
 //!
-//! In go versions of one key, written on different nodes at unknown times, some to end at a deadline, some
-//! asked for twice under one [`Token`]; out comes the set of versions that no other version supersedes.
-//! Invariants: a [`Dot`] names one write for ever (see [`Actor`]); a [`Cell`] whose `seen` covers a dot
-//! either holds that version or has seen a write that supersedes it; merging cells is commutative,
-//! associative and idempotent, so the order of messages does not matter.
+//! Versions of a key are written on different nodes without synchronized clocks. Some have a TTL, and some are retries
+//! that share an idempotency key ([`Token`]). This module computes which versions have not been superseded.
 //!
-//! A plain key, of at most three actors and one version, takes no memory beside its [`Cell`] and its value:
-//! writing, merging, cloning and hashing it allocate nothing.
+//! Invariants:
+//!
+//! - A [`Dot`] identifies exactly one write and is never reused (see [`Actor`]).
+//! - If the `seen` vector of a [`Cell`] covers a dot, the cell either holds that version or has seen a write that
+//!   supersedes it.
+//! - Merging cells is commutative, associative and idempotent, so message order does not matter.
+//!
+//! A typical key has at most three actors and one version. It needs no memory beyond its [`Cell`] and its value, so
+//! writing, merging, cloning and hashing it do not allocate.
 
 mod causality;
 mod cell;

@@ -1,4 +1,4 @@
-//! What is kept of concurrent versions.
+//! Conflict resolution policies for concurrent versions.
 
 use core::fmt;
 
@@ -6,27 +6,28 @@ use super::causality::Causality;
 use super::dot::Dot;
 use super::live::{Live, Version};
 
-/// Decides which of the versions that no other supersedes stay. One of the parts that can be swapped.
+/// A pluggable conflict resolution policy, which decides which concurrent versions of a key to keep.
 ///
-/// It must depend on nothing but the versions, and `resolve` of a merge must not depend on the order of
-/// merging: otherwise replicas never agree.
+/// The decision must depend only on the versions, and not on the order in which they were merged. Otherwise replicas
+/// never converge.
 pub trait Resolve: fmt::Debug + Send + Sync {
-    /// Removes from `live` what shall not stay; never the last version. Called only where there are several.
+    /// Removes the losing versions from `live`, leaving at least one. It is called only when `live` holds more than one
+    /// version.
     fn resolve(&self, live: &mut Live);
-    /// The one of two that [`resolve`](Self::resolve) would keep alone, where it knows without a set of them,
-    /// which takes memory; none leaves the two to `resolve`.
+    /// An allocation-free fast path for two versions. Returns the dot of the only version that
+    /// [`resolve`](Self::resolve) would keep, or `None` to fall back to `resolve`.
     fn winner(&self, _one: (Dot, &Version), _other: (Dot, &Version)) -> Option<Dot> {
         None
     }
-    /// True where a write with no context stands beside what is there rather than above or below it.
+    /// Returns `true` if concurrent writes are kept as siblings, or `false` if one of them wins.
     fn keeps_siblings(&self) -> bool;
-    /// What tells siblings from versions that were replaced, where that is not built in.
+    /// Returns a custom policy for detecting concurrent versions, or `None` to use the built-in dotted version vectors.
     fn causality(&self) -> Option<&dyn Causality> {
         None
     }
 }
 
-/// Every concurrent version stays, for the next writer to join (Dynamo 2007, section 4.4).
+/// Keeps all concurrent versions as siblings, for the next writer to merge (Dynamo 2007, section 4.4).
 #[derive(Clone, Copy, Debug, Default)]
 pub struct KeepSiblings;
 
@@ -38,7 +39,7 @@ impl Resolve for KeepSiblings {
     }
 }
 
-/// The version with the highest stamp stays: last write wins.
+/// Last-write-wins: keeps only the version with the highest timestamp.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct KeepLatest;
 

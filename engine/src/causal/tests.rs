@@ -1,4 +1,5 @@
-//! Cells against a model that keeps whole causal histories; what else holds of them stands by subject.
+//! Tests cells against a reference model that keeps full causal histories. The submodules test other properties by
+//! topic.
 
 use std::collections::BTreeSet;
 
@@ -34,7 +35,7 @@ fn stamp(number: usize) -> Stamp {
     }
 }
 
-/// Writes a version of that number and returns its dot; a number of this module's tests is its value, too.
+/// Writes a version that uses `number` as both its value and its timestamp, and returns its dot.
 fn put(cell: &mut Cell, node: usize, seen: &VersionVector, number: usize) -> Dot {
     retry(cell, node, seen, number, None).dot
 }
@@ -65,12 +66,12 @@ fn shown_at(cell: &Cell, now: Wall) -> Vec<String> {
 
 #[derive(Clone, Debug)]
 enum Step {
-    /// A client writes at a replica with the context it read at another one, now.
+    /// A client writes to replica `at`, using a context just read from replica `read_at`, if any.
     Write { at: usize, read_at: Option<usize> },
-    /// The client of the last write at one replica writes again at another, with the context that its put
-    /// returned: what it had seen before, and its own write.
+    /// A client writes again at replica `at`, using the context returned by its previous put. That context covers its
+    /// own write and everything it had seen before.
     Again { client: usize, at: usize },
-    /// A replica takes in another's cell.
+    /// One replica merges another replica's cell into its own.
     Merge { into: usize, from: usize },
 }
 
@@ -84,7 +85,8 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// The model: a replica is the set of writes it has heard of; each write knows all that came before it.
+/// The reference model. Each replica is the set of writes it knows about, and each write records all of its causal
+/// predecessors.
 #[derive(Default)]
 struct Model {
     before: Vec<BTreeSet<usize>>,
@@ -198,7 +200,8 @@ fn a_context_of_another_key_is_refused() {
 
 #[test]
 fn dynamo_s_example_ends_in_one_version_that_saw_all_three_nodes() {
-    // Dynamo 2007, section 4.4, figure 3: D1, D2 at x; D3 at y and D4 at z from D2; D5 at x joins them.
+    // This is figure 3 of Dynamo 2007, section 4.4. Node x writes D1 and D2. Nodes y and z write D3 and D4, both based
+    // on D2. Then x writes D5, which reconciles them.
     let [mut x, mut y, mut z]: [Cell; 3] = Default::default();
     put(&mut x, 0, &VersionVector::default(), 1);
     let seen = x.context().seen;

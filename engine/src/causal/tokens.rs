@@ -1,4 +1,4 @@
-//! Idempotency tokens: how a write that is asked for twice stays one write.
+//! Idempotency keys (tokens), which make a retried write take effect only once.
 
 use std::sync::Arc;
 
@@ -9,12 +9,12 @@ use crate::base::codec::{Reader, put_varint, varint_len};
 use crate::base::limits::TOKENS_MAX;
 use crate::{Error, Result};
 
-/// A client's name of one write of a key. Whoever does not know whether a write took effect asks for it
-/// again under the same token. It must be new for each write that is meant to be a write of its own.
+/// An idempotency key: a client-chosen ID for one write. A client that does not know whether its write succeeded
+/// retries with the same token. Each distinct write must use a new token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Token(pub u64);
 
-/// Under which dot a token was written, and when. Newer ones are greater.
+/// A record of one write that used an idempotency key, with its timestamp and dot. Records are ordered by timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct TokenUse {
     pub(super) stamp: Stamp,
@@ -22,34 +22,34 @@ pub(super) struct TokenUse {
     pub(super) dot: Dot,
 }
 
-/// The newest [`TOKENS_MAX`] of all that were ever put in, on any replica.
+/// The idempotency keys that a cell remembers: the newest [`TOKENS_MAX`] records across all replicas.
 ///
-/// A token that two coordinators wrote stands here twice, once for each dot. Folding the two into one entry
-/// would save a place, but then what is kept would depend on whether the older one was forgotten before the
-/// two met. The greatest so many of a set of plain entries do not depend on the order of unions.
+/// A key that two coordinators both applied has two records, one per dot. Combining them would save space, but the
+/// result would then depend on whether the older record was evicted before the merge. Keeping the newest records of a
+/// plain set gives the same result in any merge order.
 ///
-/// None of them costs a pointer's place; a clone shares them.
+/// An empty log is the size of one pointer, and clones share the records.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct TokenLog(Option<Arc<Vec<TokenUse>>>);
 
 impl TokenLog {
-    /// All, the oldest first.
+    /// Returns all records, oldest first.
     pub(super) fn all(&self) -> &[TokenUse] {
         self.0.as_deref().map_or(&[], Vec::as_slice)
     }
 
-    /// The least dot known to carry `token`.
+    /// Returns the lowest dot (write ID) recorded for the idempotency key `token`.
     pub(super) fn dot(&self, token: Token) -> Option<Dot> {
         self.dots(token).min()
     }
 
-    /// The dots known to carry `token`.
+    /// Returns every dot (write ID) recorded for the idempotency key `token`.
     pub(super) fn dots(&self, token: Token) -> impl Iterator<Item = Dot> + '_ {
         let known = self.all().iter().filter(move |known| known.token == token);
         known.map(|known| known.dot)
     }
 
-    /// The token that `dot` is known to carry.
+    /// Returns the idempotency key recorded for the write `dot`, if any.
     pub(super) fn token_of(&self, dot: Dot) -> Option<Token> {
         let known = self.all().iter().find(|known| known.dot == dot)?;
         Some(known.token)
@@ -62,7 +62,7 @@ impl TokenLog {
         forget_old(all);
     }
 
-    /// Unites both, and says whether that changed this one.
+    /// Merges `other` into this log, and returns `true` if this log changed.
     pub(super) fn merge(&mut self, other: &Self) -> bool {
         let Some(theirs) = &other.0 else {
             return false;
@@ -94,7 +94,7 @@ impl TokenLog {
         }
     }
 
-    /// How many bytes `encode` appends.
+    /// Returns the number of bytes that `encode` appends.
     pub(super) fn encoded_len(&self) -> usize {
         let each = self
             .all()
@@ -103,7 +103,7 @@ impl TokenLog {
         varint_len(self.all().len() as u64) + each.sum::<usize>()
     }
 
-    /// Each token's dot must be among the writes that the cell has `seen`.
+    /// Decodes the log, checking that the cell's version vector `seen` covers the dot of every record.
     pub(super) fn decode(input: &mut Reader<'_>, seen: &VersionVector) -> Result<Self> {
         let count = input.varint()?;
         if count == 0 {

@@ -1,4 +1,4 @@
-//! Version vectors: which writes have been seen, one counter an actor.
+//! Version vectors, which record the writes that have been seen using one counter per actor.
 
 use core::fmt;
 
@@ -8,37 +8,40 @@ use super::dot::{Actor, Dot};
 use crate::base::codec::{Reader, put_varint, varint_len};
 use crate::{Error, Result};
 
-/// How two histories stand to each other (Parker et al. 1983, "Detection of Mutual Inconsistency").
+/// The causal relationship between two version vectors (Parker et al. 1983, "Detection of Mutual Inconsistency").
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relation {
-    /// Both saw the same writes.
+    /// Both vectors contain the same writes.
     Equal,
-    /// The first saw less.
+    /// The first vector contains a strict subset of the second vector's writes.
     Before,
-    /// The first saw more.
+    /// The first vector contains a strict superset of the second vector's writes.
     After,
-    /// Each saw a write that the other did not.
+    /// Each vector contains a write that the other does not.
     Concurrent,
 }
 
-/// Which writes were seen: for each actor the counter up to which all of its writes were, and beyond that
-/// single dots. A writer who was told of its own write alone has seen just that dot, not those before it.
+/// A set of writes, stored as one counter per actor plus individual dots (write IDs).
 ///
-/// Three actors and one single dot, which is what most keys have, take no memory besides this struct.
+/// A counter means that all of the actor's writes up to that number have been seen. The individual dots are writes that
+/// follow a gap. For example, a client that has seen only its own write knows that dot but not the earlier ones.
 ///
-/// Nothing prunes it. A counter may go only when no copy of a version that it covers can turn up again, on
-/// any replica or in any message, and a cell cannot know that: it goes when its whole cell is purged.
+/// Up to three actors and one individual dot are stored inline, so most keys need no heap allocation.
+///
+/// The vector is never pruned. A counter could be dropped only if no version it covers can reappear from any replica or
+/// message, and a cell cannot know that. Counters disappear only when the whole cell is purged.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct VersionVector {
-    /// Ascending by actor, each once, no counter of 0.
+    /// One nonzero counter per actor, sorted by actor.
     counters: SmallVec<[(Actor, u64); 3]>,
-    /// Ascending dots above their actor's counter plus one; what closes a gap moves into the counter.
+    /// The dots that follow a gap (more than one above their actor's counter), sorted. When the gap is filled, they are
+    /// absorbed into the counter.
     beyond: SmallVec<[Dot; 1]>,
 }
 
 impl Clone for VersionVector {
     fn clone(&self) -> Self {
-        // By hand, since the derived one goes entry by entry; this one copies the bytes.
+        // `from_slice` copies the entries in bulk, whereas the derived `Clone` would clone them one at a time.
         Self {
             counters: SmallVec::from_slice(&self.counters),
             beyond: SmallVec::from_slice(&self.beyond),
@@ -47,19 +50,20 @@ impl Clone for VersionVector {
 }
 
 impl VersionVector {
-    /// True when `dot` is among the writes seen.
+    /// Returns `true` if the vector contains the write `dot`.
     #[must_use]
     pub fn covers(&self, dot: Dot) -> bool {
         self.counter(dot.actor) >= dot.counter || self.beyond.binary_search(&dot).is_ok()
     }
 
-    /// The counter up to which every write of `actor` was seen, 0 when the first one was not.
+    /// Returns the largest `n` such that writes 1 to `n` of `actor` have all been seen, or 0 if its first write has
+    /// not.
     #[must_use]
     pub fn counter(&self, actor: Actor) -> u64 {
         self.place_of(actor).map_or(0, |at| self.counters[at].1)
     }
 
-    /// The highest counter of `actor` that was seen.
+    /// Returns the highest counter seen for `actor`, including dots that follow a gap.
     #[must_use]
     pub fn highest(&self, actor: Actor) -> u64 {
         let single = self.beyond.iter().filter(|dot| dot.actor == actor);
@@ -70,17 +74,17 @@ impl VersionVector {
             .max(self.counter(actor))
     }
 
-    /// The counters, ascending by actor.
+    /// Iterates over the `(actor, counter)` pairs, sorted by actor.
     pub fn counters(&self) -> impl Iterator<Item = (Actor, u64)> + '_ {
         self.counters.iter().copied()
     }
 
-    /// The single dots that lie beyond their actor's counter, ascending.
+    /// Iterates in ascending order over the individual dots, which a gap separates from their actor's counter.
     pub fn beyond(&self) -> impl Iterator<Item = Dot> + '_ {
         self.beyond.iter().copied()
     }
 
-    /// Where `actor` stands among the counters, or would.
+    /// Returns the index of `actor` in `counters`, or the insertion index as an error if the actor is absent.
     fn place_of(&self, actor: Actor) -> core::result::Result<usize, usize> {
         self.counters.binary_search_by_key(&actor, |entry| entry.0)
     }
@@ -104,7 +108,7 @@ impl VersionVector {
         self.close_gaps();
     }
 
-    /// Marks all writes of an actor up to its `counter`-th as seen.
+    /// Marks writes 1 to `counter` of `actor` as seen.
     pub fn see_up_to(&mut self, actor: Actor, counter: u64) {
         if counter > 0 {
             let counters = SmallVec::from_slice(&[(actor, counter)]);
@@ -115,17 +119,17 @@ impl VersionVector {
         }
     }
 
-    /// Marks every write that `other` saw as seen: the least upper bound of both.
+    /// Merges `other` into this vector, which becomes the least upper bound of the two.
     pub fn join(&mut self, other: &Self) {
         self.take_in(other);
     }
 
-    /// Joins `other` and says whether that added a write.
+    /// Merges `other` into this vector, and returns `true` if that added any write.
     pub(super) fn take_in(&mut self, other: &Self) -> bool {
         let (counters, dots) = (self.counters.len(), self.beyond.len());
         let mut changed = false;
         for &(actor, counter) in &other.counters {
-            // Newcomers wait at the end, so that one sort puts all of them in their place.
+            // New actors are appended and sorted once after the loop, so search only the original, sorted prefix.
             match self.counters[..counters].binary_search_by_key(&actor, |entry| entry.0) {
                 Ok(at) if self.counters[at].1 < counter => self.counters[at].1 = counter,
                 Ok(_) => continue,
@@ -150,11 +154,12 @@ impl VersionVector {
         changed
     }
 
-    /// Moves dots that follow their actor's counter into it. Ascending order closes a run in one pass.
+    /// Absorbs each dot that directly follows its actor's counter into that counter. The dots are sorted, so one pass
+    /// absorbs a whole consecutive run.
     fn close_gaps(&mut self) {
         let counters = &mut self.counters;
         self.beyond.retain(|dot| {
-            // An actor without a counter has not been seen to write its first dot: a gap.
+            // If the actor has no counter, its first write is still missing, so the gap remains and the dot is kept.
             let Ok(at) = counters.binary_search_by_key(&dot.actor, |entry| entry.0) else {
                 return true;
             };
@@ -166,7 +171,7 @@ impl VersionVector {
         });
     }
 
-    /// True when every write that `other` saw was seen.
+    /// Returns `true` if this vector contains every write in `other`.
     #[must_use]
     pub fn includes(&self, other: &Self) -> bool {
         let mut counters = other.counters.iter();
@@ -174,7 +179,7 @@ impl VersionVector {
             && other.beyond.iter().all(|dot| self.covers(*dot))
     }
 
-    /// How this history stands to `other`.
+    /// Returns whether this vector is equal to, before, after or concurrent with `other`.
     #[must_use]
     pub fn compare(&self, other: &Self) -> Relation {
         match (other.includes(self), self.includes(other)) {
@@ -185,13 +190,13 @@ impl VersionVector {
         }
     }
 
-    /// True when no write was seen.
+    /// Returns `true` if the vector contains no writes.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.counters.is_empty() && self.beyond.is_empty()
     }
 
-    /// How many counters and single dots it holds.
+    /// Returns the number of entries: per-actor counters plus individual dots.
     #[must_use]
     pub fn len(&self) -> usize {
         self.counters.len() + self.beyond.len()
@@ -208,7 +213,7 @@ impl VersionVector {
         }
     }
 
-    /// How many bytes `encode` appends.
+    /// Returns the number of bytes that `encode` appends.
     pub(crate) fn encoded_len(&self) -> usize {
         let counters = self.counters();
         let counters = counters.map(|(actor, counter)| Dot { actor, counter }.encoded_len());
@@ -219,8 +224,8 @@ impl VersionVector {
     }
 
     pub(crate) fn decode(input: &mut Reader<'_>) -> Result<Self> {
-        // No limit here: a merge may bring more actors together than one write may meet, and what was stored
-        // must be read back. A forged count runs into the end of its bytes before it takes memory.
+        // The actor limit is not enforced here, because a merge can exceed it and stored cells must remain readable.
+        // Nothing is preallocated, so a corrupt count hits the end of the input before it can use much memory.
         let count = input.varint()?;
         let mut vector = Self::default();
         for _ in 0..count {

@@ -1,4 +1,4 @@
-//! What a client asks for, and under which name the cluster knows it.
+//! CRDT operations, and the metadata that identifies each one.
 
 use core::fmt;
 
@@ -6,43 +6,43 @@ use bytes::Bytes;
 
 use crate::causal::{Dot, Stamp, Token};
 
-/// How much of a value a text shows, characters.
+/// The maximum number of characters of a value to include when an operation is displayed.
 const SHOWN_CHARS_MAX: usize = 24;
 
-/// One change of a state.
+/// An operation on a CRDT.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// A counter goes up, or down where the kind allows it.
+    /// Adds an amount to a counter. Only a PN-counter accepts negative amounts.
     Add(i64),
-    /// A set takes an element in. It stays beside a concurrent remove.
+    /// Inserts an element into a set. The insert wins over a concurrent remove.
     Insert(Bytes),
-    /// A set drops an element: every insert of it that the state at hand has seen, and no other.
+    /// Removes an element from a set. Only the inserts that the local state has seen are removed.
     Remove(Bytes),
-    /// A map's field takes a value.
+    /// Sets a field of a map.
     Set {
-        /// The field.
+        /// The name of the field.
         field: Bytes,
-        /// Its value.
+        /// The new value of the field.
         value: Bytes,
     },
-    /// A map's field loses its value.
+    /// Removes a field from a map.
     Unset {
-        /// The field.
+        /// The name of the field.
         field: Bytes,
     },
-    /// A register takes a value.
+    /// Sets the value of a register.
     Assign(Bytes),
 }
 
-/// Under which name a change is known.
+/// The metadata that identifies and orders a CRDT operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Origin {
-    /// The write; given once.
+    /// The unique ID of the write. It must never be reused.
     pub dot: Dot,
-    /// When it was; of two concurrent changes of a map's field or a register the later one wins.
+    /// The timestamp of the operation. Of two concurrent writes to a map field or a register, the later one wins.
     pub stamp: Stamp,
-    /// The idempotency key, where the client gave one. Counters heed it; the other kinds' changes can be repeated
-    /// as they are, though a late repeat undoes what came in between.
+    /// The client's idempotency key, if any. Only counters use it. Operations on the other types are safe to repeat,
+    /// although a late retry can undo changes made in between.
     pub token: Option<Token>,
 }
 
@@ -67,13 +67,14 @@ impl fmt::Display for Change {
 }
 
 impl Change {
-    /// True for what takes away a part of a value: it takes away what was seen of it.
+    /// Returns `true` if the operation removes a set element or a map field. Such operations remove only the writes
+    /// they have observed.
     #[must_use]
     pub fn removes(&self) -> bool {
         matches!(self, Self::Remove(_) | Self::Unset { .. })
     }
 
-    /// How many bytes of a client it carries.
+    /// Returns the size of the client-supplied payload, in bytes.
     #[must_use]
     pub fn bytes(&self) -> usize {
         match self {
@@ -84,7 +85,7 @@ impl Change {
         }
     }
 
-    /// The name in an error's text.
+    /// Returns the operation's name, for use in error messages.
     pub(super) fn name(&self) -> &'static str {
         match self {
             Self::Add(_) => "add",

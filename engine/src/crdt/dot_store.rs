@@ -1,13 +1,13 @@
-//! Writes under keys, and which of them a state knows to be gone.
+//! A dot store: keyed writes, plus a version vector that records which writes have been seen.
 //!
-//! A write stands under its dot. The state knows by a version vector of its own which writes it has seen: a dot that
-//! is seen and does not stand was replaced or removed, so that no tombstone is needed. The join keeps a dot that both
-//! hold, or that one holds and the other has not seen.
+//! Each write is stored with its dot (write ID). A dot that has been seen but is no longer stored was replaced or
+//! removed, so no tombstone is needed. A merge keeps a dot if both sides store it, or if one side stores it and the
+//! other has not seen it.
 //!
-//! For each dot that is a line of three: not seen, standing, gone; the join takes the further.
+//! Each dot therefore moves through three states in order: unseen, stored, removed. A merge picks the later state.
 //!
-//! The vector is one counter an actor. It may be, for an actor builds each change upon all of its earlier ones (see
-//! the [module](super)): a state with the actor's write 7 knows what became of 1 to 6.
+//! One counter per actor is enough for the vector, because an actor bases each change on all of its earlier ones (see
+//! the [module](super)). A state that has seen an actor's write 7 also knows the fate of writes 1 to 6.
 
 use std::collections::BTreeMap;
 
@@ -18,11 +18,11 @@ use crate::Result;
 use crate::base::codec::{Reader, put_varint};
 use crate::causal::{Actor, Dot, VersionVector};
 
-/// Writes seen: for each actor the counter of its latest.
+/// A version vector without gaps: the counter of the latest write seen from each actor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct SeenWrites(BTreeMap<Actor, u64>);
 
-/// What was written under a dot.
+/// A stored write that is identified by a dot.
 pub(super) trait Dotted: Clone + Ord {
     fn dot(&self) -> Dot;
 }
@@ -33,11 +33,12 @@ impl Dotted for Dot {
     }
 }
 
-/// See the module.
+/// A map from keys to their live writes, plus the set of all writes seen. A write that has been seen but is no longer
+/// in the map has been removed, so no tombstones are needed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct DotStore<W> {
     pub(super) seen: SeenWrites,
-    /// Each key with its writes, ascending, at least one; all of them seen.
+    /// The live writes of each key. Each list is sorted and nonempty, and `seen` covers every write in it.
     pub(super) writes: BTreeMap<Bytes, Vec<W>>,
 }
 
@@ -80,13 +81,13 @@ impl SeenWrites {
         self.0.len()
     }
 
-    /// The latest of each actor.
+    /// Iterates over the latest dot of each actor.
     pub(super) fn dots(&self) -> impl Iterator<Item = Dot> + '_ {
         let dot = |(&actor, &counter)| Dot { actor, counter };
         self.0.iter().map(dot)
     }
 
-    /// Forgets what `other` covers.
+    /// Removes the actors whose latest write `other` already covers.
     pub(super) fn without(&mut self, other: &Self) {
         self.0.retain(|actor, counter| *counter > other.of(*actor));
     }
@@ -110,7 +111,7 @@ impl SeenWrites {
 }
 
 impl From<&VersionVector> for SeenWrites {
-    /// Single dots, which lie beyond a gap, are left out.
+    /// Converts the per-actor counters and ignores the individual dots that follow a gap.
     fn from(vector: &VersionVector) -> Self {
         Self(vector.counters().collect())
     }
@@ -137,7 +138,8 @@ impl<W: Dotted> DotStore<W> {
         self.seen.join(&other.seen);
     }
 
-    /// Takes away what `context` has seen, here or elsewhere.
+    /// Removes the writes that `context` covers. They are also marked as seen, so a later merge cannot bring them in
+    /// from another replica.
     pub(super) fn clear(&mut self, context: &VersionVector) {
         self.drop_where(|_, write| context.covers(write.dot()));
         self.seen.join(&SeenWrites::from(context));
@@ -150,7 +152,7 @@ impl<W: Dotted> DotStore<W> {
         });
     }
 
-    /// True when each write that stands is seen: what is stored must be so.
+    /// Returns `true` if `seen` covers every live write, which must hold for any valid stored state.
     pub(super) fn is_sound(&self) -> bool {
         let mut writes = self.writes.values().flatten();
         writes.all(|write| self.seen.covers(write.dot()))

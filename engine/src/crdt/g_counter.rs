@@ -1,19 +1,19 @@
-//! A counter that only grows.
+//! A grow-only counter (G-counter).
 //!
-//! A [`PnCounter`] that nobody takes from (Shapiro et al. 2011, "A comprehensive study", section 3.1.1): the sum an
-//! actor, the join by progress and the promise to a retry are the same.
+//! It is implemented as a [`PnCounter`] that rejects decrements (Shapiro et al. 2011, "A comprehensive study", section
+//! 3.1.1). The per-actor sums, the merge rule and the guarantees for retries are the same.
 
 use super::change::Origin;
 use super::pn_counter::PnCounter;
 use crate::base::codec::Reader;
 use crate::{Error, Result};
 
-/// A counter that only grows.
+/// A grow-only counter (G-counter) CRDT.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GCounter(PnCounter);
 
 impl GCounter {
-    /// The value, 0 or more.
+    /// Returns the counter's value, which is never negative.
     #[must_use]
     pub fn sum(&self) -> i128 {
         self.0.sum()

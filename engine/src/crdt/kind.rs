@@ -1,39 +1,41 @@
-//! Which data type a table holds.
+//! The CRDT types that a table can store.
 
 use core::fmt;
 use core::str::FromStr;
 
 use crate::{Error, Result};
 
-/// A data type that merges by itself.
+/// The type of a CRDT (conflict-free replicated data type).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Kind {
-    /// A counter that only grows (Shapiro et al. 2011, "A comprehensive study", section 3.1.1).
+    /// A grow-only counter (Shapiro et al. 2011, "A comprehensive study", section 3.1.1).
     ///
-    /// Costs some 12 bytes an actor that ever added (every life of a node is one), as much again where it was deleted,
-    /// and 22 bytes an increment with a token of the last ten minutes.
+    /// The state takes about 12 bytes for each actor (node incarnation) that has ever incremented it, and twice that
+    /// after a delete. Each increment with an idempotency key adds 22 bytes for ten minutes.
     GCounter,
-    /// A counter up and down (section 3.1.3). Costs what [`Kind::GCounter`] does. It may fall below zero: two
-    /// sides that each subtract what is there cannot know of each other.
+    /// A counter that supports increments and decrements (Shapiro et al. 2011, section 3.1.3). Its state is the same
+    /// size as that of a [`Kind::GCounter`].
+    ///
+    /// The value can fall below zero, because the two sides of a network partition can each subtract the full amount.
     PnCounter,
-    /// A set where an insert outlives a concurrent remove (Bieniusa et al. 2012, "An optimized conflict-free
-    /// replicated set").
+    /// An observed-remove set, in which an insert wins over a concurrent remove (Bieniusa et al. 2012, "An optimized
+    /// conflict-free replicated set").
     ///
-    /// Costs each element with 4 bytes or so a dot, one dot an element but where inserts were concurrent, and a
-    /// counter an actor. A removed element costs nothing.
+    /// The state holds one counter per actor, and each element with a dot (write ID) of about 4 bytes. An element has
+    /// several dots only after concurrent inserts. Removed elements take no space.
     OrSet,
-    /// Fields with values, each of which the later stamp wins.
+    /// A map in which each field is resolved by last-write-wins.
     ///
-    /// Costs each field's name, value, stamp and dot, and a counter an actor. A removed field keeps all but its value,
-    /// and counts among the fields: deleting the key is what frees it.
+    /// The state holds one counter per actor, and each field's name, value, timestamp and dot. A removed field keeps
+    /// everything except its value, and still counts toward the field limit until the whole key is deleted.
     Map,
-    /// One value, which the later stamp wins (section 3.2.1). Costs the value with its stamp and dot, and the
-    /// earlier of two concurrent writes.
+    /// A last-write-wins register (Shapiro et al. 2011, section 3.2.1). The state holds the value with its timestamp
+    /// and dot. After concurrent writes, it also holds the losing write.
     Register,
 }
 
 impl Kind {
-    /// Every kind.
+    /// All CRDT types.
     pub const ALL: [Self; 5] = [
         Self::GCounter,
         Self::PnCounter,
@@ -42,7 +44,7 @@ impl Kind {
         Self::Register,
     ];
 
-    /// The name in scripts and in a table's policy.
+    /// Returns the name used for this type in scripts and table policies.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -54,13 +56,13 @@ impl Kind {
         }
     }
 
-    /// Whether it is a counter of either kind.
+    /// Returns `true` for G-counters and PN-counters.
     #[must_use]
     pub fn counts(self) -> bool {
         matches!(self, Self::GCounter | Self::PnCounter)
     }
 
-    /// The changes that it takes, as an error's text lists them.
+    /// Returns a description of the operations that this type supports, for use in error messages.
     pub(super) fn takes(self) -> &'static str {
         match self {
             Self::GCounter => "add of 0 or more",
@@ -71,7 +73,7 @@ impl Kind {
         }
     }
 
-    /// The first byte of its states.
+    /// Returns the type tag, which is the first byte of an encoded state.
     pub(super) fn tag(self) -> u8 {
         match self {
             Self::GCounter => 1,
@@ -92,10 +94,10 @@ impl fmt::Display for Kind {
 impl FromStr for Kind {
     type Err = Error;
 
-    /// The kind of a name.
+    /// Parses a CRDT type from its name.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] that lists the names.
+    /// Returns an [`Error::InvalidArgument`] that lists the valid names if the name is unknown.
     fn from_str(text: &str) -> Result<Self> {
         let found = Self::ALL.into_iter().find(|kind| kind.name() == text);
         found.ok_or_else(|| {

@@ -1,8 +1,8 @@
-//! Values under keys, each of which the later stamp wins; of equal stamps the higher dot (Shapiro et al. 2011, "A
-//! comprehensive study", section 3.2.1). What loses is gone with the next change.
+//! Keyed last-write-wins values, shared by the map and the register (Shapiro et al. 2011, "A comprehensive study",
+//! section 3.2.1). The later timestamp wins, and the higher dot breaks ties.
 //!
-//! Of concurrent writes all stand until then, as [`DotStore`] keeps them: where a delete has seen the winner alone,
-//! another one is left.
+//! The [`DotStore`] keeps the losing concurrent writes until the next change. So if a delete has seen only the winner,
+//! a concurrent write survives it.
 
 use bytes::Bytes;
 
@@ -14,8 +14,8 @@ use crate::base::limits::VALUE_BYTES_MAX;
 use crate::causal::{Dot, Stamp, VersionVector};
 use crate::{Error, Result};
 
-/// A value, or that there is none, with what decides whether it stays. The order is the order of winning; the
-/// value takes part in it for forged states only, as a dot names one write.
+/// A written value (or `None` for a removal) with its timestamp and dot. The greatest one wins under last-write-wins.
+/// Dots are unique, so the value affects the ordering only in corrupt states.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct StampedValue {
     pub(super) stamp: Stamp,
@@ -23,7 +23,7 @@ pub(super) struct StampedValue {
     pub(super) value: Option<Bytes>,
 }
 
-/// See the module.
+/// A map from keys to last-write-wins values. Losing concurrent writes are kept until the next change.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Latest(pub(super) DotStore<StampedValue>);
 
@@ -59,7 +59,8 @@ impl StampedValue {
         }
     }
 
-    /// `whole` is what `input` reads; the value shares its memory.
+    /// Decodes one write. `whole` must be the buffer that `input` reads from, because the value is a zero-copy slice of
+    /// it.
     pub(super) fn decode(input: &mut Reader<'_>, whole: &Bytes) -> Result<Self> {
         Ok(Self {
             stamp: Stamp::decode(input)?,
@@ -74,7 +75,7 @@ impl StampedValue {
 }
 
 impl Latest {
-    /// Each key with the write that wins it, sorted by key.
+    /// Iterates over each key and its winning write, sorted by key.
     pub(super) fn winners(&self) -> impl ExactSizeIterator<Item = (&Bytes, &StampedValue)> {
         let writes = self.0.writes.iter();
         writes.map(|(key, writes)| (key, winner(writes)))
@@ -84,7 +85,8 @@ impl Latest {
         self.0.writes.get(key).map(|writes| winner(writes))
     }
 
-    /// Writes under a key, where nothing there has a later stamp.
+    /// Applies a write to `key`, which takes effect unless an existing write has a later timestamp. Also discards the
+    /// losing writes of every key.
     pub(super) fn write(&mut self, key: &Bytes, written: StampedValue) {
         self.0.seen.see(written.dot);
         let writes = self.0.writes.entry(key.clone()).or_default();
@@ -95,7 +97,8 @@ impl Latest {
         }
     }
 
-    /// Writes over what `gone` names, whatever its stamp.
+    /// Removes the writes to `key` for which `gone` returns `true`, regardless of their timestamps, and then applies
+    /// the new write.
     pub(super) fn write_over(
         &mut self,
         key: &Bytes,
@@ -114,7 +117,7 @@ impl Latest {
     pub(super) fn bytes_at_most(&self) -> usize {
         let writes = self.0.writes.iter().map(|(key, writes)| {
             let writes = writes.iter().map(StampedValue::bytes_at_most);
-            // A write that does not win names its key's place.
+            // Allow one extra varint per write, because a losing write is encoded with the index of its key.
             VARINT_BYTES_MAX
                 + key.len()
                 + writes.map(|bytes| VARINT_BYTES_MAX + bytes).sum::<usize>()
@@ -122,20 +125,22 @@ impl Latest {
         2 * VARINT_BYTES_MAX + self.0.seen.bytes_at_most() + writes.sum::<usize>()
     }
 
-    /// What the winners alone tell of the writes seen.
+    /// Returns the version vector implied by the winning writes alone.
     fn seen_in_winners(&self) -> SeenWrites {
         let mut seen = SeenWrites::default();
         self.winners().for_each(|(_, winner)| seen.see(winner.dot));
         seen
     }
 
-    /// Whether there is more to a state than its winners.
+    /// Returns `true` if the state cannot be rebuilt from the winning writes alone, because it has losing writes or has
+    /// seen additional dots.
     pub(super) fn has_rest(&self) -> bool {
         let beaten = self.0.writes.values().any(|writes| writes.len() > 1);
         beaten || self.0.seen != self.seen_in_winners()
     }
 
-    /// Everything but the winners, and nothing where they say it all.
+    /// Encodes the version vector and the losing writes. Writes nothing if the state can be rebuilt from the winning
+    /// writes alone.
     pub(super) fn encode_rest(&self, out: &mut Vec<u8>) {
         if !self.has_rest() {
             return;
@@ -154,7 +159,8 @@ impl Latest {
         }
     }
 
-    /// With the rest that `input` holds, if any. Here `self` is the winners alone.
+    /// Decodes the optional section written by `encode_rest` and adds it to `self`, which must hold only the winning
+    /// writes.
     pub(super) fn with_rest(mut self, input: &mut Reader<'_>, whole: &Bytes) -> Result<Self> {
         if input.rest().is_empty() {
             self.0.seen = self.seen_in_winners();
@@ -165,7 +171,7 @@ impl Latest {
         for _ in 0..input.varint()? {
             beaten.push((input.varint()?, StampedValue::decode(input, whole)?));
         }
-        // Each has its place among the keys, and both ascend.
+        // Each losing write carries the index of its key. Both lists are sorted, so one pass matches them up.
         let mut beaten = beaten.into_iter().peekable();
         for (place, writes) in self.0.writes.values_mut().enumerate() {
             while let Some((_, write)) = beaten.next_if(|(of, _)| *of == place as u64) {

@@ -1,7 +1,7 @@
-//! Fields with values, each of which the later stamp wins.
+//! A map CRDT in which each field is a last-write-wins register.
 //!
-//! A register a field. A removed field stays as a field without value, with the stamp of its removal: a concurrent
-//! write of before that comes late must not bring it back. A delete of the key frees it.
+//! A removed field is kept as a tombstone with the timestamp of the removal, so that an older concurrent write that
+//! arrives late cannot bring it back. Deleting the whole key frees these tombstones.
 
 use bytes::{Bytes, BytesMut};
 
@@ -14,21 +14,21 @@ use crate::base::limits::{CRDT_ENTRIES_MAX, VALUE_BYTES_MAX};
 use crate::causal::VersionVector;
 use crate::{Error, Result};
 
-/// Fields with values, each of which the later stamp wins.
+/// A map CRDT in which each field is resolved by last-write-wins.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Map {
-    /// Every field that was set or removed since the last delete.
+    /// Every field that has been set or removed since the key was last deleted.
     pub(super) fields: Latest,
 }
 
 impl Map {
-    /// The fields that have a value, with it, sorted.
+    /// Iterates over the `(field, value)` pairs, sorted by field and skipping removed fields.
     pub fn fields(&self) -> impl Iterator<Item = (&Bytes, &Bytes)> {
         let fields = self.fields.winners();
         fields.filter_map(|(field, written)| Some((field, written.value.as_ref()?)))
     }
 
-    /// `field=value` of each, sorted by field.
+    /// Formats each entry as `field=value`, sorted by field.
     pub(super) fn lines(&self) -> impl Iterator<Item = Bytes> {
         self.fields().map(|(field, value)| {
             let mut line = BytesMut::with_capacity(field.len() + 1 + value.len());
@@ -39,7 +39,7 @@ impl Map {
         })
     }
 
-    /// True when `field` was set or removed.
+    /// Returns `true` if the map has a value or a tombstone for `field`.
     pub(super) fn knows(&self, field: &[u8]) -> bool {
         self.fields.get(field).is_some()
     }
@@ -51,7 +51,8 @@ impl Map {
         Ok(())
     }
 
-    /// Takes away a field's value: what `context` has seen of it, or all that is here; and what has an earlier stamp.
+    /// Removes a field by writing a tombstone. The tombstone replaces the writes that `context` covers (all local
+    /// writes if there is no context), and it wins over any write with an earlier timestamp.
     pub(super) fn unset(
         &mut self,
         field: &Bytes,
@@ -91,7 +92,8 @@ impl Map {
         self.fields.encode_rest(out);
     }
 
-    /// `whole` is what `input` reads; fields and values share its memory.
+    /// Decodes a map. `whole` must be the buffer that `input` reads from, because the fields and values are zero-copy
+    /// slices of it.
     pub(super) fn decode(input: &mut Reader<'_>, whole: &Bytes) -> Result<Self> {
         let mut winners = DotStore::default();
         for _ in 0..input.varint()? {

@@ -1,42 +1,44 @@
-//! Lesson 7: values that merge by themselves.
+//! Conflict-free replicated data types, or CRDTs (lesson 7).
 //!
-//! A conflict-free replicated data type keeps, instead of a value, a *state* that can be joined with any other
-//! state of the same key: in any order, any number of times, in any grouping, always to the same end (Shapiro et
-//! al. 2011, "Conflict-free Replicated Data Types", section 2.2: a join semilattice).
+//! A CRDT stores a *state* instead of a plain value. States of the same key can be merged in any order, in any grouping
+//! and any number of times, always with the same result. They form a join semilattice (Shapiro et al. 2011,
+//! "Conflict-free Replicated Data Types", section 2.2).
 //!
 //! ```text
-//!   siblings of a cell      join                apply one change           one version
-//!   (encoded states)  --->  one state  ------>  under a fresh dot  ----->  that supersedes
-//!                             |                                            all that was joined
+//!   siblings of a cell      merge               apply one change           one version
+//!   (encoded states)  --->  one state  ------>  with a new dot  -------->  that supersedes
+//!                             |                                            the merged siblings
 //!                             +--> values, for a reader
 //! ```
 //!
-//! In goes the state at hand and one [`Change`] with its [`Origin`]; out comes the state that follows, and what a
-//! reader is shown of it. Invariants:
+//! This module applies one [`Change`], identified by its [`Origin`], to the current state, and computes the values that
+//! a read returns. It maintains two invariants:
 //!
-//! - [`State::merge`] is commutative, associative and idempotent; equal states have equal bytes.
-//! - A change counts exactly where it was seen, and everywhere once states have met. What two sides of a partition
-//!   did, both did.
+//! - [`State::merge`] is commutative, associative and idempotent, and equal states have identical encodings.
+//! - A change is visible on exactly the replicas that have received it, and on all replicas once their states have been
+//!   merged. Changes from both sides of a network partition are preserved.
 //!
-//! One thing is asked of who calls: a dot is given once. An actor makes its changes of a key one after the other, each
-//! upon the join of all that its replica holds of the key; so what an actor's latest state does not hold of the actor's
-//! own, it has dropped knowingly. A replica that reads its cell and writes it in one step does that ([`held`]).
+//! The caller must never reuse a dot (write ID). An actor must apply its changes to a key one at a time, each to the
+//! merge of everything its replica stores for that key. If one of the actor's own writes is missing from its latest
+//! state, it was therefore removed on purpose. A replica meets this requirement by reading and writing its cell in one
+//! atomic step (see [`held`]).
 //!
-//! A removal takes away what it has seen, and no more: what is concurrent stays. A delete of the key is one of all that
-//! is in it ([`State::clear_seen`]). It leaves a state that shows nothing and is joined like any other, so that whoever
-//! missed the delete and goes on from an earlier state brings nothing back: of a counter that was 5, and then had 1 added
-//! there, 1 is left. It is forgotten when every replica has it, with the whole key.
+//! A removal affects only the writes it has observed, so concurrent writes survive. Deleting the key removes everything
+//! that was observed in it ([`State::clear_seen`]). The delete leaves a state that reads as empty and merges like any
+//! other, so a replica that missed the delete cannot bring old data back. For example, if a counter is deleted at 5
+//! while another replica adds 1, the merged value is 1. The deleted state is purged with the key once every replica has
+//! it.
 //!
-//! | kind | concurrent changes | a state costs |
+//! | Type | Concurrent changes | Size of the state |
 //! |---|---|---|
-//! | [`GCounter`] | add up | a sum an actor, and 22 bytes a recent token |
-//! | [`PnCounter`] | add up | two sums an actor, and 22 bytes a recent token |
-//! | [`OrSet`] | an insert outlives a remove | each element with its dots, and a counter an actor |
-//! | [`Map`] | the later stamp wins the field | each field ever set, with stamp and dot |
-//! | [`Register`] | the later stamp wins | the value, with stamp and dot |
+//! | [`GCounter`] | are summed | one sum per actor, plus 22 bytes per recent idempotency key |
+//! | [`PnCounter`] | are summed | two sums per actor, plus 22 bytes per recent idempotency key |
+//! | [`OrSet`] | an insert wins over a remove | each element with its dots, plus one counter per actor |
+//! | [`Map`] | last write wins, per field | each field ever set, with its timestamp and dot |
+//! | [`Register`] | last write wins | the value, with its timestamp and dot |
 //!
-//! None of them gives more than convergence: a read may miss what another replica has, and no counter can be kept
-//! from falling below zero. That takes consensus.
+//! CRDTs guarantee only convergence. A read may miss changes that another replica has, and a counter cannot be kept
+//! from falling below zero. Such guarantees require consensus.
 //!
 //! ```
 //! use kvorum::NodeId;

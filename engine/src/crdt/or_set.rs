@@ -1,10 +1,11 @@
-//! A set where an insert outlives a concurrent remove, and a removed element leaves nothing behind.
+//! An observed-remove set (OR-set), in which an insert wins over a concurrent remove and removed elements need no
+//! tombstones.
 //!
-//! The optimised observed-remove set (Bieniusa et al. 2012, "An optimized conflict-free replicated set", figure 2):
-//! an element stands under the dots of its inserts, as [`DotStore`] keeps them.
+//! This is the optimized OR-set of Bieniusa et al. 2012, "An optimized conflict-free replicated set", figure 2. A
+//! [`DotStore`] holds each element with the dots (write IDs) of its inserts.
 //!
-//! A remove may name, by a client's context, inserts that have not come here yet. They are awaited, element by element,
-//! and go when they come (as Riak defers such a remove).
+//! A client's context may cover inserts that this replica has not received yet. As in Riak, the remove is then
+//! deferred: it is recorded for that element and applied when those inserts arrive.
 
 use std::collections::BTreeMap;
 
@@ -18,16 +19,17 @@ use crate::base::limits::{ACTORS_MAX, CRDT_ENTRIES_MAX, VALUE_BYTES_MAX};
 use crate::causal::{Dot, VersionVector};
 use crate::{Error, Result};
 
-/// A set where an insert outlives a concurrent remove.
+/// An observed-remove set CRDT, in which an insert wins over a concurrent remove.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct OrSet {
     inserts: DotStore<Dot>,
-    /// Elements with the inserts of them that were removed before they came: none of them is seen.
+    /// Deferred removes. For each element, this holds the inserts that a client removed but this replica has not
+    /// received yet.
     awaited: BTreeMap<Bytes, SeenWrites>,
 }
 
 impl OrSet {
-    /// The elements, sorted.
+    /// Iterates over the elements in sorted order.
     pub fn elements(&self) -> impl ExactSizeIterator<Item = &Bytes> {
         self.inserts.writes.keys()
     }
@@ -53,7 +55,8 @@ impl OrSet {
             });
         }
         seen.see(dot);
-        // The new dot stands for the earlier ones, too: who removes it has seen them.
+        // The new dot replaces the element's earlier dots, because any remove that has seen this insert has also seen
+        // those.
         writes.insert(element.clone(), vec![dot]);
         Ok(())
     }
@@ -62,7 +65,7 @@ impl OrSet {
         self.inserts.writes.remove(element);
     }
 
-    /// Removes the inserts that `context` has seen, here or not.
+    /// Removes the inserts of `element` that `context` covers, including any that have not reached this replica yet.
     pub(super) fn remove_seen(&mut self, element: &Bytes, context: &VersionVector) {
         let seen = SeenWrites::from(context);
         self.awaited.entry(element.clone()).or_default().join(&seen);
@@ -71,7 +74,7 @@ impl OrSet {
         self.inserts.drop_where(single);
     }
 
-    /// Removes the inserts that were awaited and have come.
+    /// Applies the deferred removes whose inserts have now arrived.
     fn settle(&mut self) {
         let awaited = &mut self.awaited;
         if awaited.is_empty() {
@@ -120,7 +123,7 @@ impl OrSet {
             + self.awaited.iter().map(awaited).sum::<usize>()
     }
 
-    /// What is awaited comes last, and only where there is some.
+    /// Encodes the set. Deferred removes come last, and that section is omitted if there are none.
     pub(super) fn encode(&self, out: &mut Vec<u8>) {
         self.inserts.seen.encode(out);
         put_varint(out, self.inserts.writes.len() as u64);
@@ -140,7 +143,8 @@ impl OrSet {
         }
     }
 
-    /// `whole` is what `input` reads; elements share its memory.
+    /// Decodes a set. `whole` must be the buffer that `input` reads from, because the elements are zero-copy slices of
+    /// it.
     pub(super) fn decode(input: &mut Reader<'_>, whole: &Bytes) -> Result<Self> {
         let mut set = Self::default();
         set.inserts.seen = SeenWrites::decode(input)?;
@@ -165,7 +169,8 @@ impl OrSet {
                 let element = whole.slice_ref(input.slice(VALUE_BYTES_MAX)?);
                 set.awaited.insert(element, SeenWrites::decode(input)?);
             }
-            // What has come, or is none, no node writes: it is left out here, and so refused.
+            // A valid state has no empty or already applicable deferred removes. Dropping them here makes the
+            // re-encoding check in `State::decode` reject such input.
             set.settle();
         }
         Ok(set)

@@ -1,28 +1,30 @@
-//! A counter up and down, in which a retry counts once.
+//! A PN-counter (increments and decrements) that deduplicates retries.
 //!
-//! Each actor has a [`Share`] that it alone adds to; the value is the sum of all shares (Shapiro et al. 2011, "A
-//! comprehensive study", section 3.1.3). There a PN-counter is two G-counters, one of what was added and one of what
-//! was taken away. Here the two sums of an actor stand in one share under one progress mark: after a delete they
-//! cannot come back apart.
+//! Each actor has a [`Share`] that only that actor adds to, and the value is the sum of all shares (Shapiro et al.
+//! 2011, "A comprehensive study", section 3.1.3). In the paper, a PN-counter is two G-counters, one for increments and
+//! one for decrements. Here an actor's two sums are kept in one share with one sequence number, so that a delete cannot
+//! leave one sum without the other.
 //!
-//! **What a token promises.** An increment whose client got no answer is tried again, perhaps at another node, and
-//! both tries may have been applied before the nodes meet. Increments with a token are therefore remembered singly;
-//! of those with one token the one with the least dot counts, whichever side is read. That is exact as long as the
-//! entries stand. They are folded into sums when they are older than [`IDEMPOTENCY_WINDOW_MS`] against the stamp of
-//! the update at hand. Hence:
+//! **Guarantees for idempotency keys.** A client that gets no response retries its increment, possibly on another node,
+//! and both attempts may be applied before the nodes merge their states. Increments with an idempotency key are
+//! therefore stored as individual entries. Among entries with the same key, only the one with the lowest dot counts, on
+//! every replica. This is exact for as long as the entries are kept. An update folds (compacts) entries into the sums
+//! once they are more than [`IDEMPOTENCY_WINDOW_MS`] older than its own timestamp. As a result:
 //!
-//! - **An increment with a token counts once** if, within the window, every try of it is made and reaches the nodes
-//!   that applied the others, and if no node goes on updating the counter for [`COUNTER_ADOPT_MS`] without hearing
-//!   of them. (Less what clocks differ by: a minute at most with hybrid stamps.)
-//! - **It is never lost**, whatever happens.
-//! - A partition that outlasts the window, with a try on either side of it, counts both. No bounded memory can tell a
-//!   forgotten token from a new one.
+//! - **An increment with an idempotency key counts once** under two conditions. Every attempt must be made, and must
+//!   reach the nodes that applied the other attempts, within the window. And no node may keep updating the counter for
+//!   [`COUNTER_ADOPT_MS`] without learning of the attempts. Clock skew shortens these periods, by at most one minute
+//!   with hybrid logical clocks.
+//! - **An increment is never lost.**
+//! - If a network partition lasts longer than the window and each side has one attempt, both attempts count. With
+//!   bounded memory, an evicted key cannot be distinguished from a new one.
 //!
-//! Why no increment is lost, and why one that was folded is not counted beside its copy: an entry is marked as a
-//! copy only in sight of one with a lesser dot, so the least of all is never marked; and an update marks what it
-//! sees before it folds, so when the least is folded with its amount the others stand marked, and are folded as
-//! zero. An actor folds its own entries. After [`COUNTER_ADOPT_MS`] everybody does: a restarted node is another
-//! actor, and what its former life left must not fill the counter for ever.
+//! No increment is lost because an entry is marked as a duplicate only when an entry with a lower dot is present, so
+//! the lowest is never marked. A folded increment is not counted twice because an update marks duplicates before it
+//! folds. When the lowest entry is folded with its amount, the others are already marked and are folded as zero.
+//!
+//! Each actor folds its own entries. After [`COUNTER_ADOPT_MS`], any actor may fold them, because a restarted node is a
+//! new actor and the entries of its previous incarnation must not stay in the counter forever.
 
 use core::ops::Bound;
 use std::collections::BTreeMap;
@@ -37,20 +39,21 @@ use crate::base::limits::{
 use crate::causal::{Actor, Dot, Token};
 use crate::{Error, Result};
 
-/// A counter up and down.
+/// A counter CRDT that supports increments and decrements (a PN-counter).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PnCounter {
     shares: BTreeMap<Actor, Share>,
 }
 
 impl PnCounter {
-    /// The value. Each share fits 65 bits with its sign, so the sum cannot overflow.
+    /// Returns the counter's value. Each actor's share fits in a signed 65-bit integer, so the sum cannot overflow.
     #[must_use]
     pub fn sum(&self) -> i128 {
         let settled: i128 = self.shares.values().map(Share::settled).sum();
         let counting = self.counting();
         let entries = self.entries().filter(|(dot, entry)| {
-            // A marked entry whose counterpart is gone: that one was folded.
+            // Skip entries marked as duplicates even if the original entry is gone, because it has been folded into the
+            // sums.
             !entry.copy && counting.get(&entry.token) == Some(dot) && !self.has_deleted(*dot)
         });
         settled
@@ -67,11 +70,13 @@ impl PnCounter {
         })
     }
 
-    /// The least dot of each token in sight; where one was deleted, the least of those, as its copies are deleted too.
+    /// Returns, for each idempotency key, the dot of the entry that counts, which is normally the lowest. If any entry
+    /// with that key was deleted, the lowest deleted dot is chosen instead, so that its duplicates are treated as
+    /// deleted too.
     fn counting(&self) -> BTreeMap<Token, Dot> {
         let mut counting = BTreeMap::new();
         for (dot, entry) in self.entries() {
-            // Entries come in the order of their dots.
+            // Entries are visited in ascending dot order, so the first one for each key is the lowest.
             let first = counting.entry(entry.token).or_insert(dot);
             if self.has_deleted(dot) && !self.has_deleted(*first) {
                 *first = dot;
@@ -85,12 +90,12 @@ impl PnCounter {
         share.is_some_and(|share| share.has_deleted(dot.counter))
     }
 
-    /// True when all that was ever added was deleted.
+    /// Returns `true` if every increment has been deleted.
     pub(super) fn is_clear(&self) -> bool {
         self.shares.values().all(Share::is_deleted)
     }
 
-    /// Marks all that was added as deleted.
+    /// Marks every increment so far as deleted.
     pub(super) fn clear(&mut self) {
         self.mark_copies();
         self.shares.values_mut().for_each(Share::delete);
@@ -99,7 +104,7 @@ impl PnCounter {
     pub(super) fn add(&mut self, delta: i64, origin: &Origin) -> Result<()> {
         let Dot { actor, counter } = origin.dot;
         if self.entries().count() >= COUNTER_RECENT_MAX {
-            // What was deleted makes room first.
+            // The entry limit has been reached, so first free space by folding the deleted entries.
             self.shares.values_mut().for_each(Share::fold_deleted);
         }
         let share = self.shares.get(&actor);
@@ -156,12 +161,13 @@ impl PnCounter {
         Ok(())
     }
 
-    /// Marks every entry that does not count, so that it is known when the one that does is folded.
+    /// Marks duplicate increments, so that they are still recognized after the original entry has been folded into the
+    /// sums.
     fn mark_copies(&mut self) {
         let counting = self.counting();
         for (&actor, share) in &mut self.shares {
             let (deleted, recent) = share.recent_mut();
-            // What was deleted was counted as it then stood.
+            // Skip deleted entries. The delete recorded their total, so their duplicate flags must not change.
             for (&counter, entry) in recent.range_mut((Bound::Excluded(deleted), Bound::Unbounded))
             {
                 if counting.get(&entry.token) != Some(&Dot { actor, counter }) {
@@ -195,7 +201,7 @@ impl PnCounter {
             actor.encode(out);
             share.encode(out);
         }
-        // What was deleted comes last, and only where something was.
+        // Delete markers come last, and are written only for the actors that have one.
         let deleted = |(_, share): &(&Actor, &Share)| !share.deleted().is_none();
         for (actor, share) in self.shares.iter().filter(deleted) {
             actor.encode(out);
@@ -220,7 +226,8 @@ impl PnCounter {
     }
 }
 
-/// Entries of `of` with a stamp before this are folded by an update of `origin`.
+/// Returns the cutoff time in milliseconds for actor `of`: the update `origin` folds that actor's older entries into
+/// its sums. An actor folds its own entries sooner than those of other actors.
 fn fold_before_ms(of: Actor, origin: &Origin) -> u64 {
     let age_ms = if of == origin.dot.actor {
         IDEMPOTENCY_WINDOW_MS
@@ -230,7 +237,8 @@ fn fold_before_ms(of: Actor, origin: &Origin) -> u64 {
     origin.stamp.wall_ms.saturating_sub(age_ms)
 }
 
-/// A token that was seen is a retry, which has nothing left to do.
+/// Handles an increment whose idempotency key is already known. It is a no-op retry if the amount matches, and an error
+/// otherwise.
 fn refuse_other_amount(first: &TokenIncrement, delta: i64) -> Result<()> {
     if first.delta == delta {
         return Ok(());

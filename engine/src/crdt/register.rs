@@ -1,4 +1,4 @@
-//! One value, which the later stamp wins. What loses is gone: lesson 7 counts how much.
+//! A last-write-wins register. Losing writes are discarded; lesson 7 measures how many.
 
 use bytes::Bytes;
 
@@ -9,17 +9,17 @@ use crate::base::codec::Reader;
 use crate::causal::{Actor, Dot, Stamp};
 use crate::{Error, NodeId, Result};
 
-/// The only key.
+/// The key under which the register's single value is stored in the underlying map.
 const KEY: Bytes = Bytes::new();
 
-/// One value, which the later stamp wins.
+/// A register CRDT: a single value, resolved by last-write-wins.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Register {
     pub(super) value: Latest,
 }
 
 impl Register {
-    /// The value, none where nothing was assigned.
+    /// Returns the current value, or `None` if the register is unassigned or deleted.
     #[must_use]
     pub fn value(&self) -> Option<&Bytes> {
         self.value.get(&KEY)?.value.as_ref()
@@ -43,7 +43,8 @@ impl Register {
         self.value.encode_rest(out);
     }
 
-    /// `whole` is what `input` reads; the value shares its memory.
+    /// Decodes a register. `whole` must be the buffer that `input` reads from, because the value is a zero-copy slice
+    /// of it.
     pub(super) fn decode(input: &mut Reader<'_>, whole: &Bytes) -> Result<Self> {
         let mut winner = DotStore::default();
         if !input.rest().is_empty() {
@@ -59,7 +60,7 @@ impl Register {
     }
 }
 
-/// What stands in the bytes for a value that was deleted.
+/// Returns the placeholder write that is encoded in place of a deleted value.
 fn nothing() -> StampedValue {
     let actor = Actor::new(NodeId(0), 0);
     StampedValue {

@@ -1,4 +1,4 @@
-//! One replica of a data type by itself, without a cluster around it.
+//! A standalone CRDT replica that works without a cluster.
 
 use bytes::Bytes;
 
@@ -6,8 +6,10 @@ use super::{Change, Kind, Origin, State};
 use crate::causal::{Actor, Dot, Stamp};
 use crate::{NodeId, Result};
 
-/// A state, and who changes it. It gives its changes their dots, and stamps that lie above all that it has met: so of a
-/// map's field or a register the change wins that had seen the other.
+/// A standalone CRDT replica: a state and the node that modifies it.
+///
+/// The replica assigns each change a dot (write ID) and a timestamp higher than any it has seen. So for a map field or
+/// a register, a write always wins over the writes it has observed.
 ///
 /// ```
 /// use kvorum::NodeId;
@@ -27,14 +29,14 @@ use crate::{NodeId, Result};
 pub struct StateReplica {
     state: State,
     node: NodeId,
-    /// Its own changes so far.
+    /// The number of changes made on this replica so far.
     written: u64,
-    /// The highest stamp that it has given or met.
+    /// The highest timestamp that this replica has issued or seen.
     latest: u64,
 }
 
 impl StateReplica {
-    /// An empty replica of `node`; no other may be of the same.
+    /// Creates an empty replica for `node`. Each replica must use a different node ID.
     #[must_use]
     pub fn new(kind: Kind, node: NodeId) -> Self {
         Self {
@@ -45,16 +47,16 @@ impl StateReplica {
         }
     }
 
-    /// Whose it is.
+    /// Returns the ID of the node that owns this replica.
     #[must_use]
     pub fn node(&self) -> NodeId {
         self.node
     }
 
-    /// Changes it here.
+    /// Applies a change to this replica.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`](crate::Error::InvalidArgument) for a change that the kind does not know.
+    /// Returns [`Error::InvalidArgument`](crate::Error::InvalidArgument) if the CRDT type does not support the change.
     pub fn change(&mut self, change: &Change) -> Result<()> {
         let origin = Origin {
             dot: Dot {
@@ -73,17 +75,17 @@ impl StateReplica {
         Ok(())
     }
 
-    /// Takes in all that another replica knows.
+    /// Merges another replica's state into this one.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`](crate::Error::InvalidArgument) for a replica of another kind.
+    /// Returns `Error::Corruption` if `other` has a different CRDT type.
     pub fn merge(&mut self, other: &Self) -> Result<()> {
         self.state.merge(&other.state)?;
         self.latest = self.latest.max(other.latest);
         Ok(())
     }
 
-    /// What a reader is shown.
+    /// Returns the values that a read of this replica would return.
     #[must_use]
     pub fn values(&self) -> Vec<Bytes> {
         self.state.values()

@@ -1,20 +1,20 @@
-//! What one actor has added to a counter, as far as a state knows.
+//! One actor's contribution (share) to a counter.
 //!
 //! ```text
 //!    increments of one actor, by dot:   1   2   3   4   5   6   7
-//!    with a token                       t       t       t   t
-//!                                       '-folded-'      '-recent-'     one sum, up to a dot, and single entries
-//!    without                                2       4           7      one sum, up to the actor's latest dot
+//!    with an idempotency key            t       t       t   t
+//!                                       '-folded-'      '-recent-'     one sum up to a dot, then individual entries
+//!    without a key                          2       4           7      one sum up to the actor's latest dot
 //! ```
 //!
-//! A share is two things that grow, each in a line: what its actor wrote, which only the actor adds to and which
-//! `at` numbers; and how far it is folded, which `upto` numbers. The join takes the further of each and drops the
-//! entries that are folded by then. A mark that an entry is another's copy is never taken back. So the join of
-//! shares is a semilattice, whoever folds, and whenever.
+//! A share has two positions that only move forward. `at` is the actor's latest write, and only that actor advances it.
+//! `upto` is the point up to which individual entries have been folded (compacted) into a sum. A merge takes the
+//! maximum of each and drops the entries that are now folded. An entry marked as a duplicate is never unmarked. Shares
+//! therefore form a semilattice, no matter which node folds entries or when.
 //!
-//! A delete takes nothing out of a share: its actor may have missed it, and goes on from the sums that it has. It marks
-//! how far the actor had come, and what it had added by then; that much counts no more, whichever share it is met with.
-//! Entries up to the mark stay until they are folded, so that a late retry of one of them is known for what it is.
+//! A delete does not subtract from a share, because the actor may miss the delete and keep adding to its existing sums.
+//! Instead, the delete records the actor's position and sums at that time, and these amounts are excluded from any
+//! share it is merged with. Deleted entries are kept until they are folded, so that a late retry is still recognized.
 
 use std::collections::BTreeMap;
 
@@ -23,53 +23,54 @@ use crate::base::codec::{Reader, put_signed, put_varint};
 use crate::causal::{Stamp, Token};
 use crate::{Error, Result};
 
-/// What was added and what was taken away; both only grow.
+/// Separate totals of increments and decrements. Both totals only grow.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct PlusMinus {
     plus: u64,
     minus: u64,
 }
 
-/// What of a share was deleted: all up to a dot.
+/// A delete marker, which records that all of an actor's increments up to a given dot were deleted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Deleted {
-    /// That dot's counter.
+    /// The counter of the last deleted dot.
     upto: u64,
-    /// The increments without a token until then.
+    /// The total of the deleted increments that had no idempotency key.
     direct: PlusMinus,
-    /// Those with one, folded or not, copies left out.
+    /// The total of the deleted increments that had an idempotency key, whether folded or not, excluding duplicates.
     tokened: PlusMinus,
 }
 
-/// One increment with a token.
+/// An increment that has an idempotency key, stored individually so that retries can be detected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct TokenIncrement {
     pub(super) token: Token,
     pub(super) delta: i64,
     pub(super) stamp: Stamp,
-    /// True when it was seen that another entry with this token counts instead.
+    /// Whether this entry is a known duplicate, meaning that another entry with the same idempotency key counts
+    /// instead.
     pub(super) copy: bool,
 }
 
-/// One actor's part of a counter.
+/// One actor's contribution to a counter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Share {
-    /// The counter of the actor's latest dot here.
+    /// The counter of the actor's latest dot (write ID) in this share.
     at: u64,
-    /// Increments without a token.
+    /// The total of the increments that had no idempotency key.
     direct: PlusMinus,
-    /// Entries up to this dot's counter are folded.
+    /// The dot counter up to which individual entries have been summed into `folded`.
     upto: u64,
-    /// Their sum, copies left out.
+    /// The total of the entries up to `upto`, excluding duplicates.
     folded: PlusMinus,
-    /// Entries above `upto`, by their dot's counter.
+    /// The increments with an idempotency key that have not been folded into a sum yet, keyed by dot counter.
     recent: BTreeMap<u64, TokenIncrement>,
     deleted: Deleted,
 }
 
 impl PlusMinus {
     fn add(&mut self, delta: i64) {
-        // Share::refuse_overflow has looked; forged sums stand still rather than wrap.
+        // `Share::refuse_overflow` has already checked valid input. Saturate so that corrupt sums cannot wrap.
         let side = if delta < 0 {
             &mut self.minus
         } else {
@@ -78,7 +79,8 @@ impl PlusMinus {
         *side = side.saturating_add(delta.unsigned_abs());
     }
 
-    /// Two folds up to one dot differ where one of them knew of more copies, and so counted less.
+    /// Returns the field-wise minimum. Two sums up to the same dot differ only if one side knew of more duplicates, so
+    /// the smaller sum is the more accurate one.
     fn least(self, other: Self) -> Self {
         Self {
             plus: self.plus.min(other.plus),
@@ -111,7 +113,7 @@ impl PlusMinus {
 }
 
 impl Deleted {
-    /// The further one. Two up to one dot differ as two folds do.
+    /// Keeps the delete marker with the higher dot. On a tie, keeps the smaller sums, which exclude more duplicates.
     fn merge(&mut self, other: &Self) {
         if other.upto > self.upto {
             *self = *other;
@@ -141,8 +143,8 @@ impl Deleted {
 }
 
 impl Share {
-    /// The share of an actor that now makes its first change here, under dot `counter`. What it wrote before
-    /// that was deleted, and stays so: it counts as folded, to nothing.
+    /// Creates the share for an actor whose first change in this state has dot `counter`. The actor's earlier writes
+    /// were deleted, so they are recorded as folded with a sum of zero and cannot come back.
     pub(super) fn before(counter: u64) -> Self {
         let before = counter.saturating_sub(1);
         Self {
@@ -163,12 +165,12 @@ impl Share {
         &self.recent
     }
 
-    /// The entries, and the dot up to which they were deleted.
+    /// Returns the counter of the last deleted dot, and mutable access to the unfolded entries.
     pub(super) fn recent_mut(&mut self) -> (u64, &mut BTreeMap<u64, TokenIncrement>) {
         (self.deleted.upto, &mut self.recent)
     }
 
-    /// What it adds to the counter, recent entries left out.
+    /// Returns this share's contribution to the counter, excluding deleted amounts and the entries in `recent`.
     pub(super) fn settled(&self) -> i128 {
         let Deleted {
             upto,
@@ -190,17 +192,17 @@ impl Share {
         Self { deleted, ..self }
     }
 
-    /// Whether the entry of dot `counter` was deleted.
+    /// Returns `true` if the increment with dot `counter` has been deleted.
     pub(super) fn has_deleted(&self, counter: u64) -> bool {
         counter <= self.deleted.upto
     }
 
-    /// Whether all of it was.
+    /// Returns `true` if every increment in this share has been deleted.
     pub(super) fn is_deleted(&self) -> bool {
         self.has_deleted(self.at)
     }
 
-    /// Marks all that is in it as deleted.
+    /// Marks every increment in this share as deleted.
     pub(super) fn delete(&mut self) {
         let mut tokened = self.folded;
         let counted = self.recent.values().filter(|entry| !entry.copy);
@@ -218,7 +220,8 @@ impl Share {
         self.direct.minus == 0 && self.folded.minus == 0 && entries_grow && deleted
     }
 
-    /// Checks that all of this share and `delta` can be folded into one sum.
+    /// Returns an error if adding `delta` would make this share's total increments or total decrements overflow a
+    /// `u64`.
     pub(super) fn refuse_overflow(&self, delta: i64) -> Result<()> {
         let side = |sums: PlusMinus| if delta < 0 { sums.minus } else { sums.plus };
         let same_side = |entry: &&TokenIncrement| (entry.delta < 0) == (delta < 0);
@@ -237,7 +240,8 @@ impl Share {
         )))
     }
 
-    /// Adds `delta` under dot `counter`, as an entry of its own where it has a token.
+    /// Adds `delta` with dot `counter`. An increment with an idempotency key is stored as its own `entry`; any other
+    /// goes straight into the sum.
     pub(super) fn add(&mut self, counter: u64, delta: i64, entry: Option<TokenIncrement>) {
         debug_assert!(counter > self.at, "a dot is given once");
         self.at = counter;
@@ -247,18 +251,19 @@ impl Share {
         }
     }
 
-    /// How many entries [`Share::fold`] would fold.
+    /// Returns the number of entries that [`Share::fold`] would fold into the sum.
     pub(super) fn foldable(&self, before_ms: u64) -> usize {
         let old = |entry: &&TokenIncrement| entry.stamp.wall_ms < before_ms;
         self.recent.values().take_while(old).count()
     }
 
-    /// Folds the entries that are older than `before_ms`, in the order of their dots, up to the first that is not.
+    /// Folds the entries older than `before_ms` into the sum. It goes in dot order and stops at the first entry that is
+    /// not old enough.
     pub(super) fn fold(&mut self, before_ms: u64) {
         self.fold_while(|_, entry| entry.stamp.wall_ms < before_ms);
     }
 
-    /// Folds the entries that were deleted, whatever their age.
+    /// Folds the deleted entries into the sum, regardless of their age.
     pub(super) fn fold_deleted(&mut self) {
         let upto = self.deleted.upto;
         self.fold_while(|counter, _| counter <= upto);
@@ -304,7 +309,8 @@ impl Share {
     }
 
     pub(super) fn bytes_at_most(&self) -> usize {
-        // at, upto, four sums, the count; then counter, token, delta, stamp and mark of each entry.
+        // The seven fixed varints are `at`, `upto`, four sums and the entry count. Each entry adds its counter,
+        // idempotency key, delta, timestamp and duplicate flag.
         let deleted = match self.deleted.is_none() {
             true => 0,
             false => 5 * VARINT_BYTES_MAX + DOT_BYTES_MAX,

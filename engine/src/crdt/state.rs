@@ -1,4 +1,4 @@
-//! A state of any kind: what is stored, merged, changed and shown.
+//! The state of a CRDT of any type, with the operations to update, merge, read and encode it.
 
 use bytes::Bytes;
 
@@ -16,10 +16,11 @@ use crate::base::time::Wall;
 use crate::causal::{Cell, Context, VersionVector};
 use crate::{Error, Result};
 
-/// What one change may add beyond its payload, bytes: an actor's new share with one entry is the most.
+/// The most that one change can add to an encoded state beyond its payload, in bytes. The worst case is a new actor's
+/// counter share with one entry.
 const CHANGE_BYTES_MAX: usize = 2 * DOT_BYTES_MAX + 12 * VARINT_BYTES_MAX + STAMP_BYTES_MAX;
 
-/// A state of one key: a member of its kind's semilattice.
+/// The CRDT state of one key. The states of each type form a join semilattice.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum State {
     /// See [`Kind::GCounter`].
@@ -35,7 +36,7 @@ pub enum State {
 }
 
 impl State {
-    /// The least state, which changes nothing it is merged with.
+    /// Returns the empty state of the given type. Merging it into another state has no effect.
     #[must_use]
     pub fn empty(kind: Kind) -> Self {
         match kind {
@@ -47,7 +48,7 @@ impl State {
         }
     }
 
-    /// Its kind.
+    /// Returns the CRDT type of this state.
     #[must_use]
     pub fn kind(&self) -> Kind {
         match self {
@@ -59,14 +60,17 @@ impl State {
         }
     }
 
-    /// Makes one change. The origin's dot must be fresh, and this state hold all that its actor's replica does of
-    /// the key (see the [module](super)).
+    /// Applies one change. The origin's dot must be unused, and this state must include everything that the actor's
+    /// replica stores for the key (see the [module](super)).
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when the kind does not take the change, a sum passes 64 bits, a token comes with
-    /// two amounts, or the dot is not fresh; [`Error::TooLarge`] past [`CRDT_ENTRIES_MAX`] or [`CRDT_BYTES_MAX`], and
-    /// for a register, and for what removes, past [`VALUE_BYTES_MAX`]; [`Error::Overloaded`] past
-    /// [`COUNTER_RECENT_MAX`] or [`ACTORS_MAX`]. The state stays as it was.
+    /// The state is unchanged on error.
+    ///
+    /// - [`Error::InvalidArgument`] if the type does not support the change, a sum would overflow 64 bits, an
+    ///   idempotency key is reused with a different amount, or the dot has been used before.
+    /// - [`Error::TooLarge`] if the state would exceed [`CRDT_ENTRIES_MAX`] or [`CRDT_BYTES_MAX`]. For registers and
+    ///   removals, the size limit is [`VALUE_BYTES_MAX`] instead.
+    /// - [`Error::Overloaded`] if the state would exceed [`COUNTER_RECENT_MAX`] or [`ACTORS_MAX`].
     ///
     /// [`CRDT_ENTRIES_MAX`]: crate::base::limits::CRDT_ENTRIES_MAX
     /// [`COUNTER_RECENT_MAX`]: crate::base::limits::COUNTER_RECENT_MAX
@@ -80,7 +84,7 @@ impl State {
         self.within(limit, |next| next.change(change, origin))
     }
 
-    /// Changes the state unless that leaves more than `limit` bytes.
+    /// Applies `change` to a copy of the state, and keeps the result only if it encodes to at most `limit` bytes.
     fn within(&mut self, limit: usize, change: impl FnOnce(&mut Self) -> Result<()>) -> Result<()> {
         let mut next = self.clone();
         change(&mut next)?;
@@ -96,7 +100,8 @@ impl State {
         Ok(())
     }
 
-    /// What two sides filled, a merge brings together: what takes away may start from there.
+    /// Returns the maximum encoded size of the state after `change`, in bytes. Registers and removals get the higher
+    /// limit. A merge can push a state past the normal limit, and clients must still be able to shrink it.
     fn bytes_limit(&self, change: &Change) -> usize {
         let to_the_brim = match (self, change) {
             (Self::Register(_), _) | (Self::OrSet(_), Change::Remove(_)) => true,
@@ -135,11 +140,11 @@ impl State {
         }
     }
 
-    /// Makes a change that [removes](Change::removes) something, of which it takes away what `context` has seen: also
-    /// where that has not come here yet, and nothing that came since.
+    /// Applies a change that [removes](Change::removes) an element or a field. It removes the writes that `context`
+    /// covers, including those that have not reached this replica yet, and leaves later writes in place.
     ///
     /// # Errors
-    /// As [`State::apply`].
+    /// Returns the same errors as [`State::apply`].
     pub fn remove_seen(
         &mut self,
         change: &Change,
@@ -157,8 +162,8 @@ impl State {
         })
     }
 
-    /// Takes away all that is in it, as a delete of the key does. What is left takes its part out of every state that
-    /// was built upon this one.
+    /// Removes all contents, as a delete of the key does. The state remembers what was deleted, so merging it removes
+    /// the same contents from any state derived from this one.
     pub fn clear(&mut self) {
         match self {
             Self::GCounter(counter) => counter.clear(),
@@ -169,10 +174,11 @@ impl State {
         }
     }
 
-    /// Takes away what `context` has seen, here or elsewhere.
+    /// Removes the contents that `context` covers, including writes that have not reached this replica yet.
     ///
     /// # Errors
-    /// [`Error::Corruption`] when its [`counted`](Context::counted) is not a state of this kind.
+    /// Returns [`Error::Corruption`] if the context's [`counted`](Context::counted) field is not a valid state of this
+    /// type.
     pub fn clear_seen(&mut self, context: &Context) -> Result<()> {
         match self {
             Self::GCounter(_) | Self::PnCounter(_) if context.counted.is_empty() => Ok(()),
@@ -192,7 +198,8 @@ impl State {
         }
     }
 
-    /// True when nothing is in it, or all was deleted: a reader is shown nothing, and of a counter no sum.
+    /// Returns `true` if the state is empty or all of its contents were deleted. A read then returns no value, even for
+    /// a counter.
     #[must_use]
     pub fn is_clear(&self) -> bool {
         match self {
@@ -204,7 +211,7 @@ impl State {
         }
     }
 
-    /// Takes note that each write of `seen` is in this state, or gone from it.
+    /// Marks the writes in `seen` as observed, so that any of them missing from this state counts as removed.
     fn saw(&mut self, seen: &VersionVector) {
         match self {
             Self::GCounter(_) | Self::PnCounter(_) => {}
@@ -215,11 +222,11 @@ impl State {
         }
     }
 
-    /// Takes in another state of the same key: the least upper bound of both. Past a limit, too: replicas would
-    /// not agree if one of them refused.
+    /// Merges another state of the same key into this one, producing their least upper bound. Size limits are not
+    /// enforced, because replicas would not converge if one of them rejected a merge.
     ///
     /// # Errors
-    /// [`Error::Corruption`] when it is of another kind; this state stays as it was.
+    /// Returns [`Error::Corruption`] if `other` has a different CRDT type. This state is unchanged in that case.
     pub fn merge(&mut self, other: &Self) -> Result<()> {
         match (&mut *self, other) {
             (Self::GCounter(mine), Self::GCounter(theirs)) => mine.merge(theirs),
@@ -237,8 +244,8 @@ impl State {
         Ok(())
     }
 
-    /// What a reader is shown: a counter as one decimal number, a set's elements sorted, a map's `field=value`
-    /// sorted by field, a register's value if it has one.
+    /// Returns the values that a read returns: one decimal number for a counter, the sorted elements for a set, sorted
+    /// `field=value` pairs for a map, and the value (if any) for a register.
     #[must_use]
     pub fn values(&self) -> Vec<Bytes> {
         let decimal = |sum: i128| vec![Bytes::from(sum.to_string())];
@@ -251,7 +258,7 @@ impl State {
         }
     }
 
-    /// An upper bound of the length of [`State::encode`], bytes, found without encoding.
+    /// Returns an upper bound on the output size of [`State::encode`], in bytes, without encoding the state.
     fn bytes_at_most(&self) -> usize {
         1 + match self {
             Self::GCounter(counter) => counter.bytes_at_most(),
@@ -262,7 +269,7 @@ impl State {
         }
     }
 
-    /// As bytes for a version's value; equal states give equal bytes.
+    /// Encodes the state for storage as a version's value. Equal states produce identical bytes.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let mut out = vec![self.kind().tag()];
@@ -277,11 +284,11 @@ impl State {
         out
     }
 
-    /// From the bytes of a version's value. Every string but what [`State::encode`] writes is refused: one that
-    /// says the same in other bytes would make equal states look different.
+    /// Decodes a state from a version's value. Only the canonical encoding produced by [`State::encode`] is accepted,
+    /// because an alternative encoding would make equal states look different.
     ///
     /// # Errors
-    /// [`Error::Corruption`] when they are not a state of `kind`.
+    /// Returns [`Error::Corruption`] if `bytes` is not a valid state of type `kind`.
     pub fn decode(kind: Kind, bytes: &[u8]) -> Result<Self> {
         let whole = Bytes::copy_from_slice(bytes);
         let mut input = Reader::new(&whole);
@@ -309,11 +316,13 @@ impl State {
     }
 }
 
-/// What a cell holds of a data type at `now`. The states that were deleted take part: they take theirs out of the
-/// others. What has ended by itself is as good as deleted, but for what a state that lives on has of it.
+/// Returns the CRDT state of `cell` at time `now` by merging its live versions.
+///
+/// CRDT tombstones are included in the merge, so they remove the deleted contents from the other versions. An expired
+/// version is treated as deleted, except for the contents that an unexpired version also holds.
 ///
 /// # Errors
-/// As [`join`].
+/// Returns the same errors as [`join`].
 pub fn held(kind: Kind, cell: &Cell, now: Wall) -> Result<State> {
     let versions = || cell.live().versions();
     let standing = versions().filter_map(|version| {
@@ -332,10 +341,10 @@ pub fn held(kind: Kind, cell: &Cell, now: Wall) -> Result<State> {
     Ok(state)
 }
 
-/// Joins what siblings hold.
+/// Decodes the states of a key's siblings and merges them into one state.
 ///
 /// # Errors
-/// [`Error::Corruption`] when one of `states` is not a state of `kind`.
+/// Returns [`Error::Corruption`] if any of `states` is not a valid state of type `kind`.
 pub fn join(kind: Kind, states: impl Iterator<Item = impl AsRef<[u8]>>) -> Result<State> {
     let mut joined = State::empty(kind);
     for state in states {

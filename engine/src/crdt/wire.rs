@@ -1,8 +1,9 @@
-//! What numbers, dots and stamps take as bytes, at most.
+//! Upper bounds on the encoded sizes of integers, dots and timestamps.
 
-/// A varint of 64 bits takes this many bytes at most.
+/// The maximum size of a 64-bit varint, in bytes.
 pub(super) const VARINT_BYTES_MAX: usize = 10;
-/// A dot: its actor's numbers and its counter.
+/// The maximum encoded size of a dot, in bytes: three varints for the actor and one for the counter.
 pub(super) const DOT_BYTES_MAX: usize = 4 * VARINT_BYTES_MAX;
-/// A stamp: milliseconds, logical part and node.
+/// The maximum encoded size of a timestamp, in bytes: one varint each for the milliseconds, the logical counter and the
+/// node.
 pub(super) const STAMP_BYTES_MAX: usize = 3 * VARINT_BYTES_MAX;

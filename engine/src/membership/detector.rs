@@ -1,4 +1,4 @@
-//! The face that every failure detector shows to its node.
+//! The interface that every failure detector implements.
 
 use core::fmt;
 
@@ -7,100 +7,102 @@ use super::incarnation::{Incarnation, Liveness};
 use crate::NodeId;
 use crate::base::time::Mono;
 
-/// Changes that wait to be taken; past it the oldest are dropped, and [`Detector::liveness`] still holds.
+/// The maximum number of buffered liveness changes. Beyond this the oldest are dropped, but [`Detector::liveness`]
+/// remains correct.
 pub const CHANGES_MAX: usize = 1 << 10;
 
-/// Whether a detector doubts itself (Lifeguard 2017) before it accuses others.
+/// Whether a failure detector accounts for problems on its own node before it suspects others (Lifeguard 2017).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Health {
-    /// Answers that are missed are taken as a sign of its own trouble too, and a pause of its own as its own.
+    /// The detector treats missed responses as a possible local problem, and does not blame peers for its own pauses.
     #[default]
     On,
-    /// Whoever does not answer in time is to blame.
+    /// The detector always blames the peer that does not respond in time.
     Off,
 }
 
-/// When the first period of a new detector begins.
+/// Controls when a new failure detector starts its first protocol period.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Phase {
-    /// Somewhere in one period, at random: the load of nodes that start together is spread.
+    /// Starts after a random delay of up to one period, which spreads the load of nodes that start together.
     #[default]
     Spread,
-    /// At once, so that nodes that start together keep step: the rounds of the papers' arithmetic.
+    /// Starts immediately, so nodes that start together run in lockstep rounds, as the analysis in the papers assumes.
     Together,
 }
 
-/// A message on its way out.
+/// An outgoing gossip message and its destination.
 #[derive(Clone, Debug)]
 pub struct Envelope {
-    /// To whom.
+    /// The destination node.
     pub to: NodeId,
-    /// What.
+    /// The message to send.
     pub gossip: Gossip,
 }
 
-/// A member's liveness is another than before.
+/// An event reporting that a member's liveness has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Change {
-    /// Whose.
+    /// The member whose liveness changed.
     pub node: NodeId,
-    /// What it is now.
+    /// The member's new liveness.
     pub liveness: Liveness,
-    /// Since when.
+    /// The time of the change.
     pub at: Mono,
 }
 
-/// One member as one node sees it.
+/// One node's view of a cluster member.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct MemberView {
-    /// Who.
+    /// The member's node ID.
     pub node: NodeId,
-    /// Whether it answers.
+    /// Whether the member is considered alive, suspect or dead.
     pub liveness: Liveness,
-    /// At which incarnation.
+    /// The member's latest known incarnation.
     pub incarnation: Incarnation,
-    /// What speaks against it: phi, or how many accusers a suspect has. 0 is nothing.
+    /// The suspicion level: the phi value for phi accrual, or the number of accusers for SWIM. 0 means no suspicion.
     pub suspicion: f64,
 }
 
-/// Tells who answers. One of the parts of a node that can be swapped; its view is this node's own, and two nodes
-/// may differ.
+/// A pluggable failure detector, which tracks whether each member is responding. Its view is local, so two nodes may
+/// disagree.
 ///
-/// A driver calls [`Detector::tick`] at or after [`Detector::next_due`], which every call may move, and sends what
-/// is put into `out`. Neither call draws or reads anything from outside.
+/// The caller invokes [`Detector::tick`] at or after [`Detector::next_due`], and sends the messages that are appended
+/// to `out`. Any call may change the next due time. The detector reads no external clock or source of randomness.
 pub trait Detector: fmt::Debug + Send {
-    /// When [`Detector::tick`] wants to be called; `None` is never.
+    /// Returns the time at which [`Detector::tick`] should next be called, or `None` if no timer is pending.
     fn next_due(&self) -> Option<Mono>;
 
-    /// Does what is due at `now`. Nothing, when nothing is.
+    /// Runs any work that is due at `now`, and appends outgoing messages to `out`.
     fn tick(&mut self, now: Mono, out: &mut Vec<Envelope>);
 
-    /// Takes a message in. What makes no sense (an unknown sender or member, an answer to no question, a list
-    /// longer than any that a detector sends) is ignored.
+    /// Handles an incoming message. Invalid input is ignored, such as an unknown sender or member, an unsolicited
+    /// response or an oversized list.
     fn receive(&mut self, now: Mono, from: NodeId, gossip: Gossip, out: &mut Vec<Envelope>);
 
-    /// Whether `node` answers, as of the last call. It costs a binary search; nothing is held against a node that
-    /// is no member.
+    /// Returns the liveness of `node` as of the last call, using a binary search. A node that is not a member is
+    /// reported as alive.
     fn liveness(&self, node: NodeId) -> Liveness;
 
-    /// All members, by id, this node among them.
+    /// Returns this node's view of every member, including itself, sorted by node ID.
     fn view(&self, now: Mono) -> Vec<MemberView>;
 
-    /// From now on these are the members. What is known of those that stay stays known.
+    /// Replaces the member list, keeping the state of the members that remain.
     fn set_members(&mut self, now: Mono, members: &[NodeId]);
 
-    /// The changes since the last call, oldest first, at most [`CHANGES_MAX`].
+    /// Removes and returns the liveness changes since the last call, oldest first. At most [`CHANGES_MAX`] are
+    /// returned.
     fn take_changes(&mut self) -> Vec<Change>;
 }
 
-/// The detector that there is none: everybody is alive, and nothing is sent.
+/// A disabled failure detector, which reports every member as alive and sends no messages.
 #[derive(Clone, Debug)]
 pub struct Off {
     members: Vec<NodeId>,
 }
 
 impl Off {
-    /// Of these members.
+    /// Creates a disabled detector for the given members.
     #[must_use]
     pub fn new(members: &[NodeId]) -> Self {
         let mut members = members.to_vec();
@@ -142,7 +144,7 @@ impl Detector for Off {
     }
 }
 
-/// The changes that wait to be taken.
+/// A bounded buffer of the liveness changes that the node has not collected yet.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LivenessChanges(Vec<Change>);
 

@@ -1,87 +1,89 @@
-//! What detectors say to each other.
+//! The messages that failure detectors exchange.
 
 use super::incarnation::{Incarnation, MemberState};
 use crate::NodeId;
 use crate::base::limits::NODES_MAX;
 
-/// Rumours that one message passes on. Two records more may come before them: that of the addressee, when it is not
-/// alive, and that of the node a helper is to ping.
+/// The maximum number of queued membership updates piggybacked on one message. Two more records may precede them: the
+/// recipient's own state and the state of an indirect probe's target, if those nodes are not considered alive.
 pub const UPDATES_PER_MESSAGE_MAX: usize = 16;
-/// Records in one message, with those two.
+/// The maximum number of records in one message: the queued updates, plus one for the recipient and one for the probe
+/// target.
 pub const RECORDS_PER_MESSAGE_MAX: usize = UPDATES_PER_MESSAGE_MAX + 2;
 
-/// A rumour about one member.
+/// A gossiped update about one member's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Update {
-    /// About whom.
+    /// The member that the update describes.
     pub node: NodeId,
-    /// What is said.
+    /// The member's reported state.
     pub state: MemberState,
-    /// Who found it out. Suspicions of several accusers are independent of each other.
+    /// The node that originated the report. Suspicions from different accusers count as independent confirmations.
     pub accuser: NodeId,
 }
 
-/// What rides on every message of SWIM.
+/// The membership information that is piggybacked on every SWIM message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct News {
-    /// The sender's own incarnation: a message from a node is the best news of it.
+    /// The sender's current incarnation. A message is direct evidence that its sender is alive at this incarnation.
     pub incarnation: Incarnation,
-    /// Rumours, at most [`RECORDS_PER_MESSAGE_MAX`].
+    /// The membership updates, at most [`RECORDS_PER_MESSAGE_MAX`] of them.
     pub updates: Vec<Update>,
 }
 
-/// One node's heartbeat: how often its counter has gone up in this life.
+/// A node's heartbeat: a counter that it increments once per period and that restarts with each incarnation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Heartbeat {
-    /// Whose.
+    /// The node that this heartbeat belongs to.
     pub node: NodeId,
-    /// Which start of that node.
+    /// The node's generation number, which increases with every restart.
     pub life: u32,
-    /// The counter.
+    /// The heartbeat counter within this generation.
     pub beat: u64,
 }
 
-/// A message between two detectors.
+/// A message between two failure detectors.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Gossip {
-    /// SWIM, to the probed node or from a helper to it: answer me.
+    /// A SWIM probe, sent directly or by a helper on behalf of another node. The recipient responds with an `Ack`.
     Ping {
-        /// Comes back in the answer.
+        /// The sequence number, which the response echoes.
         sequence: u64,
-        /// What rides along.
+        /// The piggybacked membership updates.
         news: News,
     },
-    /// SWIM: here I am; or from a helper: there it is.
+    /// The SWIM response to a `Ping`, sent by the target or relayed by a helper.
     Ack {
-        /// Of the question.
+        /// The sequence number of the request being answered.
         sequence: u64,
-        /// What rides along.
+        /// The piggybacked membership updates.
         news: News,
     },
-    /// SWIM, to a helper: ping the target for me.
+    /// A SWIM indirect probe, which asks a helper to ping `target` on the sender's behalf.
     PingReq {
-        /// Comes back in the answer.
+        /// The sequence number, which the response echoes.
         sequence: u64,
-        /// Whom to ping.
+        /// The node that the helper should ping.
         target: NodeId,
-        /// What rides along.
+        /// The piggybacked membership updates.
         news: News,
     },
-    /// SWIM, from a helper: the target has not answered me, but you see that I am well.
+    /// A SWIM helper's report that the target did not respond. It shows the prober that its own connection to the
+    /// helper works.
     Nack {
-        /// Of the question.
+        /// The sequence number of the request being answered.
         sequence: u64,
-        /// What rides along.
+        /// The piggybacked membership updates.
         news: News,
     },
-    /// Phi accrual, first half of an exchange: the newest heartbeats that I know, one a member.
+    /// The first half of a phi accrual exchange: the latest heartbeat that the sender knows for each member.
     Offer(Vec<Heartbeat>),
-    /// Phi accrual, second half: those of mine that are newer than yours.
+    /// The reply to an `Offer`: the heartbeats that are newer than the offered ones.
     Newer(Vec<Heartbeat>),
 }
 
 impl Gossip {
-    /// One word for pictures and traces.
+    /// Returns a one-word name for the message type, used in diagrams and traces.
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
@@ -93,7 +95,7 @@ impl Gossip {
         }
     }
 
-    /// Records that ride on it: rumours, or heartbeats.
+    /// Returns the number of membership updates or heartbeats in the message.
     #[must_use]
     pub fn records(&self) -> usize {
         match self {
@@ -105,12 +107,12 @@ impl Gossip {
         }
     }
 
-    /// Its size with every field at full width, bytes: what figures of load count.
+    /// Returns the message size in bytes, assuming fixed-width fields. Network load measurements use this size.
     #[must_use]
     pub fn size_bytes(&self) -> usize {
         const NODE: usize = 4;
         const INCARNATION: usize = 8;
-        /// A tag, a sequence number, the sender's incarnation and a count.
+        /// The size of a SWIM message header: a tag, a sequence number, the sender's incarnation and a record count.
         const PROBE: usize = 1 + 8 + INCARNATION + 1;
         const UPDATE: usize = NODE + INCARNATION + 1 + NODE;
         const HEARTBEAT: usize = NODE + 4 + 8;
@@ -123,7 +125,7 @@ impl Gossip {
         }
     }
 
-    /// Whether it carries more than any detector sends.
+    /// Returns `true` if the message has more records than a correct detector would ever send.
     pub(super) fn is_oversize(&self) -> bool {
         let limit = match self {
             Self::Offer(_) | Self::Newer(_) => NODES_MAX as usize,

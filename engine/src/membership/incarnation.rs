@@ -1,31 +1,32 @@
-//! What is believed of a member, and how two beliefs are joined.
+//! A member's state as known to a failure detector, and the rule for merging two reports of it.
 
 use core::fmt;
 
-/// Orders the rumours about one node: the higher is the newer. Only the node itself raises its own.
+/// A version number that orders the reports about one node; higher is newer. Only the node itself increments it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Incarnation {
-    /// Which start of the node this is, so that a restarted node outranks every rumour about its former self. 0
-    /// is before anything was heard of it.
+    /// The node's generation number, which increases with every restart so that a restarted node overrides all older
+    /// reports about it. 0 means that nothing is known about the node yet.
     pub life: u32,
-    /// How often it has refuted a rumour in this life.
+    /// The number of times the node has refuted a suspect or dead report since it last started.
     pub refuted: u32,
 }
 
 impl Incarnation {
-    /// The highest one. Nothing could refute it, so a record that carries it is forged, and is ignored.
+    /// The highest possible incarnation. A report at this incarnation could never be refuted, so it is treated as
+    /// forged and ignored.
     pub const LAST: Self = Self {
         life: u32::MAX,
         refuted: u32::MAX,
     };
 
-    /// The start of a life.
+    /// Returns the initial incarnation of a node that has just started with generation number `life`.
     #[must_use]
     pub fn starting(life: u32) -> Self {
         Self { life, refuted: 0 }
     }
 
-    /// The next higher one: what a node takes to refute a rumour at `self`.
+    /// Returns the next higher incarnation, which a node adopts to refute a report made at this one.
     #[must_use]
     pub fn above(self) -> Self {
         match self.refuted.checked_add(1) {
@@ -45,21 +46,23 @@ impl fmt::Display for Incarnation {
     }
 }
 
-/// Whether a member answers, as one node sees it. The order is that of the merge: at one incarnation the worse news
-/// wins, since only the node itself may take it back.
+/// Whether a member is responding, as seen by one node.
+///
+/// The variants are in merge order. At the same incarnation the worse state wins, because only the member itself may
+/// refute it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Liveness {
-    /// Nothing is held against it.
+    /// The member is not suspected of having failed.
     #[default]
     Alive,
-    /// It left a probe unanswered, and may still refute that. It is treated as alive.
+    /// The member missed a probe but still has time to refute the suspicion. It is treated as alive until then.
     Suspect,
-    /// It did not refute in time. It may still come back.
+    /// The member is considered down because it did not refute the suspicion in time. It may still come back.
     Dead,
 }
 
 impl Liveness {
-    /// One word for tables.
+    /// Returns the state's lowercase name, for display in tables.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -70,17 +73,17 @@ impl Liveness {
     }
 }
 
-/// What is believed of one member. The field order is the merge order: incarnation first.
+/// The reported state of one member. Merging uses the derived ordering, so `incarnation` must remain the first field.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MemberState {
-    /// Of which incarnation this is said.
+    /// The incarnation that this report applies to.
     pub incarnation: Incarnation,
-    /// What is said.
+    /// The member's reported liveness at that incarnation.
     pub liveness: Liveness,
 }
 
 impl MemberState {
-    /// Alive at `incarnation`.
+    /// Returns the state of a member that is alive at `incarnation`.
     #[must_use]
     pub fn alive(incarnation: Incarnation) -> Self {
         Self {

@@ -1,12 +1,12 @@
-//! Natural logarithms of small whole numbers, in plain arithmetic: the platform's own differ in the last bit from
-//! machine to machine, and would make one seed run in two ways.
+//! Logarithms of small integers, computed with basic arithmetic only. The platform's `ln` can differ in the last bit
+//! between machines, which would make the same seed produce different runs.
 
 use core::f64::consts::LN_2;
 
-/// Terms of the series: the error is below 3^-37 before rounding.
+/// The number of series terms that `ln` sums. The truncation error is below 3^-37.
 const TERMS: u32 = 18;
 
-/// The natural logarithm of `number`, which must not be 0, to about 1e-15 of itself.
+/// Returns the natural logarithm of `number`, with a relative error of about 1e-15. Panics if `number` is 0.
 pub(super) fn ln(number: u32) -> f64 {
     assert!(number > 0, "0 has no logarithm");
     // number = 2^exponent * m with m in 1..2, and ln m = 2 artanh((m - 1) / (m + 1)).
@@ -22,7 +22,8 @@ pub(super) fn ln(number: u32) -> f64 {
     f64::from(exponent) * LN_2 + 2.0 * sum
 }
 
-/// The logarithm to base 2, rounded up: the rounds in which a rumour that doubles each round reaches `number`.
+/// Returns the base-2 logarithm, rounded up. This is the number of rounds that gossip needs to reach `number` nodes if
+/// it doubles its reach each round.
 pub(super) fn log2_up(number: u32) -> u32 {
     number.max(1).next_power_of_two().ilog2()
 }

@@ -1,30 +1,32 @@
-//! Floor 2: who answers (lesson 6).
+//! Layer 2: failure detection (lesson 6).
 //!
-//! Three things are easily taken for one, and are kept apart: membership is who belongs to the cluster, liveness is who
-//! answers, ownership is who keeps which data. Here is liveness alone. The member list is given; a detector tells,
-//! for each member, whether it seems alive.
+//! Kvorum separates three concepts that are easy to confuse. Membership is which nodes belong to the cluster, liveness
+//! is which nodes are responding, and ownership is which nodes store which data. This module handles only liveness.
+//! Given the member list, a detector reports whether each member appears to be alive.
 //!
 //! ```text
-//!   time, messages of peers --> Detector --> messages to peers
-//!                                  |---> liveness(node), for every request
-//!                                  '---> changes, for the trace and the hints
+//!   time, messages from peers --> Detector --> messages to peers
+//!                                    |---> liveness(node), for every request
+//!                                    '---> changes, for the trace and hinted handoff
 //! ```
 //!
-//! Liveness never moves data by itself: a suspect or dead node keeps its place in the ring, and what it owns. Its
-//! silence changes whom a coordinator asks and for whom it keeps hints. Who owns what changes only when the
-//! topology does, by decision; else a network that flaps would have the cluster copy itself to and fro.
+//! A change in liveness never moves data. A suspect or dead node keeps its position in the ring and its ranges.
+//! Liveness affects only which replicas a coordinator contacts and which it stores hints for. Ownership changes only
+//! through an explicit topology change; otherwise a flapping network would make the cluster copy data back and forth.
 //!
-//! No view is the truth: over a network without time bounds no detector is both complete (every dead node is found out)
-//! and accurate (nobody else is); Chandra and Toueg 1996. Two nodes may differ, and a verdict may be taken back.
+//! No node's view is authoritative. In an asynchronous network, no detector is both complete (it detects every failed
+//! node) and accurate (it suspects no healthy node); see Chandra and Toueg 1996. Two nodes may disagree, and a node
+//! marked dead may be marked alive again.
 //!
-//! | detector | the dead are found by | a verdict is | a message carries |
+//! | Detector | Detects failures by | A verdict is | A message carries |
 //! |---|---|---|---|
-//! | [`Swim`] | pings in turn, by several ways, and rumours | the cluster's, until refuted | at most 18 records |
-//! | [`PhiAccrual`] | the silence of gossiped heartbeats | each node's own | a heartbeat a member |
-//! | [`Off`] | nobody | - | - |
+//! | [`Swim`] | direct and indirect round-robin probes, and gossip | cluster-wide, until refuted | at most 18 records |
+//! | [`PhiAccrual`] | missing gossiped heartbeats | local to each node | one heartbeat per member |
+//! | [`Off`] | nothing | - | - |
 //!
-//! All are sans-IO: no clock, no thread, and randomness from one seed. A tick allocates nothing but the messages it
-//! sends; [`Detector::liveness`] is a binary search. What each costs, and how soon it sees, `tests/figures.rs` measures.
+//! All detectors are sans-IO: they read no clock, start no threads, and derive their randomness from one seed. A tick
+//! allocates only the messages it sends, and [`Detector::liveness`] is a binary search. `tests/figures.rs` measures
+//! each detector's network load and detection time.
 
 mod detector;
 mod gossip;

@@ -1,4 +1,5 @@
-//! The member list, and each member's place in it. State is kept in vectors by place.
+//! The sorted member list. A member's index in this list (its "place") is also its index in the detectors' per-member
+//! vectors.
 
 use crate::NodeId;
 use crate::base::limits::NODES_MAX;
@@ -8,12 +9,12 @@ use crate::base::rng::Rng;
 pub(super) struct Roster {
     ids: Vec<NodeId>,
     me: usize,
-    /// The places of the others, in an order that is stirred by every draw.
+    /// The indices of all members except this node. Every random selection partially reshuffles them.
     others: Vec<usize>,
 }
 
 impl Roster {
-    /// `members`, with `me` whether it is among them or not.
+    /// Creates a roster of `members`, adding `me` if it is missing.
     pub(super) fn new(me: NodeId, members: &[NodeId]) -> Self {
         let mut ids = members.to_vec();
         ids.push(me);
@@ -32,7 +33,7 @@ impl Roster {
         self.ids.len()
     }
 
-    /// This node's own place.
+    /// Returns this node's index in the roster.
     pub(super) fn me(&self) -> usize {
         self.me
     }
@@ -49,13 +50,13 @@ impl Roster {
         self.ids.binary_search(&node).ok()
     }
 
-    /// The places of all but this node.
+    /// Returns the indices of all members except this node.
     pub(super) fn others(&self) -> &[usize] {
         &self.others
     }
 
-    /// Puts up to `count` different others that `fit` into `drawn`, each set of them equally likely. It walks no
-    /// further than it needs.
+    /// Fills `drawn` with up to `count` distinct peers that satisfy `fit`, chosen uniformly at random. The shuffle
+    /// stops as soon as enough peers are found.
     pub(super) fn draw(
         &mut self,
         rng: &mut Rng,
@@ -76,7 +77,7 @@ impl Roster {
         }
     }
 
-    /// One other that `fits`, at random.
+    /// Returns the index of a random peer that satisfies `fits`, or `None` if no peer does.
     pub(super) fn draw_one(
         &mut self,
         rng: &mut Rng,

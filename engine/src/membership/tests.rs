@@ -1,4 +1,5 @@
-//! Detectors against rules: laws of the merge, one detector by hand, and clusters in virtual time.
+//! Tests for the failure detectors: merge laws, single detectors driven by handcrafted messages, and simulated
+//! clusters.
 
 mod cluster;
 mod figures;

@@ -6,16 +6,18 @@ use super::{Member, Placement, Ring, Token};
 use crate::base::limits::BOUNDED_KEYS_MAX;
 use crate::{Error, NodeId, Result};
 
-/// Keys on a ring of nodes that each take so many and no more: a full node passes a key on to the next with room.
+/// Consistent hashing with a cap on the number of keys per node. If a key's node is full, the key goes to the next node
+/// on the ring that has spare capacity.
 ///
-/// A node's capacity is the mean load times 1 + ε, rounded up, and times its part of the weights. Where a key is
-/// then depends on all keys placed, so this is no [`Placement`]: it is one table of keys, such as a load
-/// balancer's. Inside hold:
+/// A node's capacity is its weighted share of all keys times 1 + ε, rounded up. A key's location depends on all the
+/// other keys, so this type is not a [`Placement`]. It is a stateful table of keys, like the one in a load balancer. It
+/// maintains two invariants:
 ///
-/// - no node has more keys than its capacity;
-/// - every node that a key's walk meets before its own is full. So a key is found by walking past full nodes.
+/// - No node has more keys than its capacity.
+/// - Every node between a key's ring position and its assigned node is full, so a lookup can walk past full nodes.
 ///
-/// A key more or less changes the mean, so it may move a few others: the paper bounds them by O(1/ε²) on average.
+/// Adding or removing a key changes the capacities and may move a few other keys. The paper bounds the expected number
+/// at O(1/ε²).
 ///
 /// ```
 /// use kvorum::ring::{BoundedLoads, Member, Ring};
@@ -38,19 +40,19 @@ pub struct BoundedLoads {
     nodes: BTreeMap<NodeId, NodeKeys>,
 }
 
-/// The keys of one node.
+/// The keys that one node holds, and those that overflowed past it.
 #[derive(Clone, Debug, Default)]
 struct NodeKeys {
     held: BTreeSet<Vec<u8>>,
-    /// Keys held further on, whose walk met this node when it was full.
+    /// The keys that skipped this node because it was full, and are held by a later node on the ring.
     passed_on: BTreeSet<Vec<u8>>,
 }
 
 impl BoundedLoads {
-    /// No keys yet, on the nodes of `ring`; ε is `slack_percent` hundredths, usually 25.
+    /// Creates an empty table over the nodes of `ring`. `slack_percent` is ε as a percentage, typically 25.
     ///
     /// # Errors
-    /// `InvalidArgument` for a slack of 0 or above 1,000 percent.
+    /// Returns `InvalidArgument` if `slack_percent` is 0 or greater than 1,000.
     pub fn new(ring: Ring, slack_percent: u32) -> Result<Self> {
         if !(1..=1_000).contains(&slack_percent) {
             return Err(Error::invalid(format!(
@@ -69,19 +71,19 @@ impl BoundedLoads {
         })
     }
 
-    /// The ring that walks go along.
+    /// Returns the underlying hash ring.
     #[must_use]
     pub fn ring(&self) -> &Ring {
         &self.ring
     }
 
-    /// How many keys are placed.
+    /// Returns the number of keys that have been placed.
     #[must_use]
     pub fn keys(&self) -> u64 {
         self.placed.len() as u64
     }
 
-    /// The keys that a node may have now; 0 for a stranger.
+    /// Returns the maximum number of keys that `node` may currently hold, or 0 if it is not a member.
     #[must_use]
     pub fn capacity(&self, node: NodeId) -> u64 {
         let members = self.ring.members();
@@ -91,7 +93,7 @@ impl BoundedLoads {
         (self.keys() * own * u64::from(100 + self.slack_percent)).div_ceil(100 * weight)
     }
 
-    /// The keys that each node has.
+    /// Returns the number of keys on each node.
     #[must_use]
     pub fn loads(&self) -> BTreeMap<NodeId, u64> {
         let nodes = self.nodes.iter();
@@ -100,18 +102,18 @@ impl BoundedLoads {
             .collect()
     }
 
-    /// Where a key is.
+    /// Returns the node that holds `key`, or `None` if the key has not been placed.
     #[must_use]
     pub fn node_of(&self, key: &[u8]) -> Option<NodeId> {
         self.placed.get(key).copied()
     }
 
-    /// The first node with room on a key's walk: where one more key would go.
+    /// Returns the node that `key` would be assigned to now: the first node clockwise from it with spare capacity.
     #[must_use]
     pub fn candidate(&self, key: &[u8]) -> NodeId {
         let position = Token::of_key(key);
         let has_room = |node: &NodeId| self.has_room(*node);
-        // Nearly always it is among the first few, which the ring has ready.
+        // Try the ring's precomputed preference list first, because one of those nodes almost always has capacity.
         let first = self.ring.preference(key, 5).into_iter().find(has_room);
         first.unwrap_or_else(|| {
             let mut walk = self.ring.walk(position).map(|(_, node)| node);
@@ -124,10 +126,10 @@ impl BoundedLoads {
         (self.nodes[&node].held.len() as u64) < self.capacity(node)
     }
 
-    /// Places a key, unless it is placed already, and answers how many others moved.
+    /// Places `key` if it is not already placed, and returns the number of other keys that moved.
     ///
     /// # Errors
-    /// `Overloaded` beyond [`BOUNDED_KEYS_MAX`] keys.
+    /// Returns `Overloaded` if the table already holds [`BOUNDED_KEYS_MAX`] keys.
     pub fn insert(&mut self, key: &[u8]) -> Result<u64> {
         if self.placed.contains_key(key) {
             return Ok(0);
@@ -137,7 +139,8 @@ impl BoundedLoads {
                 detail: format!("the limit of {BOUNDED_KEYS_MAX} placed keys is reached"),
             });
         }
-        // It counts in the mean from now on; the node named here is corrected at once.
+        // Record the key with a placeholder node so that it counts toward the capacities. `put` then assigns the real
+        // node.
         let first = self.ring.owners(key, 1)[0];
         self.placed.insert(key.to_vec(), first);
         self.put(key, self.candidate(key));
@@ -147,7 +150,7 @@ impl BoundedLoads {
         Ok(self.count(&moved))
     }
 
-    /// Takes a key away, and answers how many others moved.
+    /// Removes `key`, and returns the number of other keys that moved.
     pub fn remove(&mut self, key: &[u8]) -> u64 {
         let Some(node) = self.placed.remove(key) else {
             return 0;
@@ -158,10 +161,11 @@ impl BoundedLoads {
         self.count(&moved)
     }
 
-    /// A node joins; answers how many keys moved. All capacities fall, so some move between other nodes too.
+    /// Adds a node, and returns the number of keys that moved. Every node's capacity shrinks, so some keys also move
+    /// between existing nodes.
     ///
     /// # Errors
-    /// As [`Ring::with`].
+    /// Returns the same errors as [`Ring::with`].
     pub fn join(&mut self, member: Member) -> Result<u64> {
         self.ring = self.ring.with(member)?;
         self.nodes.insert(member.node, NodeKeys::default());
@@ -183,10 +187,11 @@ impl BoundedLoads {
         Ok(self.count(&moved))
     }
 
-    /// A node leaves; answers how many keys moved. All capacities grow, so keys that were passed on come back.
+    /// Removes a node, and returns the number of keys that moved. Every remaining node's capacity grows, so keys that
+    /// had overflowed may move back.
     ///
     /// # Errors
-    /// As [`Ring::without`].
+    /// Returns the same errors as [`Ring::without`].
     pub fn leave(&mut self, node: NodeId) -> Result<u64> {
         self.ring = self.ring.without(node)?;
         let keys = self
@@ -205,7 +210,8 @@ impl BoundedLoads {
         Ok(self.count(&moved))
     }
 
-    /// Restores what holds inside. `moved` gets where each key was that moves.
+    /// Restores the invariants by moving keys off overfull nodes and back to earlier nodes that now have capacity.
+    /// Records each moved key's original node in `moved`.
     fn settle(&mut self, moved: &mut BTreeMap<Vec<u8>, NodeId>) {
         let capacities: BTreeMap<NodeId, usize> = self
             .nodes
@@ -239,7 +245,7 @@ impl BoundedLoads {
         }
     }
 
-    /// How many of these keys are elsewhere now.
+    /// Returns how many keys in `moved` ended up on a node other than their original one.
     fn count(&self, moved: &BTreeMap<Vec<u8>, NodeId>) -> u64 {
         let elsewhere = moved
             .iter()
@@ -247,7 +253,7 @@ impl BoundedLoads {
         elsewhere.count() as u64
     }
 
-    /// Gives a key to a node, past all that its walk meets before.
+    /// Assigns `key` to `node`, and records it in the `passed_on` set of every node that it skips.
     fn put(&mut self, key: &[u8], node: NodeId) {
         let walk = self.ring.walk(Token::of_key(key)).map(|(_, met)| met);
         for met in walk.take_while(|met| *met != node) {
@@ -259,7 +265,7 @@ impl BoundedLoads {
         self.placed.insert(key.to_vec(), node);
     }
 
-    /// Takes a key from its node, and from all that passed it on.
+    /// Removes `key` from `node` and from the `passed_on` set of every node that it skipped.
     fn forget(&mut self, key: &[u8], node: NodeId) {
         let keys = self
             .nodes
@@ -292,7 +298,7 @@ mod tests {
         BoundedLoads::new(Ring::new(members, tokens, seed).unwrap(), 25).unwrap()
     }
 
-    /// What is promised of any state, looked at key by key.
+    /// Asserts the invariants of `BoundedLoads` for every node and every key.
     fn check(loads: &BoundedLoads) {
         for (node, load) in loads.loads() {
             assert!(load <= loads.capacity(node), "{node} has {load} keys");

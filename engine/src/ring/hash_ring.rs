@@ -8,14 +8,14 @@ use crate::base::id::Nodes;
 use crate::base::limits::{ALLOCATION_TOKENS_MAX, RING_TOKENS_MAX, TOKENS_PER_NODE_MAX};
 use crate::{Error, NodeId, Result};
 
-/// A ring of tokens. A key belongs to the node of the first token at or after the key's own position,
-/// around the end if need be; the next copies go to the nodes that the walk onward meets.
+/// A consistent hashing ring with virtual nodes (tokens). A key's primary replica is the owner of the first token at or
+/// after the key's position, wrapping around at the end. The other replicas are the next nodes clockwise.
 ///
-/// A node of weight `w` has `w` times `tokens_per_node` tokens, so its share grows with `w`; the more
-/// tokens, the closer each share is to its mean (its deviation falls with the square root of their number).
+/// A node of weight `w` has `w * tokens_per_node` tokens, so its share grows with `w`. More tokens give more even
+/// shares: the deviation is inversely proportional to the square root of the token count.
 ///
-/// Should two nodes draw the same token, the one with the lower id stands first and the other's range is
-/// empty. That needs no second draw, and so a node's tokens depend on no other node.
+/// If two nodes get the same token, the node with the lower ID comes first and the other's range is empty. Collisions
+/// need no retry, so a node's tokens never depend on the other nodes.
 ///
 /// ```
 /// use kvorum::ring::{Member, Placement, Ring};
@@ -40,25 +40,26 @@ pub struct Ring {
     lookup: SegmentTable,
 }
 
-/// How a node that joins a [`Ring`] gets its tokens.
+/// The method used to choose tokens for a node that joins a [`Ring`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Allocation {
-    /// Drawn at random, whatever the others have.
+    /// Tokens are chosen at random, independently of the other nodes' tokens.
     #[default]
     Random,
-    /// Chosen so that all nodes' shares stay even; see [`Ring::allocated`].
+    /// Tokens are chosen to keep all nodes' shares balanced; see [`Ring::allocated`].
     Even {
-        /// Of how many copies of each key.
+        /// The replication factor for which the shares are balanced.
         copies: usize,
     },
 }
 
 impl Ring {
-    /// A ring of `members`, each with `tokens_per_node` tokens times its weight, drawn from `seed`.
+    /// Creates a ring with random tokens derived from `seed`. Each member gets `tokens_per_node` tokens per unit of
+    /// weight.
     ///
     /// # Errors
-    /// `InvalidArgument` for no members or too many, a node twice, a weight or a number of tokens out of
-    /// its limits.
+    /// Returns `InvalidArgument` if the member list is empty, too long or has duplicates, or if a weight or the token
+    /// count is out of range.
     pub fn new(members: Vec<Member>, tokens_per_node: u32, seed: u64) -> Result<Self> {
         let members = MemberList::new(members)?;
         check_count(&members, tokens_per_node, Allocation::Random)?;
@@ -76,12 +77,12 @@ impl Ring {
         ))
     }
 
-    /// A ring of `members` whose tokens were allocated, as if they had joined in the order of their ids. The
-    /// figures that hold for it stand in [`with`](Self::with). `copies` is the number of copies of each key
-    /// whose shares are to be even.
+    /// Creates a ring whose tokens are chosen to balance the load for the replication factor `copies`, as if the
+    /// members had joined in ID order. See [`with`](Self::with) for how well it balances.
     ///
     /// # Errors
-    /// As [`Ring::new`], and for 0 copies, or more than [`ALLOCATION_TOKENS_MAX`] tokens.
+    /// Returns the same errors as [`Ring::new`], and also fails if `copies` is 0 or the ring would have more than
+    /// [`ALLOCATION_TOKENS_MAX`] tokens.
     pub fn allocated(
         members: Vec<Member>,
         tokens_per_node: u32,
@@ -108,12 +109,12 @@ impl Ring {
         Ok(Self::of(members, tokens, tokens_per_node, seed, allocation))
     }
 
-    /// The ring of exactly these tokens, such as another ring's [`tokens`](Self::tokens), in any order: they
-    /// and the members say everything about who owns what. The other settings are for nodes that join later.
+    /// Creates a ring from an explicit list of tokens in any order, such as another ring's [`tokens`](Self::tokens).
+    /// The tokens and members fully determine ownership. The other arguments apply only to nodes that join later.
     ///
     /// # Errors
-    /// As [`Ring::new`] or [`Ring::allocated`]; and for a member without a token, a token of a stranger, two
-    /// tokens on one position, or more tokens than [`RING_TOKENS_MAX`].
+    /// Returns the same errors as [`Ring::new`] or [`Ring::allocated`]. It also fails if a member has no token, a token
+    /// belongs to a non-member, two tokens have the same position, or there are more than [`RING_TOKENS_MAX`] tokens.
     pub fn with_tokens(
         members: Vec<Member>,
         tokens: Vec<(Token, NodeId)>,
@@ -175,30 +176,31 @@ impl Ring {
         }
     }
 
-    /// The ring of other members and tokens, with the same settings.
+    /// Returns a ring with this ring's settings and the given members and tokens.
     fn changed(&self, members: MemberList, tokens: Vec<(Token, NodeId)>) -> Self {
         let (tokens_per_node, seed) = (self.tokens_per_node, self.seed);
         Self::of(members, tokens, tokens_per_node, seed, self.allocation)
     }
 
-    /// The ring after `member` has joined. No token of another node moves, so only the new node gains keys.
+    /// Returns the ring after `member` joins. Existing tokens do not move, so only the new node gains keys.
     ///
-    /// On a ring of [`Allocation::Even`] the new tokens are chosen. At 16 tokens a node and three copies, while
-    /// nodes join one by one up to 100, no node is further off its due than
+    /// With [`Allocation::Even`], the new tokens are chosen to balance the load. The table shows the largest deviation
+    /// of any node from its fair share as a cluster grows one node at a time to 100 nodes, with 16 tokens per node and
+    /// a replication factor of 3.
     ///
-    /// | | copies | first owners |
+    /// | Cluster | All replicas | Primary replicas |
     /// |---|---:|---:|
-    /// | weights alike, one zone or three | 7% | 6% |
-    /// | weights of 1 to 4, three zones | 4% | 5% |
-    /// | weights of 1 to 4, one zone, from 8 nodes on | 3% | 5% |
+    /// | Equal weights, one or three zones | 7% | 6% |
+    /// | Weights of 1 to 4, three zones | 4% | 5% |
+    /// | Weights of 1 to 4, one zone, 8 or more nodes | 3% | 5% |
     ///
-    /// (`engine/tests/ring_allocation.rs` measures it on three seeds and holds it below 10%). The due is a node's
-    /// part by weight, as far as [`fair_shares`](Self::fair_shares) allow. Four to seven nodes of mixed weights
-    /// and three copies in one zone leave little choice, and may be off by more. What a join takes is printed by
-    /// `cargo bench -p kvorum --bench ring`.
+    /// `engine/tests/ring_allocation.rs` measures this with three seeds and checks that it stays below 10%. A node's
+    /// fair share is proportional to its weight, within the constraints of [`fair_shares`](Self::fair_shares). A single
+    /// zone with four to seven nodes of mixed weights leaves the allocator few choices, so it may deviate more. To
+    /// measure how long a join takes, run `cargo bench -p kvorum --bench ring`.
     ///
     /// # Errors
-    /// As [`Ring::new`] or [`Ring::allocated`].
+    /// Returns the same errors as [`Ring::new`] or [`Ring::allocated`].
     pub fn with(&self, member: Member) -> Result<Self> {
         let members = self.members.with(member)?;
         check_count(&members, self.tokens_per_node, self.allocation)?;
@@ -218,15 +220,16 @@ impl Ring {
         Ok(self.changed(members, tokens))
     }
 
-    /// The ring after `node` has left. No token of another node moves, so only its keys find a new owner.
+    /// Returns the ring after `node` leaves. The other nodes' tokens do not move, so only that node's keys get new
+    /// replicas.
     ///
-    /// Whoever stands behind the leaver's tokens takes its keys, so shares of a ring of [`Allocation::Even`]
-    /// are less even afterwards. Of 100 nodes in one zone, one gone leaves copies off by up to 8% and ten gone
-    /// by 19%; in three zones, where only a third of the nodes can take over, by 38% and 66%. Later joins take
-    /// from the fullest and mend it: after ten others have come it is 4% and 6%.
+    /// The keys go to the next nodes clockwise, so a ring that uses [`Allocation::Even`] becomes less balanced. With
+    /// 100 nodes in one zone, replica shares deviate by up to 8% after one node leaves and 19% after ten leave. With
+    /// three zones, only a third of the nodes can take over, and the deviations are 38% and 66%. Later joins take load
+    /// from the fullest nodes, and ten joins reduce the deviation to 4% (one zone) and 6% (three zones).
     ///
     /// # Errors
-    /// `InvalidArgument` when the node is no member, or the last one.
+    /// Returns `InvalidArgument` if the node is not a member or is the last member.
     pub fn without(&self, node: NodeId) -> Result<Self> {
         let members = self.members.without(node)?;
         let mut tokens = self.tokens.clone();
@@ -234,51 +237,52 @@ impl Ring {
         Ok(self.changed(members, tokens))
     }
 
-    /// Every token with its node, in ring order.
+    /// Returns every token and the node that owns it, in ring order.
     #[must_use]
     pub fn tokens(&self) -> &[(Token, NodeId)] {
         &self.tokens
     }
 
-    /// Tokens of a node of weight 1.
+    /// Returns the number of tokens (virtual nodes) for a node of weight 1.
     #[must_use]
     pub fn tokens_per_node(&self) -> u32 {
         self.tokens_per_node
     }
 
-    /// How a node that joins gets its tokens.
+    /// Returns the method used to choose tokens for joining nodes.
     #[must_use]
     pub fn allocation(&self) -> Allocation {
         self.allocation
     }
 
-    /// The seed that the tokens are drawn from.
+    /// Returns the seed from which the tokens are generated.
     #[must_use]
     pub fn seed(&self) -> u64 {
         self.seed
     }
 
-    /// Once around the ring, from the first token at or after `position`.
+    /// Iterates clockwise over all tokens, starting with the first token at or after `position`.
     pub fn walk(&self, position: Token) -> impl Iterator<Item = (Token, NodeId)> + '_ {
         let first = self.tokens.partition_point(|(token, _)| *token < position);
         let (before, after) = self.tokens.split_at(first);
         after.iter().chain(before).copied()
     }
 
-    /// The number of the token that `position` belongs to: the first of the [`walk`](Self::walk). Positions of
-    /// one token have the same owners.
+    /// Returns the index of the token whose range contains `position`, which is the first token of the
+    /// [`walk`](Self::walk). All positions in one range have the same replicas.
     #[must_use]
     pub fn segment(&self, position: Token) -> usize {
         self.lookup.segment(&self.tokens, position)
     }
 
-    /// The preference list of a position, as [`Placement::owners`] gives it for a key.
+    /// Returns the preference list for a ring position, like [`Placement::owners`] does for a key.
     #[must_use]
     pub fn owners_at(&self, position: Token, copies: usize) -> Vec<NodeId> {
         self.nodes_at(position, copies).into_vec()
     }
 
-    /// What the walk to distinct nodes and zones would find, from the table of what it finds.
+    /// Returns the first `copies` replicas for `position`. It uses the precomputed table, and walks the ring only if
+    /// the table holds too few replicas.
     pub(super) fn nodes_at(&self, position: Token, copies: usize) -> Nodes {
         let listed = self
             .lookup
@@ -290,7 +294,7 @@ impl Ring {
     }
 }
 
-/// The random tokens of a member.
+/// Returns the random tokens of `member`, which depend only on the seed, the node ID and the token count.
 fn drawn(
     seed: u64,
     member: &Member,
@@ -300,7 +304,7 @@ fn drawn(
     (0..tokens_per_node * member.weight).map(move |index| (Token::of_node(seed, node, index), node))
 }
 
-/// The allocated tokens of a member, which has none among `tokens`.
+/// Returns load-balancing tokens for `member`, which must not own any of `tokens` yet.
 fn allotted(
     members: &MemberList,
     tokens: &[(Token, NodeId)],

@@ -5,11 +5,11 @@ use super::{Member, Placement};
 use crate::base::hash::{hash64, hash64_with};
 use crate::{NodeId, Result};
 
-/// The bucket of `key` among `buckets`, which must not be 0.
+/// Returns the bucket for `key`, in `0..buckets`. Panics if `buckets` is 0.
 ///
-/// Think of buckets being added one by one. At the moment bucket `b` arrives, each key moves there with
-/// probability 1/(b+1). Instead of tossing at every arrival, one draw says directly at which arrival the
-/// key moves next; the last such arrival below `buckets` is where it stays. About ln(`buckets`) draws.
+/// Imagine adding the buckets one at a time. When bucket `b` is added, each key moves to it with probability 1/(b+1).
+/// Instead of flipping a coin for every bucket, one random number determines the next bucket that the key jumps to. The
+/// result is the last such bucket below `buckets`, which takes about ln(`buckets`) iterations to find.
 #[must_use]
 pub fn jump_hash(key: u64, buckets: u32) -> u32 {
     assert!(buckets > 0, "a key needs at least one bucket");
@@ -20,8 +20,8 @@ pub fn jump_hash(key: u64, buckets: u32) -> u32 {
             .wrapping_mul(2_862_933_555_777_941_757)
             .wrapping_add(1);
         let stretch = (1_u64 << 31) as f64 / ((state >> 33) + 1) as f64;
-        // At most 2^32 * 2^31 comes out, which a u64 holds; one IEEE division and one multiplication
-        // round the same on every machine.
+        // The result is at most 2^32 * 2^31, which fits in a `u64`. IEEE 754 division and multiplication round
+        // identically on every machine.
         let arrival = (f64::from(bucket) + 1.0) * stretch;
         if arrival as u64 >= u64::from(buckets) {
             return bucket;
@@ -30,15 +30,15 @@ pub fn jump_hash(key: u64, buckets: u32) -> u32 {
     }
 }
 
-/// Draws for one preference list before the rest is taken by number, for each slot. A node is missed by
-/// all of them with a probability below e^-64.
+/// The number of hashes to try per bucket when building a preference list, before the remaining nodes are taken in
+/// order. The probability that all of the hashes miss a given node is below e^-64.
 const DRAWS_PER_SLOT: u64 = 64;
 
-/// The nodes are numbered buckets, and [`jump_hash`] says which one holds a key. The next copies come
-/// from further hashes of the key, one seed each. A node of weight `w` is `w` buckets.
+/// A placement that treats nodes as numbered buckets and uses [`jump_hash`] to pick a key's primary replica. Further
+/// replicas come from rehashing the key with different seeds. A node of weight `w` has `w` buckets.
 ///
-/// It stores nothing and is as even as can be, but it can only grow and shrink at the end: buckets are
-/// numbered in the order of node ids, so when a node in the middle leaves, all after it are renumbered.
+/// It needs no token table and balances keys almost perfectly, but nodes can be added or removed cheaply only at the
+/// end. Buckets are numbered in node ID order, so removing a node in the middle renumbers all later ones.
 #[derive(Clone, Debug)]
 pub struct Jump {
     members: MemberList,
@@ -46,10 +46,11 @@ pub struct Jump {
 }
 
 impl Jump {
-    /// A placement over `members`.
+    /// Creates a jump hash placement over `members`.
     ///
     /// # Errors
-    /// `InvalidArgument` for no members or too many, a node twice, or a weight out of its limits.
+    /// Returns `InvalidArgument` if the member list is empty, too long or has duplicates, or if a weight is out of
+    /// range.
     pub fn new(members: Vec<Member>) -> Result<Self> {
         Ok(Self::of(MemberList::new(members)?))
     }
@@ -98,7 +99,7 @@ impl Placement for Jump {
 mod tests {
     use super::*;
 
-    /// The same jumps in whole numbers only: arrival = floor((bucket + 1) * 2^31 / draw).
+    /// A reference implementation of jump hash that uses only integers: `arrival = floor((bucket + 1) * 2^31 / draw)`.
     fn in_whole_numbers(key: u64, buckets: u32) -> u32 {
         let (mut state, mut bucket, mut arrival) = (key, 0, 0);
         while arrival < u64::from(buckets) {

@@ -1,4 +1,4 @@
-//! The members behind every placement: checked once, then trusted; and the zone rule they all share.
+//! The validated member list and the zone-aware replica selection that all placements share.
 
 use smallvec::SmallVec;
 
@@ -7,7 +7,7 @@ use crate::base::id::Nodes;
 use crate::base::limits::{NODES_MAX, WEIGHT_MAX};
 use crate::{Error, NodeId, Result, Zone};
 
-/// At least one member, at most [`NODES_MAX`], each node once, sorted by node id.
+/// A validated member list: 1 to [`NODES_MAX`] distinct nodes, sorted by node ID.
 #[derive(Clone, Debug)]
 pub(super) struct MemberList {
     list: Vec<Member>,
@@ -85,20 +85,22 @@ impl MemberList {
         self.place_of(node).map(|index| &self.list[index])
     }
 
-    /// The number of a member in [`as_slice`](Self::as_slice).
+    /// Returns the index of `node` in [`as_slice`](Self::as_slice), or `None` if it is not a member.
     pub(super) fn place_of(&self, node: NodeId) -> Option<usize> {
         let index = self.list.binary_search_by_key(&node, |member| member.node);
         index.ok()
     }
 
-    /// Every node as often as its weight says, in order: the buckets of a placement that numbers them.
+    /// Returns the node IDs in order, each repeated once per unit of weight. Modulo and jump hashing use this list as
+    /// their buckets.
     pub(super) fn slots(&self) -> Vec<NodeId> {
         let slot = |member: &Member| core::iter::repeat_n(member.node, member.weight as usize);
         self.list.iter().flat_map(slot).collect()
     }
 
-    /// The preference list that [`Placement::owners`](super::Placement::owners) promises, taken from
-    /// `walk`: every member in the placement's order for one key, repeats allowed.
+    /// Selects `copies` replicas from `walk`, preferring distinct zones as
+    /// [`Placement::owners`](super::Placement::owners) specifies. `walk` must yield every member in the placement's
+    /// order for the key, and may contain repeats.
     pub(super) fn spread(&self, walk: impl Iterator<Item = NodeId>, copies: usize) -> Nodes {
         let wanted = copies.min(self.list.len());
         let (mut chosen, mut passed_over) = (Nodes::with_capacity(wanted), Nodes::new());

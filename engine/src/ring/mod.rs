@@ -1,27 +1,27 @@
-//! Lesson 2: which nodes hold a key.
+//! Partitioning and replica placement: which nodes store a key (lesson 2).
 //!
 //! ```text
 //!   key bytes --hash64--> position --placement--> preference list: n4, n1, n7
 //! ```
 //!
-//! A [`Placement`] answers one question, the same on every machine that knows the same: who are the first N
-//! nodes for this key? The answers stand beside each other, so that they can be compared:
+//! A [`Placement`] returns the first N nodes for a key. It is deterministic, so all nodes with the same topology get
+//! the same answer. Several strategies are implemented so that they can be compared:
 //!
-//! | placement | memory | a node joins N | a node leaves N |
+//! | Placement | Memory | When a node joins N nodes | When a node leaves |
 //! |---|---|---|---|
 //! | [`Modulo`] | none | nearly every key moves | nearly every key moves |
-//! | [`Ring`], random tokens | its tokens | about 1/(N+1) of the keys move, all to the new node | only the leaver's keys move |
-//! | [`Ring`], allocated tokens | its tokens | as above, and shares stay even | as above |
-//! | [`Partitions`] | a list for each partition | 1/(N+1), whole partitions | only the leaver's partitions |
-//! | [`Slots`] | a list for each slot | 1/(N+1), whole slots | only the leaver's slots |
-//! | [`Rendezvous`] | none, but N hashes a lookup | as the ring | as the ring |
-//! | [`Jump`] | none | as the ring, if the new node has the highest number | cheap for the highest number only |
+//! | [`Ring`], random tokens | the tokens | about 1/(N+1) of the keys move, all to the new node | only its keys move |
+//! | [`Ring`], allocated tokens | the tokens | as above, and shares stay balanced | as above |
+//! | [`Partitions`] | one list per partition | 1/(N+1) of the partitions move | only its partitions move |
+//! | [`Slots`] | one list per slot | 1/(N+1) of the slots move | only its slots move |
+//! | [`Rendezvous`] | none, but N hashes per lookup | same as the ring | same as the ring |
+//! | [`Jump`] | none | same as the ring, if the new node has the highest ID | cheap only for the highest ID |
 //!
-//! [`BoundedLoads`] puts a cap on each node; where a key is then depends on the others, so it is no placement.
-//! [`Strategy`] sets all of them side by side, with their figures.
+//! [`BoundedLoads`] caps the number of keys per node. A key's location then depends on the other keys, so it is not a
+//! placement. [`Strategy`] compares all of these and reports their metrics.
 //!
-//! [`movement()`] counts by keys what a change of members would move, [`plan`] gives a ring's exact ranges,
-//! and [`balance`] counts how evenly keys lie.
+//! [`movement()`] measures how many sample keys a membership change would move, [`plan`] computes the exact ranges that
+//! move on a ring, and [`balance`] measures how evenly keys are distributed.
 
 mod allocate;
 mod bounded;
@@ -58,64 +58,65 @@ pub use topology::{Coming, Reshape, Topology};
 use crate::base::id::Nodes;
 use crate::{NodeId, Result, Zone};
 
-/// A node as placement sees it.
+/// A cluster member, with the attributes that affect replica placement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Member {
-    /// Who.
+    /// The member's node ID.
     pub node: NodeId,
-    /// In which failure domain.
+    /// The failure domain (rack or availability zone) that the node is in.
     pub zone: Zone,
-    /// How large a share it takes, against the others' weights; 1 is usual.
+    /// The node's share of the data, relative to the other members' weights. It is usually 1.
     pub weight: u32,
 }
 
-/// Decides which nodes hold a key. One of the parts of a node that can be swapped.
+/// A pluggable strategy that decides which nodes store a key.
 ///
-/// A placement is a value: joining or leaving gives a new one, and the old one still answers for the
-/// time before.
+/// A placement is immutable. Adding or removing a node returns a new placement, and the old one still describes the
+/// previous topology.
 pub trait Placement: core::fmt::Debug + Send + Sync {
-    /// `ring`, `allocated`, `partitions`, `slots`, `modulo`, `rendezvous` or `jump`.
+    /// Returns the strategy's name: `ring`, `allocated`, `partitions`, `slots`, `modulo`, `rendezvous` or `jump`.
     fn name(&self) -> &'static str;
 
-    /// The members, by node id.
+    /// Returns the members, sorted by node ID.
     fn members(&self) -> &[Member];
 
-    /// The first `copies` distinct nodes for `key`, the preferred one first; a zone is used again only
-    /// when no other is left. Fewer when there are fewer members.
+    /// Returns the preference list for `key`: `copies` distinct nodes with the primary replica first, or all members if
+    /// there are fewer. A zone is reused only after every zone has been used.
     ///
-    /// Exactly: each placement has its own order of the nodes for a key. The list takes from it, in
-    /// order, the first node of each zone; after the last zone it takes the nodes passed over, in order.
-    /// So the first owner is always the order's first node, and a shorter list is the head of a longer.
+    /// Each placement defines its own node order for a key. The list takes the first node of each zone in that order,
+    /// followed by the skipped nodes in the same order. The primary replica is therefore always the first node in the
+    /// order, and a shorter list is always a prefix of a longer one.
     fn owners(&self, key: &[u8], copies: usize) -> Vec<NodeId>;
 
-    /// The same list, which for a few copies need not take memory: a node asks for one with each request.
+    /// Returns the same list as `owners`, in a type that stores short lists without allocating. Nodes call this for
+    /// every request.
     fn preference(&self, key: &[u8], copies: usize) -> Nodes {
         Nodes::from_vec(self.owners(key, copies))
     }
 
-    /// The placement after `member` has joined.
+    /// Returns the placement after `member` joins.
     ///
     /// # Errors
-    /// `InvalidArgument` when the node is a member already, or its id or weight makes no sense.
+    /// Returns `InvalidArgument` if the node is already a member, or if its ID or weight is invalid.
     fn with(&self, member: Member) -> Result<Box<dyn Placement>>;
 
-    /// The placement after `node` has left.
+    /// Returns the placement after `node` leaves.
     ///
     /// # Errors
-    /// `InvalidArgument` when the node is no member, or the last one.
+    /// Returns `InvalidArgument` if the node is not a member or is the last member.
     fn without(&self, node: NodeId) -> Result<Box<dyn Placement>>;
 
-    /// Whether it depends on which members there were before, and not on those alone that there are.
+    /// Returns `true` if the placement depends on the history of joins and leaves, and not only on the current members.
     fn goes_by_past(&self) -> bool {
         false
     }
 
-    /// The ring behind this placement, where there is one: pictures and exact plans need its tokens.
+    /// Returns the underlying ring, if this placement has one. Diagrams and exact movement plans need its tokens.
     fn as_ring(&self) -> Option<&Ring> {
         None
     }
 
-    /// What it keeps beside the list of its members, bytes: its tables.
+    /// Returns the memory used by the placement's lookup tables, in bytes, excluding the member list.
     fn table_bytes(&self) -> usize {
         0
     }

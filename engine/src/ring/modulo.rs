@@ -1,15 +1,15 @@
-//! What everyone writes first: the hash modulo the number of nodes.
+//! The naive placement: the key's hash modulo the number of nodes.
 
 use super::members::MemberList;
 use super::{Member, Placement};
 use crate::base::hash::hash64;
 use crate::{NodeId, Result};
 
-/// The key's hash modulo the number of nodes; the next copies go to the next nodes by number. A node of
-/// weight `w` is counted `w` times.
+/// A placement that picks the primary replica as the key's hash modulo the number of nodes. The other replicas are the
+/// next nodes in ID order. A node of weight `w` is counted `w` times.
 ///
-/// Even and free of memory, but one node more or less renumbers nearly everything: from N to N+1 nodes
-/// a key stays only where both remainders agree, so N/(N+1) of the keys move.
+/// It balances keys well and needs almost no memory, but adding or removing a node remaps nearly every key. When the
+/// cluster grows from N to N+1 nodes, a key stays only if both remainders are equal, so N/(N+1) of the keys move.
 #[derive(Clone, Debug)]
 pub struct Modulo {
     members: MemberList,
@@ -17,10 +17,11 @@ pub struct Modulo {
 }
 
 impl Modulo {
-    /// A placement over `members`.
+    /// Creates a modulo placement over `members`.
     ///
     /// # Errors
-    /// `InvalidArgument` for no members or too many, a node twice, or a weight out of its limits.
+    /// Returns `InvalidArgument` if the member list is empty, too long or has duplicates, or if a weight is out of
+    /// range.
     pub fn new(members: Vec<Member>) -> Result<Self> {
         Ok(Self::of(MemberList::new(members)?))
     }

@@ -1,5 +1,5 @@
-//! What a change of members costs, and how evenly keys lie: counted by keys for any placement, and as
-//! exact ranges for a ring.
+//! Measures how much data a membership change moves and how evenly keys are distributed. Any placement can be measured
+//! with sample keys, and a ring can also be measured exactly by token range.
 
 use std::collections::BTreeMap;
 
@@ -7,31 +7,31 @@ use super::token::RING;
 use super::{Placement, Ring, Token};
 use crate::NodeId;
 
-/// What a change of members would move, counted over some keys.
+/// The data movement that a membership change would cause, measured on a sample of keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Movement {
-    /// Keys looked at.
+    /// The number of keys sampled.
     pub keys: u64,
-    /// Keys whose first owner changes. With several copies that need not move data: the new first owner
-    /// may have held a copy before.
+    /// The number of keys whose primary replica changes. This does not always move data, because the new primary may
+    /// already be a replica.
     pub primaries_moved: u64,
-    /// Copies of all these keys after the change.
+    /// The total number of replicas of the sampled keys after the change.
     pub replicas: u64,
-    /// Copies that lie on a node which did not hold the key before: each has to be sent once.
+    /// The number of replicas assigned to a node that did not store the key before. Each requires one transfer.
     pub replicas_moved: u64,
-    /// The copies moved, by who gives and who takes. Who gives is a node that loses the key, or else its
-    /// first owner before the change.
+    /// The number of replicas moved for each `(source, destination)` pair. The source is a node that loses the key, or
+    /// the previous primary replica if there is no such node.
     pub between: BTreeMap<(NodeId, NodeId), u64>,
 }
 
 impl Movement {
-    /// The share of keys whose first owner changes, 0 up to 1.
+    /// Returns the fraction of keys whose primary replica changes, from 0 to 1.
     #[must_use]
     pub fn share(&self) -> f64 {
         fraction(self.primaries_moved, self.keys)
     }
 
-    /// The share of copies that have to be sent, 0 up to 1.
+    /// Returns the fraction of replicas that must be transferred, from 0 to 1.
     #[must_use]
     pub fn replica_share(&self) -> f64 {
         fraction(self.replicas_moved, self.replicas)
@@ -45,7 +45,8 @@ fn fraction(part: u64, whole: u64) -> f64 {
     }
 }
 
-/// Pairs each node that gains a key with one that gives it.
+/// Returns a `(source, destination)` pair for each node that becomes a replica. The source is a node that stops being a
+/// replica, or else the previous primary.
 fn handovers(before: &[NodeId], after: &[NodeId]) -> Vec<(NodeId, NodeId)> {
     let mut losing = before.iter().filter(|node| !after.contains(node));
     let gaining = after.iter().filter(|node| !before.contains(node));
@@ -54,7 +55,8 @@ fn handovers(before: &[NodeId], after: &[NodeId]) -> Vec<(NodeId, NodeId)> {
         .collect()
 }
 
-/// Counts what going from `before` to `after` would move of `keys`, at `copies` copies each (at least 1).
+/// Measures how many of `keys` would move when the placement changes from `before` to `after`. `copies` is the
+/// replication factor, and 0 is treated as 1.
 pub fn movement(
     before: &dyn Placement,
     after: &dyn Placement,
@@ -76,32 +78,33 @@ pub fn movement(
     movement
 }
 
-/// One range of the ring that one node has to send to another.
+/// A token range that one node must stream to another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RangeMove {
-    /// The range begins after this position. Equal to `end`, it is the whole ring.
+    /// The start of the range (exclusive). If it equals `end`, the range is the whole ring.
     pub start: Token,
-    /// And reaches up to this position, inclusive.
+    /// The end of the range (inclusive).
     pub end: Token,
-    /// Who gives: a node that loses the range, or else its first owner before the change.
+    /// The source: a node that loses the range, or the previous primary replica if there is no such node.
     pub from: NodeId,
-    /// Who takes: a node that did not hold the range before.
+    /// The destination: a node that was not a replica of the range before.
     pub to: NodeId,
 }
 
-/// Every range that a change of a ring moves.
+/// All the token ranges that must be streamed when a ring changes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MovementPlan {
-    /// In ring order; ranges that touch and go the same way are joined.
+    /// The ranges to stream, in ring order. Adjacent ranges with the same source and destination are merged.
     pub moves: Vec<RangeMove>,
-    /// The share of all copies that have to be sent, 0 up to 1.
+    /// The fraction of all replicas that must be transferred, from 0 to 1.
     pub share: f64,
 }
 
-/// The exact plan from one ring to another at `copies` copies (at least 1): no keys are sampled.
+/// Computes the exact ranges that move when the ring changes from `before` to `after`, without sampling keys. `copies`
+/// is the replication factor, and 0 is treated as 1.
 ///
-/// Between two neighbouring tokens of either ring, every position has the same owners; so one look at
-/// each such range finds them all.
+/// The tokens of both rings divide the ring into ranges within which all positions have the same replicas, so one
+/// lookup per range is enough.
 #[must_use]
 pub fn plan(before: &Ring, after: &Ring, copies: usize) -> MovementPlan {
     let copies = copies.max(1);
@@ -142,17 +145,17 @@ pub fn plan(before: &Ring, after: &Ring, copies: usize) -> MovementPlan {
     }
 }
 
-/// How evenly keys lie.
+/// A measure of how evenly keys are distributed across nodes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Balance {
-    /// Keys by first owner; members without any stand there with 0.
+    /// The number of keys for which each member is the primary replica. Members without keys are listed with 0.
     pub per_node: BTreeMap<NodeId, u64>,
-    /// The fullest node's keys over the mean: 1 is even, 2.3 means that one node has 2.3 times its part.
-    /// Weights are not taken into account; 1 when there are no keys.
+    /// The highest key count of any node divided by the mean. 1 is perfectly balanced, and 2.3 means that one node has
+    /// 2.3 times the average. Weights are ignored, and the value is 1 if there are no keys.
     pub max_over_mean: f64,
 }
 
-/// Counts `keys` by first owner.
+/// Measures the balance of a placement by counting `keys` per primary replica.
 pub fn balance(placement: &dyn Placement, keys: impl Iterator<Item = Vec<u8>>) -> Balance {
     let members = placement.members().iter();
     let mut per_node: BTreeMap<_, u64> = members.map(|member| (member.node, 0)).collect();

@@ -1,14 +1,15 @@
-//! Rings of nodes with names of their own, as programs have them: `cache-eu-1`.
+//! Support for rings whose nodes have application-defined names, such as `cache-eu-1`.
 
 use std::collections::BTreeMap;
 
 use crate::base::hash::hash64;
 use crate::{Error, NodeId, Result};
 
-/// The longest name, bytes.
+/// The maximum length of a node name, in bytes.
 const NAME_BYTES_MAX: usize = 255;
 
-/// Which node of a ring bears which name. A node's number is made of its name, so that two rings know it by the same.
+/// A mapping between node names and node IDs. The ID is derived from the name, so separate rings assign the same ID to
+/// the same name.
 ///
 /// ```
 /// use kvorum::ring::NodeNames;
@@ -23,10 +24,12 @@ const NAME_BYTES_MAX: usize = 255;
 pub struct NodeNames(BTreeMap<NodeId, String>);
 
 impl NodeNames {
-    /// The node of a name: of `n1` the first, of others one above two billion.
+    /// Returns the node ID for `name`. A name like `n7` maps to that number, and any other name is hashed to an ID of
+    /// at least 2^31.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for a name that is empty or longer than 255 bytes, or two that make one number.
+    /// Returns [`Error::InvalidArgument`] if the name is empty, is longer than 255 bytes, or hashes to the same ID as
+    /// another name.
     pub fn id(&mut self, name: &str) -> Result<NodeId> {
         if let Ok(node) = name.parse() {
             return Ok(node);
@@ -47,7 +50,7 @@ impl NodeNames {
         }
     }
 
-    /// What a node is called.
+    /// Returns the name of `node`, or its default form (such as `n7`) if it has no custom name.
     #[must_use]
     pub fn name(&self, node: NodeId) -> String {
         self.0
@@ -56,7 +59,7 @@ impl NodeNames {
             .unwrap_or_else(|| node.to_string())
     }
 
-    /// A picture with the names in the place of the numbers.
+    /// Replaces the node IDs in a rendered diagram with their names, escaping each name with `escape`.
     #[must_use]
     pub fn told(&self, picture: String, escape: fn(&str) -> String) -> String {
         let named = self.0.iter();

@@ -6,17 +6,17 @@ use crate::base::id::Nodes;
 use crate::base::limits::PARTITIONS_MAX;
 use crate::{Error, NodeId, Result};
 
-/// The ring is cut into Q equal partitions once and for all, and each is dealt to nodes. Which keys form a
-/// partition no longer depends on who holds it: what moves is a whole partition, a file.
+/// A placement that divides the ring into Q fixed, equal partitions and assigns each partition to nodes. Partition
+/// boundaries never change, so rebalancing moves whole partitions, which can be transferred as files.
 ///
-/// Each partition has a list of its own of as many nodes as a key has copies. Dynamo takes the nodes of the next
-/// partitions instead; with lists, copies are as even as first owners are, in any number of zones, at the cost
-/// of N entries a partition. Past the list a preference list goes on with the first owners of the next partitions.
+/// Each partition has its own list of N replicas. Dynamo instead uses the nodes of the following partitions. Explicit
+/// lists cost N entries per partition, but they balance all replicas as evenly as the primaries, for any number of
+/// zones. A preference list longer than N continues with the primaries of the following partitions.
 ///
-/// Of S nodes of one weight each is the first owner of Q/S partitions, rounded up or down, and of weight `w` of
-/// `w` times as many; as far as the zone rule allows, copies are dealt by the same rule. A join takes from
-/// the fullest no more than its due; what a leave frees goes to those with the least of their due. So the table is
-/// the state: who joined when can be seen in it.
+/// With S nodes of equal weight, each node is the primary for Q/S partitions, rounded up or down. A node of weight `w`
+/// gets `w` times as many. The other replicas are assigned the same way, as far as the zone constraints allow. A
+/// joining node takes at most its fair share from the most loaded nodes, and a leaving node's partitions go to the
+/// least loaded. The assignment therefore depends on the order of past joins and leaves.
 ///
 /// ```
 /// use kvorum::ring::{Member, Partitions, Placement};
@@ -35,11 +35,11 @@ pub struct Partitions {
 }
 
 impl Partitions {
-    /// `partitions` partitions over `members`, with lists of `copies` nodes.
+    /// Creates `partitions` partitions and assigns each one to `copies` of the members.
     ///
     /// # Errors
-    /// `InvalidArgument` for no members or too many, a node twice, a weight out of its limits, 0 copies, or a
-    /// number of partitions below the number of members or above [`PARTITIONS_MAX`].
+    /// Returns `InvalidArgument` if the member list is empty, too long or has duplicates, a weight is out of range,
+    /// `copies` is 0, or `partitions` is less than the number of members or greater than [`PARTITIONS_MAX`].
     pub fn new(members: Vec<Member>, partitions: u32, copies: usize) -> Result<Self> {
         if partitions > PARTITIONS_MAX {
             return Err(Error::invalid(format!(
@@ -50,14 +50,14 @@ impl Partitions {
         Ok(Self { table })
     }
 
-    /// The number of the partition that a key lies in, from 0: how many Q-ths of the ring lie before it.
+    /// Returns the zero-based index of the partition that contains `key`.
     #[must_use]
     pub fn partition(&self, key: &[u8]) -> usize {
         let position = u128::from(Token::of_key(key).0);
         ((position * self.table.cells().len() as u128) >> 64) as usize
     }
 
-    /// Every partition's nodes, the first owner first.
+    /// Returns the replica list of every partition, each with the primary first.
     #[must_use]
     pub fn lists(&self) -> &[Nodes] {
         self.table.cells()

@@ -1,26 +1,28 @@
-//! Highest random weight: Thaler and Ravishankar 1998, "Using name-based mappings to increase hit rates".
+//! Rendezvous (highest random weight) hashing: Thaler and Ravishankar 1998, "Using name-based mappings to increase hit
+//! rates".
 
 use super::members::MemberList;
 use super::{Member, Placement};
 use crate::base::hash::{hash64, hash64_with};
 use crate::{NodeId, Result};
 
-/// Every node draws a number for the key, and the highest draw wins; the next copies go to the next
-/// highest. A node that joins or leaves changes nobody else's draw, so only its own keys move.
+/// A placement that hashes the key together with each node ID and picks the nodes with the highest scores. Adding or
+/// removing a node does not change any other node's score, so only that node's keys move.
 ///
-/// A node of weight `w` draws `w` times and keeps its best, which makes it win `w` times as often. That
-/// is the exact integer form of the usual `-w / ln(draw)`, and a logarithm may differ between machines.
-/// A lookup costs one hash for each unit of weight, where a ring needs one hash and a binary search.
+/// A node of weight `w` computes `w` hashes and keeps the highest, so it wins `w` times as often. This is an exact
+/// integer equivalent of the usual `-w / ln(hash)` formula, whose logarithm could differ between machines. A lookup
+/// costs one hash per unit of weight, whereas a ring needs one hash and a binary search.
 #[derive(Clone, Debug)]
 pub struct Rendezvous {
     members: MemberList,
 }
 
 impl Rendezvous {
-    /// A placement over `members`.
+    /// Creates a rendezvous hashing placement over `members`.
     ///
     /// # Errors
-    /// `InvalidArgument` for no members or too many, a node twice, or a weight out of its limits.
+    /// Returns `InvalidArgument` if the member list is empty, too long or has duplicates, or if a weight is out of
+    /// range.
     pub fn new(members: Vec<Member>) -> Result<Self> {
         MemberList::new(members).map(|members| Self { members })
     }

@@ -1,4 +1,5 @@
-//! A ring's answers, worked out ahead: which segment a position lies in, and who owns it.
+//! Precomputed lookup tables for a ring, which map a position to its segment (token range) and a segment to its
+//! replicas.
 
 use super::Token;
 use super::members::MemberList;
@@ -6,35 +7,36 @@ use super::sweep::{ZoneRule, sweep};
 use crate::NodeId;
 use crate::base::id::Nodes;
 
-/// Owners that are kept of each segment: as many as [`Nodes`] holds without taking memory.
+/// The number of replicas precomputed per segment. It matches the inline capacity of [`Nodes`].
 const LISTED: usize = 5;
 
-/// Two tables beside the tokens, built once.
+/// Two lookup tables that are built once per ring: a bucket index over the tokens, and each segment's first replicas.
 ///
 /// ```text
-///   position --upper bits--> a handful of tokens --few comparisons--> segment --table--> its first owners
+///   position --upper bits--> a few tokens --binary search--> segment --table--> its first replicas
 /// ```
 ///
-/// Tokens are spread evenly enough that the upper bits of a position nearly say which token follows it. With at
-/// least as many buckets as tokens, a bucket holds one on average, so a search in it looks at one or two where a
-/// search in all tokens looks at fourteen of 12,800. Tokens that crowd in one bucket cost a binary search in it.
+/// Tokens are spread fairly evenly, so the upper bits of a position almost determine the next token. There are at least
+/// as many buckets as tokens, so a lookup typically compares one or two tokens, whereas a binary search over 12,800
+/// tokens compares 14. A crowded bucket only costs a longer binary search within that bucket.
 ///
-/// Memory: less than 8 bytes a token for the buckets and at most 5 for the owners. At 100 nodes of 128 tokens
-/// that is 130 kB, beside 205 kB for the tokens; at the limit of a ring's tokens it is 9.4 MB, beside 16.8 MB.
+/// The buckets take less than 8 bytes per token, and the replica lists take at most 5. For 100 nodes with 128 tokens
+/// each, that is 130 kB in addition to 205 kB for the tokens. At the maximum ring size it is 9.4 MB in addition to 16.8
+/// MB.
 #[derive(Clone, Debug)]
 pub(super) struct SegmentTable {
-    /// How many low bits of a position say nothing about its bucket.
+    /// The number of bits by which to shift a position right to get its bucket index.
     shift: u32,
-    /// For each bucket the number of the first token in it or after it; one more at the end.
+    /// For each bucket, the index of the first token in or after that bucket. A sentinel entry follows the last bucket.
     buckets: Vec<u32>,
-    /// The first owners of each segment, by their numbers among the members.
+    /// The first `listed` replicas of each segment, as member indices, stored back to back.
     lists: Vec<u8>,
-    /// How many owners of each segment are kept.
+    /// The number of replicas stored per segment in `lists`.
     listed: usize,
 }
 
 impl SegmentTable {
-    /// The tables of a ring of these tokens, which are sorted, at least one.
+    /// Builds the lookup tables for `tokens`, which must be sorted and nonempty.
     pub(super) fn new(members: &MemberList, tokens: &[(Token, NodeId)]) -> Self {
         let bits = tokens.len().next_power_of_two().trailing_zeros().max(1);
         let shift = u64::BITS - bits;
@@ -69,7 +71,7 @@ impl SegmentTable {
         }
     }
 
-    /// The number of the first token at or after `position`, around the end if need be.
+    /// Returns the index of the first token at or after `position`, wrapping around to 0 after the last token.
     pub(super) fn segment(&self, tokens: &[(Token, NodeId)], position: Token) -> usize {
         let bucket = (position.0 >> self.shift) as usize;
         let (low, high) = (
@@ -83,7 +85,8 @@ impl SegmentTable {
         }
     }
 
-    /// The first `copies` owners of a segment; none if fewer are kept and the members have more.
+    /// Returns the first `copies` replicas of a segment (at most one per member), or `None` if the table does not store
+    /// that many.
     pub(super) fn owners(
         &self,
         members: &MemberList,
@@ -100,7 +103,7 @@ impl SegmentTable {
         )
     }
 
-    /// What the tables take, bytes.
+    /// Returns the memory used by the tables, in bytes.
     pub(super) fn bytes(&self) -> usize {
         size_of_val(&self.buckets[..]) + self.lists.len()
     }

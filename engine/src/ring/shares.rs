@@ -1,4 +1,4 @@
-//! How much of a ring each node holds.
+//! Computes the fraction of a ring that each node owns.
 
 use std::collections::BTreeMap;
 
@@ -8,19 +8,20 @@ use super::{Placement, Ring};
 use crate::NodeId;
 
 impl Ring {
-    /// The share of the ring's positions whose first owner is `node`, 0 up to 1; 0 for a stranger.
+    /// Returns the fraction of the ring (0 to 1) for which `node` is the primary replica, or 0 if it is not a member.
     #[must_use]
     pub fn share(&self, node: NodeId) -> f64 {
         self.shares().get(&node).copied().unwrap_or_default()
     }
 
-    /// Every member's [`share`](Self::share). They sum to 1.
+    /// Returns every member's [`share`](Self::share) of the ring. The shares sum to 1.
     #[must_use]
     pub fn shares(&self) -> BTreeMap<NodeId, f64> {
         self.copy_shares(1)
     }
 
-    /// Each member's part of all copies, at `copies` copies of each key, exactly; they sum to 1.
+    /// Returns each member's exact fraction of all replicas for the replication factor `copies`. The fractions sum
+    /// to 1.
     #[must_use]
     pub fn copy_shares(&self, copies: usize) -> BTreeMap<NodeId, f64> {
         let members = Placement::members(self).iter();
@@ -29,7 +30,7 @@ impl Ring {
         let tokens = self.tokens();
         let mut start = tokens[tokens.len() - 1].0;
         for (index, (end, _)) in tokens.iter().enumerate() {
-            // Of two tokens on one position the second has no keys.
+            // If two tokens have the same position, the second one owns an empty range, so skip it.
             if start != *end || index == 0 {
                 for node in self.nodes_at(*end, copies.max(1)) {
                     *held.entry(node).or_insert(0) += start.positions_to(*end);
@@ -42,8 +43,8 @@ impl Ring {
         held.into_iter().map(share).collect()
     }
 
-    /// What each member's part of all copies should be: by weight, as far as a node holds a key once at most
-    /// and the zone rule allows. They sum to 1.
+    /// Returns each member's ideal fraction of all replicas. The fractions sum to 1 and are proportional to weight,
+    /// subject to the zone constraints and to a node holding at most one replica of a key.
     #[must_use]
     pub fn fair_shares(&self, copies: usize) -> BTreeMap<NodeId, f64> {
         let members = Placement::members(self);

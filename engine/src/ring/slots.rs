@@ -1,14 +1,14 @@
-//! Hash slots as in Redis Cluster: its cluster specification, "Key distribution model" and "Hash tags".
+//! Hash slots as in Redis Cluster. See "Key distribution model" and "Hash tags" in the Redis Cluster specification.
 
 use super::table::CellTable;
 use super::{Member, Placement};
 use crate::base::id::Nodes;
 use crate::{NodeId, Result};
 
-/// Slots, whatever the number of nodes.
+/// The number of hash slots, which is independent of the number of nodes.
 pub const SLOTS: usize = 1 << 14;
 
-/// The slot of a key: CRC16 modulo 16,384, of the key's hash tag if it has one.
+/// Returns the slot for `key`: the CRC16 of the key, or of its hash tag if it has one, modulo 16,384.
 ///
 /// ```
 /// use kvorum::ring::slot;
@@ -21,7 +21,7 @@ pub fn slot(key: &[u8]) -> usize {
     usize::from(crc16(hash_tag(key))) % SLOTS
 }
 
-/// What stands between the first `{` and the next `}`, or the whole key if there is nothing between them.
+/// Returns the bytes between the first `{` and the next `}`, or the whole key if that tag is missing or empty.
 fn hash_tag(key: &[u8]) -> &[u8] {
     let inside = key
         .iter()
@@ -34,7 +34,7 @@ fn hash_tag(key: &[u8]) -> &[u8] {
     tag.filter(|tag| !tag.is_empty()).unwrap_or(key)
 }
 
-/// CRC16/XMODEM: polynomial x^16 + x^12 + x^5 + 1, from 0, bits not reflected.
+/// Computes CRC16/XMODEM: polynomial x^16 + x^12 + x^5 + 1, initial value 0, no bit reflection.
 fn crc16(bytes: &[u8]) -> u16 {
     let step = |crc: u16, byte: &u8| (crc << 8) ^ CRC16[usize::from((crc >> 8) as u8 ^ byte)];
     bytes.iter().fold(0, step)
@@ -59,29 +59,31 @@ const CRC16: [u16; 256] = {
     table
 };
 
-/// 16,384 hash slots and a table from slot to nodes.
+/// A placement that hashes keys into 16,384 slots and maps each slot to nodes through a table.
 ///
-/// It is no consistent hashing: a slot moves only where someone changes the table. Here a join takes slots
-/// from the fullest nodes and a leave spreads the leaver's, as for [`Partitions`](super::Partitions).
+/// This is not consistent hashing: a slot moves only when the table is changed. As with
+/// [`Partitions`](super::Partitions), a joining node takes slots from the most loaded nodes, and a leaving node's slots
+/// are spread over the others.
 ///
-/// Each slot has a list of its own of as many nodes as a key has copies, so that this compares with the other
-/// placements. Redis gives a slot to one master, and each master replicas that copy all of its slots.
+/// Each slot has its own replica list, so that this placement can be compared with the others. Redis instead assigns a
+/// slot to one master, whose replicas copy all of its slots.
 #[derive(Clone, Debug)]
 pub struct Slots {
     table: CellTable,
 }
 
 impl Slots {
-    /// Slots over `members`, with lists of `copies` nodes.
+    /// Assigns each slot to `copies` of the members.
     ///
     /// # Errors
-    /// `InvalidArgument` for no members or too many, a node twice, a weight out of its limits, or 0 copies.
+    /// Returns `InvalidArgument` if the member list is empty, too long or has duplicates, a weight is out of range, or
+    /// `copies` is 0.
     pub fn new(members: Vec<Member>, copies: usize) -> Result<Self> {
         let table = CellTable::new(members, SLOTS, copies)?;
         Ok(Self { table })
     }
 
-    /// Every slot's nodes, the first owner first.
+    /// Returns the replica list of every slot, each with the primary first.
     #[must_use]
     pub fn lists(&self) -> &[Nodes] {
         self.table.cells()
@@ -130,7 +132,7 @@ mod tests {
 
     #[test]
     fn it_is_the_checksum_of_the_specification() {
-        // Appendix A of the Redis Cluster specification, and what `CLUSTER KEYSLOT` answers.
+        // The expected values come from Appendix A of the Redis Cluster specification and from `CLUSTER KEYSLOT`.
         assert_eq!(crc16(b"123456789"), 0x31c3);
         assert_eq!(slot(b"foo"), 12_182);
         assert_eq!(slot(b""), 0);

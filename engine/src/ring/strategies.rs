@@ -1,4 +1,4 @@
-//! All ways to place keys side by side: what one more node moves, how evenly keys lie, what is kept.
+//! Compares the placement strategies by data moved when a node joins, load balance and memory use.
 
 use std::collections::BTreeMap;
 
@@ -8,31 +8,32 @@ use super::{
 };
 use crate::{NodeId, Result};
 
-/// A way to place keys, with what it is set to.
+/// A placement strategy and its parameters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Strategy {
-    /// [`Modulo`].
+    /// Hash modulo the number of nodes; see [`Modulo`].
     Modulo,
-    /// A [`Ring`] with so many random tokens a node.
+    /// A [`Ring`] with the given number of random tokens per node.
     Random(u32),
-    /// A [`Ring`] with so many allocated tokens a node.
+    /// A [`Ring`] with the given number of tokens per node, allocated to balance the load.
     Allocated(u32),
-    /// So many [`Partitions`].
+    /// The given number of fixed, equal [`Partitions`].
     Partitions(u32),
-    /// [`Slots`].
+    /// Hash slots as in Redis Cluster; see [`Slots`].
     Slots,
-    /// [`Jump`].
+    /// Jump consistent hashing; see [`Jump`].
     Jump,
-    /// [`Rendezvous`].
+    /// Rendezvous (highest random weight) hashing; see [`Rendezvous`].
     Rendezvous,
-    /// [`BoundedLoads`] of so many percent above the mean, on a ring with 16 random tokens a node.
+    /// [`BoundedLoads`] with a cap of the given percentage above the mean load, on a ring with 16 random tokens per
+    /// node.
     Bounded(u32),
 }
 
-/// Partitions of a cluster that does not say how many.
+/// The default number of partitions.
 pub const PARTITIONS_USUAL: u32 = 1 << 10;
 
-/// The strategies that lesson 2 compares, in its order.
+/// The strategies that lesson 2 compares, in the order it presents them.
 pub const STRATEGIES: [Strategy; 10] = [
     Strategy::Modulo,
     Strategy::Random(1),
@@ -62,20 +63,21 @@ impl core::fmt::Display for Strategy {
     }
 }
 
-/// A strategy at work on some members.
+/// A strategy instantiated for a specific set of members.
 #[derive(Debug)]
 pub enum Placed {
-    /// One that is a function of the key.
+    /// A strategy in which a key's location does not depend on other keys.
     ByKey(Box<dyn Placement>),
-    /// One that depends on all keys placed, which are then these.
+    /// A strategy in which a key's location depends on the other keys, together with the keys placed so far.
     ByLoad(BoundedLoads),
 }
 
 impl Strategy {
-    /// The strategy on `members`, at `copies` copies of each key. Where it depends on keys, `keys` are placed.
+    /// Instantiates the strategy for `members` with the replication factor `copies`. Only the bounded-loads strategy
+    /// uses `keys`, which it places immediately.
     ///
     /// # Errors
-    /// As the placement behind it.
+    /// Returns any error from constructing the underlying placement.
     pub fn place(
         self,
         members: Vec<Member>,
@@ -102,27 +104,31 @@ impl Strategy {
     }
 }
 
-/// What a strategy costs and gives, counted over some keys.
+/// The data movement, balance and memory use of a strategy, measured on a sample of keys.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Figures {
-    /// The share of keys whose first owner changes with the join, 0 up to 1.
+    /// The fraction of keys whose primary replica changes when a node joins, from 0 to 1.
     pub keys_moved: f64,
-    /// The share of copies that have to be sent; none where there is one copy only.
+    /// The fraction of replicas that must be transferred when a node joins, or `None` for bounded loads, which does not
+    /// replicate.
     pub copies_moved: Option<f64>,
-    /// The fullest node's keys over the mean, by first owner, before the join.
+    /// The highest number of primary replicas on any node divided by the mean, before the join.
     pub keys_max_over_mean: f64,
-    /// The same of all copies.
+    /// The highest number of replicas on any node divided by the mean, before the join, or `None` for bounded loads.
     pub copies_max_over_mean: Option<f64>,
-    /// What is kept beside the list of members, bytes; of bounded loads, its ring and a count for each node.
+    /// The memory used in addition to the member list, in bytes. For bounded loads, this counts the ring and one
+    /// counter per node.
     pub table_bytes: usize,
 }
 
 impl Placed {
-    /// The figures of this strategy when `joiner` comes, at `copies` copies of each key that `keys` gives anew
-    /// with each call. What depends on the keys placed has placed the same ones.
+    /// Measures this strategy's balance, and the data that moves when `joiner` is added, for the replication factor
+    /// `copies`.
+    ///
+    /// `keys` must return the same keys on every call. For bounded loads, they must be the keys that were placed.
     ///
     /// # Errors
-    /// As a join.
+    /// Returns an error if `joiner` cannot be added.
     pub fn figures<K: Iterator<Item = Vec<u8>>>(
         &self,
         joiner: Member,
@@ -157,7 +163,7 @@ impl Placed {
         }
     }
 
-    /// The first of `copies` owners of a key, or where one more key would go.
+    /// Returns the primary replica of `key`. For bounded loads, returns the node that the key would be assigned to now.
     #[must_use]
     pub fn look_up(&self, key: &[u8], copies: usize) -> NodeId {
         match self {
@@ -167,7 +173,7 @@ impl Placed {
     }
 }
 
-/// The copies of the node with most, over the mean.
+/// Returns the highest number of replicas on any node divided by the mean.
 fn copies_spread(
     placement: &dyn Placement,
     copies: usize,

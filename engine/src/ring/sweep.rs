@@ -1,22 +1,22 @@
-//! The preference lists of all segments of a ring in one pass, where a walk from each would begin anew.
+//! Computes the preference lists of all ring segments in a single pass, instead of walking the ring once per segment.
 //!
-//! A segment is what ends at one token: all its keys have the owners of that token's walk. Going backwards
-//! from token to token, the order in which a walk meets the nodes changes by one step only: the token's own
-//! node comes to the front. So each list costs a few steps, however long its walk.
+//! A segment is the range that ends at a token, and all of its keys have the same replicas. When the pass steps back by
+//! one token, the clockwise node order changes in only one way: that token's node moves to the front. Each list
+//! therefore takes only a few steps to compute, however long its walk would be.
 
 use smallvec::SmallVec;
 
 use super::members::MemberList;
 
-/// A member by its number in the list of members, which is sorted by node id. [`NODES_MAX`] of them fit.
+/// A member's index in the member list, which is sorted by node ID. A `u8` is enough for [`NODES_MAX`] members.
 ///
 /// [`NODES_MAX`]: crate::base::limits::NODES_MAX
 pub(super) type MemberIndex = u8;
 
-/// The members of one preference list.
+/// A preference list, stored as member indices.
 pub(super) type Indices = SmallVec<[MemberIndex; 8]>;
 
-/// What the zone rule needs to know of the members, by their numbers.
+/// The zone of each member and the number of zones, as needed for zone-aware replica selection.
 #[derive(Clone, Debug)]
 pub(super) struct ZoneRule {
     zone_of: Vec<u8>,
@@ -39,18 +39,20 @@ impl ZoneRule {
         }
     }
 
-    /// The number of the member's zone.
+    /// Returns the index of the member's zone.
     pub(super) fn zone_of(&self, member: MemberIndex) -> usize {
         usize::from(self.zone_of[usize::from(member)])
     }
 
-    /// How many zones there are.
+    /// Returns the number of distinct zones.
     pub(super) fn zones(&self) -> usize {
         self.zones as usize
     }
 
-    /// What [`MemberList::spread`] takes from `order`, which names no member twice; and how many of `order`
-    /// it looked at, or nothing if it looked for more when they were at an end. `wanted` is not 0.
+    /// Fills `list` with the `wanted` replicas that [`MemberList::spread`] would select from `order`. `order` must not
+    /// contain duplicates, and `wanted` must not be 0.
+    ///
+    /// Returns the number of entries consumed from `order`, or `None` if `order` ran out before the selection finished.
     pub(super) fn take(
         &self,
         order: impl Iterator<Item = MemberIndex>,
@@ -82,11 +84,13 @@ impl ZoneRule {
     }
 }
 
-/// Calls `segment` for each token of a ring, the last first, with the token's number, the members of its
-/// list, the token at which the walk meets each member first, and the one at which it ends; both counted on
-/// past the last token. A walk that finds too few comes back to where it began.
+/// Computes the preference list of every segment, and calls `segment` for each token from last to first.
 ///
-/// `owners` are the tokens' members in ring order, `members` how many there are.
+/// The callback receives the token's index, the preference list, the index of the token at which the clockwise walk
+/// first reaches each member, and the index of the token at which the walk ends. The last two do not wrap around, so
+/// they may exceed the number of tokens. A walk that finds too few replicas ends after one full lap.
+///
+/// `owners` holds the member index of each token in ring order, and `members` is the number of members.
 pub(super) fn sweep(
     owners: &[MemberIndex],
     members: usize,
@@ -96,7 +100,7 @@ pub(super) fn sweep(
 ) {
     let mut order: Vec<MemberIndex> = Vec::with_capacity(members);
     let mut next = vec![usize::MAX; members];
-    // Once around without a list, so that the last token's walk knows what follows it.
+    // Make one initial lap without computing lists, so that the last token's walk can wrap around to the first tokens.
     for (token, owner) in owners.iter().enumerate().rev() {
         to_front(&mut order, *owner);
         next[usize::from(*owner)] = token + owners.len();

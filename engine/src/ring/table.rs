@@ -1,5 +1,5 @@
-//! A table from cells of keys to nodes, for placements that fix which keys belong together: how it is dealt, and
-//! how little of it changes when members come and go.
+//! An assignment table for placements that group keys into fixed cells (partitions or slots). It assigns cells to
+//! nodes, and changes as few assignments as possible when members join or leave.
 
 use smallvec::SmallVec;
 
@@ -11,12 +11,13 @@ use crate::base::hash::hash64_with;
 use crate::base::id::Nodes;
 use crate::{Error, NodeId, Result};
 
-/// Each cell's owners, the preferred one first. Inside hold:
+/// The replica list of each cell (partition or slot), with the primary first. It maintains these invariants:
 ///
-/// - a list has `copies` distinct nodes, or all of them where there are fewer, in as many zones as can be;
-/// - as far as zones allow, every node is first of its part of the cells by weight, and holds its part of all
-///   copies, within one cell;
-/// - a join changes only cells that the joiner takes, a leave only those that the leaver had.
+/// - Each list has `copies` distinct nodes, or all nodes if there are fewer, spread over as many zones as possible.
+/// - As far as the zones allow, each node's number of primaries and of replicas is within one cell of its weighted
+///   share.
+/// - A join changes only the cells that the new node takes, and a leave changes only the cells that the leaving node
+///   had.
 #[derive(Clone, Debug)]
 pub(super) struct CellTable {
     members: MemberList,
@@ -24,7 +25,7 @@ pub(super) struct CellTable {
     cells: Vec<Nodes>,
 }
 
-/// What each member has and should have, by its number, in cells.
+/// Each member's actual and target number of replicas and primaries, counted in cells and indexed by member.
 struct Quotas {
     copies: Vec<u32>,
     firsts: Vec<u32>,
@@ -32,14 +33,14 @@ struct Quotas {
     firsts_due: Vec<u32>,
 }
 
-/// What a joiner may take from whom, the first way that helps coming first.
+/// The rules for which nodes a joining node may take a replica from, in the order they are tried.
 #[derive(Clone, Copy)]
 enum Take {
-    /// From who has copies too many, and a first place only from who has too many of those.
+    /// Take from nodes above their replica quota, and take a primary only from nodes also above their primary quota.
     Gently,
-    /// From who has copies too many.
+    /// Take from any node above its replica quota.
     Surplus,
-    /// From who has its due.
+    /// Take from any node at or above its replica quota.
     Anything,
 }
 
@@ -70,19 +71,18 @@ impl Quotas {
         quotas
     }
 
-    /// Copies that a member has too many; negative if it has too few.
+    /// Returns how many replicas a member holds beyond its quota. The result is negative if it is below its quota.
     fn surplus(&self, place: usize) -> i64 {
         i64::from(self.copies[place]) - i64::from(self.copies_due[place])
     }
 
-    /// Cells that a member is first of and should not be; negative if it should be first of more.
+    /// Returns how many primaries a member holds beyond its quota. The result is negative if it is below its quota.
     fn surplus_firsts(&self, place: usize) -> i64 {
         i64::from(self.firsts[place]) - i64::from(self.firsts_due[place])
     }
 }
 
-/// Whole numbers near `parts` that sum to `total`: those with the largest remainder are rounded up, of equal ones
-/// the first.
+/// Rounds `parts` to integers that sum to `total`, using the largest remainder method. Ties go to the lowest index.
 fn whole(parts: &[f64], total: usize) -> Vec<u32> {
     let mut dealt: Vec<u32> = parts
         .iter()
@@ -99,7 +99,7 @@ fn whole(parts: &[f64], total: usize) -> Vec<u32> {
 }
 
 impl CellTable {
-    /// A table of `cells` cells, dealt as if the members had joined in the order of their ids.
+    /// Creates a table of `cells` cells, assigned as if the members had joined in ID order.
     pub(super) fn new(members: Vec<Member>, cells: usize, copies: usize) -> Result<Self> {
         let members = MemberList::new(members)?;
         let list = members.as_slice();
@@ -138,7 +138,7 @@ impl CellTable {
         &self.cells
     }
 
-    /// What the lists take, bytes: four for each node listed.
+    /// Returns the memory used by the replica lists, in bytes (4 per entry).
     pub(super) fn bytes(&self) -> usize {
         self.cells.iter().map(|list| size_of_val(&list[..])).sum()
     }
@@ -149,7 +149,8 @@ impl CellTable {
             .expect("a cell's owner is a member")
     }
 
-    /// The first `copies` owners of a cell. Past its list come the first owners of the cells after it.
+    /// Returns the first `copies` replicas of a cell. If the cell's own list is too short, it continues with the
+    /// primaries of the following cells.
     pub(super) fn owners(&self, cell: usize, copies: usize) -> Nodes {
         let list = &self.cells[cell];
         if copies <= list.len() {
@@ -162,7 +163,7 @@ impl CellTable {
         self.members.spread(walk, copies)
     }
 
-    /// The table after `member` has joined.
+    /// Returns the table after `member` joins.
     pub(super) fn with(&self, member: Member) -> Result<Self> {
         let mut table = Self {
             members: self.members.with(member)?,
@@ -170,7 +171,8 @@ impl CellTable {
         };
         table.check()?;
         let mut quotas = Quotas::of(&table);
-        // Not from end to end: each member's cells lie all over the table for the next joiner too.
+        // Visit the cells in a pseudorandom order, so that each member's cells stay spread over the whole table for
+        // later joins.
         let mut order: Vec<usize> = (0..table.cells.len()).collect();
         let salt = u64::from(member.node.0);
         order.sort_by_cached_key(|cell| hash64_with(salt, &(*cell as u64).to_le_bytes()));
@@ -191,8 +193,8 @@ impl CellTable {
         Ok(table)
     }
 
-    /// Puts `joiner` in the place of the fullest owner of cells, until it has its due; and wherever a zone would
-    /// otherwise be missing.
+    /// Replaces the most loaded replica of each cell with `joiner` until `joiner` reaches its quota. If `joiner` adds a
+    /// new zone, it also joins every cell that would otherwise span too few zones.
     fn take_copies(&mut self, joiner: NodeId, quotas: &mut Quotas, order: &[usize], take: Take) {
         let own = self.place(joiner);
         let zone = self.members.as_slice()[own].zone;
@@ -234,8 +236,9 @@ impl CellTable {
         }
     }
 
-    /// Whom `joiner` should replace in a cell, by rank: the fullest whose place it can take without a zone too
-    /// few. The first owner only with `moves_first`, or if nobody else can go.
+    /// Returns the position in the cell's list of the replica that `joiner` should replace: the most loaded one that
+    /// can go without losing zone diversity. The primary is chosen only if `moves_first` is set or no other replica
+    /// qualifies.
     fn fullest(
         &self,
         cell: usize,
@@ -257,7 +260,8 @@ impl CellTable {
         (0..list.len()).filter(may_go).max_by_key(key)
     }
 
-    /// Makes `joiner` the first owner of cells that it holds, where the first one is so of too many.
+    /// Promotes `joiner` to primary in cells where it is already a replica, until it reaches its primary quota. It
+    /// takes over from primaries above their quota first, and then from those exactly at their quota.
     fn take_firsts(&mut self, joiner: NodeId, quotas: &mut Quotas, order: &[usize]) {
         let own = self.place(joiner);
         for surplus_min in [1, 0] {
@@ -276,7 +280,7 @@ impl CellTable {
         }
     }
 
-    /// The table after `node` has left.
+    /// Returns the table after `node` leaves.
     pub(super) fn without(&self, node: NodeId) -> Result<Self> {
         let members = self.members.without(node)?;
         let mut table = self.clone();
@@ -289,7 +293,8 @@ impl CellTable {
         }
         table.members = members;
         let mut quotas = Quotas::of(&table);
-        // The cells that lost their first owner count their second one as first already.
+        // In a cell that lost its primary, `Quotas::of` counted the second replica as the primary. Undo that, because
+        // `refill` chooses the new primary.
         for (cell, rank) in &left {
             if let (0, Some(first)) = (*rank, table.cells[*cell].first()) {
                 quotas.firsts[table.place(*first)] -= 1;
@@ -302,7 +307,8 @@ impl CellTable {
         Ok(table)
     }
 
-    /// Gives a cell one more owner, who has the fewest copies of what is due, and a first owner if it lost it.
+    /// Replaces the replica that a cell lost at position `rank`, preferring a node in a new zone and then the node
+    /// furthest below its quota. If the cell lost its primary, also chooses a new primary.
     fn refill(&mut self, cell: usize, rank: usize, quotas: &mut Quotas) {
         let list = &self.cells[cell];
         if list.len() < self.copies.min(self.members.as_slice().len()) {
@@ -331,7 +337,7 @@ impl CellTable {
         }
     }
 
-    /// The zones of a cell's owners, and of one more node.
+    /// Returns the number of distinct zones among a cell's replicas and the optional extra `node`, capped at `copies`.
     fn zones_with(&self, cell: usize, node: Option<NodeId>) -> usize {
         let mut list = self.cells[cell].clone();
         list.extend(node);
@@ -349,7 +355,7 @@ impl CellTable {
         zones.len()
     }
 
-    /// Puts each list in the order of a preference list: a zone comes again only after all others.
+    /// Reorders each replica list so that no zone repeats until every zone in the list has appeared once.
     fn order_zones(&mut self) {
         for cell in 0..self.cells.len() {
             let list = &self.cells[cell];

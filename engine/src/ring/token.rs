@@ -1,30 +1,30 @@
-//! A place on the ring.
+//! Positions on the hash ring.
 
 use core::fmt;
 
 use crate::NodeId;
 use crate::base::hash::{hash64, hash64_with};
 
-/// A position on the ring of 2^64 positions, which closes: after the highest comes 0.
+/// A position on the hash ring, which has 2^64 positions and wraps around from `u64::MAX` to 0.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Token(pub u64);
 
 impl Token {
-    /// Where a key lies: its XXH3.
+    /// Returns the ring position of `key`, which is its XXH3 hash.
     #[must_use]
     pub fn of_key(key: &[u8]) -> Self {
         Self(hash64(key))
     }
 
-    /// The `index`-th token of `node` on the ring of `seed`. It depends on nothing else, so no change of
-    /// the other members ever moves it.
+    /// Returns token number `index` of `node` for the given ring seed. It depends only on these arguments, so
+    /// membership changes never move it.
     #[must_use]
     pub fn of_node(seed: u64, node: NodeId, index: u32) -> Self {
         Self(hash64_with(seed, format!("{node}/{index}").as_bytes()))
     }
 
-    /// How many positions lie in the range from `self`, exclusive, forward to `end`, inclusive. From a
-    /// token to itself is once around: all 2^64.
+    /// Returns the number of positions in the clockwise range from `self` (exclusive) to `end` (inclusive). If the two
+    /// are equal, the range is the whole ring of 2^64 positions.
     #[must_use]
     pub fn positions_to(self, end: Self) -> u128 {
         match end.0.wrapping_sub(self.0) {
@@ -33,14 +33,14 @@ impl Token {
         }
     }
 
-    /// The position as a fraction of the whole ring, 0 up to 1.
+    /// Returns the position as a fraction of the whole ring, from 0 to 1.
     #[must_use]
     pub fn turn(self) -> f64 {
         self.0 as f64 / RING
     }
 }
 
-/// The positions of the whole ring.
+/// The number of positions on the ring (2^64), as an `f64`.
 pub(super) const RING: f64 = (1_u128 << 64) as f64;
 
 impl fmt::Display for Token {

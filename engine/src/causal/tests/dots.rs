@@ -1,22 +1,22 @@
-//! No dot is given twice, whatever is removed, restarted, delayed or remembered.
+//! Tests that a dot (write ID) is never reused, despite removed cells, restarts, delayed messages and stale contexts.
 
 use super::*;
 
 #[derive(Clone, Debug)]
 enum Step {
-    /// A write at a replica, with a context that some client got at some time.
+    /// A client writes to a replica, using any context that was issued earlier.
     Write {
         at: usize,
         context: prop::sample::Index,
     },
-    /// A replica takes in a cell that was sent at some time.
+    /// A replica merges any cell that was sent earlier, which simulates a delayed message.
     TakeIn {
         into: usize,
         sent: prop::sample::Index,
     },
-    /// A replica removes its cell, having raised its epoch.
+    /// A replica increments its epoch and removes its cell.
     Remove { at: usize },
-    /// A replica restarts with its cell.
+    /// A replica restarts with a new incarnation and keeps its cell.
     Restart { at: usize },
 }
 
@@ -47,7 +47,7 @@ proptest! {
                     let written = cells[at].write(actors[at], &seen, version(1), None, &KeepSiblings);
                     prop_assert_eq!(written.unwrap(), Wrote { dot, repeated: false });
                     prop_assert!(given.insert(dot), "{} was given before", dot);
-                    // What a put returns, and what a get would.
+                    // Save both the context that the put returns and the one that a get would return.
                     let mut own = seen;
                     own.see(dot);
                     contexts.extend([own, cells[at].seen().clone()]);
@@ -93,7 +93,8 @@ fn an_old_context_does_not_bring_an_old_epoch_back() {
     put(&mut cell, 0, &VersionVector::default(), 1);
     let old = cell.context().seen;
     put(&mut cell, 0, &old, 2);
-    // Removed; of its two dots the client's context, and so a peer's vector, names the first alone.
+    // The first node has removed its cell after two writes. The client's old context covers only the first write, and
+    // so does the peer's vector.
     let (mut mine, mut peer) = (Cell::default(), Cell::default());
     put(&mut peer, 1, &old, 3);
     mine.merge(&peer, &KeepSiblings);

@@ -1,4 +1,4 @@
-//! Cells and contexts as bytes.
+//! Tests for encoding and decoding cells and contexts.
 
 use super::laws::{play, step};
 use super::*;
@@ -7,7 +7,7 @@ fn cells_of_steps() -> impl Strategy<Value = [Cell; REPLICAS]> {
     prop::collection::vec(step(), 1..20).prop_map(|steps| play(&steps, &KeepSiblings))
 }
 
-/// Also what equality leaves out: under which actor a copy is written on.
+/// Checks that `cell` survives an encode and decode round trip, including the `own` field that equality ignores.
 fn check_read_back(cell: &Cell) {
     let bytes = cell.encode();
     assert_eq!(bytes.len(), cell.encoded_len());
@@ -79,7 +79,7 @@ fn shared_values_are_parts_of_what_was_read() {
 
 #[test]
 fn lists_out_of_order_are_refused() {
-    // One counter of n2.1, then one of n1.1; no single dots, versions or tokens.
+    // This encodes a counter for actor n2.1 before one for n1.1, with no single dots, versions or idempotency keys.
     let bytes = [2, 2, 1, 0, 1, 1, 1, 0, 1, 0, 0, 0, 0];
     let error = Cell::decode(&bytes).unwrap_err();
     assert!(error.to_string().contains("out of order"), "{error}");

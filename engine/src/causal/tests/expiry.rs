@@ -1,4 +1,4 @@
-//! Deadlines: a value that ends is a tombstone of the same version, on every replica.
+//! Tests for TTLs. An expired value acts as a tombstone of the same version on every replica.
 
 use super::*;
 

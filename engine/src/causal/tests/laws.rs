@@ -1,11 +1,11 @@
-//! Merging gives one result, whatever the order: with siblings and with last-write-wins, with deadlines,
-//! dropped bytes and more tokens than a cell remembers.
+//! Tests that merging gives the same result in any order. The cases cover siblings, last-write-wins, TTLs, discarded
+//! values and evicted idempotency keys.
 
 use super::*;
 
 #[derive(Clone, Debug)]
 pub(super) enum Step {
-    /// A write with the context of what stands at another replica, or none.
+    /// A write to replica `at`, using the current context of replica `read_at`, or an empty context.
     Write {
         at: usize,
         read_at: Option<usize>,
@@ -14,7 +14,7 @@ pub(super) enum Step {
         token: Option<u64>,
         value: bool,
     },
-    /// Many writes under new tokens, each of which has seen the one before.
+    /// A series of writes, each with a new idempotency key and each superseding the previous one.
     Burst {
         at: usize,
         wall_ms: u64,
@@ -27,7 +27,7 @@ pub(super) enum Step {
         at: usize,
         now: u64,
     },
-    /// The replica loses its cell, and goes on under its next epoch.
+    /// The replica removes its cell and continues in its next epoch.
     Remove {
         at: usize,
     },
@@ -54,7 +54,8 @@ pub(super) fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// Three replicas after `steps`. Stamps are as wrong as clocks may be, so they order nothing but ties.
+/// Runs `steps` and returns the cells of the three replicas. Timestamps are random to simulate clock skew, so they do
+/// not reflect causal order.
 pub(super) fn play(steps: &[Step], resolve: &dyn Resolve) -> [Cell; REPLICAS] {
     let mut cells: [Cell; REPLICAS] = Default::default();
     let mut epochs = [0; REPLICAS];
@@ -120,7 +121,7 @@ pub(super) fn play(steps: &[Step], resolve: &dyn Resolve) -> [Cell; REPLICAS] {
     cells
 }
 
-/// Equal, and alike in all that derives from it.
+/// Asserts that two cells are equal and also have the same digest, values and deletion status.
 fn check_same(a: &Cell, b: &Cell) {
     assert_eq!(a, b);
     assert!(a.agrees_with(b));

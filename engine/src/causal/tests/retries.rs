@@ -1,4 +1,4 @@
-//! A write that is asked for twice under one token is one write.
+//! Tests that a write retried with the same idempotency key takes effect once.
 
 use super::*;
 use crate::base::limits::TOKENS_MAX;
@@ -15,13 +15,13 @@ fn a_retry_that_the_cell_knows_writes_nothing() {
     assert_eq!((first.repeated, again.repeated), (false, true));
     assert_eq!(first.dot, again.dot);
     assert_eq!(cell, before);
-    // Also when it was superseded since.
+    // The retry is still recognized after the original write has been superseded.
     put(&mut cell, 0, &before.context().seen, 2);
     assert!(retry(&mut cell, 0, &none, 1, TOKEN).repeated);
     assert_eq!(shown_at(&cell, Wall(0)), ["2"]);
 }
 
-/// Two coordinators that both applied a write, with different stamps.
+/// Returns the cells of two coordinators that each applied the same write, with different timestamps.
 fn applied_twice() -> (Cell, Cell) {
     let (mut a, mut b) = (Cell::default(), Cell::default());
     let none = VersionVector::default();
@@ -40,7 +40,7 @@ fn a_retry_that_two_coordinators_applied_is_one_write_when_they_meet() {
     let known = retry(&mut met, 2, &VersionVector::default(), 1, TOKEN);
     let least = a.live().dots().next().unwrap();
     assert_eq!((known.dot, known.repeated), (least, true));
-    // Who read it has seen both copies.
+    // A context read from the merged cell covers both duplicates, so the next write supersedes both.
     let seen = met.context().seen;
     put(&mut met, 2, &seen, 2);
     assert_eq!(met.live().len(), 1);
@@ -110,12 +110,12 @@ fn the_newest_tokens_are_remembered() {
 
 #[derive(Clone, Debug)]
 enum Step {
-    /// A new write at a replica, with the context read at another one.
+    /// A new write to replica `at`, using a context read from replica `read_at`, if any.
     Write {
         at: usize,
         read_at: Option<usize>,
     },
-    /// An earlier write once more, at any replica, with the context of the first time.
+    /// A retry of an earlier write at any replica, using the original context.
     Retry {
         at: usize,
         which: prop::sample::Index,
@@ -140,7 +140,8 @@ fn step() -> impl Strategy<Value = Step> {
 proptest! {
     #![proptest_config(cases(1_000))]
 
-    /// The model knows of writes, not of copies: one is gone when a writer has seen any copy of it.
+    /// The model tracks logical writes, not duplicates. A write is superseded once a later writer has seen any of its
+    /// duplicates.
     #[test]
     fn once_all_have_met_a_write_shows_once_or_was_superseded(
         steps in prop::collection::vec(step(), 1..30)

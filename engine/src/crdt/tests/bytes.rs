@@ -1,9 +1,10 @@
-//! States as bytes: canonical, and proof against damage.
+//! Tests that CRDT encodings are canonical and that corrupt input is handled safely.
 
 use super::*;
 use crate::seeded::cases;
 
-/// What decodes says so in the same bytes, and can be shown, merged and changed.
+/// Checks that `bytes` is either rejected as corrupt, or decodes to a state that re-encodes identically and can be
+/// read, merged and updated without a panic.
 fn survives(kind: Kind, bytes: &[u8], beside: &State) {
     match State::decode(kind, bytes) {
         Err(error) => assert_eq!(error.code(), crate::Code::Corruption, "{error}"),
@@ -104,7 +105,7 @@ fn an_element_whose_insert_was_never_seen_is_refused() {
     let mut set = State::empty(Kind::OrSet);
     set.apply(&insert("x"), &origin(1, 1, 1)).unwrap();
     let mut bytes = set.encode();
-    // The last number is the counter of the element's dot.
+    // The last byte is the counter of the element's dot. Change it to a write that the set has not seen.
     *bytes.last_mut().unwrap() = 2;
     let error = State::decode(Kind::OrSet, &bytes).unwrap_err();
     assert!(error.to_string().contains("never seen"), "{error}");

@@ -1,4 +1,4 @@
-//! Counters by example: retries, folding, and where their memory ends.
+//! Example-based tests for counters: retries, folding of old entries, and the limits of deduplication.
 
 use super::*;
 use crate::Code;
@@ -56,7 +56,8 @@ fn a_retry_counts_once_after_either_side_has_folded() {
         add(&mut right, 5, &tokened(2, 1, START_MS, 7));
         let both = merged(&left, &right);
         let mut states = [left, right, both.clone(), both.clone(), both];
-        // One actor folds, then the other upon what it knew before, then both meet with all from before.
+        // Each actor folds its entry independently, starting from the same merged state. The results are then merged
+        // with all the earlier states.
         let other = 3 - first_to_fold;
         add(&mut states[2], 1, &origin(first_to_fold, 2, FOLDED_MS));
         add(&mut states[3], 1, &origin(other, 2, FOLDED_MS));
@@ -94,7 +95,7 @@ fn another_writer_folds_an_entry_only_when_its_writer_may_be_gone() {
     add(&mut late, 0, &tokened(2, 1, ADOPTED_MS, 8));
     assert!(late.encode().len() < early.encode().len());
     assert_eq!((value(&early), value(&late)), ("5".into(), "5".into()));
-    // The writer comes back and goes on from what it has.
+    // The original writer returns and keeps incrementing from its own, older state.
     add(&mut state, 2, &tokened(1, 2, ADOPTED_MS, 9));
     assert_eq!(value(&merged(&state, &late)), "7");
     assert_eq!(value(&merged(&late, &state)), "7");
@@ -102,7 +103,7 @@ fn another_writer_folds_an_entry_only_when_its_writer_may_be_gone() {
 
 #[test]
 fn sides_that_meet_only_after_the_window_count_twice_and_lose_nothing() {
-    // What the docs promise not to promise.
+    // This is the documented limitation: attempts that are merged only after the idempotency window both count.
     let (mut left, mut right) = (counter(), counter());
     add(&mut left, 5, &tokened(1, 1, START_MS, 7));
     add(&mut right, 5, &tokened(2, 1, START_MS, 7));
@@ -146,7 +147,8 @@ fn the_recent_increments_are_bounded_until_they_fold() {
     let refused = state.apply(&Change::Add(1), &tokened(2, 1, FOLDED_MS, next));
     assert_eq!(refused.unwrap_err().code(), Code::Overloaded);
     assert_eq!(state, before);
-    // A retry is none of them, nor is an increment without a token; and a window later there is room.
+    // At the limit, retries and increments without an idempotency key still succeed. New keys are accepted again once
+    // the window has passed.
     add(&mut state, 1, &tokened(1, next, START_MS, 9));
     add(&mut state, 1, &origin(1, next, START_MS));
     add(&mut state, 1, &tokened(1, next + 1, FOLDED_MS, next));
@@ -187,7 +189,7 @@ fn what_an_actor_wrote_before_a_delete_stays_gone() {
     add(&mut state, -4, &tokened(1, 2, START_MS, 7));
     let mut sibling = state.clone();
     add(&mut sibling, 100, &origin(2, 1, ADOPTED_MS));
-    // The key is deleted under dot 3.
+    // Dot 3 was a delete of the key, so the actor restarts from an empty state at dot 4.
     let mut anew = counter();
     add(&mut anew, 5, &origin(1, 4, ADOPTED_MS));
     assert_eq!(value(&merged(&anew, &sibling)), "105");

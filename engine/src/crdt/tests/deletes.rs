@@ -1,4 +1,4 @@
-//! What a delete takes away, and what it leaves.
+//! Tests that a CRDT delete removes the writes it has observed and keeps concurrent ones.
 
 use super::*;
 use crate::causal::Context;
@@ -41,7 +41,7 @@ proptest! {
                 prop_assert!(met.is_clear());
             }
             if kind.counts() {
-                // A retry of what was deleted is deleted, too.
+                // A retry of a deleted increment counts as deleted too.
                 left.retain(|number| world.done[*number].origin.token.is_none_or(|token| !tokens.contains(&token)));
             }
             if kind.counts() || kind == Kind::OrSet {
@@ -89,7 +89,7 @@ fn a_context_takes_away_what_it_has_seen_of_a_state_that_has_gone_on() {
         state.apply(&later, &origin(1, 2, 2)).unwrap();
         state.clear_seen(&context).unwrap();
         assert_eq!(state.values(), [left]);
-        // Where the first has not come yet, it does not come any more.
+        // If the delete arrives before the first write, that write must still be removed when it arrives.
         let mut behind = State::empty(kind);
         behind.clear_seen(&context).unwrap();
         let mut first_alone = State::empty(kind);

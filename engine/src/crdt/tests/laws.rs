@@ -1,4 +1,4 @@
-//! The laws of a semilattice, and what states become against the model.
+//! Property tests for the semilattice laws, and comparisons of CRDT states with the reference model.
 
 use super::*;
 use crate::base::rng::Rng;
@@ -27,7 +27,7 @@ proptest! {
         let world = World::play(kind, &steps, |_| {});
         let bytes: Vec<Vec<u8>> = world.states.iter().map(|(state, _)| state.encode()).collect();
         let in_order = join(kind, bytes.iter()).unwrap();
-        // Two of the heap become one, until one is left.
+        // Merge random pairs of states until only one state is left.
         let mut rng = Rng::from_seed(seed);
         let mut heap: Vec<State> = world.states.iter().map(|(state, _)| state.clone()).collect();
         while heap.len() > 1 {
@@ -55,7 +55,7 @@ proptest! {
 
     #[test]
     fn a_change_only_moves_a_state_upwards((kind, steps) in history()) {
-        // What a replica writes must cover what it was written upon: it supersedes that.
+        // A new state supersedes the states it was derived from, so merging any of them into it must change nothing.
         let world = World::play(kind, &steps, |_| {});
         for replica in &world.replicas {
             for (state, heard) in &world.states {

@@ -1,4 +1,4 @@
-//! What a state may hold, and how one that holds too much is emptied again.
+//! Tests for the CRDT size limits, including shrinking a state that a merge has pushed past them.
 
 use super::*;
 use crate::Code;

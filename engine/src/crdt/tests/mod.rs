@@ -1,4 +1,5 @@
-//! Three replicas that change, send and lose what they hold, beside a model that keeps every change.
+//! A test harness with three replicas that update, exchange and lose their states, and a reference model that records
+//! every change.
 
 mod bytes;
 mod counters;
@@ -76,26 +77,27 @@ pub fn merged(a: &State, b: &State) -> State {
 
 #[derive(Clone, Debug)]
 pub enum Step {
-    /// A replica changes what it holds. A small number stands for a token: one number, one increment.
+    /// A replica applies a change. `token` is an optional idempotency key; steps with the same key are retries of one
+    /// increment.
     Change {
         at: usize,
         change: Change,
         token: Option<u8>,
     },
-    /// A state that some replica held once reaches another: late, again, or never.
+    /// A replica receives any earlier state of any replica. This simulates delayed, duplicated and lost messages.
     Deliver {
         state: prop::sample::Index,
         to: usize,
     },
-    /// Every replica hears all, and time passes; tokens from before are not used again.
+    /// All replicas synchronize, and then time advances. Earlier idempotency keys are not used again.
     Wait { minutes: u64 },
-    /// The replica has nothing any more, and goes on from there.
+    /// A replica loses its state and continues from an empty one.
     Forget { at: usize },
-    /// A delete of the key.
+    /// A replica deletes the key.
     Delete { at: usize },
 }
 
-/// A change as it was made, and what was known to who made it.
+/// An applied change, with the set of changes that its replica had seen before it.
 pub struct Done {
     pub change: Change,
     pub origin: Origin,
@@ -104,7 +106,7 @@ pub struct Done {
 
 pub struct Replica {
     pub state: State,
-    /// The numbers of the changes that it has heard of.
+    /// The indices in `World::done` of the changes that this replica has seen.
     pub heard: BTreeSet<usize>,
     clock: Hlc,
     counter: u64,
@@ -114,7 +116,7 @@ pub struct World {
     pub kind: Kind,
     pub replicas: Vec<Replica>,
     pub done: Vec<Done>,
-    /// Every state that a replica has held, with what it had heard.
+    /// Every state that any replica has held, paired with the set of changes that the state includes.
     pub states: Vec<(State, BTreeSet<usize>)>,
     wall_ms: u64,
     waits: u64,
@@ -178,7 +180,7 @@ impl World {
         origin.stamp = replica.clock.stamp(Wall(self.wall_ms), NodeId(node));
         origin.token = token.map(|token| Token(1_000 * self.waits + u64::from(token)));
         let change = match (change, token) {
-            // Every try of an increment has its amount.
+            // Derive the amount from the idempotency key, so that all retries of an increment use the same amount.
             (Change::Add(_), Some(token)) => Change::Add(amount(self.kind, token)),
             _ => change.clone(),
         };
@@ -202,7 +204,7 @@ impl World {
             .push((replica.state.clone(), replica.heard.clone()));
     }
 
-    /// Every replica hears what every other one holds.
+    /// Merges every replica's state into every other replica.
     pub fn sync(&mut self) {
         for from in 0..REPLICAS {
             for to in 0..REPLICAS {
@@ -213,7 +215,7 @@ impl World {
         }
     }
 
-    /// What a replica that has heard of these changes must show.
+    /// Returns the values that a replica should return after seeing the changes in `heard`.
     pub fn model(&self, heard: &BTreeSet<usize>) -> Vec<Bytes> {
         match self.kind {
             Kind::GCounter | Kind::PnCounter => vec![text(&self.sum(heard).to_string())],
@@ -243,7 +245,8 @@ impl World {
         sum + tokens.values().sum::<i64>()
     }
 
-    /// An element is in when some insert of it was in no remove's past.
+    /// Returns the expected set elements. An element is present if at least one of its inserts was not observed by any
+    /// remove.
     fn elements(&self, heard: &BTreeSet<usize>) -> Vec<Bytes> {
         let removed = |insert: usize, of: &Bytes| {
             heard.iter().any(|number| {
@@ -262,7 +265,7 @@ impl World {
         elements.into_iter().collect()
     }
 
-    /// For each field the write with the highest stamp; a register is a map of one field.
+    /// Returns the value with the highest timestamp for each field. A register is modeled as a map with one field.
     fn latest(&self, heard: &BTreeSet<usize>) -> BTreeMap<Bytes, Option<Bytes>> {
         let mut writes: Vec<&Done> = heard.iter().map(|number| &self.done[*number]).collect();
         writes.sort_by_key(|done| (done.origin.stamp, done.origin.dot));
@@ -276,7 +279,7 @@ impl World {
     }
 }
 
-/// Some up, some down where the kind allows it.
+/// Returns the increment amount for an idempotency key. For PN-counters, even keys give negative amounts.
 fn amount(kind: Kind, token: u8) -> i64 {
     let amount = 10 * i64::from(token);
     if kind == Kind::PnCounter && token.is_multiple_of(2) {
@@ -318,12 +321,12 @@ pub fn kinds() -> impl Strategy<Value = Kind> {
     prop::sample::select(Kind::ALL.to_vec())
 }
 
-/// A kind and a history of it.
+/// Generates a CRDT type and a random sequence of steps for it.
 pub fn history() -> impl Strategy<Value = (Kind, Vec<Step>)> {
     kinds().prop_flat_map(|kind| (Just(kind), prop::collection::vec(step(kind), 1..60)))
 }
 
-/// A history in which keys are deleted, too.
+/// Generates a CRDT type and a random sequence of steps that includes deletes and lost state.
 pub fn history_with_deletes() -> impl Strategy<Value = (Kind, Vec<Step>)> {
     kinds().prop_flat_map(|kind| {
         let forget = (0..REPLICAS).prop_map(|at| Step::Forget { at });

@@ -1,4 +1,4 @@
-//! Maps and registers by example.
+//! Example-based tests for maps and registers.
 
 use super::*;
 

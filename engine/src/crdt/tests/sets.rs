@@ -1,4 +1,4 @@
-//! Sets by example.
+//! Example-based tests for the observed-remove set.
 
 use super::*;
 
@@ -41,7 +41,7 @@ fn a_removed_element_leaves_nothing_behind() {
         change(&mut state, to, &remove(&element));
     }
     assert_eq!(shown(&state), ["kept"]);
-    // Two varints of 5,000 and more in place of two of 1.
+    // The state grows only because the two actors' counters now need longer varints.
     assert!(state.encode().len() <= few + 4);
 }
 
@@ -74,7 +74,7 @@ fn a_delete_of_the_key_takes_what_its_writer_had_inserted() {
     state.apply(&insert("old"), &origin(1, 1, 1)).unwrap();
     let mut sibling = state.clone();
     sibling.apply(&insert("tea"), &origin(2, 1, 2)).unwrap();
-    // The key is deleted under dot 2, concurrently.
+    // Dot 2 was a concurrent delete of the key, so the actor restarts from an empty state at dot 3.
     let mut anew = State::empty(Kind::OrSet);
     anew.apply(&insert("new"), &origin(1, 3, 3)).unwrap();
     assert_eq!(shown(&merged(&anew, &sibling)), ["new", "tea"]);

@@ -1,4 +1,4 @@
-//! Phi: suspicion of one peer as a number that grows with its silence.
+//! The phi value: a suspicion level for one peer that grows with the time since its last heartbeat.
 
 use core::f64::consts::LN_10;
 use core::fmt;
@@ -8,36 +8,38 @@ use super::settings::PhiSettings;
 use super::window::IntervalWindow;
 use crate::base::time::{Mono, nanos};
 
-/// How suspicious the silence of one peer is. One of the parts that can be swapped: [`PhiAccrual`](super::PhiAccrual) has
-/// one for each peer, and brings the heartbeats round.
+/// A pluggable component that computes one peer's suspicion level from its heartbeat arrival times.
+/// [`PhiAccrual`](super::PhiAccrual) keeps one instance per peer and handles the gossip of heartbeats.
 pub trait Suspicion: fmt::Debug + Clone + Send {
-    /// What one is made of.
+    /// The configuration from which an instance is created.
     type Settings: fmt::Debug + Clone + Send;
 
-    /// Of a peer that was last heard of at `now`.
+    /// Creates the state for a peer whose last heartbeat arrived at `now`.
     fn of(settings: &Self::Settings, now: Mono) -> Self;
 
-    /// The peer was heard of.
+    /// Records a heartbeat from the peer at `now`.
     fn heartbeat(&mut self, now: Mono);
 
-    /// The peer was heard of, and the silence before it says nothing: it has restarted.
+    /// Records the first heartbeat after the peer restarted. The preceding gap is not used as an interval sample.
     fn restart(&mut self, now: Mono);
 
-    /// Leaves a time out of account in which the observer was frozen.
+    /// Excludes `span` from the time since the last heartbeat, because the local node was paused for that long.
     fn skip(&mut self, span: Duration);
 
-    /// What speaks against the peer by `now`; 0 is nothing.
+    /// Returns the peer's suspicion level at `now`. 0 means no suspicion.
     fn phi(&self, now: Mono) -> f64;
 
-    /// When it is taken for dead if nothing is heard.
+    /// Returns the time at which the peer will be marked dead if no heartbeat arrives.
     fn convict_at(&self) -> Mono;
 }
 
-/// The suspicion of one peer (Hayashibara et al. 2004), in the exponential form of Cassandra.
+/// The phi accrual suspicion level of one peer (Hayashibara et al. 2004), using Cassandra's exponential model.
 ///
-/// If intervals between heartbeats were exponential with the measured mean, a silence of `t` would occur by chance
-/// with probability `exp(-t / mean)`. Phi is minus its decimal logarithm: `t / (mean * ln 10)`. At phi 8 the chance is
-/// 10^-8, under that model; it is not the probability that the peer lives. With mean 1 s, phi is 8 after 18.4 s.
+/// If heartbeat intervals are exponentially distributed with the measured mean, a gap of at least `t` has probability
+/// `exp(-t / mean)`. Phi is the negative base-10 logarithm of that probability: `t / (mean * ln 10)`.
+///
+/// A phi of 8 means that such a gap has probability 10^-8 under this model. That is not the probability that the peer
+/// is alive. With a mean of 1 s, phi reaches 8 after 18.4 s.
 ///
 /// ```
 /// use core::time::Duration;
@@ -63,7 +65,7 @@ pub struct PhiDetector {
 }
 
 impl PhiDetector {
-    /// Of a peer that was last heard of at `now`.
+    /// Creates a detector for a peer whose last heartbeat arrived at `now`.
     #[must_use]
     pub fn new(settings: &PhiSettings, now: Mono) -> Self {
         Self {
@@ -74,8 +76,10 @@ impl PhiDetector {
         }
     }
 
-    /// The peer was heard of. A silence long enough to convict is no interval: it was an outage, and would make
-    /// the next one harder to see.
+    /// Records a heartbeat from the peer at `now`.
+    ///
+    /// A gap long enough to mark the peer dead is an outage, so it is not used as an interval sample. It would inflate
+    /// the mean and delay detection of the next outage.
     pub fn heartbeat(&mut self, now: Mono) {
         if now < self.convict_at() {
             self.window.push(now.since(self.last));
@@ -83,12 +87,12 @@ impl PhiDetector {
         self.restart(now);
     }
 
-    /// The peer was heard of, and the silence before it says nothing: it has restarted.
+    /// Records the first heartbeat after the peer restarted. The preceding gap is not used as an interval sample.
     pub fn restart(&mut self, now: Mono) {
         self.last = self.last.max(now);
     }
 
-    /// How unlikely its silence is by `now`; 0 is not at all.
+    /// Returns phi at `now`. It starts at 0 after a heartbeat and grows linearly until the next one.
     #[must_use]
     pub fn phi(&self, now: Mono) -> f64 {
         nanos(now.since(self.last)) as f64 / (self.mean_ns() * LN_10)
@@ -102,7 +106,7 @@ impl PhiDetector {
         self.last.after(Duration::from_nanos(silence_ns as u64))
     }
 
-    /// The mean interval, with its lower bound, nanoseconds.
+    /// Returns the mean heartbeat interval in nanoseconds, but no less than the configured minimum.
     #[must_use]
     pub fn mean_ns(&self) -> f64 {
         let mean = self.window.mean_ns().unwrap_or(self.mean_min_ns);

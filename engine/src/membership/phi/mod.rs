@@ -1,19 +1,23 @@
-//! Phi accrual (Hayashibara et al. 2004) over gossiped heartbeats, as Cassandra has it.
+//! A phi accrual failure detector (Hayashibara et al. 2004) that uses gossiped heartbeats, as in Cassandra.
 //!
-//! Each period a node raises its own heartbeat and exchanges the newest heartbeats that it knows with one live peer
-//! at random (push and pull; Dynamo 2007, section 4.8), and now and then with a dead one as well:
+//! In each period, a node increments its own heartbeat and exchanges its latest known heartbeats with one random live
+//! peer (push-pull gossip; Dynamo 2007, section 4.8). Every few periods it also contacts a dead peer.
 //!
 //! ```text
-//!   node --Offer: the newest heartbeat of each member--> peer
-//!        <--Newer: those that the peer knows better-----
-//!   a heartbeat that is news --> the member's window of intervals --> phi --> dead at the threshold
+//!   node --Offer: the latest heartbeat of each member--> peer
+//!        <--Newer: the peer's more recent heartbeats----
+//!   a newer heartbeat --> the member's window of intervals --> phi --> dead at the threshold
 //! ```
 //!
-//! A verdict is each node's own and is never gossiped: only heartbeats are. The next heartbeat takes it back.
+//! Only heartbeats are gossiped. Each node decides locally whether a member is dead, and marks it alive again on the
+//! next new heartbeat.
 //!
-//! Invariants: a heartbeat (life, beat) only goes up; only the node itself raises it; a member is dead exactly while
-//! its phi stood at the threshold at the last call. An exchange carries a heartbeat of each member, so its size
-//! grows with n, unlike SWIM's.
+//! Invariants:
+//!
+//! - A heartbeat `(life, beat)` only increases, and only its own node increments it.
+//! - A member is dead if and only if its phi had reached the threshold at the last call.
+//!
+//! An exchange carries one heartbeat per member, so unlike in SWIM, message size grows with the cluster size.
 
 mod accrual;
 mod settings;
@@ -33,7 +37,7 @@ use crate::NodeId;
 use crate::base::rng::Rng;
 use crate::base::time::{Mono, nanos};
 
-/// The newest of a member's heartbeats: its life, and the beat in it.
+/// A member's latest heartbeat, as `(generation, counter)`.
 type Newest = (u32, u64);
 
 #[derive(Clone, Debug)]
@@ -44,7 +48,7 @@ struct PhiPeer<S> {
 }
 
 impl<S: Suspicion> PhiPeer<S> {
-    /// One that was heard of just now, whatever it said.
+    /// Creates the state for a live peer, as if a heartbeat from it had arrived at `now`.
     fn new(suspicion: &S::Settings, now: Mono) -> Self {
         Self {
             newest: (0, 0),
@@ -54,7 +58,7 @@ impl<S: Suspicion> PhiPeer<S> {
     }
 }
 
-/// The phi accrual detector of one node; see the [module](self).
+/// One node's phi accrual failure detector. The [module documentation](self) describes the protocol.
 #[derive(Clone, Debug)]
 pub struct PhiAccrual<S: Suspicion = PhiDetector> {
     me: NodeId,
@@ -62,24 +66,24 @@ pub struct PhiAccrual<S: Suspicion = PhiDetector> {
     suspicion: S::Settings,
     roster: Roster,
     rng: Rng,
-    /// By place in the roster; this node's own entry holds its heartbeat.
+    /// The state of each member, indexed by roster position. This node's entry holds its own heartbeat.
     peers: Vec<PhiPeer<S>>,
     dead: usize,
-    /// No live member is convicted before this.
+    /// The earliest time at which any live member could be marked dead.
     convict_from: Mono,
     changes: LivenessChanges,
     periods: u64,
     period_due: Mono,
-    /// What the sender of an offer knows, by place.
+    /// Scratch space for the heartbeats in the `Offer` being answered, indexed by roster position.
     theirs: Vec<Newest>,
 }
 
 impl PhiAccrual {
-    /// The detector of node `me` in its `life`-th life, which must be higher than any before. All of `members` are
-    /// taken to have been heard of just now.
+    /// Creates the detector for node `me`. `life` is the node's generation number, which must be higher than in any
+    /// earlier start. All `members` start out alive, as if a heartbeat had arrived at `now`.
     ///
     /// # Panics
-    /// When `settings` do not pass [`PhiSettings::check`], or there are more than
+    /// Panics if `settings` fails [`PhiSettings::check`], or if there are more than
     /// [`NODES_MAX`](crate::base::limits::NODES_MAX) members.
     #[must_use]
     pub fn new(
@@ -95,10 +99,11 @@ impl PhiAccrual {
 }
 
 impl<S: Suspicion> PhiAccrual<S> {
-    /// The same, with a suspicion of one's own for each peer, made of what is given beside the settings.
+    /// Creates a detector that uses a custom `Suspicion` implementation. One instance per peer is built from
+    /// `suspicion`.
     ///
     /// # Panics
-    /// As [`PhiAccrual::new`].
+    /// Panics under the same conditions as [`PhiAccrual::new`].
     #[must_use]
     pub fn suspecting(
         me: NodeId,
@@ -115,7 +120,8 @@ impl<S: Suspicion> PhiAccrual<S> {
             Phase::Together => 0,
             Phase::Spread => rng.below(nanos(settings.period)),
         };
-        // Else all that start together would call the dead in one period.
+        // Randomize the period count, so that nodes that start together do not all contact dead members in the same
+        // period.
         let periods = rng.below(u64::from(settings.dead_every));
         let peers = roster.ids().iter().map(|_| PhiPeer::new(&suspicion, now));
         let mut peers: Vec<PhiPeer<S>> = peers.collect();
@@ -159,7 +165,8 @@ impl<S: Suspicion> PhiAccrual<S> {
         }
     }
 
-    /// The heartbeats that are newer than `theirs`, which are by place and are nothing where there is none.
+    /// Returns the local heartbeats that are newer than `theirs`. `theirs` is indexed by roster position, and a missing
+    /// entry counts as no heartbeat.
     fn newer_than(&self, theirs: &[Newest]) -> Vec<Heartbeat> {
         let newer = |(place, peer): (usize, &PhiPeer<S>)| {
             let known = theirs.get(place).copied().unwrap_or_default();
@@ -217,7 +224,8 @@ impl<S: Suspicion> PhiAccrual<S> {
         }
     }
 
-    /// Convicts those whose phi has reached the threshold. Walks only when one may have.
+    /// Marks every member whose phi has reached the threshold as dead. The scan is skipped while no member can have
+    /// reached it.
     fn convict(&mut self, now: Mono) {
         if now < self.convict_from {
             return;
@@ -240,8 +248,8 @@ impl<S: Suspicion> PhiAccrual<S> {
         }
     }
 
-    /// A call that comes much later than due: this node was frozen, and its mail lies unread. Time that it did not
-    /// live through is held against nobody (Cassandra: "not marking nodes down due to local pause").
+    /// Detects that this node was paused, because the call came much later than scheduled. Heartbeats may be waiting
+    /// unread, so the pause is not counted against any peer (Cassandra: "not marking nodes down due to local pause").
     fn notice_pause(&mut self, now: Mono) {
         let late = self.next_due().map_or(Duration::ZERO, |due| now.since(due));
         if self.settings.health == Health::Off || late < self.settings.pause_min {

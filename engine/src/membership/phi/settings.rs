@@ -1,4 +1,4 @@
-//! The settings of phi accrual.
+//! Configuration for the phi accrual failure detector.
 
 use core::time::Duration;
 
@@ -6,27 +6,31 @@ use super::window::WINDOW_SAMPLES_MAX;
 use crate::membership::detector::{Health, Phase};
 use crate::{Error, Result};
 
-/// The settings of [`PhiAccrual`](super::PhiAccrual) and [`PhiDetector`](super::PhiDetector). The usual ones are
-/// Cassandra's, where it has one of that name.
+/// The configuration of [`PhiAccrual`](super::PhiAccrual) and [`PhiDetector`](super::PhiDetector). The defaults match
+/// Cassandra's where it has an equivalent setting.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PhiSettings {
-    /// Pause between two heartbeats of a node, and between two exchanges that it starts. 1 s, as Cassandra has it.
+    /// The interval at which a node increments its heartbeat and starts a gossip exchange. Defaults to 1 s, as in
+    /// Cassandra.
     pub period: Duration,
-    /// Phi at which a member is dead. 8, as Cassandra has it (`phi_convict_threshold`).
+    /// The phi value at which a member is marked dead. Defaults to 8, like Cassandra's `phi_convict_threshold`.
     pub threshold: f64,
-    /// Intervals from which the mean is taken, at most [`WINDOW_SAMPLES_MAX`]. 1,000, as Cassandra has it.
+    /// The number of recent heartbeat intervals used to compute the mean, at most [`WINDOW_SAMPLES_MAX`]. Defaults to
+    /// 1,000, as in Cassandra.
     pub window: usize,
-    /// The mean is taken to be no shorter, so that a burst of heartbeats does not make a short silence fatal. It is
-    /// also the mean before the first interval. 1 s, the period: gossip brings a peer's heartbeats in jumps, and the
-    /// measured mean is 1.2 to 1.5 s.
+    /// A lower bound on the mean heartbeat interval, which is also used as the mean before the first sample. It keeps a
+    /// burst of heartbeats from making a short gap look like a failure.
+    ///
+    /// Defaults to 1 s, the gossip period. Gossip delivers heartbeats irregularly, so the observed mean is typically
+    /// 1.2 to 1.5 s.
     pub mean_min: Duration,
-    /// Of so many periods, one exchanges with a dead member as well. 4.
+    /// The node also gossips with a dead member once every this many periods. Defaults to 4.
     pub dead_every: u32,
-    /// A call that comes this much later than due means that this node itself was frozen. 250 ms.
+    /// If the detector is called at least this late, it assumes that the local node was paused. Defaults to 250 ms.
     pub pause_min: Duration,
-    /// Whether a pause of this node's own is left out of account.
+    /// Whether the detector excludes the local node's own pauses when it judges its peers.
     pub health: Health,
-    /// When the first period begins.
+    /// Whether the first period starts immediately or after a random delay.
     pub phase: Phase,
 }
 
@@ -46,10 +50,10 @@ impl Default for PhiSettings {
 }
 
 impl PhiSettings {
-    /// Whether a detector can run on these.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] names the first that is out of its bounds.
+    /// Returns an [`Error::InvalidArgument`] that names the first setting that is out of range.
     pub fn check(&self) -> Result<()> {
         const HOUR: Duration = Duration::from_secs(3_600);
         const MILLISECOND: Duration = Duration::from_millis(1);

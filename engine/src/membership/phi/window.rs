@@ -1,17 +1,19 @@
-//! The last intervals between heartbeats, and their mean.
+//! A sliding window of recent heartbeat intervals, used to compute their mean.
 
 use core::time::Duration;
 
-/// Intervals that a window may keep.
+/// The maximum number of heartbeat intervals in a window.
 pub const WINDOW_SAMPLES_MAX: usize = 1_000;
 
-/// A ring of intervals with a running sum. Whole microseconds are kept, 4 bytes each: with 128 nodes of 1,000
-/// samples for each peer that is half a MiB a node. An interval of more than 71 minutes counts as 71 minutes.
+/// A ring buffer of heartbeat intervals with a running sum.
+///
+/// Samples are stored as 32-bit microsecond counts, so 1,000 samples for each of 128 peers take about 0.5 MiB per node.
+/// An interval longer than 71 minutes is clamped to 71 minutes.
 #[derive(Clone, Debug)]
 pub(super) struct IntervalWindow {
     samples_us: Vec<u32>,
     capacity: usize,
-    /// The oldest, once the ring is full.
+    /// The index of the oldest sample, which is overwritten next once the buffer is full.
     oldest: usize,
     sum_us: u64,
 }
@@ -38,7 +40,7 @@ impl IntervalWindow {
         self.oldest = (self.oldest + 1) % self.capacity;
     }
 
-    /// The mean interval, nanoseconds; none before the first.
+    /// Returns the mean interval in nanoseconds, or `None` if there are no samples.
     pub(super) fn mean_ns(&self) -> Option<f64> {
         let count = self.samples_us.len();
         (count > 0).then(|| self.sum_us as f64 * 1_000.0 / count as f64)

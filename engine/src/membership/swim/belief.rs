@@ -1,4 +1,4 @@
-//! What is believed of the members, and what news of them does to it.
+//! This node's view of each member, and how gossiped updates change that view.
 
 use super::Swim;
 use super::suspicion::Suspicion;
@@ -7,18 +7,19 @@ use crate::base::time::Mono;
 use crate::membership::gossip::Update;
 use crate::membership::incarnation::{Incarnation, Liveness, MemberState, merge_member};
 
-/// A member as this node sees it.
+/// This node's view of one member.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SwimPeer {
     pub(super) state: MemberState,
-    /// There while it is suspect.
+    /// The accusers and timeout of the current suspicion. It is `Some` only while the member is suspect.
     pub(super) suspicion: Option<Suspicion>,
-    /// Who found out what `state` says.
+    /// The node that originated the report stored in `state`.
     accuser: Option<NodeId>,
 }
 
 impl SwimPeer {
-    /// Its accuser has left: `me` accuses it then, whom all know.
+    /// Makes `me` the accuser if the current accuser has left the cluster, because peers ignore reports from unknown
+    /// nodes.
     pub(super) fn accused_by_member(&mut self, me: NodeId, is_member: impl Fn(NodeId) -> bool) {
         self.accuser = self
             .accuser
@@ -27,7 +28,7 @@ impl SwimPeer {
 }
 
 impl Swim {
-    /// Takes in one rumour, from whom and how late ever it comes.
+    /// Applies one membership update. Updates may come from any node and may be arbitrarily stale.
     pub(super) fn learn(&mut self, now: Mono, update: Update) {
         let known = self.roster.place(update.node);
         let (Some(place), Some(_)) = (known, self.roster.place(update.accuser)) else {
@@ -49,7 +50,7 @@ impl Swim {
         }
     }
 
-    /// The sender of a message lives at the incarnation that it states.
+    /// Treats a message from `from` as evidence that the sender is alive at the incarnation it reported.
     pub(super) fn hear_from(&mut self, now: Mono, from: NodeId, incarnation: Incarnation) {
         let alive = Update {
             node: from,
@@ -76,8 +77,9 @@ impl Swim {
             self.changes.push(update.node, after.liveness, now);
         }
         if before == MemberState::default() && after.liveness == Liveness::Alive {
-            // A start is a storm of these, and nobody waits for them: all were taken for alive. But accusers confirm
-            // each other only at the same incarnation.
+            // Gossip the first "alive" report about a member at low priority. Cluster startup produces a flood of
+            // these, and members are assumed to be alive anyway. The report must still spread, because suspicions
+            // confirm each other only at the same incarnation.
             self.updates.push_late(place, update);
         } else {
             self.updates.push(place, update);
@@ -87,7 +89,8 @@ impl Swim {
         }
     }
 
-    /// A node that has just started takes everybody for alive: what is held against others goes round again.
+    /// Queues the reports about suspect and dead members for gossip again, because a node that has just started assumes
+    /// that all members are alive.
     fn tell_of_the_absent(&mut self) {
         if self.dead + self.suspects.len() == 0 {
             return;
@@ -99,7 +102,8 @@ impl Swim {
         }
     }
 
-    /// A suspicion that is known, perhaps from another accuser.
+    /// Handles a repeat of a known suspicion. If it comes from a new accuser, it shortens the timeout and is gossiped
+    /// further.
     fn confirm(&mut self, now: Mono, place: usize, update: Update) {
         if let Some(suspicion) = &mut self.peers[place].suspicion
             && update.accuser != update.node
@@ -109,10 +113,11 @@ impl Swim {
         }
     }
 
-    /// Nobody knows better than this node that it lives: it takes an incarnation above that of the rumour.
+    /// Handles a report about this node. If the report says that it is suspect or dead, the node refutes it by
+    /// announcing a higher incarnation.
     fn hear_of_myself(&mut self, state: MemberState) {
         if state <= MemberState::alive(self.incarnation) {
-            // Refuted already, but somebody does not know it.
+            // This report has already been refuted, but some node has not learned that yet, so announce it again.
             if state.liveness != Liveness::Alive && !self.updates.has(self.roster.me()) {
                 self.announce_myself();
             }
@@ -133,7 +138,7 @@ impl Swim {
         self.updates.push(me, self.record(me));
     }
 
-    /// What is believed of the member at `place`, to be passed on.
+    /// Returns the current state of the member at roster index `place`, as an update to gossip.
     pub(super) fn record(&self, place: usize) -> Update {
         let peer = &self.peers[place];
         let node = self.roster.id(place);
@@ -144,13 +149,13 @@ impl Swim {
         }
     }
 
-    /// The next suspicion to become a death.
+    /// Returns the time at which the earliest suspicion times out, if any member is suspect.
     pub(in crate::membership) fn suspicion_due(&self) -> Option<Mono> {
         let due = |place: &usize| self.peers[*place].suspicion.as_ref().map(Suspicion::due);
         self.suspects.iter().filter_map(due).min()
     }
 
-    /// Declares the suspects dead whose time to refute has passed.
+    /// Marks every suspect whose suspicion timeout has expired as dead.
     pub(in crate::membership) fn bury(&mut self, now: Mono) {
         while let Some(at) = self.suspects.iter().position(|place| {
             let suspicion = &self.peers[*place].suspicion;

@@ -1,21 +1,22 @@
-//! The local health multiplier (Lifeguard 2017, section IV.A): how far a node trusts its own ears.
+//! The local health multiplier (Lifeguard 2017, section IV.A). A node that may itself be slow or disconnected lengthens
+//! its timeouts before it suspects others.
 
 use core::time::Duration;
 
 use crate::membership::detector::Health;
 
-/// The worst score: everything takes nine times as long.
+/// The worst local health score. At this score, the probe period and the probe timeout are nine times as long.
 pub const HEALTH_SCORE_MAX: u32 = 8;
 
-/// A score from 0, well, to [`HEALTH_SCORE_MAX`].
+/// The local health score, from 0 (healthy) to [`HEALTH_SCORE_MAX`].
 ///
-/// | what happened | score |
+/// | Event | Score |
 /// |---|---|
-/// | a probe was answered, by the target or through a helper | -1 |
-/// | a probe was not answered | +1 |
-/// | of the helpers that were asked, one or more sent neither ack nor nack | +1 |
-/// | a rumour about this node itself had to be refuted | +1 |
-/// | this node was frozen | +1 |
+/// | A probe was acknowledged, directly or through a helper | -1 |
+/// | A probe was not acknowledged | +1 |
+/// | At least one helper sent neither an ack nor a nack | +1 |
+/// | This node had to refute a report about itself | +1 |
+/// | This node was paused | +1 |
 #[derive(Clone, Debug)]
 pub(super) struct LocalHealth {
     health: Health,
@@ -41,7 +42,7 @@ impl LocalHealth {
         self.score = self.score.saturating_sub(1);
     }
 
-    /// `span`, longer the worse the score is.
+    /// Returns `span` multiplied by `score + 1`, so that an unhealthy node waits longer.
     pub(super) fn stretch(&self, span: Duration) -> Duration {
         span.saturating_mul(self.score + 1)
     }

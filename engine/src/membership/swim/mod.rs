@@ -1,32 +1,35 @@
-//! SWIM (Das, Gupta, Motivala 2002) with Lifeguard (Dadgar, Phillips, Currey 2017).
+//! The SWIM failure detector (Das, Gupta, Motivala 2002) with the Lifeguard extensions (Dadgar, Phillips, Currey 2017).
 //!
-//! Each period a node probes one member, the next in a random order:
+//! In each period, a node probes the next member in a shuffled order:
 //!
 //! ```text
 //!   prober --ping--> target                          ack within the timeout: done
-//!          (silence)
-//!          --ping-req--> k helpers --ping--> target  an ack by any way: done
-//!          (silence to the end of the period)
-//!          suspect(target), which rides on later messages and reaches everybody
-//!   target  hears it, takes a higher incarnation: alive(target)
-//!          or its time to refute passes: dead(target)
+//!          (no response)
+//!          --ping-req--> k helpers --ping--> target  ack by any path: done
+//!          (no response by the end of the period)
+//!          suspect(target), piggybacked on later messages until it reaches every node
+//!   target learns of it and increments its incarnation: alive(target)
+//!          or the suspicion times out: dead(target)
 //! ```
 //!
-//! | now | hears | becomes |
+//! | Current state | Event | New state |
 //! |---|---|---|
-//! | alive | suspect, of this incarnation or a higher one | suspect, for as long as [`SwimSettings`] say |
-//! | alive, suspect | dead, of this incarnation or a higher one | dead |
-//! | suspect | suspect, from another accuser | suspect, for a shorter time |
-//! | suspect | nothing until its time is up | dead |
-//! | suspect, dead | alive, of a higher incarnation | alive |
+//! | alive | suspect report, at this incarnation or higher | suspect, with a timeout derived from [`SwimSettings`] |
+//! | alive, suspect | dead report, at this incarnation or higher | dead |
+//! | suspect | suspect report from another accuser | suspect, with a shorter timeout |
+//! | suspect | the timeout expires | dead |
+//! | suspect, dead | alive report, at a higher incarnation | alive |
 //!
-//! Invariants: only a node raises its own incarnation; a node never believes itself suspect or dead; at most one
-//! probe is out, one relay for each asker and one rumour about each member; a message carries at most
-//! [`RECORDS_PER_MESSAGE_MAX`](super::RECORDS_PER_MESSAGE_MAX) records, however many members there are.
+//! Invariants:
 //!
-//! With [`Health::On`] a node that misses answers waits longer for the next ones, and one that was
-//! frozen (its tick comes much later than due) restarts its probe and gives its suspects the lost time back, instead
-//! of holding them to account for mail that it has not read.
+//! - Only a node itself increments its incarnation, and a node never considers itself suspect or dead.
+//! - A node has at most one probe in flight, one relayed ping per requester and one queued update per member.
+//! - A message carries at most [`RECORDS_PER_MESSAGE_MAX`](super::RECORDS_PER_MESSAGE_MAX) records, regardless of the
+//!   cluster size.
+//!
+//! With [`Health::On`], a node that misses responses lengthens its timeouts. A node that was paused (its tick arrives
+//! much later than scheduled) restarts its probe and extends its suspicion timeouts by the length of the pause, because
+//! the responses may be waiting unread.
 
 mod belief;
 mod local_health;
@@ -57,29 +60,29 @@ use crate::NodeId;
 use crate::base::rng::Rng;
 use crate::base::time::{Mono, nanos};
 
-/// How far the probe is.
+/// The stage of the current probe.
 #[derive(Clone, Copy, Debug)]
 enum ProbeStage {
-    /// None is out.
+    /// No probe is in flight.
     Idle,
-    /// The target was asked.
+    /// The target has been pinged directly and has until `ack_due` to respond.
     Direct { ack_due: Mono },
-    /// Helpers were asked too; the period's end is the end of it.
+    /// Helpers have been asked to ping the target. The probe fails if no ack arrives by the end of the period.
     Indirect,
 }
 
-/// The probe of this period.
+/// The state of the current period's probe.
 #[derive(Clone, Debug)]
 struct Probe {
     stage: ProbeStage,
     target: usize,
     sequence: u64,
     helpers: Vec<usize>,
-    /// Which of the helpers have sent a nack, a bit each.
+    /// A bitmask of the helpers that have sent a nack.
     heard: u32,
 }
 
-/// The SWIM detector of one node; see the [module](self).
+/// One node's SWIM failure detector. The [module documentation](self) describes the protocol.
 #[derive(Clone, Debug)]
 pub struct Swim {
     me: NodeId,
@@ -88,11 +91,11 @@ pub struct Swim {
     roster: Roster,
     rng: Rng,
     incarnation: Incarnation,
-    /// By place in the roster.
+    /// The state of each member, indexed by roster position.
     peers: Vec<SwimPeer>,
-    /// The places of those that are suspect.
+    /// The roster indices of the members that are currently suspect.
     suspects: Vec<usize>,
-    /// How many are dead.
+    /// The number of members that are currently marked dead.
     dead: usize,
     local_health: LocalHealth,
     order: ProbeOrder,
@@ -106,11 +109,11 @@ pub struct Swim {
 }
 
 impl Swim {
-    /// The detector of node `me` in its `life`-th life, which must be higher than any before. All of `members` are
-    /// taken for alive.
+    /// Creates the detector for node `me`. `life` is the node's generation number, which must be higher than in any
+    /// earlier start. All `members` start out alive.
     ///
     /// # Panics
-    /// When `settings` do not pass [`SwimSettings::check`], or there are more than
+    /// Panics if `settings` fails [`SwimSettings::check`], or if there are more than
     /// [`NODES_MAX`](crate::base::limits::NODES_MAX) members.
     #[must_use]
     pub fn new(
@@ -129,7 +132,8 @@ impl Swim {
             Phase::Together => 0,
             Phase::Spread => rng.below(nanos(settings.period)),
         };
-        // Else all that start together would call the dead in one period.
+        // Randomize the period count, so that nodes that start together do not all ping dead members in the same
+        // period.
         let periods = rng.below(u64::from(settings.dead_every));
         let mut swim = Self {
             me,
@@ -151,7 +155,7 @@ impl Swim {
             relays: Relays::default(),
             updates: Updates::new(settings.retransmit_mult * log2_up(members + 1)),
             changes: LivenessChanges::default(),
-            // An ack to a former life answers no question of this one.
+            // Put the generation in the high bits, so that an ack sent before a restart cannot match a new probe.
             sequence: u64::from(life) << 32,
             periods,
             period_due: Mono(now.0.saturating_add(wait_ns)),
@@ -162,20 +166,20 @@ impl Swim {
         swim
     }
 
-    /// This node's own incarnation.
+    /// Returns this node's current incarnation.
     #[must_use]
     pub fn incarnation(&self) -> Incarnation {
         self.incarnation
     }
 
-    /// The local health score, from 0, well, to [`HEALTH_SCORE_MAX`].
+    /// Returns the local health score, from 0 (healthy) to [`HEALTH_SCORE_MAX`].
     #[must_use]
     pub fn health_score(&self) -> u32 {
         self.local_health.score()
     }
 
-    /// A call that comes much later than due: this node was frozen, and its mail lies unread. Time that it did not
-    /// live through is held against nobody.
+    /// Detects that this node was paused, because the call came much later than scheduled. Responses may be waiting
+    /// unread, so it extends the suspicion timeouts and restarts the current probe instead of blaming peers.
     fn notice_pause(&mut self, now: Mono, out: &mut Vec<Envelope>) {
         let Some(due) = self.next_due() else { return };
         let late = now.since(due);
@@ -290,7 +294,7 @@ impl Detector for Swim {
         let (me, life, seed) = (self.me, self.incarnation, self.rng.next_u64());
         let mut next = Self::new(me, 1, members, self.settings.clone(), seed, now);
         next.incarnation = life;
-        // Answers to what was asked before find no question.
+        // Skip ahead, so that responses to probes sent before the membership change cannot match a new probe.
         next.sequence = self.sequence.saturating_add(1 << 16);
         next.changes = core::mem::take(&mut self.changes);
         next.local_health = self.local_health.clone();
@@ -308,7 +312,7 @@ impl Detector for Swim {
             }
             next.peers[place] = peer;
         }
-        // The newest rumour about each member is its own.
+        // Announce this node's state again, now that its real incarnation has been restored.
         next.announce_myself();
         *self = next;
     }

@@ -1,5 +1,6 @@
-//! Whom to probe next: all in turn, in an order that is drawn anew for each pass (SWIM 2002, section 4.3). Probed at
-//! random, a member may be left out for any time; so, between two probes of it lie at most 2 (n - 1) - 1 periods.
+//! The probe order: round-robin, reshuffled for each pass (SWIM 2002, section 4.3). With purely random targets, a
+//! member could go unprobed indefinitely. With round-robin, two probes of a member are at most 2(n - 1) - 1 periods
+//! apart.
 
 use crate::base::rng::Rng;
 
@@ -10,7 +11,7 @@ pub(super) struct ProbeOrder {
 }
 
 impl ProbeOrder {
-    /// Over these members.
+    /// Creates a probe order over the given roster indices.
     pub(super) fn new(members: &[usize]) -> Self {
         Self {
             pass: members.to_vec(),
@@ -18,9 +19,9 @@ impl ProbeOrder {
         }
     }
 
-    /// The next that `fits`; none when no member does.
+    /// Returns the next member that satisfies `fits`, or `None` if no member does.
     pub(super) fn next(&mut self, rng: &mut Rng, fits: impl Fn(usize) -> bool) -> Option<usize> {
-        // The rest of one pass and the whole of the next meet every member.
+        // Two passes' worth of steps covers the rest of this pass and all of the next, so every member is checked.
         for _ in 0..2 * self.pass.len() {
             if self.at == self.pass.len() {
                 self.shuffle(rng);

@@ -1,4 +1,4 @@
-//! Probing: one member a period, directly and then through helpers.
+//! SWIM probes. A node probes one member per period, first directly and then through helpers.
 
 use super::relay::Relay;
 use super::{ProbeStage, Swim};
@@ -9,7 +9,7 @@ use crate::membership::gossip::{Gossip, News, Update};
 use crate::membership::incarnation::{Liveness, MemberState};
 
 impl Swim {
-    /// Ends the last period's probe and starts the next.
+    /// Finishes the previous period's probe and starts the next one.
     pub(super) fn start_period(&mut self, now: Mono, out: &mut Vec<Envelope>) {
         self.conclude(now);
         self.periods += 1;
@@ -46,8 +46,8 @@ impl Swim {
         out.push(Envelope { to, gossip });
     }
 
-    /// Pings a dead member beside the probe, and waits for nothing: it learns that it is held for dead, and if it
-    /// lives it refutes, so a partition that has healed joins by itself.
+    /// Pings a random dead member without waiting for a response. If the member is alive, it learns that it was marked
+    /// dead and refutes that, so the cluster recovers automatically after a network partition heals.
     fn call_a_dead(&mut self, out: &mut Vec<Envelope>) {
         let peers = &self.peers;
         let is_dead = |place: usize| peers[place].state.liveness == Liveness::Dead;
@@ -57,7 +57,7 @@ impl Swim {
         }
     }
 
-    /// The target has not answered in time: others try.
+    /// Starts an indirect probe after the direct ping times out, by asking random live members to ping the target.
     pub(super) fn ask_helpers(&mut self, out: &mut Vec<Envelope>) {
         let (peers, target) = (&self.peers, self.probe.target);
         let helps =
@@ -78,7 +78,8 @@ impl Swim {
         }
     }
 
-    /// What the last probe has shown.
+    /// Finishes the current probe. If it was not acknowledged, marks the target as suspect and worsens the local health
+    /// score.
     fn conclude(&mut self, now: Mono) {
         if matches!(self.probe.stage, ProbeStage::Idle) {
             return;
@@ -125,7 +126,8 @@ impl Swim {
             asker_sequence,
             target,
             sequence,
-            // The nack comes in time for the asker's period: Lifeguard gives it 80% of the timeout.
+            // As in Lifeguard, wait only 80% of the probe timeout, so that a nack reaches the requester before its
+            // period ends.
             due: now.after(self.settings.probe_timeout * 4 / 5),
         });
         self.ping(target, sequence, out);
@@ -165,7 +167,7 @@ impl Swim {
         }
     }
 
-    /// Tells askers that their targets have not answered here either.
+    /// Expires the relayed pings that have timed out. If local health is enabled, sends a nack to each requester.
     pub(super) fn give_up_relays(&mut self, now: Mono, out: &mut Vec<Envelope>) {
         while let Some(relay) = self.relays.pop_due(now) {
             if self.settings.health == Health::On {
@@ -180,8 +182,11 @@ impl Swim {
         }
     }
 
-    /// What rides on a message to `to`: first what is held against `to` itself, since nobody else can refute it
-    /// (Lifeguard's buddy system), then what is held against a node that it is to ping, then rumours.
+    /// Builds the updates to piggyback on a message to `to`.
+    ///
+    /// If the recipient is suspect or dead, that report comes first, because only the recipient can refute it
+    /// (Lifeguard's buddy system). Any such report about the probe target `about` comes next, followed by the queued
+    /// updates.
     fn news(&mut self, to: NodeId, about: Option<usize>) -> News {
         let mut updates = Vec::new();
         let addressee = self.roster.place(to);

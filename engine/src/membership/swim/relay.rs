@@ -1,27 +1,27 @@
-//! Pings made for others: a helper's side of an indirect probe.
+//! The helper's side of an indirect probe: pings sent on behalf of other nodes.
 
 use std::collections::VecDeque;
 
 use crate::NodeId;
 use crate::base::time::Mono;
 
-/// One ping made for another node.
+/// A ping that this node has sent on behalf of another node.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Relay {
-    /// For whom.
+    /// The node that requested the indirect probe.
     pub(super) asker: NodeId,
-    /// The number under which it asked.
+    /// The sequence number in the requester's `PingReq`, which the reply must echo.
     pub(super) asker_sequence: u64,
-    /// Whom.
+    /// The node being pinged.
     pub(super) target: NodeId,
-    /// The number of this node's own ping.
+    /// The sequence number of the ping that this node sent to the target.
     pub(super) sequence: u64,
-    /// When to give up.
+    /// The time at which the relayed ping times out.
     pub(super) due: Mono,
 }
 
-/// At most one for each asker, since nobody probes two at a time: its next request takes the place of the last. They
-/// all wait equally long, so the first is due first.
+/// The queue of in-flight relayed pings. A node runs one probe at a time, so a new request replaces the requester's
+/// previous one. All entries have the same timeout, so the queue is ordered by deadline.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Relays(VecDeque<Relay>);
 
@@ -31,7 +31,7 @@ impl Relays {
         self.0.push_back(relay);
     }
 
-    /// The one that an ack of `sequence` from `target` answers; it is done.
+    /// Removes and returns the relayed ping that matches an ack from `target` with the given sequence number.
     pub(super) fn answered(&mut self, target: NodeId, sequence: u64) -> Option<Relay> {
         let answers = |relay: &Relay| relay.sequence == sequence && relay.target == target;
         let at = self.0.iter().position(answers)?;
@@ -42,12 +42,12 @@ impl Relays {
         self.0.front().map(|relay| relay.due)
     }
 
-    /// One that has waited in vain; it is done.
+    /// Removes and returns the oldest relayed ping if it has timed out.
     pub(super) fn pop_due(&mut self, now: Mono) -> Option<Relay> {
         self.0.pop_front_if(|relay| relay.due <= now)
     }
 
-    /// Lets none be due before `now`.
+    /// Postpones every deadline that is earlier than `now` to `now`.
     pub(super) fn wait_until(&mut self, now: Mono) {
         for relay in &mut self.0 {
             relay.due = relay.due.max(now);

@@ -1,4 +1,4 @@
-//! SWIM's settings, and the spans that follow from them.
+//! Configuration for the SWIM failure detector.
 
 use core::time::Duration;
 
@@ -6,43 +6,50 @@ use super::suspicion::CONFIRMATIONS_MAX;
 use crate::membership::detector::{Health, Phase};
 use crate::{Error, Result};
 
-/// Helpers that one probe asks at most.
+/// The maximum number of helper nodes in one indirect probe.
 pub const HELPERS_MAX: usize = 8;
-/// The shortest period.
+/// The shortest allowed probe period.
 const PERIOD_MIN: Duration = Duration::from_millis(1);
-/// The longest period.
+/// The longest allowed probe period.
 const PERIOD_MAX: Duration = Duration::from_secs(3_600);
-/// The highest multiplier of anything.
+/// The largest allowed value for the multiplier settings and for `dead_every`.
 const MULT_MAX: u32 = 100;
 
-/// The settings of [`Swim`](super::Swim). The usual ones are those of hashicorp/memberlist for a local network
-/// (`DefaultLANConfig`), where it has one of that name.
+/// The configuration of [`Swim`](super::Swim). The defaults match `DefaultLANConfig` in hashicorp/memberlist where it
+/// has an equivalent setting.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SwimSettings {
-    /// Pause between two probes of one node. 1 s, as memberlist has it.
+    /// The interval between the probes that a node sends. Defaults to 1 s, as in memberlist.
     pub period: Duration,
-    /// How long the probed node has to answer before helpers are asked. 500 ms, as memberlist has it.
+    /// How long to wait for a direct ack before starting an indirect probe. Defaults to 500 ms, as in memberlist.
     pub probe_timeout: Duration,
-    /// k: helpers asked, at most [`HELPERS_MAX`]. 3, as memberlist has it. 0 is direct probes alone.
+    /// The number of helpers in an indirect probe (k in the paper), at most [`HELPERS_MAX`]. Defaults to 3, as in
+    /// memberlist. 0 disables indirect probes.
     pub helpers: usize,
-    /// The shortest time to refute is this many periods, times ln n where that is above 1. 4; memberlist takes the
-    /// logarithm to base 10, and has gossip messages besides its probes. Here rumours ride on probes alone, and a
-    /// suspicion and its refutation each need some ln n periods to reach everybody (SWIM 2002, section 4.1).
+    /// Scales the minimum suspicion timeout, which is `suspicion_mult * max(1, ln n)` periods for `n` members. Defaults
+    /// to 4.
+    ///
+    /// memberlist uses the base-10 logarithm, but it also sends dedicated gossip messages. Here updates are only
+    /// piggybacked on probes, so a suspicion and its refutation each need about `ln n` periods to reach every node
+    /// (SWIM 2002, section 4.1).
     pub suspicion_mult: u32,
-    /// The longest time to refute, in shortest ones. 6, as memberlist has it. 1 leaves confirmations without effect.
+    /// The maximum suspicion timeout, as a multiple of the minimum. Defaults to 6, as in memberlist. With a value of 1,
+    /// confirmations have no effect.
     pub suspicion_max_mult: u32,
-    /// Accusers besides the first at which the shortest time holds. 3, as the Lifeguard paper has it.
+    /// The number of additional accusers needed to reduce the suspicion timeout to its minimum. Defaults to 3, as in
+    /// the Lifeguard paper.
     pub confirmations: u32,
-    /// Each node passes a rumour on this many times, times log2 (n + 1) rounded up. 4; memberlist takes
-    /// the logarithm to base 10.
+    /// Scales how often each node retransmits an update, which is `retransmit_mult * ceil(log2(n + 1))` times for `n`
+    /// members. Defaults to 4. memberlist uses the base-10 logarithm instead.
     pub retransmit_mult: u32,
-    /// Of so many periods, one pings a dead member as well. 4.
+    /// The node also pings a dead member once every this many periods. Defaults to 4.
     pub dead_every: u32,
-    /// A call that comes this much later than due means that this node itself was frozen. 250 ms.
+    /// If the detector is called at least this late, it assumes that the local node was paused. Defaults to 250 ms.
     pub pause_min: Duration,
-    /// Whether the node doubts itself.
+    /// Whether the node tracks its own health (Lifeguard) and lengthens its timeouts when it may be the cause of missed
+    /// acks.
     pub health: Health,
-    /// When the first period begins.
+    /// Whether the first period starts immediately or after a random delay.
     pub phase: Phase,
 }
 
@@ -65,10 +72,10 @@ impl Default for SwimSettings {
 }
 
 impl SwimSettings {
-    /// Whether a detector can run on these.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] names the first that is out of its bounds.
+    /// Returns an [`Error::InvalidArgument`] that names the first setting that is out of range.
     pub fn check(&self) -> Result<()> {
         let refuse = |what: &str| Err(Error::invalid(format!("swim: {what}")));
         if self.period < PERIOD_MIN || self.period > PERIOD_MAX {

@@ -1,4 +1,4 @@
-//! How long a suspect has to refute.
+//! The suspicion timeout: how long a suspect member has to refute a suspicion before it is marked dead.
 
 use core::time::Duration;
 
@@ -7,24 +7,27 @@ use crate::NodeId;
 use crate::base::time::{Mono, nanos};
 use crate::membership::logarithm::ln;
 
-/// Confirmations that may count.
+/// The largest allowed value for the `confirmations` setting.
 pub const CONFIRMATIONS_MAX: u32 = 8;
 
-/// The time to refute, by confirmations (Lifeguard 2017, section IV.B): `max - (max - min) ln(c + 1) / ln(k + 1)`
-/// after `c` of the `k` confirmations that count. One accuser may be at fault itself, so its word alone takes
-/// long; each further one that finds the same by itself makes it shorter, the first of them most.
+/// The suspicion timeout for each number of confirmations (Lifeguard 2017, section IV.B).
+///
+/// After `c` of the `k` expected confirmations, the timeout is `max - (max - min) ln(c + 1) / ln(k + 1)`. A single
+/// accuser may itself be faulty, so the timeout starts long. Each independent confirmation shortens it, and the first
+/// one shortens it most.
 #[derive(Clone, Debug)]
 pub(super) struct Patience {
     by_confirmations: Vec<Duration>,
 }
 
 impl Patience {
-    /// In a cluster of `members`.
+    /// Computes the suspicion timeouts for a cluster of `members` nodes.
     pub(super) fn new(settings: &SwimSettings, members: u32) -> Self {
         let scale = f64::from(settings.suspicion_mult) * ln(members.max(1)).max(1.0);
         let min_ns = nanos(settings.period) as f64 * scale;
         let max_ns = min_ns * f64::from(settings.suspicion_max_mult);
-        // Neither the suspect nor the first accuser can confirm.
+        // Cap the expected confirmations at `members - 2`, because neither the suspect nor the first accuser can
+        // confirm.
         let counted = settings.confirmations.min(members.saturating_sub(2));
         let patience = |confirmations: u32| {
             let share = if counted == 0 {
@@ -39,18 +42,18 @@ impl Patience {
         }
     }
 
-    /// Accusers that count, the first among them.
+    /// Returns the maximum number of accusers that affect the timeout, including the first accuser.
     fn accusers_max(&self) -> usize {
         self.by_confirmations.len()
     }
 
-    /// After `accusers`, of which there is at least one.
+    /// Returns the suspicion timeout for the given number of accusers, which is at least 1.
     pub(super) fn with(&self, accusers: usize) -> Duration {
         self.by_confirmations[accusers.clamp(1, self.accusers_max()) - 1]
     }
 }
 
-/// One suspicion at one incarnation of a member.
+/// An active suspicion of one member at one incarnation, with its accusers and its deadline.
 #[derive(Clone, Debug)]
 pub(super) struct Suspicion {
     accusers: Vec<NodeId>,
@@ -67,18 +70,21 @@ impl Suspicion {
         }
     }
 
-    /// When it becomes a death.
+    /// Returns the time at which the suspect will be marked dead.
     pub(super) fn due(&self) -> Mono {
         self.due
     }
 
-    /// Independent accusers so far.
+    /// Returns the number of distinct accusers so far.
     pub(super) fn accusers(&self) -> usize {
         self.accusers.len()
     }
 
-    /// One more accuser. False when it is none, or no further one counts. The time that it leaves may be up: then
-    /// it is up now, since a time before would look as if this node had slept through it.
+    /// Adds an accuser and shortens the timeout. Returns `false` if the accuser is already known or the maximum number
+    /// of accusers has been reached.
+    ///
+    /// The new deadline is never earlier than `now`, because a deadline in the past would look as if this node had been
+    /// paused.
     pub(super) fn confirm(&mut self, now: Mono, accuser: NodeId, patience: &Patience) -> bool {
         let counts =
             self.accusers.len() < patience.accusers_max() && !self.accusers.contains(&accuser);
@@ -89,7 +95,7 @@ impl Suspicion {
         counts
     }
 
-    /// Leaves a time out of account in which this node was frozen.
+    /// Extends the deadline by `span`, the time for which the local node was paused.
     pub(super) fn skip(&mut self, span: Duration) {
         self.since = self.since.after(span);
         self.due = self.due.after(span);

@@ -1,4 +1,4 @@
-//! Rumours on their way: what rides on the next message (SWIM 2002, section 4.1).
+//! The queue of membership updates to piggyback on outgoing messages (SWIM 2002, section 4.1).
 
 use crate::membership::gossip::{UPDATES_PER_MESSAGE_MAX, Update};
 
@@ -6,17 +6,17 @@ use crate::membership::gossip::{UPDATES_PER_MESSAGE_MAX, Update};
 struct Waiting {
     place: usize,
     update: Update,
-    /// Messages that it has ridden on.
+    /// The number of messages that this update has been piggybacked on.
     sent: u32,
-    /// Of two that were sent as often, the older goes first.
+    /// The insertion order. Among updates with the same send count, the oldest is sent first.
     order: u64,
 }
 
-/// At most one rumour a member, the newest; the one sent least often first. Each leaves after `sent_max` messages,
-/// so a calm cluster sends none.
+/// The queue of updates to gossip. It holds only the latest update for each member, and sends the least-sent update
+/// first. An update is dropped after `sent_max` transmissions, so a stable cluster gossips nothing.
 #[derive(Clone, Debug)]
 pub(super) struct Updates {
-    /// By `(sent, order)`.
+    /// The queued updates, sorted by `(sent, order)`.
     waiting: Vec<Waiting>,
     sent_max: u32,
     order_next: u64,
@@ -31,12 +31,12 @@ impl Updates {
         }
     }
 
-    /// Lets `update`, about the member at `place`, wait in the stead of an older one about it.
+    /// Queues `update` for the member at roster index `place`, replacing any older update about that member.
     pub(super) fn push(&mut self, place: usize, update: Update) {
         self.insert(place, update, 0);
     }
 
-    /// The same for what is not urgent: it goes after all that is, and a quarter as often.
+    /// Queues a low-priority update. It is sent after the urgent updates, and only a quarter as many times.
     pub(super) fn push_late(&mut self, place: usize, update: Update) {
         self.insert(place, update, self.sent_max * 3 / 4);
     }
@@ -57,12 +57,13 @@ impl Updates {
         );
     }
 
-    /// Whether one about the member at `place` waits.
+    /// Returns `true` if an update is queued for the member at roster index `place`.
     pub(super) fn has(&self, place: usize) -> bool {
         self.waiting.iter().any(|waiting| waiting.place == place)
     }
 
-    /// Puts the next [`UPDATES_PER_MESSAGE_MAX`] into a message; `told` are members whose record it has already.
+    /// Appends up to [`UPDATES_PER_MESSAGE_MAX`] queued updates to `message`. It skips the members in `told`, whose
+    /// state the message already contains.
     pub(super) fn ride(&mut self, told: [Option<usize>; 2], message: &mut Vec<Update>) {
         if self.waiting.is_empty() {
             return;

@@ -1,4 +1,5 @@
-//! A cluster of detectors in virtual time: seeded delays and loss, links cut one way, pauses and restarts.
+//! A test harness that runs a cluster of failure detectors in virtual time, with seeded delays, message loss, one-way
+//! link failures, pauses and restarts.
 
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,7 +12,8 @@ use crate::membership::*;
 pub(super) const MS: Duration = Duration::from_millis(1);
 pub(super) const SECOND: Duration = Duration::from_secs(1);
 
-/// Makes the detector of a node: who, in which life, among whom, from which seed, when.
+/// A factory for detectors. Its arguments are the node ID, the generation, the member list, the seed and the current
+/// time.
 pub(super) type Make = dyn Fn(NodeId, u32, &[NodeId], u64, Mono) -> Box<dyn Detector>;
 
 pub(super) fn swim(settings: SwimSettings) -> Box<Make> {
@@ -37,21 +39,21 @@ struct Host {
     detector: Box<dyn Detector>,
     up: bool,
     life: u32,
-    /// Until then it does nothing.
+    /// The host is paused until this time, and handles neither timers nor messages.
     frozen: Mono,
-    /// Until then its mail lies unread, while its timers run.
+    /// Incoming messages are delayed until this time, but the host's timers still fire.
     deaf: Mono,
     due: Option<Mono>,
 }
 
 impl Host {
-    /// When its timer goes off.
+    /// Returns the time at which the host's timer next fires, or `None` if the host is down or has no timer.
     fn timer(&self) -> Option<Mono> {
         self.due.filter(|_| self.up).map(|due| due.max(self.frozen))
     }
 }
 
-/// What was sent, by everybody.
+/// Statistics on the messages sent by all nodes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sent {
     pub(super) by_label: BTreeMap<&'static str, u64>,
@@ -59,12 +61,12 @@ pub(super) struct Sent {
     pub(super) bytes: u64,
     pub(super) bytes_max: usize,
     pub(super) records_max: usize,
-    /// The most that one node sent, and the most that one was sent.
+    /// The number of messages sent by each node (`from`) and to each node (`to`).
     pub(super) from: Vec<u64>,
     pub(super) to: Vec<u64>,
 }
 
-/// A change as its observer saw it.
+/// A liveness change, paired with the node that observed it.
 pub(super) type Seen = (NodeId, Change);
 
 pub(super) struct Cluster {
@@ -72,7 +74,7 @@ pub(super) struct Cluster {
     pub(super) now: Mono,
     hosts: Vec<Host>,
     members: Vec<NodeId>,
-    /// By arrival and by sending order.
+    /// The messages in flight, keyed by arrival time and then by send order.
     mail: BTreeMap<(Mono, u64), (NodeId, NodeId, Gossip)>,
     mail_next: u64,
     pub(super) delay: (Duration, Duration),
@@ -81,7 +83,7 @@ pub(super) struct Cluster {
     rng: Rng,
     pub(super) sent: Sent,
     pub(super) seen: Vec<Seen>,
-    /// When each ping was sent and to whom, where the test asks for it.
+    /// The send time and destination of every ping. It is recorded only if the test sets this to `Some`.
     pub(super) pings: Option<Vec<(Mono, NodeId)>>,
     out: Vec<Envelope>,
 }
@@ -126,7 +128,7 @@ impl Cluster {
         cluster
     }
 
-    /// Starts the counts anew.
+    /// Resets the message statistics and the recorded liveness changes.
     pub(super) fn forget(&mut self) {
         self.seen.clear();
         self.sent = Sent {
@@ -165,7 +167,7 @@ impl Cluster {
         self.cut.insert((from, to));
     }
 
-    /// Cuts those up to `last` off from the rest.
+    /// Creates a network partition between nodes 1 to `last` and the remaining nodes.
     pub(super) fn split_after(&mut self, last: u32) {
         for (from, to) in self.pairs() {
             if (from.0 <= last) != (to.0 <= last) {
@@ -188,7 +190,8 @@ impl Cluster {
         self.hosts[observer.0 as usize - 1].detector.view(self.now)
     }
 
-    /// The mean interval from which an observer takes phi, over its peers, seconds: phi grows by 1 / (mean ln 10).
+    /// Returns the mean heartbeat interval that `observer` has measured, averaged over its peers, in seconds. It is
+    /// derived from the slope of phi, which is `1 / (mean * ln 10)`.
     pub(super) fn phi_mean_s(&self, observer: NodeId) -> f64 {
         let detector = &self.hosts[observer.0 as usize - 1].detector;
         let (at, later) = (self.now.after(9 * SECOND), self.now.after(10 * SECOND));
@@ -204,7 +207,7 @@ impl Cluster {
         self.hosts[observer.0 as usize - 1].detector.liveness(node)
     }
 
-    /// Whether all that are up see `node` so.
+    /// Returns `true` if every other running node reports the given liveness for `node`.
     pub(super) fn all_see(&self, node: NodeId, liveness: Liveness) -> bool {
         let up = self
             .members
@@ -224,7 +227,8 @@ impl Cluster {
         self.run_until(span, |_| false);
     }
 
-    /// Runs until `done`, looked at after every event, and at most for `span`. How long it took, if it came.
+    /// Runs the cluster for at most `span`, checking `done` after every event. Returns the elapsed time once `done`
+    /// returns `true`, or `None` on timeout.
     pub(super) fn run_until(
         &mut self,
         span: Duration,
@@ -242,7 +246,7 @@ impl Cluster {
         }
     }
 
-    /// One timer or one message; a timer goes first. False when there is none up to `end`.
+    /// Processes the next timer or message, preferring the timer on a tie. Returns `false` if no event is due by `end`.
     fn step(&mut self, end: Mono) -> bool {
         let timers = self.hosts.iter().map(Host::timer).enumerate();
         let timer = timers
@@ -324,7 +328,7 @@ impl Cluster {
         self.mail_next += 1;
     }
 
-    /// Changes to `liveness`, by whomever about whomever `holds`.
+    /// Counts the recorded transitions to `liveness` that satisfy the filter `holds`.
     pub(super) fn count(&self, liveness: Liveness, holds: impl Fn(&Seen) -> bool) -> usize {
         let seen = self.seen.iter();
         seen.filter(|seen| seen.1.liveness == liveness && holds(seen))
@@ -332,7 +336,7 @@ impl Cluster {
     }
 }
 
-/// The seed of a test that draws: `SEED=` replays it, as in `crate::seeded`.
+/// Returns the seed for a randomized test. Set the `SEED` environment variable to replay a run, as in `crate::seeded`.
 pub(super) fn seed() -> u64 {
     let seed = match std::env::var("SEED") {
         Ok(text) => text.parse().expect("SEED is a whole number"),
@@ -342,7 +346,7 @@ pub(super) fn seed() -> u64 {
     seed
 }
 
-/// `runs` seeds that follow from it.
+/// Returns `runs` seeds derived from the test's base seed.
 pub(super) fn seeds(runs: usize) -> Vec<u64> {
     let mut rng = Rng::from_seed(seed());
     (0..runs).map(|_| rng.next_u64()).collect()

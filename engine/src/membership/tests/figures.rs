@@ -1,33 +1,35 @@
-//! What the detectors cost, and how soon they see.
+//! Measures the network load and detection time of the failure detectors.
 //!
-//! Figures of the usual settings (a period of 1 s), of `cargo test --release -p kvorum --lib membership --
-//! --nocapture`. Where a row names no size, the cluster has 50 nodes:
+//! The tables use the default settings (a period of 1 s) and come from this command: `cargo test --release -p kvorum
+//! --lib membership -- --nocapture`. The cluster has 50 nodes unless a row lists other sizes.
 //!
-//! | | SWIM | phi accrual |
+//! | Measurement | SWIM | Phi accrual |
 //! |---|---|---|
-//! | messages a node a second in calm, 5, 50, 128 nodes | 2.00, 2.00, 2.00 | 1.77, 1.98, 1.99 |
-//! | bytes a node a second in calm, 5, 50, 128 nodes | 36, 36, 36 | 113, 1138, 2909 |
-//! | largest message in the worst of times, bytes, 10, 50, 128 nodes | 188, 311, 311 | 162, 802, 2050 |
-//! | dead at everyone, s after a kill, worst of 5 runs or more, 5, 50, 128 nodes | 10.5, 21.5, 27.7 | 23.2, 35.0, 37.6 |
-//! | all alive, s after a partition heals, worst of 5 runs, 5, 50, 128 nodes | 5.5, 11.3, 25.1 | 2.3, 2.5, 2.9 |
-//! | periods to the first ping of a killed node, in step | 1.55 (1.56 expected) | - |
-//! | the same, periods spread | 0.92 (1 expected) | - |
+//! | Messages per node per second, no faults (5, 50, 128 nodes) | 2.00, 2.00, 2.00 | 1.77, 1.98, 1.99 |
+//! | Bytes per node per second, no faults (5, 50, 128 nodes) | 36, 36, 36 | 113, 1138, 2909 |
+//! | Largest message under faults, in bytes (10, 50, 128 nodes) | 188, 311, 311 | 162, 802, 2050 |
+//! | Seconds until all nodes detect a crash (5, 50, 128 nodes) | 10.5, 21.5, 27.7 | 23.2, 35.0, 37.6 |
+//! | Seconds to recover after a partition heals (5, 50, 128 nodes) | 5.5, 11.3, 25.1 | 2.3, 2.5, 2.9 |
+//! | Periods until a crashed node is first pinged, nodes in lockstep | 1.55 (1.56 expected) | - |
+//! | Periods until a crashed node is first pinged, nodes staggered | 0.92 (1 expected) | - |
 //!
-//! Periods to the first ping count the one in which it comes. Nodes in step that draw a target at random would take
-//! 1.57 (e / (e - 1) = 1.58 for many nodes). Going round takes as long in the mean, since observers are independent
-//! of each other; it adds a bound: no observer leaves a member out for 2 (n - 1) periods.
+//! Detection and recovery times are the worst of at least 5 runs. The number of periods until the first ping includes
+//! the period in which the ping is sent. Nodes in lockstep that chose targets at random would take 1.57 periods (`e /
+//! (e - 1)` = 1.58 for a large cluster). Round-robin has about the same mean, because observers are independent, but it
+//! also guarantees that no observer skips a member for 2(n - 1) periods.
 //!
-//! An observer in trouble for 5 s, among 50 nodes, as a mean of 200 runs: how many healthy members it accuses.
+//! The next table shows how many healthy members one faulty observer accuses. The fault lasts 5 s unless noted, the
+//! cluster has 50 nodes, and each value is the mean of 200 runs.
 //!
-//! | trouble | without local health | with it |
+//! | Fault on the observer | Without local health | With local health |
 //! |---|---|---|
-//! | its process is frozen, at any time | 0.00 | 0.00 |
-//! | its process is frozen, between a ping and the ack | 1.00 | 0.00 |
-//! | its mail lies unread, and its timers run | 4.00 | 2.00 |
-//! | its process is frozen for 60 s, phi accrual | 49 | 0 |
+//! | Paused at a random time | 0.00 | 0.00 |
+//! | Paused between a ping and its ack | 1.00 | 0.00 |
+//! | Incoming messages delayed while timers run | 4.00 | 2.00 |
+//! | Paused for 60 s (phi accrual) | 49 | 0 |
 //!
-//! SWIM has one probe out at a time, so a freeze alone costs at most one accusation; a node that runs and does not
-//! hear makes one each period, until local health stretches the period.
+//! SWIM has only one probe in flight, so a pause causes at most one false accusation. A node that keeps running but
+//! receives nothing makes one per period, until local health lengthens the period.
 
 use core::time::Duration;
 use std::collections::BTreeSet;
@@ -39,8 +41,8 @@ use crate::membership::*;
 const SIZE: u32 = 50;
 const RUNS: usize = 200;
 
-/// Seconds from a kill to the first ping of the killed node, as a mean over [`RUNS`] seeds. In step, the kill comes
-/// just before a period begins.
+/// Returns the time in seconds from killing a node until it is first pinged, averaged over [`RUNS`] seeds. With
+/// `Phase::Together`, the node is killed just before a period starts.
 fn first_ping_s(phase: Phase) -> f64 {
     let wait = |seed: u64| {
         let settings = SwimSettings {
@@ -67,15 +69,16 @@ fn first_ping_s(phase: Phase) -> f64 {
 
 #[test]
 fn a_killed_node_is_first_pinged_after_1_57_periods() {
-    // Each of 49 observers has it next with probability 1 in 49, whether it draws at random each time or goes round;
-    // they are independent, so the mean is much the same. What going round adds is a bound for each observer.
+    // Each of the 49 observers probes the killed node next with probability 1/49, with either random or round-robin
+    // selection. Observers are independent, so the two means are almost equal. Round-robin only adds a worst-case bound
+    // for each observer.
     let others = f64::from(SIZE - 1);
     let power = |base: f64| (0..SIZE - 1).fold(1.0, |product, _| product * base);
     let round: f64 = (0..SIZE - 1)
         .map(|periods| power(1.0 - f64::from(periods) / others))
         .sum();
     let random = 1.0 / (1.0 - power(1.0 - 1.0 / others));
-    // The first period counts whole.
+    // Add 1 to count the period in which the ping is sent.
     let in_step = first_ping_s(Phase::Together) + 1.0;
     let spread = first_ping_s(Phase::Spread);
     eprintln!(
@@ -83,23 +86,24 @@ fn a_killed_node_is_first_pinged_after_1_57_periods() {
          {spread:.2} with periods spread"
     );
     assert!((1.55..1.59).contains(&round) && (1.56..1.59).contains(&random));
-    // 200 runs with a deviation of about 0.85: three standard errors.
+    // The tolerance is three standard errors, for 200 runs with a standard deviation of about 0.85.
     assert!((in_step - round).abs() < 0.19, "{in_step}");
-    // Pings come at one a period in all, at any time.
+    // With staggered periods, pings reach the node at random times and at an average rate of one per period.
     assert!((spread - 1.0).abs() < 0.22, "{spread}");
 }
 
 #[derive(Clone, Copy, Debug)]
 enum Trouble {
-    /// The process stands still for 5 s, from a random instant.
+    /// The observer is paused for 5 s, starting at a random time.
     Frozen,
-    /// The same, from the instant of its ping.
+    /// The observer is paused for 5 s, starting just after it sends a ping.
     FrozenAtItsPing,
-    /// Its timers run, and its mail lies unread for 5 s.
+    /// The observer's incoming messages are delayed for 5 s while its timers keep running.
     Deaf,
 }
 
-/// Members that were suspected without reason after one observer's trouble, and the dead, mean over [`RUNS`] seeds.
+/// Injects a fault into one observer, once for each of [`RUNS`] seeds. Returns the mean number of healthy members that
+/// were suspected, and the total number of transitions to dead.
 fn falsely_suspected(trouble: Trouble, health: Health) -> (f64, usize) {
     let (mut suspected, mut dead) = (0, 0);
     for seed in seeds(RUNS) {
@@ -117,7 +121,8 @@ fn falsely_suspected(trouble: Trouble, health: Health) -> (f64, usize) {
             Trouble::FrozenAtItsPing => {
                 let before = cluster.sent.from[0];
                 let labels = |it: &Cluster| it.sent.by_label["ping"];
-                // Its own ping, not an ack, is the message that comes with a ping more in all.
+                // Wait for n1 to send a ping rather than an ack: n1's send count and the total ping count must rise in
+                // the same event.
                 let mut pings = labels(&cluster);
                 let mut own = before;
                 loop {
@@ -161,10 +166,11 @@ fn a_troubled_observer_accuses_fewer_with_local_health() {
     assert!(deaf.0 >= 4.0 && deaf.1 <= 2.0);
 }
 
-/// Messages and bytes that a node sends in a second, and the largest message.
+/// Measures steady-state load. Returns the mean messages per node per second, the busiest node's messages per second,
+/// and the size of the largest message in bytes.
 fn load(size: u32, make: Box<Make>) -> (f64, f64, usize) {
     let mut cluster = Cluster::new(size, make, 1);
-    // By then each has heard of each, and no rumour of a start goes round.
+    // Warm up until every node has heard from every other node and the startup gossip has ended.
     cluster.run(300 * SECOND);
     cluster.forget();
     cluster.run(120 * SECOND);
@@ -216,13 +222,14 @@ fn a_message_of_swim_is_bounded_in_the_worst_of_times() {
 fn the_messages_of_phi_are_as_many_but_carry_the_whole_cluster() {
     for size in [5, 10, 50, 128] {
         let (messages, _, bytes_max) = load(size, phi(PhiSettings::default()));
-        // A peer that knows nothing newer does not answer.
+        // The rate can be below 2, because a peer with no newer heartbeats does not reply.
         assert!((1.7..2.01).contains(&messages), "an offer and an answer");
         assert_eq!(bytes_max, 2 + 16 * size as usize);
     }
 }
 
-/// What a node's calls cost; run by hand: `cargo test --release -p kvorum --lib membership -- --ignored --nocapture`.
+/// Measures the real time spent per message. Run it manually with `cargo test --release -p kvorum --lib membership --
+/// --ignored --nocapture`.
 #[test]
 #[ignore = "a figure, not a rule"]
 #[expect(clippy::disallowed_methods, reason = "it measures real time")]

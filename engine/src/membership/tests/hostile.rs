@@ -1,4 +1,4 @@
-//! Whatever comes in, a detector neither panics nor grows.
+//! Tests that arbitrary or forged messages never make a detector panic or grow without bound.
 
 use core::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Laws of plain values.
+//! Tests for member state merging, the logarithm functions and random peer selection.
 
 use proptest::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Clusters of phi accrual detectors.
+//! Tests for simulated clusters of phi accrual detectors.
 
 use core::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Phi of one peer.
+//! Tests for the phi calculation for a single peer.
 
 use core::f64::consts::LN_10;
 use core::time::Duration;
@@ -97,7 +97,7 @@ proptest! {
         for gap_ms in gaps_ms {
             let mean_ms = if kept.is_empty() { 1.0 } else { kept.iter().sum::<u64>() as f64 / kept.len() as f64 };
             let fatal_ms = 8.0 * mean_ms * LN_10;
-            // Where the model cannot tell for rounding, the case says nothing.
+            // Skip gaps so close to the threshold that floating-point rounding could decide the outcome.
             prop_assume!((gap_ms as f64 - fatal_ms).abs() > 1e-6);
             if (gap_ms as f64) < fatal_ms {
                 kept.push(gap_ms);

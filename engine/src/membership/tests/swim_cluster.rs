@@ -1,4 +1,4 @@
-//! Clusters of SWIM detectors.
+//! Tests for simulated clusters of SWIM detectors.
 
 use core::time::Duration;
 
@@ -61,7 +61,7 @@ fn a_one_way_link_does_not_kill_a_node_that_others_reach() {
         );
         assert!(cluster.sent.by_label["ping-req"] > 0);
     }
-    // Without helpers the same link does.
+    // Without indirect probes, the same link failure makes n2 a suspect.
     let settings = SwimSettings {
         helpers: 0,
         ..SwimSettings::default()
@@ -108,7 +108,7 @@ fn a_restarted_node_is_alive_at_everyone_and_learns_who_is_not() {
             cluster.view_of(n(1))[1].incarnation,
             Incarnation::starting(2)
         );
-        // And one that restarts before anybody has missed it.
+        // Also restart a node before any peer has noticed that it was down.
         cluster.restart(n(4));
         cluster.run(20 * SECOND);
         assert!(cluster.all_see(n(4), Liveness::Alive));
@@ -151,7 +151,7 @@ fn a_node_alone_gives_up_the_others_and_takes_them_back() {
 #[test]
 fn slow_links_alone_kill_nobody() {
     let mut cluster = usual(20, 1);
-    // Two delays make an ack: at times above the timeout, never above the period.
+    // A round trip takes 100 to 700 ms, which sometimes exceeds the probe timeout but never the period.
     cluster.delay = (50 * MS, 350 * MS);
     cluster.run(300 * SECOND);
     assert_eq!(cluster.count(Liveness::Dead, |_| true), 0);
@@ -169,7 +169,7 @@ fn everybody_knows_the_lives_of_all_soon_after_a_start() {
         let left = unknown(&cluster);
         eprintln!("{size} nodes: {left} of {} not known", size * size);
         assert!(left <= (size * size / 100) as usize);
-        // The last by their own probes, at most two passes.
+        // Nodes learn the remaining incarnations from their own probes, within two round-robin passes.
         cluster.run(255 * SECOND);
         assert_eq!(unknown(&cluster), 0);
     }

@@ -1,4 +1,4 @@
-//! One SWIM detector, with its messages made by hand: how it probes.
+//! Tests the probe logic of a single SWIM detector, using handcrafted messages.
 
 use core::time::Duration;
 
@@ -81,7 +81,7 @@ impl One {
         }
     }
 
-    /// Lets `swim` tick by itself up to `end`.
+    /// Runs every tick that is due by `end`, and returns the messages that the detector sent.
     pub(super) fn run_to(&mut self, end: Mono) -> Vec<Envelope> {
         self.out.clear();
         while let Some(due) = self.swim.next_due().filter(|due| *due <= end) {
@@ -97,7 +97,7 @@ impl One {
     }
 
     pub(super) fn told(&mut self, at: Mono, update: Update) -> Vec<Envelope> {
-        // By a node that nothing is held against, in a life that is known.
+        // Deliver the update in a ping from some other member, which is alive in generation 1.
         let from = MEMBERS
             .into_iter()
             .rfind(|node| *node != update.node)
@@ -180,7 +180,8 @@ fn an_ack_to_another_question_or_from_a_node_that_was_not_asked_is_none() {
     let stranger = MEMBERS.into_iter().find(|node| {
         *node != n(1) && *node != first.to && asked.iter().all(|sent| sent.to != *node)
     });
-    // With five members, three helpers and a target nobody is left over: the one way is a wrong number.
+    // All five members are involved (the prober, the target and three helpers), so the only invalid acks left to test
+    // have a wrong sequence number or come from a non-member.
     assert_eq!(stranger, None);
     one.receive(at(600), first.to, ack(sequence + 1));
     one.receive(at(600), n(99), ack(sequence));
@@ -255,7 +256,8 @@ fn a_node_that_was_frozen_restarts_its_probe_and_accuses_nobody() {
         );
         assert_eq!(one.swim.health_score(), 1);
         assert_eq!(one.swim.liveness(n(3)), Liveness::Suspect);
-        // Late by 59.5 s, and time to read its mail.
+        // The deadline moves by 60 s: the tick was 59.5 s late, plus a 500 ms probe timeout for reading queued
+        // messages.
         assert_eq!(
             one.swim.suspicion_due(),
             due.map(|due| due.after(60 * SECOND))

@@ -1,4 +1,4 @@
-//! One SWIM detector, with its messages made by hand: what it believes, and passes on.
+//! Tests how a single SWIM detector applies and forwards membership updates, using handcrafted messages.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ fn a_suspect_that_does_not_refute_in_time_is_dead() {
         ..SwimSettings::default()
     });
     one.told(at(0), rumour(n(3), (1, 0), Liveness::Suspect, n(4)));
-    // Four times ln 5 periods, and six times that with one accuser.
+    // The minimum timeout is 4 * ln 5 periods. With only one accuser, the timeout is six times that.
     let due = one.swim.suspicion_due().unwrap();
     assert_eq!(due.0 / 1_000_000, 38_626);
     one.told(at(0), rumour(n(3), (1, 0), Liveness::Suspect, n(4)));
@@ -129,7 +129,7 @@ fn a_rumour_rides_on_a_bounded_number_of_messages_the_least_sent_first() {
         retransmit_mult: 2,
         ..SwimSettings::default()
     };
-    // Five members: log2 of six, rounded up, is 3.
+    // The retransmit limit is `retransmit_mult * ceil(log2(n + 1))`, and the second factor is 3 for five members.
     let limit = 2 * 3;
     let mut one = One::new(settings);
     let about = |gossip: &Gossip, node| updates(gossip).iter().filter(|it| it.node == node).count();
@@ -156,7 +156,7 @@ fn a_rumour_rides_on_a_bounded_number_of_messages_the_least_sent_first() {
         rides += about(&ack[0].gossip, n(1));
     }
     assert_eq!(of_three, limit);
-    // It rode on the message that told of n3 as well.
+    // Add 1 because n1's own update was also piggybacked on the ack to the report about n3.
     assert_eq!(rides + 1, limit);
     assert!(
         updates(&one.receive(at(0), n(2), hello())[0].gossip).is_empty(),
@@ -211,11 +211,11 @@ fn the_rumours_sent_least_often_go_first() {
             incarnation: Incarnation::default(),
             updates: vec![rumour(n(node), (1, 0), Liveness::Dead, n(2))],
         };
-        // Nothing is answered to a nack.
+        // Deliver the update in a nack, which gets no reply, so that no update is sent yet.
         swim.receive(Mono(0), n(2), Gossip::Nack { sequence: 0, news }, &mut out);
     }
     assert!(out.is_empty());
-    // 128 rumours, 16 a message, and the addressee's own beside them.
+    // Eight replies cover all 128 updates: each carries 16 queued updates plus the recipient's own record.
     for _ in 0..8 {
         let hello = ping(Incarnation::default(), Vec::new());
         swim.receive(Mono(0), n(2), hello, &mut out);

@@ -1,16 +1,16 @@
-//! What each member should hold: its part of all copies by weight, as far as the zone rule lets it.
+//! Computes each member's fair share of the replicas, based on its weight and subject to zone-aware placement.
 
 use super::super::members::MemberList;
 use super::super::sweep::ZoneRule;
 
-/// The copies of an average key that each member should hold, 0 to 1, in the members' order; they sum to
-/// `copies`, or to the number of members if that is less.
+/// Returns the fraction of keys (0 to 1) for which each member should be a replica, in member order. The fractions sum
+/// to the replication factor `copies`, or to the number of members if that is smaller.
 ///
-/// By weight, within what the preference list allows: a node holds a key once at most, so a share that
-/// weight would put above 1 is 1 and the rest is dealt to the others. With at least as many zones as copies
-/// the same holds for a whole zone. With fewer zones than copies each zone holds every key at least once.
+/// Shares are proportional to weight, within the constraints of a preference list. A node holds at most one replica of
+/// a key, so its share is capped at 1 and the excess goes to the other nodes. If there are at least `copies` zones, the
+/// same cap applies to each zone. If there are fewer, every zone holds at least one replica of every key.
 ///
-/// Only sums, products and quotients, which IEEE 754 rounds the same on every machine.
+/// The calculation uses only basic arithmetic, which IEEE 754 rounds identically on every machine.
 pub fn fair_copies(members: &MemberList, rule: &ZoneRule, copies: usize) -> Vec<f64> {
     let list = members.as_slice();
     if list.len() <= copies {
@@ -28,7 +28,8 @@ pub fn fair_copies(members: &MemberList, rule: &ZoneRule, copies: usize) -> Vec<
             |place: usize| zones[zone_of(place)] * weights[place] / zone_weights[zone_of(place)];
         return (0..list.len()).map(share).collect();
     }
-    // Zones that would hold less than one copy of each key hold exactly one; the others share the rest.
+    // A zone whose weight would give it less than one replica per key gets exactly one. The other zones split the
+    // remaining replicas.
     let mut small = vec![false; rule.zones()];
     loop {
         let open = |place: usize| !small[zone_of(place)];
@@ -56,7 +57,7 @@ pub fn fair_copies(members: &MemberList, rule: &ZoneRule, copies: usize) -> Vec<
     }
 }
 
-/// `total` dealt by weight, none above 1.
+/// Splits `total` in proportion to `weights`, capping each share at 1 and redistributing the excess.
 fn filled(weights: &[f64], total: f64) -> Vec<f64> {
     let mut full = vec![false; weights.len()];
     loop {

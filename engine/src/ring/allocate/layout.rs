@@ -1,4 +1,4 @@
-//! A ring while tokens are being chosen for it: who holds how much now, and what one more token would change.
+//! The token allocator's model of a ring: each node's current load, and how adding a token would change it.
 
 use smallvec::SmallVec;
 
@@ -6,26 +6,27 @@ use super::super::members::MemberList;
 use super::super::sweep::{MemberIndex, ZoneRule, sweep};
 use super::fair::fair_copies;
 
-/// The ring's length in the units of the search: positions are looked at by their upper 32 bits.
+/// The length of the ring in search units. The allocator uses only the upper 32 bits of each position.
 const UNITS: f64 = 4_294_967_296.0;
 
-/// How much an even length of segments counts, against the nodes' even holdings. Without it a join or two
-/// stay even, and some dozens leave segments so long that a cut takes too much, beside some too short to cut.
+/// The weight of even segment lengths in the cost function, relative to even node loads. Without this term, balance
+/// degrades after a few dozen joins: some segments get so long that splitting one moves too much data, and others get
+/// too short to split.
 const EVENNESS: f64 = 1e-3;
 
-/// A token by its upper 32 bits, and its member.
+/// A token's position (its upper 32 bits) and the member that owns it.
 pub(super) type Cut = (u32, MemberIndex);
 
-/// Where one more token of the joiner would do most good.
+/// A candidate position for the joining node's next token.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Candidate {
-    /// Its upper 32 bits.
+    /// The upper 32 bits of the token's position.
     position: u32,
-    /// What all deviations, squared, would sum up to less.
+    /// How much a token here would reduce the sum of squared deviations from the fair shares. Higher is better.
     gain: f64,
 }
 
-/// A ring, and each member's holdings on it. The joiner is a member from the start.
+/// A ring's tokens and each member's load on it. The joining node counts as a member even before it has a token.
 pub(super) struct RingLayout {
     rule: ZoneRule,
     members: usize,
@@ -35,12 +36,13 @@ pub(super) struct RingLayout {
     ends: Vec<usize>,
     copies_held: Vec<f64>,
     primaries_held: Vec<f64>,
-    /// What each should hold, in units.
+    /// Each member's target replica load, in search units (the whole ring is `UNITS`).
     copies_fair: Vec<f64>,
     primaries_fair: Vec<f64>,
 }
 
-/// What a change does to a few members' holdings: by full segments, and for each unit of the cut one.
+/// The load changes that a new token causes. Each entry holds a member, a fixed change from whole segments, and a
+/// change per unit of the new token's offset within the segment it splits.
 #[derive(Default)]
 struct Effects(SmallVec<[(MemberIndex, f64, f64); 12]>);
 
@@ -63,20 +65,22 @@ impl Effects {
     }
 }
 
-/// One owner of a segment, and the number of its token that the walk from there meets first.
+/// A replica of a segment, and the index of the token at which a clockwise walk from that segment first reaches it.
 type MetMember = (MemberIndex, usize);
 
-/// What one more token ahead on its walk does to a segment's owners.
+/// The effect that a new token has on the replica list of a segment that precedes it.
 enum CutEffect {
-    /// The walk has all its owners before it comes to the token. So has every walk from further back.
+    /// The clockwise walk finds all its replicas before it reaches the new token, and so does every walk that starts
+    /// earlier.
     Unreached,
-    /// The joiner holds the segment already.
+    /// The joining node is already a replica of the segment, so the load does not change.
     Same,
-    /// The joiner takes it, from this owner unless there were too few.
+    /// The joining node becomes a replica of the segment. It replaces the given member, or nobody if the list was too
+    /// short.
     Takes(Option<MemberIndex>),
 }
 
-/// What all squares of deviations sum up to more, by where in a segment of `x` units the cut is made.
+/// The change in the sum of squared deviations, as a quadratic function of the offset `x` at which a segment is split.
 #[derive(Default)]
 struct Parabola {
     square: f64,
@@ -85,7 +89,7 @@ struct Parabola {
 }
 
 impl Parabola {
-    /// A deviation of `now`, which becomes `now + step + slope * x`.
+    /// Adds the cost of one member's deviation changing from `now` to `now + step + slope * x`.
     fn add(&mut self, now: f64, step: f64, slope: f64) {
         let start = now + step;
         self.square += slope * slope;
@@ -133,8 +137,8 @@ impl RingLayout {
         layout
     }
 
-    /// How long the segment that ends at a token is, in units. All tokens on one position leave all of the
-    /// ring to the first.
+    /// Returns the length of the segment that ends at `token`, in search units. If all tokens share one position, the
+    /// first token gets the whole ring.
     fn length(&self, token: usize) -> f64 {
         let before = token.checked_sub(1).unwrap_or(self.cuts.len() - 1);
         let length = self.cuts[token].0.wrapping_sub(self.cuts[before].0);
@@ -144,7 +148,7 @@ impl RingLayout {
         }
     }
 
-    /// Takes stock of who holds how much.
+    /// Recomputes every segment's replica list and every member's load.
     fn survey(&mut self) {
         let owners: Vec<MemberIndex> = self.cuts.iter().map(|(_, member)| *member).collect();
         let mut lists: Vec<SmallVec<[MetMember; 4]>> = vec![SmallVec::new(); owners.len()];
@@ -174,25 +178,26 @@ impl RingLayout {
         (self.lists, self.ends) = (lists, ends);
     }
 
-    /// All tokens, in ring order.
+    /// Returns all tokens in ring order.
     pub(super) fn cuts(&self) -> &[Cut] {
         &self.cuts
     }
 
-    /// Adds a token.
+    /// Adds a token for `joiner` at the candidate position and recomputes the loads.
     pub(super) fn insert(&mut self, candidate: Candidate, joiner: MemberIndex) {
         self.cuts.push((candidate.position, joiner));
         self.cuts.sort_by_key(|(position, _)| *position);
         self.survey();
     }
 
-    /// Takes a token away.
+    /// Removes a token and recomputes the loads.
     pub(super) fn remove(&mut self, cut: Cut) {
         self.cuts.retain(|other| *other != cut);
         self.survey();
     }
 
-    /// The best place for one more token of `joiner`, which should then hold `part` of its fair share.
+    /// Returns the best position for the next token of `joiner`. `part` is the fraction of its fair share that `joiner`
+    /// should hold with that token.
     pub(super) fn best(&self, joiner: MemberIndex, part: f64) -> Candidate {
         let all = (0..self.cuts.len()).filter_map(|before| self.weigh(before, joiner, part));
         all.reduce(|best, other| match other.gain > best.gain {
@@ -202,7 +207,8 @@ impl RingLayout {
         .expect("so few tokens leave a segment of two units")
     }
 
-    /// The best place within the segment that ends at the token `before`; none if the segment is too short.
+    /// Returns the best position for a new token within the segment that ends at token `before`, or `None` if the
+    /// segment is too short to split.
     fn weigh(&self, before: usize, joiner: MemberIndex, part: f64) -> Option<Candidate> {
         let length = self.length(before);
         if length < 2.0 {
@@ -224,8 +230,8 @@ impl RingLayout {
                 cost.add(now, whole / fair[place], each_unit / fair[place]);
             }
         }
-        // Two segments of `x` and `length - x` in place of one of `length`, in means: their squares sum up
-        // to less by `2 * x * (length - x)`.
+        // Reward even segment lengths. Splitting a segment into `x` and `length - x` reduces the sum of squared lengths
+        // by `2 * x * (length - x)`, which is normalized here by the mean segment length.
         let mean = UNITS / self.cuts.len() as f64;
         let shape = 2.0 * EVENNESS / mean / mean;
         cost.square += shape;
@@ -239,11 +245,12 @@ impl RingLayout {
         })
     }
 
-    /// What a token of `joiner` in the segment that ends at `before` does to copies and to first owners.
+    /// Returns the changes in replica load and in primary load if `joiner` gets a token in the segment that ends at
+    /// token `before`.
     ///
-    /// Keys of that segment ahead of the token now meet the joiner first. So does each walk from a segment
-    /// further back, after its own tokens, if it comes as far as `before`; walks from further back end
-    /// sooner, so the first that does not come as far is the last to look at.
+    /// Keys in that segment that precede the new token now reach `joiner` first. An earlier segment is affected too if
+    /// its clockwise walk extends as far as `before`. Walks that start earlier also end earlier, so the backward scan
+    /// stops at the first walk that falls short.
     fn effects(&self, before: usize, joiner: MemberIndex) -> (Effects, Effects) {
         let (mut copies, mut primaries) = (Effects::default(), Effects::default());
         let first = self.lists[before][0].0;
@@ -267,11 +274,11 @@ impl RingLayout {
         (copies, primaries)
     }
 
-    /// What a token of `joiner` just ahead of the token `before`, counted on past the last, does to the segment
-    /// at `token`.
+    /// Returns how the replica list of the segment at `token` changes if `joiner` gets a token just before token
+    /// `before`. The index `before` does not wrap around, so it may exceed the number of tokens.
     ///
-    /// With at least as many zones as copies, a list is the first node of each of the zones first met. With
-    /// fewer it is the first node of every zone, and the others in the order in which they are met.
+    /// If there are at least as many zones as replicas, the list holds the first node from each of the first zones on
+    /// the walk. Otherwise it holds the first node from every zone, followed by other nodes in walk order.
     fn change(&self, token: usize, before: usize, joiner: MemberIndex) -> CutEffect {
         let list = &self.lists[token];
         let zone = self.rule.zone_of(joiner);
@@ -305,8 +312,8 @@ impl RingLayout {
         if holds {
             return CutEffect::Same;
         }
-        // Whoever is met last of those that are no zone's first; a zone's first that the joiner comes ahead of
-        // is one of them now.
+        // The joining node displaces the last replica on the walk that is not the first of its zone. If the joining
+        // node now precedes the first replica of its own zone, that replica can be displaced too.
         let firsts = list.iter().enumerate().filter(|(place, (member, _))| {
             let zone = self.rule.zone_of(*member);
             !list[..*place]

@@ -1,19 +1,20 @@
-//! Token allocation: a node that joins a ring takes the places that leave all nodes with even shares.
+//! Token allocation: chooses a joining node's tokens so that all nodes end up with balanced shares.
 //!
 //! ```text
-//!   members, their tokens, a joiner --choose--> the joiner's tokens; nobody else's move
+//!   members, their tokens, a joining node --choose--> the joining node's tokens; existing tokens do not move
 //! ```
 //!
-//! A random token cuts a segment anywhere, so shares stray: at 16 tokens a node by a quarter of the mean. Here
-//! each token of the joiner is put where it does most good. For every segment the search works out whose copies
-//! a cut there would take, by the preference lists as they are with their zones, and at which point of the
-//! segment the squares of all nodes' relative deviations sum up to least. It counts each node's part of all
-//! copies, its part of the first owners, and how even the segments stay, which later joins need. Then all tokens
-//! of the joiner are taken up and put down again, one by one, [`PASSES`] times.
+//! A random token splits a segment at an arbitrary point, so with 16 tokens per node, shares deviate from the mean by
+//! about 25%. This allocator instead puts each new token where it improves the balance most.
 //!
-//! The idea is that of Cassandra's `ReplicationAwareTokenAllocator` (CASSANDRA-7032), which tries the middle of
-//! each segment; the search is Kvorum's own. It is the same on every machine: whole numbers, and of binary64 only
-//! sums, products, quotients and comparisons, which IEEE 754 rounds the same everywhere.
+//! For every segment, the search uses the zone-aware preference lists to determine which nodes would lose replicas to a
+//! token there. It then finds the split point that minimizes the sum of all nodes' squared relative deviations. The
+//! cost covers each node's share of all replicas, its share of primary replicas, and the evenness of segment lengths,
+//! which later joins depend on. Finally, each new token is removed and placed again, for [`PASSES`] passes.
+//!
+//! The idea comes from Cassandra's `ReplicationAwareTokenAllocator` (CASSANDRA-7032), which tries the midpoint of each
+//! segment; the search here is Kvorum's own. It gives the same result on every machine, because it uses only integers
+//! and basic `f64` arithmetic and comparisons, which IEEE 754 defines exactly.
 
 mod fair;
 mod layout;
@@ -26,16 +27,18 @@ use layout::{Cut, RingLayout};
 
 pub(super) use fair::fair_copies;
 
-/// How often the joiner's tokens are placed anew after the first time.
+/// The number of refinement passes after the initial placement. Each pass repositions every token of the joining node.
 const PASSES: usize = 2;
 
-/// A token in the middle of the unit that the search looks at.
+/// Converts a 32-bit search position to a 64-bit token at the midpoint of the range it represents.
 fn token(position: u32) -> Token {
     Token((u64::from(position) << 32) | (1 << 31))
 }
 
-/// `count` tokens for `joiner`, which is one of `members` and has none among `tokens` yet, so that shares of
-/// `copies` copies are as even as a search finds them. In ring order, each on a position of its own.
+/// Chooses `count` tokens for `joiner` that balance the load as well as the search can, given the replication factor
+/// `copies`. The tokens are distinct and returned in ring order.
+///
+/// `joiner` must be in `members` and must not own any of `tokens`.
 pub(super) fn choose(
     members: &MemberList,
     tokens: &[(Token, NodeId)],
@@ -76,8 +79,8 @@ fn own(layout: &RingLayout, joiner: MemberIndex) -> Vec<Cut> {
         .collect()
 }
 
-/// The tokens of a ring's first node: as even as a ruler's marks, each shifted by up to half of what is between
-/// them, so that another seed gives another ring.
+/// Returns the tokens for the first node of a ring. They are evenly spaced, and each is shifted randomly by up to half
+/// the spacing so that different seeds give different rings.
 fn first(node: NodeId, count: u32, seed: u64) -> Vec<Token> {
     let between = (1 << 32) / u64::from(count);
     let mark = |index: u32| {

@@ -1,4 +1,4 @@
-//! Topologies as bytes.
+//! The binary encoding of a topology.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use crate::ring::members::MemberList;
 use crate::{Error, NodeId, Result, Zone};
 
 impl Topology {
-    /// Its bytes.
+    /// Encodes the topology as bytes.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let mut out = Vec::new();
@@ -46,10 +46,10 @@ impl Topology {
         out
     }
 
-    /// The document behind its bytes.
+    /// Decodes a topology from bytes.
     ///
     /// # Errors
-    /// [`Error::Corruption`] when they make no sense.
+    /// Returns [`Error::Corruption`] if `bytes` is not a valid topology.
     pub fn decode(bytes: &[u8]) -> Result<Self> {
         let mut reader = Reader::new(bytes);
         let read = Self {

@@ -1,13 +1,13 @@
-//! Who belongs to a cluster and owns its keys: one document for each epoch.
+//! The cluster topology: a versioned record of which nodes are members and own keys. Each version is called an epoch.
 //!
 //! ```text
-//!   epoch 4  Stable          owners by {n1 n2 n3}
-//!   epoch 5  Moving          owners by {n1 n2 n3}, coming {n1 n2 n3 n4}      writes need their quorum in both
-//!   epoch 6  Stable          owners by {n1 n2 n3 n4}                         or, cancelled, by {n1 n2 n3} as before
+//!   epoch 4  Stable    replicas from {n1 n2 n3}
+//!   epoch 5  Moving    replicas from {n1 n2 n3}, pending {n1 n2 n3 n4}    writes need a quorum in both sets
+//!   epoch 6  Stable    replicas from {n1 n2 n3 n4}                        or from {n1 n2 n3} if canceled
 //! ```
 //!
-//! Each document is decided once, by agreement among the members of the one before it (see
-//! [`crate::node::topology`]). Gossip decides nothing here: it tells who answers, not who owns.
+//! The members of each epoch decide the next epoch's topology exactly once, by consensus (see
+//! [`crate::node::topology`]). Gossip plays no part in this: it reports liveness, not ownership.
 
 mod encoding;
 #[cfg(test)]
@@ -20,62 +20,68 @@ use super::{Member, Placement};
 use crate::base::limits::TOPOLOGY_PAST_MAX;
 use crate::{Error, NodeId, Result};
 
-/// What an operator asks of the members.
+/// A topology change requested by an operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reshape {
-    /// A node comes in.
+    /// Adds a node to the cluster.
     Join(Member),
-    /// A node gives away what it owns, and goes.
+    /// Decommissions a node, which streams its ranges to their new replicas and then leaves.
     Leave(NodeId),
-    /// A node that will never come back goes; what it owned is copied from the other owners. Should it be up all the
-    /// same and cut off, it goes on by itself with what R=1 or W=1 lets one replica answer, until it hears of this.
+    /// Removes a node that has failed permanently. Its ranges are copied from the remaining replicas.
+    ///
+    /// If the node is actually running behind a network partition, it keeps serving R=1 and W=1 requests on its own
+    /// until it learns that it was removed.
     Remove(NodeId),
-    /// The second takes the place of the first, which is dead, with its zone and weight.
+    /// Replaces a dead node (the first ID) with a new node (the second ID), which inherits its zone and weight.
     Replace(NodeId, NodeId),
-    /// A node has another zone or weight from now on.
+    /// Changes the zone or weight of an existing member.
     Change(Member),
-    /// A table has so many copies of each key from now on: its number, and N.
+    /// Changes a table's replication factor. The fields are the table ID and the new N.
     Copies(u8, usize),
-    /// The move under way is given up: all stays as it was before.
+    /// Cancels the topology change in progress and keeps the previous members.
     Cancel,
 }
 
-/// The members to come, while ranges move to them.
+/// A pending topology change: the configuration that takes effect once the ranges have been streamed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Coming {
-    /// The epoch in which the move began; it names the move.
+    /// The epoch in which this topology change started. It also serves as the ID of the change.
     pub since: u64,
-    /// The members then.
+    /// The members after the change.
     pub members: Vec<Member>,
-    /// N of tables that have another one then, by their numbers.
+    /// The replication factor overrides after the change, by table ID.
     pub copies: BTreeMap<u8, usize>,
-    /// Members that are not waited for: nothing is copied from them. Those of them that stay gain nothing.
+    /// The members that are treated as down. The change does not wait for them or stream data from them, and those that
+    /// remain members receive no new data.
     pub dead: Vec<NodeId>,
 }
 
-/// The document of one epoch.
+/// The cluster topology for one epoch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Topology {
-    /// Its number: 1 is what the cluster was founded with.
+    /// The version number of this topology. A new cluster starts at epoch 1.
     pub epoch: u64,
-    /// The members, by node.
+    /// The current members, sorted by node ID.
     pub members: Vec<Member>,
-    /// N of tables that have another one than they were made with, by their numbers.
+    /// The replication factor of each table whose N has been changed since it was created, by table ID.
     pub copies: BTreeMap<u8, usize>,
-    /// The life in which a member that lost its disk was taken in again.
+    /// For each member that lost its disk, the incarnation in which it was readmitted to the cluster.
     pub lives: BTreeMap<NodeId, u32>,
-    /// The members of each epoch before that ranges had moved in, the oldest first, where the placement goes by what
-    /// was; none where it goes by the members alone.
+    /// The member list from before each completed topology change, oldest first. It is empty unless the placement
+    /// depends on membership history.
     pub past: Vec<Vec<Member>>,
-    /// What comes, while ranges move.
+    /// The pending topology change, if ranges are currently moving.
     pub coming: Option<Coming>,
-    /// Nodes that may keep writes for others still, and have not handed these over: nothing is forgotten before. They
-    /// have left, or they are members without which a move went on, and have what was written to them alone.
+    /// The nodes that may still hold writes they have not handed off to the current replicas. Tombstones cannot be
+    /// purged without these nodes.
+    ///
+    /// They are either former members, or current members that a topology change skipped and that may hold the only
+    /// copy of some writes.
     pub draining: Vec<NodeId>,
 }
 
 impl Topology {
-    /// What a cluster is founded with.
+    /// Returns the initial topology (epoch 1) of a new cluster.
     #[must_use]
     pub fn founding(members: &[Member]) -> Self {
         Self {
@@ -89,25 +95,26 @@ impl Topology {
         }
     }
 
-    /// Whether a node's word counts: it is a member, will be one, or has not handed over all that it keeps.
+    /// Returns `true` if messages from `node` should be accepted: it is a current member, a pending member or a
+    /// draining node.
     #[must_use]
     pub fn hears(&self, node: NodeId) -> bool {
         self.knows(node) || self.draining.contains(&node)
     }
 
-    /// Whether the node is a member, or will be one.
+    /// Returns `true` if `node` is a current or pending member.
     #[must_use]
     pub fn knows(&self, node: NodeId) -> bool {
         self.everybody().any(|member| member.node == node)
     }
 
-    /// Whether the node is a member.
+    /// Returns `true` if `node` is a current member.
     #[must_use]
     pub fn has(&self, node: NodeId) -> bool {
         self.members.iter().any(|member| member.node == node)
     }
 
-    /// The members, then those to come that are none yet.
+    /// Iterates over the current members, followed by the nodes that are joining.
     pub fn everybody(&self) -> impl Iterator<Item = Member> + '_ {
         let coming = self.coming.iter().flat_map(|coming| &coming.members);
         let coming = coming.filter(|member| !self.has(member.node));
@@ -121,8 +128,8 @@ impl Topology {
         }
     }
 
-    /// The next document: the move under way has ended, and its members own their keys. `by_past` says whether the
-    /// placement goes by what was.
+    /// Returns the next topology, in which the pending change is complete and its members own their ranges, or `None`
+    /// if no change is pending. Set `by_past` if the placement depends on membership history.
     #[must_use]
     pub fn committed(&self, by_past: bool) -> Option<Self> {
         let coming = self.coming.clone()?;
@@ -135,7 +142,7 @@ impl Topology {
         let left = left.filter(|node| !stays(*node) && !coming.dead.contains(node));
         let mut draining: Vec<NodeId> = self.draining.iter().copied().chain(left).collect();
         draining.retain(|node| match stays(*node) {
-            // Who has left and comes again begins anew.
+            // A former member that rejoins starts fresh, so it is no longer draining.
             true => self.has(*node),
             false => !coming.dead.contains(node),
         });
@@ -152,7 +159,8 @@ impl Topology {
         })
     }
 
-    /// The next document: the move under way goes on without these members, which stay.
+    /// Returns the next topology, in which the pending change no longer waits for the unreachable members in `away`.
+    /// They remain members. Returns `None` if no change is pending.
     #[must_use]
     pub fn without_waiting(&self, away: &[NodeId]) -> Option<Self> {
         let mut next = self.next();
@@ -160,7 +168,8 @@ impl Topology {
         Some(next)
     }
 
-    /// The next document: a node has handed over all that it kept.
+    /// Returns the next topology, which records that `node` has handed off all of its writes, or `None` if `node` was
+    /// not draining.
     #[must_use]
     pub fn drained(&self, node: NodeId) -> Option<Self> {
         let mut next = self.next();
@@ -168,7 +177,7 @@ impl Topology {
         (next.draining.len() < self.draining.len()).then_some(next)
     }
 
-    /// The next document: a member that lost its disk is taken in again, in this life.
+    /// Returns the next topology, which readmits `node` in incarnation `life` after it lost its disk.
     #[must_use]
     pub fn rejoined(&self, node: NodeId, life: u32) -> Self {
         let mut next = self.next();
@@ -176,11 +185,11 @@ impl Topology {
         next
     }
 
-    /// The next document, as an operator asks for it.
+    /// Returns the next topology, which starts (or cancels) the change that an operator requested.
     ///
     /// # Errors
-    /// [`Error::Conflict`] while another move is under way, or none to be cancelled;
-    /// [`Error::InvalidArgument`] for a change that makes no sense.
+    /// Returns [`Error::Conflict`] if another change is in progress or there is no change to cancel, and
+    /// [`Error::InvalidArgument`] if the change is invalid.
     pub fn reshaped(&self, reshape: &Reshape, copies_max: usize) -> Result<Self> {
         let mut next = self.next();
         if *reshape == Reshape::Cancel {
@@ -284,10 +293,11 @@ fn conflict(detail: impl Into<String>) -> Error {
     }
 }
 
-/// The placement of other members, by the same rules and with as few moves as these allow.
+/// Derives a placement for `members` from `placement` by applying only the necessary joins and leaves, which moves as
+/// little data as the strategy allows. Returns `None` if the members are unchanged.
 ///
 /// # Errors
-/// As [`Placement::with`] and [`Placement::without`].
+/// Returns the same errors as [`Placement::with`] and [`Placement::without`].
 pub fn placed(placement: &dyn Placement, members: &[Member]) -> Result<Option<Box<dyn Placement>>> {
     let mut placed: Option<Box<dyn Placement>> = None;
     let now = |placed: &Option<Box<dyn Placement>>| {
