@@ -1,24 +1,28 @@
-//! Lesson 7: what time it is. A node goes by its wall clock, as long as a majority of the members has nothing against it.
+//! Lesson 7: clock skew. A node trusts its wall clock unless a majority of the members disagrees with that clock.
 //!
 //! ```text
-//!  wall clock    12:00:00 ─────── 13:00:01 ──────────────────── 13:00:02      it jumped by an hour
-//!  own timer     12:00:00 ─────── 12:00:01 ──────────────────── 12:00:02      the node goes on by this one,
-//!                                    |---- what time is it? ----> all          and asks
-//!                                    <---- 12:00:01 ------------- a majority
+//!  wall clock       12:00:00 ─────── 13:00:01 ──────────────────── 13:00:02   jumps ahead by an hour
+//!  monotonic clock  12:00:00 ─────── 12:00:01 ──────────────────── 12:00:02   the node follows this clock
+//!                                       |---- what time is it? ----> all peers
+//!                                       <---- 12:00:01 ------------- a majority
 //! ```
 //!
-//! A timer (the monotonic clock) knows no date, and runs true. So a node notices by itself that its wall clock has come
-//! too far from where it was, and goes on from there by its timer. Whether the clock was wrong, or is right only now,
-//! the others know: what a majority of the members agrees on, with or without this node's clock, is the time.
-//! TigerBeetle keeps its cluster's time so; CockroachDB measures the same offsets, and stops a node that is off.
+//! The monotonic clock has no date, but it never jumps. A node can therefore detect on its own that its wall clock has
+//! jumped, and keep time with the monotonic clock instead. Only its peers can tell whether the jump was an error or a
+//! correction, so the node adopts the time that a majority of the members agrees on, whether or not its own clock is in
+//! that majority. TigerBeetle keeps cluster time this way. CockroachDB measures the same offsets and stops a node whose
+//! clock is off.
 //!
-//! A node that was away does not know what became of its clock meanwhile, and asks before it stamps a write.
+//! A node that was down doesn't know what happened to its clock in the meantime, so it asks its peers for the time
+//! before it timestamps a write.
 //!
-//! Where nobody could tell, as for a node that was cut off, wrong stamps are given all the same, and the hybrid clock goes
-//! on from them. Until the time has caught up with it, such a node has others stamp its clients' writes.
+//! If no peer can answer, for example during a network partition, the node may still issue wrong timestamps, and its
+//! hybrid logical clock continues from them. Until real time catches up, the node has other nodes timestamp its
+//! clients' writes.
 //!
-//! Too far is what others would refuse a stamp for, [`HLC_AHEAD_MS_MAX`]. Smaller errors stay, and are what the stamps
-//! of [`Hlc`](crate::causal::Hlc) are for. Tables that are stamped by the raw wall clock get it raw.
+//! The threshold for a jump is [`HLC_AHEAD_MS_MAX`], the skew at which peers reject a timestamp. Smaller errors are not
+//! corrected, because [`Hlc`](crate::causal::Hlc) timestamps tolerate them. Tables that are configured to use the raw
+//! wall clock get the uncorrected time.
 
 use core::time::Duration;
 
@@ -35,51 +39,56 @@ use crate::base::time::{Mono, Now, Pretty, Wall};
 use crate::causal::{HLC_AHEAD_MS_MAX, RawWall, Stamp, StampClock};
 use crate::{Error, NodeId, Result};
 
-/// How long an answer may take to count, and so the pause between two questions.
+/// The timeout for replies to a time query, which is also the minimum interval between two queries.
 const ASKED_EVERY: Duration = Duration::from_secs(1);
-/// How long the writes of a node that was away wait for the others to tell the time.
+/// How long a restarted node delays writes while it waits for its peers to report the time.
 const UNSURE_FOR: Duration = Duration::from_millis(100);
-/// How long a node whose clock stays wrong goes by what a majority has said, before it asks again.
+/// How long a node whose wall clock is still wrong relies on the majority's time before it queries its peers again.
 const AGREED_FOR: Duration = Duration::from_secs(60);
 const MS: u64 = 1_000_000;
 
-/// What nodes tell each other of the time.
+/// The messages that nodes exchange to compare their clocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimeMessage {
-    /// What does your wall clock show? It is this late by the asker's timer, marked with its life, and by its wall clock.
+    /// Asks a peer for the time. Carries the sender's monotonic time, tagged with its incarnation, and its wall clock
+    /// time.
     Ask(Mono, Wall),
-    /// When that was asked; what the wall clock showed; and the time that its node goes by.
+    /// The reply to `Ask`. Carries the monotonic time from the query, the responder's raw wall clock time, and the
+    /// corrected time that the responder uses.
     Tell(Mono, Wall, Wall),
 }
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum TimeAlarm {
-    /// What was asked is too long ago for an answer to count.
+    /// The time query has timed out, so later replies are ignored.
     Asked,
-    /// Writes have waited long enough for the others to tell the time.
+    /// Writes delayed after a restart stop waiting for peers to report the time.
     Unsure,
 }
 
-/// What a node knows of its clock and of others', and where its stamps come from. A clock is told by its *origin*: what
-/// it showed when this node's timer stood at zero, in milliseconds; it moves only where the clock does not run true.
+/// A node's timestamp source, and its estimate of its own and its peers' clock offsets.
+///
+/// Each wall clock is represented by its *origin*: the time, in milliseconds, that it showed when this node's monotonic
+/// clock was at zero. A clock's origin changes only if that clock drifts or jumps.
 #[derive(Debug)]
 pub(super) struct NodeClock {
     stamps: Box<dyn StampClock>,
-    /// For tables that are stamped by the wall clock.
+    /// The timestamp source for tables that use the raw wall clock.
     raw_stamps: RawWall,
-    /// Of the wall clock when it was last found right, or of those that are.
+    /// The origin of the time that this node trusts. It comes from the local wall clock when that was last known to be
+    /// correct, or from a majority of the members' clocks.
     origin: i64,
-    /// What the wall clock shows.
+    /// The latest uncorrected reading of the local wall clock.
     raw: Wall,
-    /// When the others were asked, while their answers count, and what they have said: of their clocks, and of the time
-    /// that they go by.
+    /// When the outstanding time query was sent, if there is one. `told` holds the replies: each peer with the origins
+    /// of its raw wall clock and of its corrected time.
     asked: Option<Mono>,
     told: Vec<(NodeId, i64, i64)>,
-    /// Until when the last agreement holds; none before the first.
+    /// When the last majority agreement on the time expires, or `None` if there has been no agreement yet.
     agreed_until: Option<Mono>,
-    /// The members that would refuse this node's stamps.
+    /// The members whose clocks are so far behind that they would reject this node's timestamps.
     behind: Nodes,
-    /// Whether it was away and has not heard from the others yet.
+    /// Whether this node has restarted and is still waiting for its peers to report the time.
     unsure: bool,
 }
 
@@ -98,23 +107,25 @@ impl NodeClock {
         }
     }
 
-    /// Whether nothing is stamped before the others have told the time, or had theirs.
+    /// Returns whether writes must wait until peers have reported the time or that wait has timed out.
     pub(super) fn is_unsure(&self) -> bool {
         self.unsure
     }
 
-    /// Later answers do not count: they were too long on their way. Whoever is in doubt asks again.
+    /// Ends the outstanding time query. Replies that arrive later are ignored because their delay makes them
+    /// inaccurate. A node that still doubts its clock sends a new query.
     pub(super) fn stop_asking(&mut self) {
         self.asked = None;
     }
 
-    /// The time by a clock of this origin.
+    /// Converts a monotonic time to wall clock time, using the trusted origin.
     fn at(&self, mono: Mono) -> Wall {
         let ms = i64::try_from(mono.0 / MS).unwrap_or(i64::MAX);
         Wall(self.origin.saturating_add(ms).max(0).unsigned_abs())
     }
 
-    /// The origin on which so many clocks agree, of this one and those that were heard; this one's before others.
+    /// Returns a clock origin on which at least `majority` clocks agree, counting the local clock and the peers that
+    /// replied. Prefers the local origin, `own`.
     fn agreed(&self, own: i64, majority: usize) -> Option<i64> {
         let told = self.told.iter().map(|(_, shown, _)| *shown);
         let all = core::iter::once(own).chain(told);
@@ -133,7 +144,7 @@ fn is_near(one: i64, other: i64) -> bool {
 }
 
 impl NodeContext {
-    /// Sets the time that this node goes by, given what its clocks show.
+    /// Sets the node's current time from its raw clock readings, correcting the wall clock time if it has jumped.
     pub(super) fn set_now(&mut self, shown: Now) {
         self.clock.raw = shown.wall;
         self.now = shown;
@@ -142,7 +153,7 @@ impl NodeContext {
             return;
         }
         if self.others().next().is_none() {
-            // Nobody knows better.
+            // A single-node cluster has no peers to compare with, so trust the local clock.
             self.clock.origin = own;
             return;
         }
@@ -153,7 +164,7 @@ impl NodeContext {
         self.now.wall = self.clock.at(shown.mono);
     }
 
-    /// After a time away: nothing is stamped before the others have told the time, or had theirs.
+    /// Delays writes after a restart until peers have reported the time or `UNSURE_FOR` has elapsed.
     pub(super) fn doubt_clock(&mut self) {
         if self.others().next().is_some() {
             self.clock.unsure = true;
@@ -162,7 +173,7 @@ impl NodeContext {
         }
     }
 
-    /// From now on stamps are given again.
+    /// Ends the wait after a restart, so that the node timestamps writes again.
     pub(super) fn trust_clock(&mut self) {
         self.clock.unsure = false;
         self.set_now(Now {
@@ -178,7 +189,8 @@ impl NodeContext {
         let now = self.now.mono;
         self.clock.asked = Some(now);
         self.clock.told.clear();
-        // A process's timer begins at zero in each life, and so would the first question.
+        // The monotonic clock restarts at zero with each process. Tag the query with the incarnation so that a reply to
+        // a query from before a restart can't match it.
         let asked = Mono(self.of_this_life(now.0));
         self.send_to_others(Message::Time(TimeMessage::Ask(asked, self.clock.raw)));
         self.arm(now.after(ASKED_EVERY), TimeAlarm::Asked);
@@ -194,7 +206,7 @@ impl NodeContext {
                 );
                 let differ = raw.0.abs_diff(theirs.0) > HLC_AHEAD_MS_MAX;
                 if differ && self.clock.agreed_until.is_none() {
-                    // One of the two is wrong, and nobody has ever said that it is not this one.
+                    // One of the two clocks is wrong, and no majority has confirmed the local clock yet.
                     self.ask_time();
                 }
             }
@@ -213,7 +225,8 @@ impl NodeContext {
         }
     }
 
-    /// Goes by what a majority agrees on, once there is one.
+    /// Adopts the time that a majority of the members agrees on, if there is one, and records which peers are too far
+    /// behind.
     fn set_clock(&mut self, own: i64) {
         let members = 1 + self.others().count();
         let clock = &mut self.clock;
@@ -231,7 +244,7 @@ impl NodeContext {
         }
     }
 
-    /// A stamp for a write of this full key.
+    /// Returns a new timestamp for a write to `key`, using the clock that the key's table is configured with.
     pub(super) fn stamp(&mut self, key: &[u8]) -> Stamp {
         let stamped_by = planted::given::stamped_by(self, self.tables.of(key).stamped_by);
         let clock = &mut self.clock;
@@ -241,10 +254,11 @@ impl NodeContext {
         }
     }
 
-    /// Takes note of a stamp that a peer, or a client, has shown of this full key.
+    /// Advances the hybrid logical clock past a timestamp that a peer or client sent for `key`. Does nothing if the
+    /// key's table uses the raw wall clock.
     ///
     /// # Errors
-    /// As [`StampClock::observe`].
+    /// Returns the errors of [`StampClock::observe`].
     pub(super) fn heed(&mut self, key: &[u8], stamp: Stamp) -> Result<()> {
         match self.tables.of(key).stamped_by {
             StampedBy::Hybrid => self.clock.stamps.observe(stamp, self.now.wall),
@@ -252,17 +266,18 @@ impl NodeContext {
         }
     }
 
-    /// Whether this node's stamps are still those of a clock that was ahead, and others would refuse a write for it.
+    /// Returns whether the write's timestamp is so far in the future that peers would reject it. This happens when the
+    /// hybrid logical clock has continued from a wall clock that was ahead.
     pub(super) fn stamps_ahead(&self, write: &StampedWrite) -> bool {
         self.tables.of(&write.key).stamped_by == StampedBy::Hybrid
             && write.stamp.wall_ms.saturating_sub(self.now.wall.0) > HLC_AHEAD_MS_MAX
     }
 
-    /// Refuses a write whose stamp too many of its owners would refuse: without a majority that agrees on the time, a
-    /// node whose clock is ahead steps back.
+    /// Rejects a write if so many replicas would reject its timestamp that the consistency level can't be met. When no
+    /// majority agrees on the time, the node whose clock is ahead stops coordinating such writes.
     ///
     /// # Errors
-    /// [`Error::Unavailable`]: nothing was sent.
+    /// Returns [`Error::Unavailable`] in that case. The write has not been sent to any replica.
     pub(super) fn check_clock(&mut self, level: Level, owners: &[NodeId]) -> Result<()> {
         let behind = &self.clock.behind;
         let Some(slow) = behind.first().copied() else {

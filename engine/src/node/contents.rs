@@ -1,4 +1,5 @@
-//! What a message says, for who watches a run. Each part tells of its own messages, beside their labels.
+//! Human-readable descriptions of messages, for traces and visualizations. Each component describes its own messages
+//! next to the code that labels them.
 
 use bytes::Bytes;
 
@@ -8,22 +9,22 @@ use crate::base::id::RequestId;
 use crate::base::text::one_line;
 use crate::causal::Cell;
 
-/// How much of a key or value is shown, characters.
+/// The maximum number of characters of a key or value that a trace shows.
 const SHOWN_CHARS_MAX: usize = 24;
 
-/// A message in words, and the versions in it.
+/// A human-readable description of a message, and the versions that the message carries.
 pub(crate) struct MessageContents<'m> {
     pub(crate) text: String,
     pub(crate) carried: Option<CarriedState<'m>>,
-    /// It brings a replica what that has missed.
+    /// Whether the message repairs a replica by delivering data that the replica missed.
     pub(crate) repairs: bool,
 }
 
-/// What a message carries of one key.
+/// The state of one key that a message carries.
 pub(crate) enum CarriedState<'m> {
-    /// With its full key.
+    /// A full key and its cell.
     Cell(&'m [u8], &'m Cell),
-    /// Of the key that this request asked for.
+    /// A cell in a read reply. The request id identifies the key.
     Reply(RequestId, &'m Cell),
     Register(&'m RegisterState),
 }
@@ -63,12 +64,12 @@ pub(super) fn missed_cells(cells: &[(Bytes, Cell)]) -> MessageContents<'_> {
     }
 }
 
-/// Bytes as a trace shows them: one line, cut short.
+/// Formats bytes for a trace as a single line, truncated to `SHOWN_CHARS_MAX` characters.
 pub(crate) fn shown(bytes: &[u8]) -> String {
     one_line(bytes, SHOWN_CHARS_MAX)
 }
 
-/// A full key as its client wrote it.
+/// Formats a full key for a trace, without its table prefix.
 pub(super) fn named(key: &[u8]) -> String {
     shown(client_key(key))
 }

@@ -1,4 +1,5 @@
-//! What all parts of a node share: who it is, its settings, who owns what, what time it is; and the way out.
+//! The state that all components of a node share: its identity, settings, topology and clock, and the outbox that
+//! collects its outputs.
 
 use std::sync::Arc;
 
@@ -23,50 +24,52 @@ use crate::causal::Actor;
 use crate::membership::{Detector, Liveness};
 use crate::{Error, NodeId, Result, Zone};
 
-/// Who waits for a request's end.
+/// The client that is waiting for a request's result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Client {
-    /// A client of this node.
+    /// A client connected to this node.
     Here,
     /// A client of a peer that forwarded the request.
     Through(NodeId),
 }
 
-/// A storage operation under way.
+/// A storage operation that has been issued but has not completed.
 #[derive(Debug)]
 pub(super) struct Issued {
-    /// What follows it.
+    /// The step to run when the operation completes.
     pub(super) step: Continuation,
-    /// In which epoch alone its result counts, where it counts in one.
+    /// If set, the result is discarded unless the node is still in this topology epoch.
     pub(super) counts_in: Option<u64>,
 }
 
-/// See the module.
+/// The state that all components of a node share. Components also use it to send messages, issue storage operations and
+/// set timers.
 #[derive(Debug)]
 pub(super) struct NodeContext {
     pub(super) id: NodeId,
-    /// Under which name this node gives dots.
+    /// The actor id that this node uses in the dots (unique version ids) that it assigns to writes.
     pub(super) actor: Actor,
     pub(super) settings: Settings,
     pub(super) tables: Arc<Tables>,
-    /// When the input came that is handled.
+    /// The time at which the current input arrived.
     pub(super) now: Now,
     pub(super) clock: NodeClock,
     pub(super) detector: Box<dyn Detector>,
     pub(super) peers: Peers,
     pub(super) stats: Stats,
-    /// The epoch, and who owns what in it.
+    /// The current topology: its epoch and the placement of keys on replicas.
     pub(super) shape: Shape,
-    /// Each member's zone, by node number.
+    /// The zone of each member, indexed by node id.
     pub(super) zones: Vec<Zone>,
     pub(super) repair_epoch: RepairEpoch,
-    /// After a lost disk, until every peer has streamed what it shares with this node.
+    /// Whether this node lost its disk and is still streaming its data back from its peers.
     pub(super) rebuilding: bool,
-    /// After a lost disk, until the others have taken this node in again: it votes on nothing.
+    /// Whether this node lost its disk and the cluster has not readmitted it yet. Such a node doesn't vote in Paxos.
     pub(super) outside: bool,
-    /// Until the disk has removed what is not owned here: nothing is taken in that it would remove.
+    /// Whether the cleanup of keys that this node no longer replicates is still pending. Until it completes, the node
+    /// accepts no data that the cleanup would delete.
     pub(super) undropped: bool,
-    /// Members that were taken in again with this epoch, without what they had before.
+    /// The members that were readmitted in this topology epoch after losing their data.
     pub(super) anew: Vec<NodeId>,
     operations: PendingOperations<Issued>,
     alarms: Slab<Alarm>,
@@ -74,7 +77,7 @@ pub(super) struct NodeContext {
     out: Outbox,
 }
 
-/// What a context is made of that a node does not have from the beginning of each life.
+/// The inputs to `NodeContext::new`: the fields that don't start from a default value at each boot.
 #[derive(Debug)]
 pub(super) struct ContextParts {
     pub(super) actor: Actor,
@@ -112,7 +115,7 @@ impl NodeContext {
         }
     }
 
-    /// Exchanges the outbox with a driver's: before a node works, and after.
+    /// Swaps the context's outbox with the driver's. Called once before and once after the node handles an input.
     pub(super) fn swap_outbox(&mut self, out: &mut Outbox) {
         core::mem::swap(&mut self.out, out);
     }
@@ -121,7 +124,7 @@ impl NodeContext {
         self.out.push(Output::Send(to, message.into()));
     }
 
-    /// Sends the same to every other member, also to those to come.
+    /// Sends `message` to every other member, including members that are joining.
     pub(super) fn send_to_others(&mut self, message: impl Into<Message>) {
         let message = message.into();
         for node in self.others().collect::<Vec<_>>() {
@@ -129,7 +132,7 @@ impl NodeContext {
         }
     }
 
-    /// Tells a client how its request ended.
+    /// Sends a request's result to its client, directly or through the peer that forwarded the request.
     pub(super) fn answer(&mut self, client: Client, id: RequestId, result: Result<Answer>) {
         match client {
             Client::Here => self.out.push(Output::Reply(id, result)),
@@ -139,7 +142,7 @@ impl NodeContext {
         }
     }
 
-    /// Puts a line into the trace.
+    /// Adds a line to the trace.
     pub(super) fn note(&mut self, text: impl Into<String>) {
         self.out.push(Output::Event(text.into()));
     }
@@ -148,7 +151,7 @@ impl NodeContext {
         self.note(format!("disk: {error}"));
     }
 
-    /// Tells another part, when this one has done its work.
+    /// Queues an event for another component. The node dispatches it after the current component returns.
     pub(super) fn raise(&mut self, event: PartEvent) {
         self.events.push(event);
     }
@@ -160,12 +163,13 @@ impl NodeContext {
         }
     }
 
-    /// Has the disk do something, and goes on with `step` when it is done.
+    /// Issues a storage operation. The node runs `step` when the operation completes.
     pub(super) fn store(&mut self, op: StoreOp, step: impl Into<Continuation>) {
         self.issue(op, step.into(), None);
     }
 
-    /// The same for what tells of keys: in another epoch that answers nothing, and `step` is never taken.
+    /// Issues a storage operation whose result is valid only in the current topology epoch. If the epoch changes before
+    /// the operation completes, `step` never runs.
     pub(super) fn store_in_epoch(&mut self, op: StoreOp, step: impl Into<Continuation>) {
         self.issue(op, step.into(), Some(self.epoch()));
     }
@@ -179,7 +183,8 @@ impl NodeContext {
         self.out.push(Output::Store(id, op));
     }
 
-    /// How to go on after a storage operation.
+    /// Marks a storage operation as complete and returns the step to run next. Returns `None` if the operation is
+    /// unknown or its topology epoch has ended.
     pub(super) fn done(&mut self, op: OpId) -> Option<Continuation> {
         let Issued { step, counts_in } = self.operations.done(op)?;
         let counts = counts_in.is_none_or(|epoch| epoch == self.epoch());
@@ -190,7 +195,7 @@ impl NodeContext {
         self.operations.len()
     }
 
-    /// Whether the disk has so much to do that a peer had better ask somebody else.
+    /// Returns whether the queue of storage operations is full, in which case peers should use another replica.
     pub(super) fn is_swamped(&self) -> bool {
         self.operations.len() >= OPERATIONS_PENDING_MAX
     }
@@ -207,23 +212,24 @@ impl NodeContext {
         }
     }
 
-    /// What a timer that came due was armed for; none where it was cancelled.
+    /// Removes a timer that has fired and returns its purpose, or `None` if the timer was canceled.
     pub(super) fn due(&mut self, timer: TimerId) -> Option<Alarm> {
         self.alarms.remove(timer.0)
     }
 
-    /// A number that no other life of this node takes for one of its own. Done twice, it gives the number back.
+    /// Tags `number` with this node's incarnation, so that it can't be mistaken for a number issued before a restart.
+    /// Applying the function twice returns the original number.
     pub(super) fn of_this_life(&self, number: u64) -> u64 {
         number ^ u64::from(self.actor.incarnation).rotate_right(16)
     }
 
     pub(super) fn is_dead(&self, node: NodeId) -> bool {
-        // Who is no member hears of nobody, and holds nothing against anybody.
+        // A non-member receives no gossip, so it doesn't consider any node down.
         node != self.id && self.is_member() && self.detector.liveness(node) == Liveness::Dead
     }
 }
 
-/// Each member's zone, by node number.
+/// Returns the zone of each member, indexed by node id.
 pub(super) fn zones(shape: &Shape) -> Vec<Zone> {
     let mut zones = Vec::new();
     for member in shape.topology.everybody() {

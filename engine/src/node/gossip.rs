@@ -1,5 +1,5 @@
-//! Who is alive: the node's failure detector, driven. What it says orders whom a request asks and where hints
-//! go; it never moves data by itself.
+//! Drives the node's failure detector. The detector's view determines the order in which a request contacts replicas
+//! and where hints are stored. It never causes data to be rebalanced.
 
 use super::context::NodeContext;
 use super::hints::HintQueues;
@@ -12,7 +12,7 @@ use crate::membership::{
     Envelope, Gossip, Heartbeat, Incarnation, Liveness, MemberState, News, Update,
 };
 
-/// When the detector wants to be called, and what it has to say.
+/// The timer for the failure detector's next tick, and a buffer for its outgoing gossip messages.
 #[derive(Debug, Default)]
 pub(super) struct GossipTimer {
     armed: Option<(TimerId, Mono)>,
@@ -52,7 +52,8 @@ impl GossipTimer {
         self.post(cx, hints);
     }
 
-    /// Sends what the detector has to say, and acts on its changes of mind.
+    /// Sends the failure detector's outgoing messages and handles liveness changes. Starts hint replay to any node that
+    /// has come back up.
     fn post(&mut self, cx: &mut NodeContext, hints: &mut HintQueues) {
         for Envelope { to, gossip } in self.envelopes.drain(..) {
             cx.send(to, gossip);

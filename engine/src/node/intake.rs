@@ -1,4 +1,5 @@
-//! What a node takes in of the cells that peers send: nothing that is foreign, or from a broken clock.
+//! Validates cells received from peers. A node rejects keys that it doesn't replicate and timestamps that are too far
+//! in the future.
 
 use bytes::Bytes;
 
@@ -8,7 +9,7 @@ use super::replica::{StoreOp, is_cell};
 use crate::causal::Cell;
 
 impl NodeContext {
-    /// Takes cells in without anybody waiting for it.
+    /// Merges the valid cells into local storage in the background, without sending an acknowledgment.
     pub(super) fn take_in(&mut self, mut cells: Vec<(Bytes, Cell)>) {
         cells.retain(|(key, cell)| self.takes(key, cell));
         if !cells.is_empty() {
@@ -16,7 +17,8 @@ impl NodeContext {
         }
     }
 
-    /// Whether a peer's cell belongs here and carries a believable stamp.
+    /// Returns whether to accept a peer's cell: this node must replicate the key, and the cell's timestamp must not be
+    /// too far in the future.
     pub(super) fn takes(&mut self, key: &[u8], cell: &Cell) -> bool {
         if !is_cell(key) || !self.takes_key(key) {
             self.note("refused a key that is not owned here");
@@ -25,7 +27,7 @@ impl NodeContext {
         if let Err(error) = self.heed(key, cell.stamp()) {
             self.stats.far_ahead += 1;
             self.note(format!("refused a version: {error}"));
-            // Whoever of the two is wrong hears of it.
+            // Either clock could be wrong. A time query prompts both nodes to check theirs.
             self.ask_time();
             return false;
         }

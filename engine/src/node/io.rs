@@ -1,4 +1,4 @@
-//! What goes into a node and what comes out.
+//! The inputs and outputs of a node's state machine.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -16,74 +16,79 @@ use crate::causal::{Context, Dot, Token};
 use crate::ring::Reshape;
 use crate::{NodeId, Result, crdt};
 
-/// What a client asks.
+/// A client request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Request {
-    /// The full key: the table's byte, then the client's key. Of a scan, the key to begin at.
+    /// The full key: the table id byte followed by the client's key. For a scan, the first key of the range.
     pub key: Bytes,
-    /// What to do with it.
+    /// The operation to perform on the key.
     pub kind: RequestKind,
-    /// How many replicas must answer, and which.
+    /// The consistency level, which determines how many replicas must respond and in which zones.
     pub level: Level,
-    /// How long the client waits.
+    /// How long the client waits for a response.
     pub timeout: Duration,
-    /// The only owners that may be asked, for lessons that need an exact choice; empty leaves it to the node.
+    /// The only replicas that the request may contact, for lessons that need to control the choice. If empty, the
+    /// coordinator chooses.
     pub pinned: Nodes,
-    /// What the client's session has seen of the key: an answer that knows less is no answer.
+    /// The session token: the versions of the key that the client's session has already seen. A read waits for a result
+    /// that is at least this recent.
     pub floor: Context,
-    /// The idempotency key of a write: a retry under the same one is applied once.
+    /// The idempotency key of a write. Retries with the same key are applied only once.
     pub token: Option<Token>,
-    /// How long the value of a write lives; none takes the table's.
+    /// The TTL of the written value. `None` uses the table's default TTL.
     pub ttl: Option<Duration>,
 }
 
-/// The operations.
+/// The operation that a client request performs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RequestKind {
-    /// Reads the versions.
+    /// Reads the key's current value, or its siblings if there are concurrent versions.
     Get,
-    /// Writes a value that supersedes what the context has seen.
+    /// Writes a value that supersedes the versions covered by `context`.
     Put {
-        /// The value.
+        /// The value to write.
         value: Bytes,
-        /// What the writer has seen.
+        /// The causal context: the versions that the client has seen.
         context: Context,
     },
-    /// Writes a tombstone that supersedes what the context has seen. With no context the node reads first, so that the
-    /// delete takes effect, and a late copy of it cannot remove what was written after it.
+    /// Writes a tombstone that supersedes the versions covered by `context`. Without a context, the coordinator reads
+    /// the key first to get one. This ensures that the delete takes effect, and that a delayed copy of it can't remove
+    /// later writes.
     Delete {
-        /// What the writer has seen.
+        /// The causal context: the versions that the client has seen, if it provided them.
         context: Option<Context>,
     },
-    /// Changes a replicated data type. For a change that removes something the node reads first, as for a delete.
+    /// Updates a CRDT. If the update removes something, the coordinator reads the key first, as it does for a delete.
     Update(crdt::Change),
-    /// Takes a part of a replicated data type away, as far as the context has seen it.
+    /// Removes an element or field from a CRDT, affecting only the additions covered by `context`.
     Remove {
-        /// The part: a change that removes.
+        /// The CRDT operation that identifies the element or field to remove.
         part: Box<crdt::Change>,
-        /// What the writer has seen.
+        /// The causal context: the versions that the client has seen.
         context: Context,
     },
-    /// Changes a register where all conditions hold. It is for a table of registers, and for it alone.
+    /// Compare-and-set: applies `edit` to a register if all `conditions` hold. This is the only write that register
+    /// tables accept, and other tables reject it.
     Cas {
-        /// What must hold.
+        /// The conditions that the register's current state must satisfy.
         conditions: Vec<Condition>,
-        /// The change.
+        /// The change to apply if the conditions hold.
         edit: Edit,
     },
-    /// Changes who owns what: for operators. The answer's version is the new epoch; ranges move after it.
+    /// An operator's request for a topology change. The response's `version` is the new topology epoch. Ranges move
+    /// after the response is sent.
     Reshape(Reshape),
-    /// Reads the keys from `key` on, in order.
+    /// Reads a page of keys in ascending order, starting at the request's `key`.
     Scan {
-        /// The first full key that is not wanted any more; none reads to the end of the table.
+        /// The exclusive end of the range, as a full key. `None` scans to the end of the table.
         to: Option<Bytes>,
-        /// Keys of one page, at most.
+        /// The maximum number of keys per page.
         limit: usize,
     },
 }
 
 impl RequestKind {
-    /// True for what changes the key.
+    /// Returns whether this operation modifies the key.
     #[must_use]
     pub fn writes(&self) -> bool {
         matches!(
@@ -97,35 +102,35 @@ impl RequestKind {
     }
 }
 
-/// What an answer's quorum was made of.
+/// Whether a request was satisfied by a strict or a sloppy quorum.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Promise {
-    /// Owners of the key only.
+    /// The quorum consists only of the key's replicas.
     #[default]
     Strict,
-    /// Stand-ins or hints, too: a read quorum can miss it until they are handed over.
+    /// The quorum includes fallback nodes or hints. A quorum read can miss the write until the hints are replayed.
     Sloppy,
 }
 
-/// What a client gets back.
+/// The response to a successful client request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Answer {
-    /// The value of a get, or its siblings, sorted; empty for writes.
+    /// The value that a get returned, or its siblings in sorted order. Empty for writes.
     pub values: Vec<Bytes>,
-    /// What the client has now seen.
+    /// The causal context that covers the versions that the client has now seen.
     pub context: Context,
-    /// The dot that a write was given.
+    /// The dot (unique version id) that was assigned to a write.
     pub dot: Option<Dot>,
-    /// What the quorum was made of.
+    /// Whether a strict or a sloppy quorum satisfied the request.
     pub promise: Promise,
-    /// Of a register: how often it was changed.
+    /// For a register, its version number, which increases with every change.
     pub version: u64,
-    /// Of a scan, its page.
+    /// For a scan, the page of results.
     pub page: Option<Box<Page>>,
 }
 
 impl Answer {
-    /// That of a range scan.
+    /// Returns the response to a range scan that produced `page`.
     pub(super) fn of_page(page: Page) -> Self {
         Self {
             page: Some(Box::new(page)),
@@ -134,62 +139,64 @@ impl Answer {
     }
 }
 
-/// Part of a range scan's answer.
+/// One page of a range scan's results.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Page {
     /// Full keys with their values, in key order.
     pub rows: Vec<(Bytes, Vec<Bytes>)>,
-    /// Where the next page begins: at the first key after this one. None at the end of the range.
+    /// The cursor for the next page, which starts at the first key greater than this key. `None` at the end of the
+    /// range.
     pub after: Option<Bytes>,
 }
 
-/// What the operator asks of a node.
+/// An operator's command to a node.
 #[derive(Clone, Debug)]
 pub enum AdminCommand {
-    /// Compare with every peer now.
+    /// Starts anti-entropy repair with every peer immediately.
     Repair,
-    /// Look for tombstones that can go now.
+    /// Starts a search for purgeable tombstones immediately.
     Purge,
-    /// From now on there are these tables.
+    /// Replaces the node's table definitions.
     Tables(Arc<Tables>),
-    /// New ballots begin behind this round, as if a refusal had told of it. A driver gives the time here: otherwise a
-    /// proposer that never rests is further on after each back-off of its rival, which starves. Any number is safe.
+    /// Makes new Paxos ballots start above this round, as if an acceptor's rejection had reported it. A driver passes
+    /// the current time here. Otherwise a continuously busy proposer would pull further ahead during each of a rival's
+    /// backoffs and starve that rival. Any number is safe.
     SkipToRound(u64),
 }
 
-/// What a node is told.
+/// An input to a node's state machine.
 #[derive(Clone, Debug)]
 pub enum Input {
     /// A client's request.
     Client(RequestId, Request),
-    /// A peer's message, and the epoch that its sender was in.
+    /// A message from a peer, with the sender's id and topology epoch.
     Peer(NodeId, u64, Message),
-    /// A storage operation is done, and durable where it changed something.
+    /// A storage operation has completed. Any change that it made is durable.
     Stored(OpId, StoreResult),
-    /// A timer came due.
+    /// A timer has fired.
     Timer(TimerId),
     /// An operator's command.
     Admin(AdminCommand),
 }
 
-/// What a node wants done.
+/// An action that a node asks its driver to perform.
 #[derive(Clone, Debug)]
 pub enum Output {
-    /// Answer a client.
+    /// Send a response to a client.
     Reply(RequestId, Result<Answer>),
     /// Send a message to a peer; it may be lost, delayed, reordered or duplicated.
     Send(NodeId, Message),
     /// Run a storage operation.
     Store(OpId, StoreOp),
-    /// Wake the node at this time.
+    /// Set a timer that fires at this monotonic time.
     Arm(TimerId, Mono),
-    /// Forget a timer.
+    /// Cancel a timer.
     Cancel(TimerId),
-    /// Something worth a line in the trace.
+    /// Add a line to the trace.
     Event(String),
 }
 
-/// Where a node puts its outputs, in order.
+/// A buffer that collects a node's outputs in order.
 #[derive(Debug, Default)]
 pub struct Outbox(Vec<Output>);
 
@@ -199,18 +206,18 @@ impl Outbox {
         self.0.push(output);
     }
 
-    /// Takes all outputs, the first one first.
+    /// Removes and returns all outputs, oldest first.
     pub fn drain(&mut self) -> impl Iterator<Item = Output> + '_ {
         self.0.drain(..)
     }
 
-    /// Takes the vector of outputs, to be put back empty with [`Outbox::reuse`].
+    /// Takes the vector of outputs. After emptying the vector, the caller can hand it back with [`Outbox::reuse`].
     #[must_use]
     pub fn take(&mut self) -> Vec<Output> {
         core::mem::take(&mut self.0)
     }
 
-    /// Goes on with a vector that has been emptied, so that its memory is used again.
+    /// Takes back an emptied vector so that its allocation is reused.
     pub fn reuse(&mut self, outputs: Vec<Output>) {
         assert!(outputs.is_empty(), "what is in it was not carried out");
         if self.0.is_empty() {

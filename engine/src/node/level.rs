@@ -1,51 +1,51 @@
-//! How many replicas must answer, and which: consistency levels.
+//! Consistency levels: how many replicas must respond to a request, and in which zones.
 //!
 //! ```text
-//!   QUORUM, N=3     any 2 owners
-//!   LOCAL_QUORUM    a majority of the owners in the coordinator's zone
-//!   EACH_QUORUM     a majority of the owners in every zone that has some
-//!   ANY             one owner, or one hint for an owner
+//!   QUORUM, N=3     any 2 replicas
+//!   LOCAL_QUORUM    a majority of the replicas in the coordinator's zone
+//!   EACH_QUORUM     a majority of the replicas in every zone that has any
+//!   ANY             one replica, or one hint for a replica
 //! ```
 //!
-//! The names and meanings are Cassandra's (documentation, "Dynamo", tunable consistency); a zone here is what
-//! it calls a data centre. A plain number is the R or W of Dynamo 2007, section 4.5.
+//! The names and meanings follow Cassandra (documentation, "Dynamo", tunable consistency). A zone corresponds to a
+//! Cassandra data center. A plain number is the R or W of Dynamo 2007, section 4.5.
 
 use smallvec::SmallVec;
 
 use crate::{Error, NodeId, Result, Zone};
 
-/// What a request asks for.
+/// The consistency level of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Level {
-    /// So many owners: R or W.
+    /// A fixed number of replicas: Dynamo's R or W.
     Count(usize),
-    /// More than half of the owners.
+    /// A majority of the key's replicas.
     Quorum,
-    /// Every owner.
+    /// All of the key's replicas.
     All,
-    /// One owner in the coordinator's zone.
+    /// One replica in the coordinator's zone.
     LocalOne,
-    /// More than half of the owners in the coordinator's zone.
+    /// A majority of the replicas in the coordinator's zone.
     LocalQuorum,
-    /// More than half of the owners in each zone that has some.
+    /// A majority of the replicas in each zone that has any.
     EachQuorum,
-    /// For writes: one owner or, where none can be reached, one hint on any node.
+    /// For writes: one replica or, if no replica is reachable, one hint on any node.
     Any,
-    /// Of a register: more than half of the owners, in agreement (see [`super::paxos`]).
+    /// For registers: consensus among a majority of the replicas (see [`super::paxos`]).
     Serial,
-    /// Of a register, for reads: more than half of the owners in the coordinator's zone. What is read was agreed on,
-    /// and never goes back from one such read in a zone to the next; elsewhere there may be a newer state.
+    /// For register reads: a majority of the replicas in the coordinator's zone. The read returns a state that Paxos
+    /// has chosen, and successive reads in one zone never go backward, but other zones may have a newer state.
     LocalSerial,
 }
 
 impl Level {
-    /// Whether it asks for agreement: a register is read and changed at no other level, and nothing else is.
+    /// Returns whether this level uses consensus. Registers require such a level, and other tables reject it.
     #[must_use]
     pub fn is_serial(self) -> bool {
         matches!(self, Self::Serial | Self::LocalSerial)
     }
 
-    /// Every level with a name, as scripts write it.
+    /// The named consistency levels, as they are spelled in scripts.
     pub const NAMED: &'static [(&'static str, Self)] = &[
         ("one", Self::Count(1)),
         ("two", Self::Count(2)),
@@ -60,25 +60,26 @@ impl Level {
     ];
 }
 
-/// The larger half of `count`.
+/// Returns the size of the smallest majority of `count` nodes.
 fn majority(count: usize) -> usize {
     count / 2 + 1
 }
 
-/// What must come in before a request is answered: so many owners in all, and so many of each zone.
+/// The responses that a consistency level requires: a minimum number of replicas in total and per zone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Need {
     total: usize,
     zones: SmallVec<[(Zone, usize); 2]>,
-    /// Whether one hint is enough.
+    /// Whether one stored hint satisfies the consistency level, which is true only for `ANY`.
     pub(super) hint_suffices: bool,
 }
 
 impl Need {
-    /// What `level` needs of these owners, for a coordinator in zone `local`.
+    /// Returns the responses that `level` requires from the replicas `owners`, for a coordinator in zone `local`.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for more owners than there are, or a zone without one.
+    /// Returns [`Error::InvalidArgument`] if the level requires no replicas or more than exist, or if it is a local
+    /// level and zone `local` has no replica.
     pub fn of(
         level: Level,
         owners: &[NodeId],
@@ -128,7 +129,7 @@ impl Need {
         Ok(need)
     }
 
-    /// What meets both needs.
+    /// Returns a requirement that is met only when both `self` and `other` are met.
     pub(super) fn and(&self, other: &Self) -> Self {
         let mut both = self.clone();
         both.total = both.total.max(other.total);
@@ -141,14 +142,15 @@ impl Need {
         both
     }
 
-    /// How many owners at least.
+    /// Returns the minimum number of replicas that must respond.
     #[must_use]
     pub fn count(&self) -> usize {
         let zones: usize = self.zones.iter().map(|(_, count)| count).sum();
         self.total.max(zones)
     }
 
-    /// Whether the nodes that came in are enough: each counts once, and for the zone that it is in.
+    /// Returns whether the responses from the nodes in `came` meet the requirement. Each node counts once toward the
+    /// total and once toward its own zone.
     pub fn met(
         &self,
         came: impl Iterator<Item = NodeId> + Clone,
@@ -160,7 +162,7 @@ impl Need {
             })
     }
 
-    /// Whether `node` would bring a request nearer to its end when `asked` were asked already.
+    /// Returns whether contacting `node`, in addition to the nodes in `asked`, would help meet the requirement.
     pub fn wants(&self, node: NodeId, asked: &[NodeId], zone_of: impl Fn(NodeId) -> Zone) -> bool {
         let zone = zone_of(node);
         let of_zone = asked
@@ -174,7 +176,7 @@ impl Need {
                 .any(|(wanted, count)| *wanted == zone && of_zone < *count)
     }
 
-    /// One replica fewer: what the planted bug `short-quorum` waits for.
+    /// Lowers the required total by one replica, for the injected bug `short-quorum`.
     pub(super) fn shorten(&mut self) {
         self.total -= usize::from(self.total > 1);
     }

@@ -1,4 +1,5 @@
-//! What nodes say to each other. Each part has its own messages; here stands whose they are.
+//! The top-level type for messages between nodes. Each component defines its own messages, and this module combines
+//! them.
 
 use bytes::Bytes;
 
@@ -17,33 +18,34 @@ use crate::node::contents::{MessageContents, says, shown};
 
 /// A message between two nodes.
 ///
-/// Those that carry cells carry the sender's repair epoch, too: who has moved on to a later one refuses them, so
-/// that no copy from before a purge comes in after it (see [`super::purge`]).
+/// Messages that carry cells also carry the sender's repair epoch. A node in a later repair epoch rejects them, so data
+/// sent before a tombstone purge can't be applied after it (see [`super::purge`]).
 #[derive(Clone, Debug)]
 pub enum Message {
-    /// A write on its way.
+    /// A message that forwards, replicates or acknowledges a write.
     Write(WriteMessage),
-    /// A read.
+    /// A read request, a read reply or a read repair.
     Read(ReadMessage),
-    /// Hints for an owner that is back.
+    /// A batch of replayed hints, or its acknowledgment.
     Hint(HintMessage),
-    /// A range scan.
+    /// A range scan request or its result.
     Scan(ScanMessage),
-    /// Agreement on a register.
+    /// A Paxos message about a register.
     Paxos(PaxosMessage),
-    /// Anti-entropy, with the sender's repair epoch.
+    /// An anti-entropy or streaming message, with the sender's repair epoch.
     Repair(u64, RepairMessage),
-    /// The removal of tombstones.
+    /// A message of the protocol that purges tombstones.
     Purge(PurgeMessage),
-    /// From a node in a later repair epoch: what you sent is refused; this is the epoch, and this was the write.
+    /// Rejects a message from an earlier repair epoch. Carries the rejecting node's repair epoch and, if a write should
+    /// be resent, that write's id.
     Stale(u64, Option<RequestId>),
-    /// Who owns what.
+    /// A message about cluster membership or a topology change.
     Topology(TopologyMessage),
-    /// Who is alive.
+    /// A gossip message of the failure detector.
     Gossip(Gossip),
-    /// What time it is.
+    /// A message that compares clocks.
     Time(TimeMessage),
-    /// From a [node of one's own](super::OwnNode) to another.
+    /// An opaque message between two [custom nodes](super::OwnNode).
     Own(Bytes),
 }
 
@@ -87,7 +89,7 @@ impl Message {
         }
     }
 
-    /// Whether it is sent also while nothing is amiss.
+    /// Returns whether this is periodic background traffic that even a healthy cluster sends.
     pub(crate) fn is_routine(&self) -> bool {
         match self {
             Self::Repair(_, message) => message.is_routine(),
@@ -95,7 +97,7 @@ impl Message {
         }
     }
 
-    /// One word for pictures and traces.
+    /// Returns a short label for this message, for traces and diagrams.
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
@@ -114,8 +116,9 @@ impl Message {
         }
     }
 
-    /// True for what is taken whatever the epochs of its sender and its receiver are: it tells nothing that depends on
-    /// who owns a key, or asks its receiver to do something as its own epoch has it, as to coordinate a write.
+    /// Returns whether the message is processed even if its sender and receiver are in different topology epochs. Such
+    /// a message either doesn't depend on which nodes replicate a key, or asks the receiver to act on its own topology,
+    /// for example to coordinate a write.
     #[must_use]
     pub fn is_of_every_epoch(&self) -> bool {
         match self {
@@ -132,7 +135,7 @@ impl Message {
         }
     }
 
-    /// True for the store's own upkeep, false for what serves a client's request.
+    /// Returns `true` for background maintenance traffic and `false` for messages that serve a client request.
     #[must_use]
     pub fn is_upkeep(&self) -> bool {
         match self {

@@ -1,57 +1,61 @@
-//! Lessons 3, 4 and 8: one node, as a state machine without input or output.
+//! Lessons 3, 4 and 8: a single node, implemented as a state machine that performs no I/O.
 //!
-//! [`Node::handle`] is the only code path, whoever drives it. In go a client's request, a peer's message,
-//! the completion of a storage operation or a timer; out come replies, messages, storage operations and
-//! timers. It reads no clock, draws nothing at random, starts no thread and touches no disk.
+//! Every driver runs a node through [`Node::handle`]. The inputs are client requests, peer messages, storage
+//! completions and timers. The outputs are replies, messages, storage operations and timers. The node never reads a
+//! clock, generates a random number, starts a thread or touches a disk.
 //!
-//! A node is the sum of its parts. Each is a folder, or a file, of its own with its state, its messages, what it waits for
-//! and its tests; it is told of every input by `receive`, `on_stored` and `on_alarm`, and works on the `context` that all
-//! share. What one part wants of another is a call of that part's, or an `Event` for it.
+//! A node consists of components. Each has its own folder or file with its state, messages, pending work and tests. A
+//! component gets its inputs through `receive`, `on_stored` and `on_alarm`, and works on the shared `context`.
+//! Components interact by calling each other or by raising a `PartEvent`.
 //!
-//! | part | what it does |
+//! | Component | Responsibility |
 //! |---|---|
-//! | `node`, `request` | the table: which part an input is for, and a client's request |
-//! | `write` | coordinates writes, or has an owner coordinate them; stands in for owners |
-//! | `read` | coordinates reads: digests, hedges, read repair, session floors |
-//! | `scan` | range scans over all nodes |
-//! | `hints` | hinted handoff: keeping, and replaying |
-//! | [`paxos`] | registers: compare-and-set |
-//! | `repair` | Merkle trees and anti-entropy; streams that fill a node |
-//! | [`purge`] | when a tombstone may go |
-//! | [`topology`] | who owns what, and how that changes |
+//! | `node`, `request` | dispatches inputs and client requests to the other components |
+//! | `write` | coordinates writes or forwards them to a replica; finds fallback nodes |
+//! | `read` | coordinates reads: digests, hedged requests, read repair, session tokens |
+//! | `scan` | range scans across all nodes |
+//! | `hints` | hinted handoff: stores and replays hints |
+//! | [`paxos`] | compare-and-set on registers |
+//! | `repair` | anti-entropy with Merkle trees; streaming for rebuilds and topology changes |
+//! | [`purge`] | decides when a tombstone can be removed safely |
+//! | [`topology`] | membership, key placement and topology changes |
 //! | `gossip` | drives the failure detector |
-//! | `replica` | the disk: what storage operations do |
-//! | `whole` | a node of one's own, in the place of all others |
+//! | `replica` | executes storage operations on the local disk |
+//! | `whole` | runs a custom node in place of all other components |
 //!
-//! | shared | what it knows |
+//! | Shared module | Contents |
 //! |---|---|
-//! | `context` | who this node is, its settings, the way out |
-//! | `ownership`, `quorums`, [`level`] | who owns a key, and whose answers are enough |
-//! | `clock` | what time it is, also where this node's clock is wrong; stamps |
-//! | `repair_epoch`, `intake` | what is taken in of a peer's cells |
-//! | `remove` | what a delete must learn first |
-//! | `planted` | where planted bugs get in |
-//! | `wire` | messages as bytes |
+//! | `context` | the node's identity, settings and outbox |
+//! | `ownership`, `quorums`, [`level`] | a key's replicas, and which responses form a quorum |
+//! | `clock` | the current time, corrected for clock skew; timestamps |
+//! | `repair_epoch`, `intake` | validation of cells received from peers |
+//! | `remove` | the read that precedes a delete |
+//! | `planted` | hooks for injected bugs |
+//! | `wire` | message serialization |
 //! | [`table`], `settings`, `stats` | tables, settings, counters |
 //!
-//! A write, with the client at a node that owns the key:
+//! This is the path of a write when the client contacts one of the key's replicas:
 //!
 //! ```text
-//!  client --put--> owner --Write--> its disk        a dot is given, the version is durable
-//!                  owner --put----> the other owners, each: Merge --> its disk --ack--> owner
-//!  client <--ok--- owner                             when the level is met
+//!  client --put--> replica --Write--> local disk       assigns a dot and makes the version durable
+//!                  replica --put----> other replicas, each: Merge --> its disk --ack--> replica
+//!  client <--ok--- replica                             once the consistency level is met
 //! ```
 //!
-//! At any other node the request is forwarded to an owner first (Dynamo 2007, section 4.5): only an owner
-//! gives dots, since it alone holds all of its own earlier dots of the key. Owners are asked in turn whether
-//! they will coordinate, and the first that accepts is sent the write, alone: written by two, it would have
-//! two dots, and a delete that has seen one would leave the other.
+//! Any other node first forwards the request to a replica (Dynamo 2007, section 4.5). Only a replica assigns dots
+//! (unique version ids), because only a replica stores all of its own earlier dots for the key. The forwarding node
+//! asks the replicas in turn whether they will coordinate, and sends the write only to the first that accepts. If two
+//! replicas coordinated the write, it would get two dots, and a delete that had seen one would leave the other.
 //!
-//! Duties of a driver: it marks a new node's disk before its first life ([`Replica::format`]); storage operations of one
-//! node run in order, and their completions come in that order; [`Input::Stored`] comes only once the operation's change is
-//! durable; an incarnation is never passed to [`Node::boot`] twice, nor a request's number used again in a later life, to
-//! which peers' late answers would fit; and each message bears the epoch that [`Node::epoch`]
-//! tells when the node has handled what led to it.
+//! A driver must guarantee the following:
+//!
+//! - It formats a new node's disk before the node first boots ([`Replica::format`]).
+//! - It runs a node's storage operations in order and delivers their completions in the same order.
+//! - It delivers [`Input::Stored`] only once the operation's change is durable.
+//! - It never passes the same incarnation to [`Node::boot`] twice.
+//! - It never reuses a request id after a restart, because late replies from peers would match the new request.
+//! - It tags each outgoing message with the value that [`Node::epoch`] returns after the node has handled the input
+//!   that produced the message.
 
 mod clock;
 pub(crate) mod contents;

@@ -1,4 +1,4 @@
-//! The node itself: its parts, and which of them each input is for.
+//! The `Node` type, which owns the components and dispatches each input to one of them.
 
 use super::clock::{NodeClock, TimeAlarm};
 use super::context::{Client, ContextParts, NodeContext};
@@ -28,40 +28,41 @@ use crate::base::time::Now;
 use crate::causal::{Actor, StampClock};
 use crate::membership::Detector;
 
-/// The decisions of a node that can be swapped for others. Who owns a key is its shape's, what is kept of concurrent
-/// versions its tables'.
+/// The pluggable components of a node. Key placement is configured through the `Shape` instead, and conflict resolution
+/// through the tables.
 #[derive(Debug)]
 pub struct Parts {
-    /// Where stamps come from.
+    /// The source of write timestamps.
     pub clock: Box<dyn StampClock>,
-    /// Who is alive.
+    /// The failure detector.
     pub detector: Box<dyn Detector>,
-    /// What the answers to a read come to, where that is not built in.
+    /// A custom resolver for read replies, or `None` to use the built-in merge.
     pub reads: Option<Box<dyn ResolveRead>>,
-    /// Which hints are kept, and what is replayed of them.
+    /// The policy that decides which hints are stored and which are replayed.
     pub hints: Box<dyn HintStore>,
-    /// All of it, where that is not built in.
+    /// A custom node that replaces all of the built-in logic, if any.
     pub whole: Option<Box<dyn OwnNode>>,
 }
 
-/// What a node begins a life with.
+/// The configuration and recovered state that a node starts with.
 #[derive(Debug)]
 pub struct Boot {
-    /// Who.
+    /// The node's id.
     pub id: NodeId,
-    /// Which of its lives, from 1: never the same twice.
+    /// The node's incarnation number. It starts at 1 and must be different for every boot.
     pub incarnation: u32,
-    /// Its settings.
+    /// The node's settings.
     pub settings: Settings,
-    /// Its parts.
+    /// The node's pluggable components.
     pub parts: Parts,
-    /// What its disk told.
+    /// The state recovered from the node's disk.
     pub recovered: Recovered,
-    /// The epoch that its disk knows, of [`read_topology`](super::read_topology); the founding one otherwise.
+    /// The topology stored on the node's disk (see [`read_topology`](super::read_topology)), or the cluster's initial
+    /// topology if none is stored.
     pub shape: Shape,
 }
 
-/// One node of a cluster: the sum of its parts. Each owns its state, and works on the context that all share.
+/// One node of a cluster. Each of its components owns its own state and works on the shared context.
 #[derive(Debug)]
 pub struct Node {
     pub(super) cx: NodeContext,
@@ -82,7 +83,7 @@ pub struct Node {
 }
 
 impl Node {
-    /// A node at the start of a life.
+    /// Starts a new incarnation of a node and appends its initial outputs to `out`.
     pub fn boot(boot: Boot, now: Now, out: &mut Outbox) -> Self {
         let Boot {
             id,
@@ -93,7 +94,7 @@ impl Node {
             shape,
         } = boot;
         let saved = core::mem::take(&mut recovered.saved);
-        // A blank disk in a first life is a new node's; in a later one it is a lost disk.
+        // A blank disk is expected in the first incarnation. In any later incarnation it means that the disk was lost.
         let rebuilding = shape.owners.members().len() > 1
             && match recovered.content {
                 Some(content) => content == Content::Rebuilding,
@@ -151,7 +152,7 @@ impl Node {
         }
     }
 
-    /// Takes one input and puts what follows from it into `out`.
+    /// Handles one input and appends the resulting outputs to `out`.
     pub fn handle(&mut self, now: Now, input: Input, out: &mut Outbox) {
         self.cx.swap_outbox(out);
         self.cx.set_now(now);
@@ -198,7 +199,7 @@ impl Node {
         }
     }
 
-    /// Takes a peer's message whose epoch fits, and what follows from it.
+    /// Handles a peer's message that has passed the topology epoch check, then dispatches any events that it raised.
     pub(super) fn receive(&mut self, from: NodeId, message: Message) {
         match self.cx.settings.mutant {
             None => self.deliver(from, message),
@@ -207,7 +208,7 @@ impl Node {
         self.go_on();
     }
 
-    /// Hands a peer's message to the part that it is for.
+    /// Dispatches a peer's message to the component that handles it.
     pub(super) fn deliver(&mut self, from: NodeId, message: Message) {
         let has_room = self.has_room();
         let (cx, hints) = (&mut self.cx, &mut self.hints);
@@ -239,7 +240,8 @@ impl Node {
         }
     }
 
-    /// What is streamed to a node that lost its disk, in answer to what it asked in this life, is never stale.
+    /// Dispatches a repair message, rejecting cells from an earlier repair epoch. Pages streamed to a rebuilding node
+    /// are exempt from that check, because they answer requests from its current incarnation.
     fn on_repair(&mut self, from: NodeId, epoch: u64, message: RepairMessage) {
         let cx = &mut self.cx;
         cx.heed_epoch(&message, epoch);
@@ -261,7 +263,7 @@ impl Node {
         }
     }
 
-    /// Lets the part go on that has waited for the disk.
+    /// Passes the result of a storage operation to the component that issued it.
     pub(super) fn on_stored(&mut self, step: Continuation, result: StoreResult) {
         let (cx, hints) = (&mut self.cx, &mut self.hints);
         match step {
@@ -307,7 +309,7 @@ impl Node {
         }
     }
 
-    /// Wakes the part whose timer came due.
+    /// Dispatches a timer that has fired to the component that set it.
     pub(super) fn on_alarm(&mut self, alarm: Alarm) {
         let (cx, hints) = (&mut self.cx, &mut self.hints);
         match alarm {
@@ -340,7 +342,7 @@ impl Node {
         }
     }
 
-    /// Goes on with what parts have told meanwhile.
+    /// Dispatches the events that components have raised, until none are left.
     fn go_on(&mut self) {
         while let Some(event) = self.cx.next_event() {
             match event {
@@ -358,42 +360,43 @@ impl Node {
         }
     }
 
-    /// Requests that this node carries out.
+    /// Returns the number of requests in flight on this node.
     fn under_way(&self) -> usize {
         let plain = self.writes.len() + self.reads.len() + self.scans.len();
         plain + self.registers.len() + self.waiting.len()
     }
 
-    /// Whether one more request can be coordinated.
+    /// Returns whether this node has the capacity to coordinate another request.
     pub(super) fn has_room(&self) -> bool {
         self.under_way() < REQUESTS_PENDING_MAX
     }
 
-    /// The number of this node's epoch: each message that it sends carries it.
+    /// Returns this node's topology epoch, which every outgoing message carries.
     #[must_use]
     pub fn epoch(&self) -> u64 {
         self.cx.epoch()
     }
 
-    /// The time that it went by at its last input: that of the majority, where its own clock is wrong.
+    /// Returns the time that the node used for its last input. If the local wall clock is wrong, this is the majority's
+    /// time.
     #[must_use]
     pub fn now(&self) -> Now {
         self.cx.now
     }
 
-    /// The document of this node's epoch, and who owns what by it.
+    /// Returns this node's current topology, including the placement of keys on replicas.
     #[must_use]
     pub fn shape(&self) -> &Shape {
         &self.cx.shape
     }
 
-    /// Whether all that it does is decided by an [`OwnNode`].
+    /// Returns whether a custom [`OwnNode`] replaces the built-in logic.
     #[must_use]
     pub fn is_own(&self) -> bool {
         self.whole.is_some()
     }
 
-    /// What this life has counted.
+    /// Returns the node's counters since it last started.
     #[must_use]
     pub fn stats(&self) -> Stats {
         let repair = self.repair.stats();
@@ -406,30 +409,30 @@ impl Node {
         }
     }
 
-    /// The keys that clients ask this node for most.
+    /// Returns the keys that clients request most often from this node.
     #[must_use]
     pub fn hot_keys(&self) -> &HotKeys {
         &self.hot
     }
 
-    /// How this node sees the others.
+    /// Returns the failure detector, which holds this node's view of which peers are up.
     #[must_use]
     pub fn detector(&self) -> &dyn Detector {
         &*self.cx.detector
     }
 
-    /// Whether this node lost its disk and has not got its data back yet.
+    /// Returns whether this node lost its disk and has not finished streaming its data back.
     #[must_use]
     pub fn is_rebuilding(&self) -> bool {
         self.cx.rebuilding
     }
 
-    /// How many hints this node keeps for each other.
+    /// Returns the number of hints that this node stores for each target.
     pub fn hint_counts(&self) -> impl Iterator<Item = (NodeId, u64)> + '_ {
         self.hints.counts()
     }
 
-    /// Sizes that must stay within their limits: name, value, limit.
+    /// Returns the name, current size and limit of each bounded queue, so that callers can check the limits.
     #[must_use]
     pub fn bounds(&self) -> [(&'static str, usize, usize); 3] {
         [

@@ -1,13 +1,13 @@
-//! Storage operations under way. They are done in the order in which they were issued.
+//! Tracks in-flight storage operations, which complete in the order in which they were issued.
 
 use std::collections::VecDeque;
 
 use crate::base::id::OpId;
 
-/// What is to happen when each is done.
+/// A queue that holds the continuation of each in-flight storage operation.
 #[derive(Debug)]
 pub(super) struct PendingOperations<T> {
-    /// The number of the first of `reasons`.
+    /// The operation id of the first entry in `reasons`.
     first: u64,
     reasons: VecDeque<Option<T>>,
 }

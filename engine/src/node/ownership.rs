@@ -1,4 +1,4 @@
-//! Who owns a key, in this epoch and in the one to come, and what that makes of this node.
+//! Looks up a key's current and pending replicas, and this node's role for that key.
 
 use super::context::NodeContext;
 use super::io::Request;
@@ -11,18 +11,18 @@ use crate::base::id::Nodes;
 use crate::{Error, NodeId, Result, Zone};
 
 impl NodeContext {
-    /// The number of this node's epoch: each message that it sends carries it.
+    /// Returns this node's topology epoch, which every outgoing message carries.
     pub(super) fn epoch(&self) -> u64 {
         self.shape.epoch()
     }
 
-    /// N owners of a full key, the preferred one first.
+    /// Returns the N replicas of a full key, primary replica first.
     pub(super) fn owners(&self, key: &[u8]) -> Nodes {
         let copies = self.shape.copies(key, self.tables.of(key).replication);
         self.preferred(key, copies)
     }
 
-    /// The first `count` nodes of a full key's preference list: owners, then stand-ins.
+    /// Returns the first `count` nodes of a full key's preference list: its replicas, followed by fallback nodes.
     pub(super) fn preferred(&self, key: &[u8], count: usize) -> Nodes {
         let mut nodes = self.shape.owners.preference(client_key(key), count);
         planted::given::preference(self, &mut nodes);
@@ -33,12 +33,13 @@ impl NodeContext {
         self.owners(key).contains(&self.id)
     }
 
-    /// The owners of a full key that it will have when the move under way has ended; none where it does not move.
+    /// Returns the replicas that a full key will have once the current topology change completes. The list is empty if
+    /// no change is in progress.
     pub(super) fn coming(&self, key: &[u8]) -> Nodes {
         self.shape.coming_of(key, self.tables.of(key).replication)
     }
 
-    /// The owners of a full key, and those to come.
+    /// Returns the current replicas of a full key, followed by its pending replicas.
     pub(super) fn holders(&self, key: &[u8]) -> Nodes {
         let mut all = self.owners(key);
         for node in self.coming(key) {
@@ -49,12 +50,13 @@ impl NodeContext {
         all
     }
 
-    /// Whether this node is an owner of a full key, or will be one.
+    /// Returns whether this node is a current or pending replica of a full key.
     pub(super) fn holds_key(&self, key: &[u8]) -> bool {
         self.owns(key) || self.coming(key).contains(&self.id)
     }
 
-    /// Whether this node takes in what belongs to a full key.
+    /// Returns whether this node accepts data for a full key. A pending replica accepts data only after it has cleaned
+    /// up the keys that it no longer replicates.
     pub(super) fn takes_key(&self, key: &[u8]) -> bool {
         self.owns(key) || !self.undropped && self.coming(key).contains(&self.id)
     }
@@ -63,7 +65,7 @@ impl NodeContext {
         self.zones.get(node.0 as usize).copied().unwrap_or(Zone(0))
     }
 
-    /// Every other member, also those to come.
+    /// Returns all other members, including members that are joining.
     pub(super) fn others(&self) -> impl Iterator<Item = NodeId> + '_ {
         let members = self.shape.topology.everybody();
         members
@@ -71,12 +73,12 @@ impl NodeContext {
             .filter(|node| *node != self.id)
     }
 
-    /// Whether this node belongs to the cluster.
+    /// Returns whether this node is a current or joining member of the cluster.
     pub(super) fn is_member(&self) -> bool {
         self.shape.topology.knows(self.id)
     }
 
-    /// Refuses what a client asks of a node that is no member, or not yet.
+    /// Rejects a client request unless this node is a full member of the cluster.
     pub(super) fn check_member(&self) -> Result<()> {
         if self.shape.topology.has(self.id) {
             return Ok(());
@@ -90,20 +92,22 @@ impl NodeContext {
         })
     }
 
-    /// Whether this node is a member without which a move went on, and has things of others still.
+    /// Returns whether this node is a member that missed a topology change while it was down and still has data to hand
+    /// off to the new replicas.
     pub(super) fn hands_over(&self) -> bool {
         let topology = &self.shape.topology;
         topology.has(self.id) && topology.draining.contains(&self.id)
     }
 
-    /// Whether what this node keeps for others is of no use any more: it is from before it became no member, and
-    /// nobody has waited for it. A node that joins keeps nothing before it is a member.
+    /// Returns whether this node is neither a member nor draining. Its hints are then obsolete: they date from before
+    /// its removal, and the cluster didn't wait for them. A joining node stores no hints until it is a member.
     pub(super) fn is_stranger(&self) -> bool {
         let topology = &self.shape.topology;
         !topology.has(self.id) && !topology.draining.contains(&self.id)
     }
 
-    /// The owners of a request's key, or those of them that it pins.
+    /// Returns the replicas that a request may contact: its pinned replicas if it has any, and otherwise all replicas
+    /// of its key. Fails if a pinned node is not a replica.
     pub(super) fn asked_owners(&self, request: &Request) -> Result<Nodes> {
         let owners = self.owners(&request.key);
         if request.pinned.is_empty() {
@@ -119,12 +123,12 @@ impl NodeContext {
         Ok(request.pinned.clone())
     }
 
-    /// What a level needs of these owners, for a request that was taken in zone `local`.
+    /// Returns the responses that `level` requires from the replicas `owners`, for a request received in zone `local`.
     pub(super) fn need(&self, local: Zone, level: Level, owners: &[NodeId]) -> Result<Need> {
         Need::of(level, owners, |node| self.zone_of(node), local)
     }
 
-    /// Whose votes decide a register.
+    /// Returns the Paxos acceptors of the register with this key.
     pub(super) fn acceptors(&self, key: &[u8]) -> Acceptors {
         if is_log_key(key) {
             return self.voters(key);
@@ -141,12 +145,13 @@ impl NodeContext {
         }
     }
 
-    /// The life that this node's ballots bear.
+    /// Returns the incarnation number to put in this node's Paxos ballots.
     pub(super) fn ballot_life(&self) -> u32 {
         planted::given::ballot_life(self, self.actor.incarnation)
     }
 
-    /// Whose votes decide the document of the next epoch: the members of this one. A node that lost its disk has none.
+    /// Returns the Paxos acceptors that decide the next topology epoch, which are the members of the current epoch.
+    /// Excludes this node if it lost its disk and has not been readmitted.
     fn voters(&self, key: &[u8]) -> Acceptors {
         if log_epoch(key) != Some(self.epoch() + 1) {
             return Acceptors::default();
@@ -162,13 +167,15 @@ impl NodeContext {
         }
     }
 
-    /// Whether what this node holds counts in a read: not after a lost disk, before it has its data back.
+    /// Returns whether this node may serve reads from its local data, which it must not do while rebuilding after a
+    /// disk loss.
     pub(super) fn answers_reads(&self) -> bool {
         planted::given::answers_reads(self, !self.rebuilding)
     }
 
-    /// Whether this node is an acceptor of a register, and may act as one: not while it lacks what it once promised, nor
-    /// before what it does not own is removed, where the register is one that it gains.
+    /// Returns whether this node may vote as a Paxos acceptor for a register. It must not vote while it is missing
+    /// promises that it made before a disk loss. As a pending replica, it must also have cleaned up the keys that it no
+    /// longer replicates.
     pub(super) fn votes_on(&self, key: &[u8]) -> bool {
         let (of_log, whole) = (is_log_key(key), !self.rebuilding && !self.outside);
         let is_register = of_log || matches!(self.tables.of(key).policy, Policy::Cas);

@@ -1,4 +1,4 @@
-//! What a node has noticed of its peers: who is silent, and how long answers take.
+//! Tracks which peers are unresponsive and how long their replies take.
 
 use core::time::Duration;
 use std::collections::BTreeSet;
@@ -6,20 +6,21 @@ use std::collections::BTreeSet;
 use crate::NodeId;
 use crate::base::time::nanos;
 
-/// Before there were answers enough to tell: what a hedged read waits.
+/// The hedge delay to use until there are enough latency samples to compute a percentile.
 const HEDGE_USUAL: Duration = Duration::from_millis(20);
-/// The least and the most that a hedged read waits.
+/// The lower bound of the hedge delay for reads. `HEDGE_MAX` is the upper bound.
 const HEDGE_MIN: Duration = Duration::from_micros(200);
 const HEDGE_MAX: Duration = Duration::from_secs(1);
-/// Answers that must have come before the percentile is trusted, and after how many it is computed anew.
+/// The number of latency samples required before the percentile is used. The percentile is then recomputed every
+/// `SAMPLES_FRESH` samples.
 const SAMPLES_MIN: u32 = 32;
 const SAMPLES_FRESH: u32 = 32;
-/// Answers after which all counts are halved, so that old ones fade.
+/// The sample count at which all histogram buckets are halved, so that old samples decay.
 const SAMPLES_MAX: u32 = 2_048;
-/// Buckets of the histogram: four for each doubling of a microsecond.
+/// The number of latency histogram buckets: four per power of two of microseconds.
 const BUCKETS: usize = 4 * 32;
 
-/// A histogram of answer times that forgets.
+/// A histogram of reply latencies in which old samples decay.
 #[derive(Debug)]
 struct Latency {
     buckets: [u16; BUCKETS],
@@ -28,7 +29,7 @@ struct Latency {
     percentile99: Duration,
 }
 
-/// The bucket of a time: its highest bit, and the two below it.
+/// Returns the histogram bucket for a latency, based on the three most significant bits of its value in microseconds.
 fn bucket_of(took: Duration) -> usize {
     let us = (nanos(took) / 1_000).clamp(4, u64::from(u32::MAX));
     let top = us.ilog2();
@@ -36,7 +37,7 @@ fn bucket_of(took: Duration) -> usize {
     (top as usize * 4 + quarter as usize).min(BUCKETS - 1)
 }
 
-/// The end of a bucket.
+/// Returns the upper latency bound of a histogram bucket.
 fn end_of(bucket: usize) -> Duration {
     let (top, quarter) = (bucket / 4, bucket % 4);
     Duration::from_micros(((5 + quarter as u64) << top) >> 2)
@@ -58,7 +59,8 @@ impl Latency {
         }
     }
 
-    /// The end of the bucket in which `percent` of the answers were there.
+    /// Returns the latency at the given percentile, rounded up to a bucket boundary and clamped to the allowed hedge
+    /// delays.
     fn at_least(&self, percent: u32) -> Duration {
         let wanted = (self.count * percent).div_ceil(100);
         let mut seen = 0;
@@ -72,10 +74,10 @@ impl Latency {
     }
 }
 
-/// See the module.
+/// This node's observations of its peers: which are unresponsive, and a histogram of reply latencies.
 #[derive(Debug)]
 pub(super) struct Peers {
-    /// Peers that left a message unanswered, and have not been heard of since.
+    /// The peers that failed to reply to a message and have sent nothing since.
     silent: BTreeSet<NodeId>,
     latency: Latency,
 }
@@ -113,7 +115,7 @@ impl Peers {
         self.latency.add(took);
     }
 
-    /// What 99 of 100 of the latest answers took, at most.
+    /// Returns the 99th percentile of recent reply latencies.
     pub(super) fn percentile99(&self) -> Duration {
         self.latency.percentile99
     }

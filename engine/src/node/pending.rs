@@ -1,6 +1,7 @@
-//! What a node waits for: storage operations, timers, and what one part has to tell another.
+//! The things that a node waits for: storage completions, timers, and events between components.
 //!
-//! Each part says in its own folder what it waits for; here stands whose it is.
+//! Each component defines its own steps and timers. The enums here combine them so that the node can dispatch each to
+//! its component.
 
 use super::clock::TimeAlarm;
 use super::hints::{HintAlarm, HintStep};
@@ -18,7 +19,7 @@ use crate::base::id::RequestId;
 use crate::causal::Cell;
 use crate::{NodeId, Result};
 
-/// An enum of the parts' own types, made from each of them.
+/// Defines an enum that wraps the components' own types, with a `From` impl for each wrapped type.
 macro_rules! of_parts {
     ($(#[$doc:meta])* $visible:vis enum $name:ident {
         $($(#[$part_doc:meta])* $part:ident($type:ty),)+
@@ -40,7 +41,7 @@ macro_rules! of_parts {
 }
 
 of_parts! {
-    /// How a part goes on when a storage operation is done.
+    /// The step to run when a storage operation completes, tagged with the component that issued the operation.
     pub(super) enum Continuation {
         Write(WriteStep),
         Read(ReadStep),
@@ -52,17 +53,18 @@ of_parts! {
         Purge(PurgeStep),
         Topology(TopologyStep),
         ;
-        /// Nobody waits for it.
+        /// No component is waiting for the result. Errors are only logged.
         Nothing,
-        /// A node of one's own has kept something.
+        /// Resume a custom node's queued actions, now that its save has completed.
         Saved,
-        /// The repair epoch is durable, and the write that was refused for an earlier one can go to that peer again.
+        /// Enter this repair epoch, which is now durable. If a peer rejected a write for its older epoch, resend that
+        /// write to the peer.
         RepairEpoch(u64, Option<(NodeId, RequestId)>),
     }
 }
 
 of_parts! {
-    /// What a timer was armed for.
+    /// The purpose of a timer, tagged with the component that set it.
     pub(super) enum Alarm {
         Write(WriteAlarm),
         Read(ReadAlarm),
@@ -80,17 +82,18 @@ of_parts! {
     }
 }
 
-/// What a part tells when it is done, for another to go on with.
+/// An event that one component raises when it finishes work that another component is waiting for.
 #[derive(Debug)]
 pub(super) enum PartEvent {
-    /// A read has learnt what a removal takes away.
+    /// The read that precedes a removal has completed. Carries the request, the merged cell, and whether the read
+    /// quorum was strict.
     Learnt(RequestId, Box<(Request, Cell, Promise)>),
-    /// How the decision on a document of the topology ended.
+    /// A proposal of a topology document has completed, with the chosen document or an error.
     Decided(RequestId, Box<Result<Answer>>),
-    /// The node has back what its lost disk held.
+    /// The node has finished rebuilding its data after a disk loss.
     Rebuilt,
-    /// All that the move since this epoch brings is here.
+    /// The node has received all of its new ranges for the topology change that began in this epoch.
     Gained(u64),
-    /// The node knows what time it is.
+    /// The time query has completed, so delayed writes can be timestamped.
     TimeKnown,
 }

@@ -1,5 +1,6 @@
-//! What a request must hear before it is answered, of which nodes: of the key's owners and, while the key moves, of
-//! its owners to come as well. Then a quorum met before the move's end is met in every set that may be asked after it.
+//! The quorums that a request needs. During a topology change, a request needs a quorum of the key's current replicas
+//! and a quorum of its pending replicas. A write that succeeds before the change completes then also has a quorum in
+//! whichever set later reads use.
 
 use super::context::NodeContext;
 use super::io::Request;
@@ -9,7 +10,8 @@ use super::write::StampedWrite;
 use crate::base::id::Nodes;
 use crate::{NodeId, Result, Zone};
 
-/// See the module.
+/// The responses that a request requires from a key's current replicas and, during a topology change, from its pending
+/// replicas.
 #[derive(Clone, Debug)]
 pub(super) struct Quorums {
     owners: Nodes,
@@ -19,7 +21,7 @@ pub(super) struct Quorums {
 }
 
 impl Quorums {
-    /// All nodes that take part, the owners first.
+    /// Returns all nodes that take part in the request: the current replicas, followed by the pending replicas.
     pub(super) fn all(&self) -> Nodes {
         let mut all = self.owners.clone();
         all.extend(
@@ -31,8 +33,8 @@ impl Quorums {
         all
     }
 
-    /// Whether the nodes that came in are enough of each set. `others` are no owners and count all the same, as those
-    /// do that stand in for one in a sloppy quorum.
+    /// Returns whether the nodes in `came` form a quorum of both the current and the pending replicas. The nodes in
+    /// `others` are not replicas but count toward both sets, as fallback nodes do in a sloppy quorum.
     pub(super) fn met(
         &self,
         came: impl Iterator<Item = NodeId> + Clone,
@@ -50,7 +52,7 @@ impl Quorums {
                 .is_none_or(|need| met(need, &self.coming))
     }
 
-    /// How many owners at least.
+    /// Returns the minimum number of current replicas that must respond.
     pub(super) fn count(&self) -> usize {
         self.need.count()
     }
@@ -59,7 +61,8 @@ impl Quorums {
         self.need.hint_suffices
     }
 
-    /// Whether `node` would bring a request nearer to its end when `asked` were asked already.
+    /// Returns whether contacting `node`, in addition to the nodes in `asked`, would help reach a quorum of the current
+    /// or pending replicas.
     pub(super) fn wants(
         &self,
         node: NodeId,
@@ -81,7 +84,7 @@ impl Quorums {
                 .is_some_and(|need| wants(need, &self.coming))
     }
 
-    /// What meets both, of the same nodes.
+    /// Returns quorums that are met only when both `self` and `other` are met. Both must be over the same replicas.
     pub(super) fn and(self, other: &Self) -> Self {
         let coming = self
             .need_of_coming
@@ -94,23 +97,23 @@ impl Quorums {
         }
     }
 
-    /// One owner fewer: what the planted bug `short-quorum` waits for.
+    /// Lowers the quorum of current replicas by one, for the injected bug `short-quorum`.
     pub(super) fn shorten(&mut self) {
         self.need.shorten();
     }
 }
 
-/// Who takes part.
+/// Selects the replicas that take part in a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Whom<'a> {
-    /// The owners and, while the key moves, those to come.
+    /// The key's current replicas and, during a topology change, its pending replicas.
     Both,
-    /// These alone, or where there are none, both.
+    /// Only the listed replicas. An empty list is equivalent to `Both`.
     Pinned(&'a Nodes),
 }
 
 impl NodeContext {
-    /// What a write needs that an owner begins.
+    /// Returns the quorums that a write needs when a replica coordinates it.
     pub(super) fn quorums_to_write(&self, write: &StampedWrite) -> Result<Quorums> {
         let terms = (write.level, write.zone);
         let mut quorums = self.quorums(&write.key, terms, Whom::Pinned(&write.pinned))?;
@@ -118,8 +121,9 @@ impl NodeContext {
         Ok(quorums)
     }
 
-    /// What a read needs: while its key moves, a quorum of the owners to come as well. A write that was acknowledged
-    /// after the move's end, of which this node does not know yet, may have met its quorum among those alone.
+    /// Returns the quorums that a read needs. During a topology change, these include a quorum of the pending replicas.
+    /// The change may have completed without this node knowing, and a later write may have reached only the new
+    /// replicas.
     pub(super) fn quorums_to_read(&self, request: &Request) -> Result<Quorums> {
         let terms = (request.level, self.zone_of(self.id));
         let mut quorums = self.quorums(&request.key, terms, Whom::Pinned(&request.pinned))?;
@@ -130,7 +134,7 @@ impl NodeContext {
         Ok(quorums)
     }
 
-    /// What a request of a key at a level needs, taken in zone `local`.
+    /// Returns the quorums for a request on `key` at consistency level `level`, received in zone `local`.
     pub(super) fn quorums(
         &self,
         key: &[u8],

@@ -1,21 +1,23 @@
-//! Removing: a delete of a key, and a change that takes a part of a replicated data type away.
+//! Removals: deleting a key, or removing an element or field from a CRDT.
 //!
-//! Who removes must know what there is (Riak's data types take that from the client's context). A client that hands a
-//! context in has said it, and what the context has seen goes, no more. Without one the node reads first:
+//! A removal must know which versions it removes (Riak's data types take this from the client's context). If the client
+//! supplies a causal context, exactly the versions that the context covers are removed. Otherwise the node reads the
+//! key first:
 //!
 //! ```text
-//!  client --remove--> node --read--> as many owners as a read asks, and as a write does
-//!                     node  <-what they hold-'
-//!                     node --write, with what it learnt--> an owner: joins that with its own copy, and removes it
+//!  client --remove--> node --read--> enough replicas for both a read quorum and a write quorum
+//!                     node <--cells--'
+//!                     node --write, with the merged cell--> a replica merges the cell into its own, then removes
 //! ```
 //!
-//! So where R + W exceeds N every acknowledged write is met. A late copy of the removal takes away what was learnt, and
-//! nothing that came since. What was learnt travels whole, and with it the tokens: a removal that is tried again is known
-//! for what it is, and removes nothing. It bears the repair epoch, as every cell does that leaves a node (see
-//! [`purge`](super::purge)).
+//! If R + W > N, this read sees every acknowledged write. A delayed copy of the removal removes only the versions that
+//! were read, and none written since. The removal carries the entire merged cell, including its idempotency keys, so a
+//! retried removal is recognized and removes nothing. Like every cell that leaves a node, that cell is tagged with the
+//! repair epoch (see [`purge`](super::purge)).
 //!
-//! Where too few owners answer, a removal is `unavailable`. With sloppy quorums a write finds stand-ins, and so a part is
-//! removed as far as the owners in reach know of it; the answer says that it was sloppy.
+//! If too few replicas reply, the removal fails as `unavailable`. With sloppy quorums, where writes can use fallback
+//! nodes, removing a CRDT element instead proceeds with what the reachable replicas know, and the response is marked as
+//! sloppy.
 
 use bytes::Bytes;
 
@@ -29,35 +31,38 @@ use crate::base::time::{Mono, Wall};
 use crate::causal::{Cell, Context as Seen, Merged, Resolve, Version, Wrote};
 use crate::{Error, NodeId, Result, crdt};
 
-/// What is taken away of a key.
+/// A write that deletes a key or removes part of a CRDT.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Removal {
-    /// The change of a replicated data type that takes a part away; none takes all.
+    /// The CRDT operation that removes an element or field, or `None` to delete the whole key.
     pub part: Option<crdt::Change>,
-    /// What was read first; none where a client's context says what goes.
+    /// The result of the read that preceded the removal, or `None` if the client's causal context identifies the
+    /// versions to remove.
     pub learnt: Option<Learnt>,
 }
 
-/// What owners held.
+/// The result of the read that precedes a removal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Learnt {
-    /// All of it, merged.
+    /// The merge of the cells that the replicas returned.
     pub cell: Cell,
-    /// The repair epoch of the node that read it.
+    /// The repair epoch of the node that performed the read.
     pub epoch: u64,
-    /// Whether as many owners as were asked for told it.
+    /// `Strict` if the read reached its full quorum, or `Sloppy` if it settled for the reachable replicas.
     pub promise: Promise,
 }
 
 impl NodeContext {
-    /// Whether a request removes something and does not say what it has seen of it.
+    /// Returns whether a request is a removal that must read the key first, because it lacks a sufficient causal
+    /// context.
     pub(super) fn learns(&self, request: &Request) -> bool {
         let Policy::Crdt(kind) = &self.tables.of(&request.key).policy else {
             return matches!(request.kind, RequestKind::Delete { context: None });
         };
         match &request.kind {
             RequestKind::Delete { context: None } => true,
-            // A counter's context from before the last change tells which changes were seen, not what they added.
+            // A counter's context without `counted` identifies the increments that the client saw but not their
+            // amounts, so a read is still needed.
             RequestKind::Delete {
                 context: Some(context),
             } => kind.counts() && context.counted.is_empty() && !context.seen.is_empty(),
@@ -66,8 +71,8 @@ impl NodeContext {
         }
     }
 
-    /// What must be heard before something is removed: what the request's level asks for and, where R + W exceeds N,
-    /// what a read does. The request's own level may be met by other owners than an acknowledged write is on.
+    /// Returns the quorums for the read that precedes a removal: the request's own `quorums` and, if R + W > N, also a
+    /// default read quorum. The request's own level alone might not overlap the replicas of an acknowledged write.
     pub(super) fn to_learn(&self, request: &Request, quorums: Quorums) -> Quorums {
         let local = self.zone_of(self.id);
         let needed = |level| self.quorums(&request.key, (level, local), Whom::Both);
@@ -83,14 +88,16 @@ impl NodeContext {
         }
     }
 
-    /// With sloppy quorums: when a removal of a part has waited long enough for owners that are silent.
+    /// Returns when the read that precedes a CRDT removal stops waiting for unresponsive replicas. Returns `None` for
+    /// other requests, or if sloppy quorums are disabled.
     pub(super) fn patience_to_learn(&self, request: &Request) -> Option<Mono> {
         let part = matches!(request.kind, RequestKind::Update(_)) && request.pinned.is_empty();
         let sloppy = part && self.learns(request) && self.settings.stands_in();
         sloppy.then(|| self.now.mono.after(FORWARD_PATIENCE))
     }
 
-    /// Whether what a forwarded removal has learnt comes from this repair epoch, or a later one.
+    /// Returns `false` if a forwarded removal carries a cell that was read in an earlier repair epoch, and `true` for
+    /// any other write.
     pub(super) fn takes_learnt(&mut self, from: NodeId, write: &StampedWrite) -> bool {
         let WriteChange::Remove(removal) = &write.change else {
             return true;
@@ -99,12 +106,13 @@ impl NodeContext {
         learnt.is_none_or(|learnt| self.fresh(from, learnt.epoch, None))
     }
 
-    /// What a client is shown of a cell: the values as the key's table joins them.
+    /// Returns the values that a client sees for a cell, after applying the conflict policy of the key's table.
     pub(super) fn shown(&self, key: &[u8], cell: &Cell) -> Result<Vec<Bytes>> {
         self.tables.of(key).shown(cell, self.now.wall)
     }
 
-    /// What a client is told that it has seen of a cell.
+    /// Returns the causal context to give a client that has read `cell`. For a CRDT that counts, the context includes
+    /// the state that was read.
     pub(super) fn context_of(&self, key: &[u8], cell: &Cell) -> Result<Seen> {
         let mut context = cell.context();
         if let Policy::Crdt(kind) = self.tables.of(key).policy
@@ -121,7 +129,8 @@ impl NodeContext {
     }
 }
 
-/// Carries a removal out on a cell, and says whether what was learnt was news to it.
+/// Applies a removal to `cell`, after merging in the cell that was read for the removal. Returns the result of the
+/// write and whether that merge changed anything.
 pub(super) fn remove(
     cell: &mut Cell,
     (policy, resolve): (&Policy, &dyn Resolve),
@@ -143,7 +152,7 @@ pub(super) fn remove(
     Ok((wrote, learnt))
 }
 
-/// The state of a data type without what goes, and what it supersedes.
+/// Returns the new version of a CRDT with the removal applied, and the causal context that this version supersedes.
 fn without(
     kind: crdt::Kind,
     cell: &Cell,
@@ -155,7 +164,8 @@ fn without(
     let mut state = crdt::held(kind, cell, now)?;
     let mut superseded = cell.context();
     let Some(part) = &removal.part else {
-        // All that the context has seen goes, so that the versions it was read from have nothing left to tell.
+        // The delete removes everything that the client's context covers, so it also supersedes the versions that the
+        // context was read from.
         superseded.join(context);
         state.clear_seen(context)?;
         let stamp = writer.stamp;
@@ -182,7 +192,8 @@ fn without(
     Ok((version, superseded))
 }
 
-/// When the last of the versions ends that are there at `now`; none where one never does.
+/// Returns the latest expiry time among the cell's versions that are live at `now`. Returns `None` if any of them never
+/// expires.
 fn ends(cell: &Cell, now: Wall) -> Option<Wall> {
     let versions = cell.live().versions();
     let standing = versions.filter(|version| version.value_at(now).is_some());

@@ -1,4 +1,5 @@
-//! The repair epoch: no copy of a cell from before a purge comes in after it (see [`super::purge`]).
+//! The repair epoch, a fencing token that prevents cells sent before a tombstone purge from being applied after it (see
+//! [`super::purge`]).
 
 use std::collections::BTreeMap;
 
@@ -14,14 +15,15 @@ use crate::base::id::RequestId;
 use crate::base::limits::REPAIR_EPOCH_MAX;
 use crate::causal::Cell;
 
-/// Rises with each purge; what was sent in an earlier one is refused.
+/// A node's repair epoch, which increases with each tombstone purge. The node rejects cells that were sent in an
+/// earlier epoch.
 #[derive(Debug)]
 pub(super) struct RepairEpoch {
     number: u64,
-    /// False after a lost disk, until a peer has told the epoch.
+    /// Whether `number` is valid. After a disk loss, this is false until a peer reports the repair epoch.
     known: bool,
-    /// Tombstones that a purge asks about: each one's digest, and whether something else of its key has left this node
-    /// since.
+    /// The tombstones of the current purge round, by key. Each has its digest and a flag that is set if this node has
+    /// sent or hinted a different version of the key since the survey.
     pub(super) watched: BTreeMap<Bytes, (u64, bool)>,
 }
 
@@ -42,24 +44,26 @@ impl RepairEpoch {
         self.known
     }
 
-    /// Where nobody knows the epoch, every disk was lost, and with them all that could come back.
+    /// Marks the repair epoch as known even if no peer reported it. If no peer knows the epoch, then every disk was
+    /// lost, and no old data is left that could be resurrected.
     pub(super) fn begin_anew(&mut self) {
         self.known = true;
     }
 
-    /// Goes on to an epoch that is durable here.
+    /// Advances to `epoch` if it is higher than the current one. The epoch must already be durable.
     pub(super) fn enter(&mut self, epoch: u64) {
         self.number = self.number.max(epoch);
     }
 
-    /// Notes that a cell leaves this node's disk for a message or a hint.
+    /// Records that a cell is being copied into a message or a hint. If a purge round is watching the key and the cell
+    /// is not its tombstone, this node won't confirm that key's purge.
     pub(super) fn kept_for_later(&mut self, key: &Bytes, cell: &Cell) {
         if let Some((digest, other)) = self.watched.get_mut(key) {
             *other |= cell.digest() != *digest;
         }
     }
 
-    /// Notes that a cell leaves this node, and returns the epoch that its message bears.
+    /// Records that a cell is being sent to a peer, and returns the repair epoch to put in the message.
     pub(super) fn carries(&mut self, key: &Bytes, cell: &Cell) -> u64 {
         self.kept_for_later(key, cell);
         self.number
@@ -67,9 +71,9 @@ impl RepairEpoch {
 }
 
 impl NodeContext {
-    /// Whether a message with cells comes from this repair epoch, or a later one. Its sender is told otherwise,
-    /// and with it which write it was, to be sent again; not by a node that does not know its epoch yet, which
-    /// would refuse it again, and so on for ever.
+    /// Returns whether a message with cells was sent in the current repair epoch or a later one. If not, replies with
+    /// `Stale`, naming `write` so that the sender resends it. A node that doesn't know its epoch yet rejects all such
+    /// messages and omits `write`, because the resends would otherwise loop forever.
     pub(super) fn fresh(&mut self, from: NodeId, epoch: u64, write: Option<RequestId>) -> bool {
         let RepairEpoch { number, known, .. } = self.repair_epoch;
         if epoch >= number && known {
@@ -80,8 +84,8 @@ impl NodeContext {
         false
     }
 
-    /// A node that lost its disk has lost its repair epoch, too: until a peer that streams to it has told the
-    /// epoch, it cannot tell what is stale, and takes nothing in.
+    /// Recovers the repair epoch from a peer's stream page after a disk loss. Until the node has the epoch, it can't
+    /// detect stale cells and accepts only streamed data.
     pub(super) fn heed_epoch(&mut self, message: &RepairMessage, epoch: u64) {
         let streamed = matches!(
             message,
@@ -100,8 +104,8 @@ impl NodeContext {
         }
     }
 
-    /// A peer refused what this node sent: it has gone on to a later epoch, and so does this node, once that is durable.
-    /// True where it is in that epoch already.
+    /// Handles a peer's `Stale` rejection. Returns `true` if this node has already reached the peer's repair epoch.
+    /// Otherwise persists that epoch, after which the node enters it and resends `write`.
     pub(super) fn told_stale(
         &mut self,
         from: NodeId,

@@ -1,4 +1,4 @@
-//! Taking a client's request: whether there is room, whether it makes sense, and which part carries it out.
+//! Admits a client request, validates it, and dispatches it to the component that executes it.
 
 use core::time::Duration;
 
@@ -18,7 +18,7 @@ use crate::base::time::{Mono, Wall};
 use crate::causal::{Cell, Context as Seen};
 use crate::{Error, Result};
 
-/// A write that waits until its node knows the time, after a time away.
+/// A write that is delayed after a restart until the node has checked its clock against its peers.
 #[derive(Debug)]
 pub(super) struct WaitingWrite {
     id: RequestId,
@@ -52,7 +52,8 @@ impl Node {
         self.carry_out(id, request)
     }
 
-    /// Whether one more request may come in now.
+    /// Applies admission control. Returns `Overloaded` if too many requests are in flight or the rate limit is
+    /// exceeded.
     fn let_in(&mut self) -> Result<()> {
         let id = self.cx.id;
         let refused = if !self.has_room() {
@@ -69,7 +70,7 @@ impl Node {
         Err(Error::Overloaded { detail: refused })
     }
 
-    /// The writes that have waited for the time go on.
+    /// Marks the clock as trusted and resumes the writes that were waiting for it, with their remaining timeouts.
     pub(super) fn trust_clock(&mut self) {
         self.cx.trust_clock();
         for WaitingWrite { id, request, since } in core::mem::take(&mut self.waiting) {
@@ -84,14 +85,14 @@ impl Node {
         }
     }
 
-    /// Begins a read, or a write after its stamp and its deadline are fixed.
+    /// Dispatches a request to the Paxos proposer, the read coordinator or the write path.
     fn carry_out(&mut self, id: RequestId, mut request: Request) -> Result<()> {
         let cx = &mut self.cx;
         if is_serial(cx, &request)? {
             return self.registers.start(cx, id, request);
         }
         let owners = cx.asked_owners(&request)?;
-        // A level that cannot be met is refused before anything is sent.
+        // Reject an unsatisfiable consistency level before sending anything.
         cx.need(cx.zone_of(cx.id), request.level, &owners)?;
         if matches!(request.kind, RequestKind::Get) || cx.learns(&request) {
             return self.reads.start(cx, id, request);
@@ -122,7 +123,7 @@ impl Node {
         self.write(id, request, owners, write)
     }
 
-    /// Removes, now that owners have told what they hold.
+    /// Starts the write phase of a removal, using the merged cell that its preceding read returned.
     pub(super) fn remove_learnt(
         &mut self,
         id: RequestId,
@@ -131,7 +132,7 @@ impl Node {
     ) -> Result<()> {
         let owners = self.cx.asked_owners(&request)?;
         let mut context = self.cx.context_of(&request.key, &cell)?;
-        // What the session has seen is superseded, too, also where it was purged meanwhile.
+        // Also supersede the versions that the session has seen, even if they have since been purged from the replicas.
         context.seen.join(&request.floor.seen);
         context.stamp = context.stamp.max(request.floor.stamp);
         let learnt = Learnt {
@@ -151,7 +152,8 @@ impl Node {
         self.write(id, request, owners, (change, context))
     }
 
-    /// Begins a write: its stamp and its deadline are fixed here. `request` says all but what is written.
+    /// Assigns a write its timestamp and expiry time, then coordinates it locally or forwards it to a replica. `change`
+    /// is the data to write, and `request` supplies the key and options.
     fn write(
         &mut self,
         id: RequestId,
@@ -197,10 +199,10 @@ impl Node {
     }
 }
 
-/// Whether a request is one of a register.
+/// Returns whether a request targets a register and must therefore go through Paxos.
 ///
 /// # Errors
-/// [`Error::InvalidArgument`] where the table and the request do not fit.
+/// Returns [`Error::InvalidArgument`] if the operation or consistency level is not valid for the key's table.
 fn is_serial(cx: &NodeContext, request: &Request) -> Result<bool> {
     let register = matches!(cx.tables.of(&request.key).policy, Policy::Cas);
     let problem = match (&request.kind, register) {
@@ -259,7 +261,7 @@ fn check_register(request: &Request) -> Result<()> {
     )
 }
 
-/// Whether the key's table takes this change.
+/// Checks that `change` is valid for the key's table: CRDT updates for CRDT tables, and plain values for the others.
 fn check_change(cx: &NodeContext, key: &[u8], change: &WriteChange) -> Result<()> {
     match (&cx.tables.of(key).policy, change) {
         (
@@ -279,8 +281,8 @@ fn check_change(cx: &NodeContext, key: &[u8], change: &WriteChange) -> Result<()
     }
 }
 
-/// When a value that is written now expires, given how long it shall live or, without that, its table's time. It is fixed
-/// once, and data from then on, so that no replica's clock has a say.
+/// Returns the expiry time of a value written now, using `ttl` or else the table's default TTL. The time is computed
+/// once and replicated with the value, so that it doesn't depend on any replica's clock.
 pub(super) fn expiry(cx: &NodeContext, key: &[u8], ttl: Option<Duration>) -> Result<Option<Wall>> {
     let Some(ttl) = ttl.or(cx.tables.of(key).ttl) else {
         return Ok(None);

@@ -1,14 +1,15 @@
-//! Requests under way, by their ids. Once it has grown to what a node has under way at a time it takes no more
-//! memory, which a tree does for each of few requests.
+//! A map of in-flight requests by id. Once it has grown to the node's peak concurrency it stops allocating, whereas a
+//! B-tree would allocate every few requests.
 
 use std::collections::VecDeque;
 
 use crate::base::id::RequestId;
 
-/// A map by request. Ids mostly ascend, so that one more is put at the end, and the one that ends is near the front.
+/// A map keyed by request id, backed by a sorted deque. Ids mostly increase, so inserts go at the back and removals
+/// happen near the front.
 #[derive(Debug)]
 pub(super) struct RequestMap<T> {
-    /// Ascending by id, with each one's slot.
+    /// The request ids in ascending order, each with its index into `slots`.
     ids: VecDeque<(RequestId, u32)>,
     slots: Vec<Option<T>>,
     free: Vec<u32>,
@@ -47,7 +48,7 @@ impl<T> RequestMap<T> {
         self.place_of(id).is_ok()
     }
 
-    /// Keeps a request, in the place of one of the same id.
+    /// Inserts a request, replacing any existing request with the same id.
     pub(super) fn insert(&mut self, id: RequestId, request: T) {
         match self.place_of(&id) {
             Ok(place) => self.slots[self.ids[place].1 as usize] = Some(request),
@@ -73,12 +74,12 @@ impl<T> RequestMap<T> {
         self.ids.len()
     }
 
-    /// Ascending.
+    /// Returns the request ids in ascending order.
     pub(super) fn ids(&self) -> impl Iterator<Item = RequestId> + '_ {
         self.ids.iter().map(|(id, _)| *id)
     }
 
-    /// In no order that means anything.
+    /// Returns the requests in arbitrary order.
     pub(super) fn values(&self) -> impl Iterator<Item = &T> {
         self.slots.iter().flatten()
     }

@@ -1,4 +1,4 @@
-//! A node's settings, all of them the same on every node of a cluster.
+//! Node settings, which are identical on all nodes of a cluster.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -7,127 +7,130 @@ use super::level::Level;
 use super::table::Tables;
 use crate::base::mutant::Mutant;
 
-/// Who may make up a quorum.
+/// Whether write quorums are strict or sloppy.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Quorum {
-    /// Owners of the key only.
+    /// Only the key's replicas count toward a quorum.
     #[default]
     Strict,
-    /// Where owners are out of reach, the next nodes of the preference list, which keep a hint for them (Dynamo
-    /// 2007, section 4.6). Writes then succeed more often, and reads may miss them.
+    /// If replicas are unreachable, the next nodes in the preference list store hints for them and count toward the
+    /// quorum (Dynamo 2007, section 4.6). Writes succeed more often, but reads may miss them.
     Sloppy,
 }
 
-/// What a read that finds a stale replica does about it.
+/// The read repair mode, which determines how a read handles stale replicas.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ReadRepair {
-    /// Nothing.
+    /// Reads don't repair stale replicas.
     Off,
-    /// It answers, and then sends the replica what it lacks.
+    /// The coordinator responds to the client and repairs stale replicas in the background.
     #[default]
     Async,
-    /// It sends the replica what it lacks, and answers once that is durable there: what one read has returned, no
-    /// later one misses, where R is more than N / 2.
+    /// The coordinator responds only once the repair is durable on the stale replicas. If R > N / 2, reads are then
+    /// monotonic: no later read misses a value that an earlier read returned.
     Blocking,
 }
 
-/// What the second and later replicas of a read are asked for.
+/// Whether a read requests digests or full cells from the replicas after the first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Reads {
-    /// A digest of what they hold, and the rest only where it differs.
+    /// Request a digest, and fetch the full cell only on a mismatch.
     #[default]
     Digests,
-    /// All that they hold.
+    /// Request the full cell from every replica.
     Whole,
 }
 
-/// When a read that waits for a slow replica asks one more (Dean and Barroso 2013, "The Tail at Scale").
+/// When a read that is waiting for a slow replica sends a hedged request to another replica (Dean and Barroso 2013,
+/// "The Tail at Scale").
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Hedge {
-    /// Never.
+    /// Reads never send hedged requests.
     Off,
-    /// After what 99 of 100 of the latest answers took.
+    /// Hedge after the 99th percentile of recent reply latencies.
     #[default]
     Percentile99,
-    /// After this time.
+    /// Hedge after a fixed delay.
     After(Duration),
 }
 
-/// Whether writes that an owner missed are kept for it.
+/// Whether hinted handoff is enabled.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Hints {
-    /// Not at all.
+    /// No hints are stored for replicas that miss a write.
     Off,
-    /// As hints, until it is back.
+    /// Writes that a replica misses are stored as hints until the replica is reachable again.
     #[default]
     On,
 }
 
-/// When tombstones go.
+/// The policy for purging tombstones.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Purge {
-    /// Never.
+    /// Tombstones are never purged.
     Off,
-    /// Once they are older than the grace and every node has confirmed that nothing older is left: see
-    /// [`super::purge`].
+    /// A tombstone is purged once it is older than the grace period and every node has confirmed that no older version
+    /// remains (see [`super::purge`]).
     #[default]
     Safe,
-    /// Once they are older than the grace, by each node's own clock, and nobody is asked. A replica that was away
-    /// for longer brings the deleted value back: what Cassandra's `gc_grace_seconds` risks.
+    /// Each node purges a tombstone once it is older than the grace period by the local clock, without asking other
+    /// nodes. A replica that was down for longer resurrects the deleted value, which is the risk of Cassandra's
+    /// `gc_grace_seconds`.
     Grace,
 }
 
-/// See the module.
+/// The configuration of a node, which is identical on all nodes of a cluster.
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// The tables; more may come later, see [`AdminCommand::Tables`](super::AdminCommand::Tables).
+    /// The tables at startup. More can be added later with [`AdminCommand::Tables`](super::AdminCommand::Tables).
     pub tables: Arc<Tables>,
-    /// Who may make up a quorum.
+    /// Whether write quorums are strict or sloppy.
     pub quorum: Quorum,
-    /// What a read does about a stale replica.
+    /// The read repair mode: off, asynchronous or blocking.
     pub read_repair: ReadRepair,
-    /// What later replicas of a read are asked for.
+    /// Whether a read requests digests or full cells from the replicas after the first.
     pub reads: Reads,
-    /// When a read asks one replica more.
+    /// When a slow read sends a hedged request to another replica.
     pub hedge: Hedge,
-    /// Whether missed writes are kept as hints.
+    /// Whether hinted handoff is enabled.
     pub hints: Hints,
-    /// How long a node may be away and still get hints. Older ones are dropped, visibly.
+    /// How long a replica can be down and still receive hints. Older hints are dropped, which is counted and logged.
     pub hint_window: Duration,
-    /// Bytes of hints that one node replays a second; 0 is no bound.
+    /// The maximum rate at which a node replays hints, in bytes per second. 0 means unlimited.
     pub hint_rate: u64,
-    /// Pause between two rounds of repair; zero switches repair off.
+    /// The interval between anti-entropy exchanges. Zero disables periodic repair.
     pub repair_every: Duration,
-    /// Bytes of cells that one node sends for repair a second; 0 is no bound.
+    /// The maximum rate at which a node sends cells for repair, in bytes per second. 0 means unlimited.
     pub repair_rate: u64,
-    /// When tombstones go.
+    /// The policy for purging tombstones.
     pub purge: Purge,
-    /// Pause between two looks for tombstones that may go.
+    /// The interval between scans for purgeable tombstones.
     pub purge_every: Duration,
-    /// How old a tombstone is before it may go.
+    /// The grace period: the minimum age of a tombstone before it can be purged.
     pub grace: Duration,
-    /// Requests that one node admits a second; 0 is no bound.
+    /// The maximum number of requests per second that a node admits. 0 means unlimited.
     pub admit_rate: u64,
-    /// Requests that it admits at once before that bound counts.
+    /// The number of requests that a node admits in a burst before `admit_rate` applies.
     pub admit_burst: u64,
-    /// A planted bug, for tests only.
+    /// The injected bug to enable, for tests only.
     pub mutant: Option<Mutant>,
 }
 
 impl Settings {
-    /// Whether nodes beyond the owners keep writes for them: a stand-in keeps a hint.
+    /// Returns whether fallback nodes accept writes for unreachable replicas. This requires both sloppy quorums and
+    /// hinted handoff.
     #[must_use]
     pub fn stands_in(&self) -> bool {
         self.quorum == Quorum::Sloppy && self.hints == Hints::On
     }
 
-    /// Whether a write at this level may be met by hints alone.
+    /// Returns whether hints alone can satisfy a write at consistency level `level`.
     #[must_use]
     pub fn stands_in_at(&self, level: Level) -> bool {
         self.stands_in() || self.hints == Hints::On && level == Level::Any
     }
 
-    /// Whether this planted bug is switched on.
+    /// Returns whether the injected bug `mutant` is enabled.
     #[must_use]
     pub fn has(&self, mutant: Mutant) -> bool {
         self.mutant == Some(mutant)

@@ -1,18 +1,18 @@
-//! What a node counts, from its boot on.
+//! A node's counters and hot key tracking, which reset when the node restarts.
 
 use crate::base::limits::HOT_KEYS_TRACKED;
 use bytes::Bytes;
 
 macro_rules! stats {
     ($($(#[doc = $doc:literal])+ $name:ident,)+) => {
-        /// Counters of one life of a node.
+        /// A node's counters since it last started.
         #[derive(Clone, Debug, Default, PartialEq, Eq)]
         pub struct Stats {
             $($(#[doc = $doc])+ pub $name: u64,)+
         }
 
         impl Stats {
-            /// The counters with their names, as `show stats` and `expect stat` call them.
+            /// Returns each counter with its name, as used by `show stats` and `expect stat`.
             pub fn named(&self) -> impl Iterator<Item = (&'static str, u64)> {
                 [$((stringify!($name), self.$name),)+].into_iter()
             }
@@ -26,64 +26,65 @@ macro_rules! stats {
 }
 
 stats! {
-    /// Reads of this node's clients.
+    /// The number of read requests from this node's clients.
     reads,
-    /// Writes of this node's clients.
+    /// The number of write requests from this node's clients.
     writes,
-    /// Range scans of this node's clients.
+    /// The number of range scans from this node's clients.
     scans,
-    /// Requests refused since the node was admitting as many as it may, or held as many as it can.
+    /// The number of requests rejected by the admission rate limit or the limit on in-flight requests.
     overloaded,
-    /// Requests that ended without their quorum.
+    /// The number of requests that timed out before reaching their quorum.
     timeouts,
-    /// Writes passed on to an owner.
+    /// The number of writes forwarded to a replica for coordination.
     forwarded,
-    /// Retried writes that were found applied already.
+    /// The number of retried writes that had already been applied.
     repeated,
-    /// Reads whose digests differed.
+    /// The number of digest mismatches that made a read fetch full cells.
     digest_mismatches,
-    /// Replicas asked only because another was slow.
+    /// The number of hedged read requests sent because a replica was slow.
     hedges,
-    /// Cells sent to replicas that a read found stale.
+    /// The number of cells sent to stale replicas by read repair.
     read_repairs,
-    /// Writes kept as hints.
+    /// The number of hints stored.
     hints_stored,
-    /// Hints that their owner has confirmed.
+    /// The number of replayed hints that their target acknowledged.
     hints_replayed,
-    /// Hints given up: too old, or beyond a limit.
+    /// The number of hints dropped because they were too old or couldn't be stored.
     hints_dropped,
-    /// Writes acknowledged by a stand-in.
+    /// The number of write acknowledgments received from fallback nodes.
     stand_ins,
-    /// Rounds of repair begun.
+    /// The number of anti-entropy exchanges that this node initiated.
     repairs,
-    /// Bytes of cells sent for repair.
+    /// The number of bytes of cells sent for anti-entropy repair.
     repair_bytes,
-    /// Bytes of those of them that the receiver lacked or held otherwise.
+    /// The total size in bytes, on both replicas, of the cells that repair found to be missing or different.
     repair_differing_bytes,
-    /// Bytes of hashes and keys sent to find out which cells differ.
+    /// The number of bytes of Merkle hashes and keys sent to find out which cells differ.
     repair_tree_bytes,
-    /// Proposals of registers that began with asking for promises.
+    /// The number of Paxos prepare phases that this node started.
     paxos_prepares,
-    /// States of registers that were chosen, by this node's proposals.
+    /// The number of Paxos rounds that this node completed as the proposer.
     paxos_rounds,
-    /// Proposals that another proposer's overtook.
+    /// The number of Paxos rounds restarted because of a competing proposer or a topology change.
     paxos_lost,
-    /// Tombstones removed.
+    /// The number of tombstones purged.
     purged,
-    /// Rounds of purging begun.
+    /// The number of tombstone purge rounds that this node started.
     purge_rounds,
-    /// Cells refused since they came from an earlier repair epoch.
+    /// The number of messages with cells that were rejected because they came from an earlier repair epoch.
     stale_refused,
-    /// Versions refused since their stamp was too far ahead.
+    /// The number of versions rejected because their timestamp was too far in the future.
     far_ahead,
-    /// Changes of mind about who is alive.
+    /// The number of times that the failure detector changed a peer's liveness state.
     liveness_changes,
-    /// Cells streamed to this node after it lost its disk.
+    /// The number of cells streamed to this node, after a disk loss or for newly gained ranges.
     rebuilt_cells,
 }
 
-/// The keys asked for most: a space-saving summary (Metwally et al. 2005). Each count may be too high by what the
-/// key that was there before had, and any key asked for more than one time in [`HOT_KEYS_TRACKED`] is in it.
+/// Tracks the most requested keys with the Space-Saving algorithm (Metwally et al. 2005). A key's count may be too high
+/// by the count of the key that it evicted. Any key that receives more than one in [`HOT_KEYS_TRACKED`] requests is
+/// guaranteed to be tracked.
 #[derive(Clone, Debug, Default)]
 pub struct HotKeys {
     counts: Vec<(Bytes, u64, u64)>,
@@ -91,12 +92,12 @@ pub struct HotKeys {
 }
 
 impl HotKeys {
-    /// Counts one request.
+    /// Records one request for `key`.
     pub fn touch(&mut self, key: &Bytes) {
         self.total += 1;
         if let Some(place) = self.counts.iter().position(|(known, ..)| known == key) {
             self.counts[place].1 += 1;
-            // The busy ones come first, where they are found at once.
+            // Move hotter keys toward the front, where the linear search finds them sooner.
             if place > 0 && self.counts[place - 1].1 < self.counts[place].1 {
                 self.counts.swap(place - 1, place);
             }
@@ -108,7 +109,8 @@ impl HotKeys {
         }
     }
 
-    /// The keys that certainly had more than `share` of the requests, with their counts at least; the hottest first.
+    /// Returns the keys that are guaranteed to have received more than the fraction `share` of all requests, hottest
+    /// first. Each key comes with a lower bound of its count.
     #[must_use]
     pub fn above(&self, share: f64) -> Vec<(Bytes, u64)> {
         let sure = |(key, count, over): &(Bytes, u64, u64)| (key.clone(), count - over);
@@ -118,7 +120,7 @@ impl HotKeys {
         hot
     }
 
-    /// Requests counted.
+    /// Returns the total number of requests recorded.
     #[must_use]
     pub fn total(&self) -> u64 {
         self.total

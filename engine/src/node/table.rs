@@ -1,4 +1,4 @@
-//! Tables: each with its own copies, its own answer to conflicts and its own time to live.
+//! Tables, each with its own replication factor, conflict policy and default TTL.
 
 use core::fmt;
 use core::time::Duration;
@@ -12,70 +12,71 @@ use crate::base::time::Wall;
 use crate::causal::{Causality, Cell, KeepLatest, KeepSiblings, KeepStanding, Resolve};
 use crate::{Error, Result, crdt};
 
-/// The first byte of a full key: which table it is in. 0 is the default table.
+/// A table's id, which is the first byte of each of its full keys. The default table has id 0.
 pub type TableId = u8;
 
-/// How concurrent writes of one key are joined.
+/// A table's policy for resolving concurrent writes to the same key.
 #[derive(Clone, Debug)]
 pub enum Policy {
-    /// They stay beside each other until a writer joins them.
+    /// Concurrent versions are kept as siblings until a client writes a value that supersedes them.
     Siblings,
-    /// The one with the highest stamp wins.
+    /// Last write wins: the version with the highest timestamp is kept.
     Latest,
-    /// They stay beside each other on the disks, and a reader is shown one value that this makes of them.
+    /// Concurrent versions are stored as siblings, and this function merges them into one value on each read.
     Merge(Arc<dyn MergeValues>),
-    /// Values are states of a replicated data type, which join by themselves.
+    /// Values are CRDT states, which merge automatically.
     Crdt(crdt::Kind),
-    /// There are none: each key is a register, whose owners agree on one state after the other (see
+    /// Writes never conflict, because each key is a register whose replicas agree on every new state (see
     /// [`super::paxos`]).
     Cas,
 }
 
-/// Makes one value of several concurrent ones. One of the parts that can be swapped.
+/// A pluggable function that merges concurrent values into one.
 pub trait MergeValues: fmt::Debug + Send + Sync {
-    /// `values` are two or more, sorted by bytes; the answer must not depend on anything else.
+    /// Merges two or more sibling values, which are sorted bytewise. The result must depend only on `values`.
     fn merge(&self, values: &[Bytes]) -> Bytes;
 }
 
-/// Which clock stamps a table's writes.
+/// The clock that timestamps a table's writes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum StampedBy {
-    /// The node's stamp clock, a hybrid logical one unless another was put in its place.
+    /// The node's timestamp source, which is a hybrid logical clock unless a custom clock is plugged in.
     #[default]
     Hybrid,
-    /// The raw wall clock, right or wrong: a lesson shows what it loses.
+    /// The uncorrected wall clock. A lesson uses it to show how clock skew loses writes.
     Wall,
 }
 
 /// One table's settings.
 #[derive(Clone, Debug)]
 pub struct Table {
-    /// Its name; the default table's is empty.
+    /// The table's name, which is empty for the default table.
     pub name: String,
-    /// N: copies of each of its keys.
+    /// The replication factor, N: the number of replicas of each key.
     pub replication: usize,
-    /// What becomes of concurrent writes.
+    /// The policy for resolving concurrent writes.
     pub policy: Policy,
-    /// Which clock stamps its writes.
+    /// The clock that timestamps writes to this table.
     pub stamped_by: StampedBy,
-    /// How long a value lives when its write does not say; none is for ever.
+    /// The default TTL for writes that don't specify one. `None` means that such values never expire.
     pub ttl: Option<Duration>,
 }
 
 impl Table {
-    /// Whether its keys are registers.
+    /// Returns whether this table's keys are compare-and-set registers.
     #[must_use]
     pub fn is_of_registers(&self) -> bool {
         matches!(self.policy, Policy::Cas)
     }
 
-    /// What a client is shown of a cell: the values as this table joins them.
+    /// Returns the values that a client sees for `cell` at time `now`, after applying this table's conflict policy.
     ///
     /// # Errors
-    /// [`Error::Corruption`] for what is no state of the table's data type.
+    /// Returns [`Error::Corruption`] if a stored value is not a valid state of the table's CRDT.
     pub fn shown(&self, cell: &Cell, now: Wall) -> Result<Vec<Bytes>> {
         if let Policy::Crdt(kind) = &self.policy {
-            // All states, also those of retries: what else is in them counts.
+            // Consider every stored state, including those written by retries, because they may also contain other
+            // updates.
             let mut states = cell.live().versions();
             if states.all(|version| version.value_at(now).is_none()) {
                 return Ok(Vec::new());
@@ -97,7 +98,7 @@ impl Table {
         }
     }
 
-    /// What is kept of concurrent versions.
+    /// Returns the built-in resolver that decides which concurrent versions this table keeps.
     #[must_use]
     pub fn resolve(&self) -> &'static dyn Resolve {
         match self.policy {
@@ -107,18 +108,19 @@ impl Table {
     }
 }
 
-/// The tables of a cluster, by their ids: the default table first.
+/// The tables of a cluster, indexed by id. The default table comes first.
 #[derive(Clone, Debug)]
 pub struct Tables {
     all: Vec<Table>,
-    /// R and W of requests that do not say, where they are known.
+    /// The default read and write consistency levels (R and W), if they are known.
     levels: Option<(Level, Level)>,
-    /// What tells siblings from replaced versions on the nodes, where that is not built in.
+    /// A custom causality check that distinguishes siblings from superseded versions, or `None` to use the built-in
+    /// check.
     causality: Option<KeepStanding>,
 }
 
 impl Tables {
-    /// One table, the default one.
+    /// Creates a set of tables that contains only the default table.
     #[must_use]
     pub fn new(default: Table) -> Self {
         Self {
@@ -128,7 +130,8 @@ impl Tables {
         }
     }
 
-    /// With R and W, the levels of requests that do not say: a removal heeds them, so that it meets what was written.
+    /// Sets the default read and write consistency levels (R and W). The read that precedes a removal uses them to make
+    /// sure that it sees acknowledged writes.
     #[must_use]
     pub fn asked_at(self, read: Level, write: Level) -> Self {
         Self {
@@ -137,7 +140,8 @@ impl Tables {
         }
     }
 
-    /// With a part that tells siblings from replaced versions, where these tables keep siblings.
+    /// Sets a custom causality check that distinguishes siblings from superseded versions. It applies to the tables
+    /// that keep siblings.
     #[must_use]
     pub fn told_by(self, causality: Arc<dyn Causality>) -> Self {
         Self {
@@ -146,15 +150,15 @@ impl Tables {
         }
     }
 
-    /// With a default table that shows concurrent values as the one that `merge` makes of them.
+    /// Makes the default table combine concurrent values with `merge` on each read.
     #[must_use]
     pub fn merged_by(mut self, merge: Arc<dyn MergeValues>) -> Self {
         self.all[0].policy = Policy::Merge(merge);
         self
     }
 
-    /// What a node keeps of a full key's concurrent versions. Whoever judges the nodes asks the [`Table`], which knows
-    /// what is built in alone.
+    /// Returns the resolver that a node applies to a full key's concurrent versions, including any custom causality
+    /// check. Correctness checkers use the resolver of the [`Table`] instead, which is always the built-in one.
     #[must_use]
     pub fn resolve(&self, key: &[u8]) -> &dyn Resolve {
         let table = self.of(key);
@@ -164,16 +168,17 @@ impl Tables {
         }
     }
 
-    /// R and W of requests that do not say.
+    /// Returns the default read and write consistency levels (R and W), if they are set.
     #[must_use]
     pub fn levels(&self) -> Option<(Level, Level)> {
         self.levels
     }
 
-    /// Adds a table, and returns its id.
+    /// Adds a table and returns its id.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for a name that is taken, [`Error::Overloaded`] past [`TABLES_MAX`].
+    /// Returns [`Error::InvalidArgument`] if the name is already in use, and [`Error::Overloaded`] if there are already
+    /// [`TABLES_MAX`] tables.
     pub fn add(&mut self, table: Table) -> Result<TableId> {
         if self.id(&table.name).is_some() {
             return Err(Error::invalid(format!(
@@ -190,7 +195,7 @@ impl Tables {
         Ok((self.all.len() - 1) as TableId)
     }
 
-    /// How many there are.
+    /// Returns the number of tables, including the default table.
     #[must_use]
     #[expect(
         clippy::len_without_is_empty,
@@ -200,33 +205,33 @@ impl Tables {
         self.all.len()
     }
 
-    /// The id of a name.
+    /// Returns the id of the table with this name, if it exists.
     #[must_use]
     pub fn id(&self, name: &str) -> Option<TableId> {
         let place = self.all.iter().position(|table| table.name == name)?;
         Some(place as TableId)
     }
 
-    /// The names, the default table's empty one first.
+    /// Returns the table names in id order, starting with the default table's empty name.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         self.all.iter().map(|table| table.name.as_str())
     }
 
-    /// The table of a full key; the default one for a table that is not known here.
+    /// Returns the table that a full key belongs to, or the default table if the key's table id is unknown.
     #[must_use]
     pub fn of(&self, key: &[u8]) -> &Table {
         let id = key.first().copied().unwrap_or(0);
         self.all.get(usize::from(id)).unwrap_or(&self.all[0])
     }
 
-    /// The table of an id.
+    /// Returns the table with this id, if it exists.
     #[must_use]
     pub fn get(&self, id: TableId) -> Option<&Table> {
         self.all.get(usize::from(id))
     }
 }
 
-/// The full key of a client's key: the table's byte, then the key.
+/// Builds a full key: the table id byte followed by the client's key.
 #[must_use]
 pub fn full_key(table: TableId, key: &[u8]) -> Bytes {
     let mut full = Vec::with_capacity(key.len() + 1);
@@ -235,7 +240,8 @@ pub fn full_key(table: TableId, key: &[u8]) -> Bytes {
     full.into()
 }
 
-/// A client's key in a full key; placement hashes this part alone, so that a key has one place in all tables.
+/// Returns a full key without its table prefix. Placement hashes only this part, so a key has the same preference list
+/// in every table.
 #[must_use]
 pub fn client_key(full: &[u8]) -> &[u8] {
     full.get(1..).unwrap_or_default()

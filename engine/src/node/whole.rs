@@ -1,11 +1,12 @@
-//! A node whose every decision is another's: what a learner writes as a whole.
+//! Runs a custom node: an implementation, written by a learner, that makes all of a node's decisions.
 //!
 //! ```text
-//!   request, message, timer --> OwnNode --> deeds, carried out in their order
-//!                                            save --> disk --(durable)--> the deeds after it
+//!   request, message, timer --> OwnNode --> actions (deeds), executed in order
+//!                                            save --> disk --(durable)--> the remaining actions
 //! ```
 //!
-//! The built-in parts stand idle. What is left of them is the way to the network and the disk, and that each request ends.
+//! The built-in components stay idle. The engine provides only network and disk access, and guarantees that every
+//! request gets a response.
 
 use core::fmt;
 use core::time::Duration;
@@ -22,54 +23,55 @@ use crate::base::limits::{DEEDS_MAX, VALUE_BYTES_MAX};
 use crate::base::time::Now;
 use crate::{Error, NodeId, Result};
 
-/// How often a node's timer comes.
+/// The interval at which a custom node's `on_timer` is called.
 pub const WHOLE_TIMER: Duration = Duration::from_millis(200);
 
-/// All that a node does. One of the parts that can be swapped, and the largest.
+/// A custom implementation of a node's entire logic. This is the largest of the pluggable components.
 ///
-/// It lives as long as its process: the next life gets another one, and what was saved.
+/// An instance lasts as long as its process. After a restart, a new instance receives the data that earlier instances
+/// saved.
 pub trait OwnNode: fmt::Debug + Send {
-    /// Begins a life with what the lives before have saved, by key.
+    /// Called when the node starts, with the key-value pairs that it saved before earlier restarts, in key order.
     fn on_start(&mut self, now: Now, saved: &[(Bytes, Bytes)]) -> Vec<Deed>;
 
-    /// A client asks.
+    /// Called when a client request arrives.
     fn on_request(&mut self, now: Now, id: RequestId, request: &Request) -> Vec<Deed>;
 
-    /// Another node, or this one, has sent this.
+    /// Called when a message arrives from node `from`, which may be this node.
     fn on_message(&mut self, now: Now, from: NodeId, message: &Bytes) -> Vec<Deed>;
 
-    /// [`WHOLE_TIMER`] has passed.
+    /// Called periodically, once every [`WHOLE_TIMER`].
     fn on_timer(&mut self, now: Now) -> Vec<Deed>;
 }
 
-/// What such a node wants done.
+/// An action that a custom node asks the engine to perform.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Deed {
-    /// Sends a message, which may be lost, late, or come twice.
+    /// Sends a message to a node. The message may be lost, delayed or duplicated.
     Send(NodeId, Bytes),
-    /// Keeps a value on the disk, in place of what was there under this key. What is to be done after it waits until it is
-    /// durable.
+    /// Writes a key-value pair to disk, replacing any previous value. Later actions wait until the write is durable.
     Save(Bytes, Bytes),
-    /// Tells a client the values, or why there are none. A request that has ended is told nothing.
+    /// Responds to a client request with values or an error. Ignored if the request has already been answered or has
+    /// timed out.
     Reply(RequestId, Result<Vec<Bytes>>),
 }
 
-/// What a timer was armed for.
+/// The purpose of a timer set for a custom node.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum WholeAlarm {
     Tick,
-    /// A client waits no longer.
+    /// The client request with this id has timed out.
     Deadline(RequestId),
 }
 
-/// See the module.
+/// The adapter that runs a custom `OwnNode`. It executes the node's actions in order and times out unanswered requests.
 #[derive(Debug)]
 pub(super) struct WholeNode {
     own: Box<dyn OwnNode>,
-    /// What waits for the disk, behind a change that is not durable yet.
+    /// The actions that are queued behind a save that is not durable yet.
     deeds: VecDeque<Deed>,
     is_saving: bool,
-    /// The requests that were not answered, each with its deadline, and whether it writes.
+    /// The unanswered requests, each with its timeout timer and whether it is a write.
     open: BTreeMap<RequestId, (TimerId, bool)>,
 }
 
@@ -130,7 +132,7 @@ impl WholeNode {
         }
     }
 
-    /// A change is durable, or has failed: then what was to follow is left undone, as after a crash.
+    /// Resumes the queued actions after a save completes. If the save failed, discards them, as a crash would.
     pub(super) fn on_saved(&mut self, cx: &mut NodeContext, result: StoreResult) {
         self.is_saving = false;
         if let Err(error) = result.done() {

@@ -1,4 +1,4 @@
-//! What the keeper of hints and the owner that missed the writes say to each other.
+//! The messages for replaying hints to a replica that missed writes.
 
 use bytes::Bytes;
 
@@ -6,13 +6,14 @@ use crate::causal::Cell;
 use crate::node::contents::{MessageContents, missed_cells, says};
 use crate::node::wire;
 
-/// See the module.
+/// A hinted handoff message between the node that stores hints and the replica that missed the writes.
 #[derive(Clone, Debug)]
 pub enum HintMessage {
-    /// To an owner that is back: the writes that it missed, oldest first, as one numbered batch; and the sender's repair
-    /// epoch.
+    /// Delivers missed writes to a replica that is reachable again. Carries the sender's repair epoch, the batch
+    /// number, and the writes, oldest first.
     Replay(u64, u64, Vec<(Bytes, Cell)>),
-    /// From that owner: that batch is durable here, but for the cells at these places, which it does not take now.
+    /// Acknowledges that the batch with this number is durable on the replica, except for the cells at the listed
+    /// indexes, which the replica rejected for now.
     Replayed(u64, Vec<usize>),
 }
 
@@ -24,7 +25,7 @@ impl HintMessage {
         }
     }
 
-    /// One word for pictures and traces.
+    /// Returns a short label for this message, for traces and diagrams.
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
@@ -33,7 +34,8 @@ impl HintMessage {
         }
     }
 
-    /// As [`Message::is_of_every_epoch`](crate::node::Message::is_of_every_epoch).
+    /// Returns whether the message is valid in any topology epoch. See
+    /// [`Message::is_of_every_epoch`](crate::node::Message::is_of_every_epoch).
     pub(in crate::node) fn is_of_every_epoch(&self) -> bool {
         matches!(self, Self::Replayed(..))
     }

@@ -1,11 +1,16 @@
-//! Hinted handoff: writes that an owner missed, kept until it is back (Dynamo 2007, section 4.6; Cassandra keeps
-//! them on the coordinator).
+//! Hinted handoff: a node stores the writes that a replica missed until that replica is reachable again (Dynamo 2007,
+//! section 4.6; Cassandra stores hints on the coordinator).
 //!
-//! Hints of one target are replayed in the order in which they were written, one batch at a time, so many bytes a
-//! second; each hint stays until the target has it on its disk. What the target refuses, as for a clock that is wrong,
-//! is tried again at the next look, after all others. While a disk is full some wait in memory for room on it. A hint
-//! that is older than the window, or that finds no room at all, is dropped, and counted: the Merkle repair is then the only
-//! way. A [`HintStore`] decides what is kept, for how long, and what is replayed in which order.
+//! The hints for each target are replayed in the order in which they were written, one batch at a time, and limited to
+//! a configured number of bytes per second. A hint is deleted only after the target has made it durable. If the target
+//! rejects a hint, for example because of clock skew, the hint is retried in the next replay pass, after all other
+//! hints.
+//!
+//! While the local disk is full, a limited number of hints wait in memory. A hint is dropped and counted if it is older
+//! than the hint window or if there is no room for it at all. Anti-entropy with Merkle trees must then repair the
+//! replica.
+//!
+//! A [`HintStore`] decides which hints are stored, for how long, and in which order they are replayed.
 
 mod message;
 mod replay;
@@ -32,15 +37,15 @@ use crate::{Error, NodeId};
 pub use message::HintMessage;
 pub use store::{HintStore, HintWindow};
 
-/// Pause between two looks for hints that can be replayed.
+/// The interval between two checks for hints that can be replayed.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// How long a target may take to acknowledge a batch.
+/// The timeout for a target to acknowledge a batch of hints.
 const REPLAY_PATIENCE: Duration = Duration::from_secs(2);
 
-/// A hint on its way to the disk.
+/// A hint that has not been written to disk yet.
 #[derive(Debug)]
 pub(super) struct UnwrittenHint {
-    /// The write that counts on it, if it is still under way then.
+    /// The write request to notify when the hint is durable, if that request is still pending by then.
     write: Option<RequestId>,
     target: NodeId,
     key: Bytes,
@@ -48,67 +53,70 @@ pub(super) struct UnwrittenHint {
     at: Wall,
 }
 
-/// What became of a hint that a write of this node counts on.
+/// The outcome of storing a hint for a write that this node coordinates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum HintFate {
     Kept,
-    /// It was for this node itself, which has its own copy now.
+    /// The hint's target was this node, so the write was merged into the local replica.
     Merged,
     Refused,
 }
 
-/// What follows a storage operation on hints.
+/// The step to run when a storage operation on hints completes.
 #[derive(Debug)]
 pub(super) enum HintStep {
     Keep(Box<UnwrittenHint>),
-    /// A peer's write counts on a hint for that target.
+    /// Acknowledge a hint stored on behalf of a peer. The fields are the coordinating peer, its request, and the hint's
+    /// target.
     KeepFor(NodeId, RequestId, NodeId),
-    /// The next hints for a target are read.
+    /// Send the batch of hints that was read for this target.
     Next(NodeId),
-    /// Hints for a target are forgotten.
+    /// Hints for this target were deleted, so only errors need handling.
     Drop(NodeId),
-    /// A whole batch is forgotten unsent, and more hints wait.
+    /// Read the next batch for this target, now that an entire batch has been deleted without being sent.
     Skip(NodeId),
-    /// A batch of a peer is taken in, but for these places.
+    /// Acknowledge a replayed batch that is now durable. The fields are the sender, the batch number, and the indexes
+    /// of the rejected cells.
     Take(NodeId, u64, Vec<usize>),
 }
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum HintAlarm {
     Look,
-    /// A target has left this batch unanswered.
+    /// The target didn't acknowledge the batch with this number in time.
     Unanswered(NodeId, u64),
 }
 
-/// Hints that their target has not acknowledged yet.
+/// A batch of hints that has been sent to its target but not acknowledged yet.
 #[derive(Debug)]
 struct ReplayedBatch {
-    /// No two batches have one number, in all lives of a node: an acknowledgement that comes late, of an earlier try, must
-    /// not pass for one of a later try that held more.
+    /// The batch number, which is unique across restarts. A late acknowledgment of an earlier attempt must not be
+    /// mistaken for an acknowledgment of a later attempt that carried more hints.
     number: u64,
-    /// Number and size of each hint.
+    /// The sequence number and the size in bytes of each hint in the batch.
     hints: Vec<(u64, u64)>,
     timer: TimerId,
 }
 
-/// The hints kept for one node.
+/// The state of the hints stored for one target node.
 #[derive(Debug, Default)]
 struct HintQueue {
     count: u64,
     bytes: u64,
-    /// When the oldest hint was written, as far as this life knows.
+    /// When the oldest hint was written, if this node has learned that since it last started.
     first_at: Option<Wall>,
     under_way: Option<ReplayedBatch>,
-    /// A batch is being read from the disk.
+    /// Whether a batch is being read from disk.
     reading: bool,
-    /// Hints up to this number were refused at this look.
+    /// The sequence number of the last hint in the latest batch that the target partly rejected. The current replay
+    /// pass continues after it.
     refused_upto: u64,
-    /// Hints for which the disk has no room.
+    /// Hints that are waiting in memory because the disk is full.
     unwritten: Vec<UnwrittenHint>,
 }
 
 impl HintQueue {
-    /// Hints on the disk, and those that wait for it.
+    /// Returns the number of hints on disk plus the number waiting in memory for disk space.
     fn waiting(&self) -> u64 {
         self.count + self.unwritten.len() as u64
     }
@@ -118,14 +126,14 @@ impl HintQueue {
     }
 }
 
-/// The hints kept for every node.
+/// The hint queues of this node, one per target.
 #[derive(Debug)]
 pub(super) struct HintQueues {
-    /// Which are kept, and what is replayed of them.
+    /// The policy that decides which hints are stored and which are replayed.
     store: Box<dyn HintStore>,
     queues: BTreeMap<NodeId, HintQueue>,
     batch_next: u64,
-    /// Whether the next look is armed.
+    /// Whether the timer for the next replay pass is set.
     armed: bool,
     bucket: TokenBucket,
 }
@@ -148,7 +156,7 @@ impl HintQueues {
         hints
     }
 
-    /// The disk has counted what it keeps.
+    /// Sets each queue's hint count and size to the totals that the storage layer reported.
     pub(super) fn counted(&mut self, kept: &BTreeMap<NodeId, HintCount>) {
         for (target, kept) in kept {
             let queue = self.queues.entry(*target).or_default();
@@ -156,7 +164,7 @@ impl HintQueues {
         }
     }
 
-    /// How many hints wait for each node.
+    /// Returns the number of pending hints for each target that has any.
     pub(super) fn counts(&self) -> impl Iterator<Item = (NodeId, u64)> + '_ {
         let queues = self.queues.iter();
         queues
@@ -179,7 +187,8 @@ impl HintQueues {
         }
     }
 
-    /// Takes what the disk gave. Where a write of this node counts on it, it is told.
+    /// Handles the result of a storage operation on hints. If a locally coordinated write is waiting for the hint,
+    /// returns that write's id, the hint's target and the outcome.
     pub(super) fn on_stored(
         &mut self,
         cx: &mut NodeContext,
@@ -221,7 +230,7 @@ impl HintQueues {
                     self.on_unreadable(cx, target, &error);
                 }
             }
-            // Not before it is gone: a disk that refuses to drop it would give the same batch again.
+            // Read the next batch only if the delete succeeded. Otherwise the read would return the same batch again.
             HintStep::Skip(target) => match result.done() {
                 Ok(()) => self.replay_to(cx, target),
                 Err(error) => self.on_unreadable(cx, target, &error),
@@ -250,7 +259,8 @@ impl HintQueues {
         }
     }
 
-    /// Keeps a write for an owner that has missed it. `write` waits for it, if any does.
+    /// Stores a hint for `target`, a replica that missed a write. `write` is the request that is waiting for the hint
+    /// to become durable, if any.
     pub(super) fn keep(
         &mut self,
         cx: &mut NodeContext,
@@ -284,7 +294,8 @@ impl HintQueues {
         write_hint(cx, hint);
     }
 
-    /// A coordinator asks this node to stand in for an owner.
+    /// Stores a hint as a fallback node for `target`, at a coordinator's request. Replies `Busy` if this node can't
+    /// store the hint.
     pub(super) fn keep_for(
         &mut self,
         cx: &mut NodeContext,
@@ -313,18 +324,18 @@ impl HintQueues {
         cx.store(op, HintStep::KeepFor(from, id, target));
     }
 
-    /// Whether there are as many hints for `target` as may be.
+    /// Returns whether the hints for `target` have reached the count or size limit.
     fn is_full(&self, target: NodeId) -> bool {
         self.queues.get(&target).is_some_and(HintQueue::is_full)
     }
 
-    /// Whether a hint of a write is kept for `target`.
+    /// Asks the hint policy whether to store a hint of this write for `target`.
     fn wants(&mut self, cx: &NodeContext, target: NodeId, key: &[u8], cell: &Cell) -> bool {
         let oldest = self.queues.get(&target).and_then(|queue| queue.first_at);
         self.store.add(target, (key, cell), oldest, cx.now.wall)
     }
 
-    /// A hint is durable.
+    /// Records that a hint is durable, and schedules its replay.
     fn on_kept(&mut self, cx: &mut NodeContext, target: NodeId, hinted: Hinted) {
         let queue = self.queues.entry(target).or_default();
         queue.count += 1;
@@ -334,7 +345,8 @@ impl HintQueues {
         cx.stats.hints_stored += 1;
     }
 
-    /// The disk did not take a hint. Where it is full it may have room later.
+    /// Handles a failed hint write. If the disk is full, keeps the hint in memory to retry later, up to a limit.
+    /// Otherwise drops the hint.
     fn on_not_written(&mut self, cx: &mut NodeContext, hint: UnwrittenHint, error: &Error) {
         let queue = self.queues.entry(hint.target).or_default();
         let has_room = queue.unwritten.len() < HINTS_UNWRITTEN_MAX;
@@ -346,7 +358,7 @@ impl HintQueues {
         }
     }
 
-    /// The disk did not give a batch: the next look asks again.
+    /// Handles a storage error during hint replay. The next replay pass retries the read.
     fn on_unreadable(&mut self, cx: &mut NodeContext, target: NodeId, error: &Error) {
         if let Some(queue) = self.queues.get_mut(&target) {
             queue.reading = false;
@@ -355,7 +367,8 @@ impl HintQueues {
     }
 
     pub(super) fn schedule(&mut self, cx: &mut NodeContext) {
-        // What this node was given alone goes to its owners whatever the settings say.
+        // A draining member may hold the only copy of some writes, so it replays its hints even if hinted handoff is
+        // disabled.
         let wanted = cx.settings.hints != Keeping::Off || cx.hands_over();
         if self.armed || self.is_empty() || !wanted {
             return;
@@ -373,7 +386,7 @@ fn dropped(cx: &mut NodeContext, error: &Error) {
 fn write_hint(cx: &mut NodeContext, hint: UnwrittenHint) {
     let (target, key, cell) = (hint.target, hint.key.clone(), hint.cell.clone());
     let op = match target == cx.id {
-        // Of a write that others took in while the disk here had no room for it.
+        // The hint is for this node, whose disk was full when the write first arrived. Apply the write directly.
         true => StoreOp::MergeOne(key, cell),
         false => StoreOp::Hint {
             target,

@@ -1,4 +1,5 @@
-//! Replaying hints: to a target that is back, one batch at a time; and taking in what others have kept for this node.
+//! Hint replay: sends stored hints to a reachable target one batch at a time, and applies the hints that peers replay
+//! to this node.
 
 use bytes::Bytes;
 
@@ -13,14 +14,15 @@ use crate::node::context::NodeContext;
 use crate::node::replica::{Hint, StoreOp};
 
 impl HintQueues {
-    /// Tries again to write what the disk had no room for, and to replay what is there.
+    /// Runs a replay pass: retries the hint writes that failed on a full disk, then starts replay to every target that
+    /// has hints.
     pub(super) fn look(&mut self, cx: &mut NodeContext) {
         self.armed = false;
         for queue in self.queues.values_mut() {
             for hint in core::mem::take(&mut queue.unwritten) {
                 write_hint(cx, hint);
             }
-            // What was refused at the last look has its next chance.
+            // Retry the hints that the target rejected in the previous pass.
             if queue.under_way.is_none() {
                 queue.refused_upto = 0;
             }
@@ -30,7 +32,7 @@ impl HintQueues {
         }
     }
 
-    /// Reads the next batch for a target that seems alive.
+    /// Reads the next batch of hints for `target`, unless the target is down or a batch is already in flight.
     pub(in crate::node) fn replay_to(&mut self, cx: &mut NodeContext, target: NodeId) {
         let Some(queue) = self.queues.get_mut(&target) else {
             return;
@@ -48,13 +50,14 @@ impl HintQueues {
         cx.store(op, HintStep::Next(target));
     }
 
-    /// Sends what is to be replayed of a batch, and drops the rest.
+    /// Sends `target` the hints in this batch that the hint policy selects, and deletes the rest.
     pub(super) fn send(&mut self, cx: &mut NodeContext, target: NodeId, hints: Vec<Hint>) {
         if let Some(queue) = self.queues.get_mut(&target)
             && hints.is_empty()
             && queue.refused_upto == 0
         {
-            // The disk has none: the count was told by an operation that ran before the last ones were dropped.
+            // No hints are left on disk, so reset the count. It came from an operation that ran before the last hints
+            // were deleted.
             *queue = HintQueue {
                 unwritten: core::mem::take(&mut queue.unwritten),
                 ..HintQueue::default()
@@ -84,7 +87,7 @@ impl HintQueues {
         }
         let good = self.keep_for_owners(cx, target, good);
         let bytes: u64 = good.iter().map(|hint| hint.bytes).sum();
-        // Where the bucket is empty the next look finds them again.
+        // If the rate limit is exhausted, leave the hints on disk for the next replay pass.
         if good.is_empty() || !self.bucket.take(cx.now.mono, bytes) {
             return;
         }
@@ -108,7 +111,8 @@ impl HintQueues {
         }
     }
 
-    /// Hints of keys that the target no longer holds are kept for those that do; what is left is for the target.
+    /// Redirects hints for keys that `target` no longer replicates to the keys' current replicas. Returns the hints
+    /// that still belong to `target`.
     fn keep_for_owners(
         &mut self,
         cx: &mut NodeContext,
@@ -136,8 +140,8 @@ impl HintQueues {
         good
     }
 
-    /// The target has a batch on its disk, without the hints at the places that it has refused: the others can go, and
-    /// the next batch follows.
+    /// Handles the target's acknowledgment of a batch. Deletes the hints that are now durable on the target, keeps
+    /// those at the `refused` indexes, and starts the next batch.
     pub(super) fn on_replayed(
         &mut self,
         cx: &mut NodeContext,
@@ -170,7 +174,8 @@ impl HintQueues {
         self.store.delivered(target, &numbers);
     }
 
-    /// `skips` where nothing of the batch is sent: no acknowledgement will bring the next one, so the disk's answer does.
+    /// Deletes hints from the target's queue. Pass `skips` if nothing in the batch is sent: no acknowledgment will
+    /// arrive to trigger the next batch, so the completion of the delete triggers it instead.
     fn forget(&mut self, cx: &mut NodeContext, target: NodeId, hints: &[(u64, u64)], skips: bool) {
         if hints.is_empty() {
             return;
@@ -191,13 +196,13 @@ impl HintQueues {
     }
 }
 
-/// Number and size of each.
+/// Returns the sequence number and the size in bytes of each hint.
 fn sizes(hints: &[Hint]) -> Vec<(u64, u64)> {
     hints.iter().map(|hint| (hint.number, hint.bytes)).collect()
 }
 
-/// Takes in the writes that this node missed, and says so when they are durable; and which it refuses, as their keeper
-/// may have more luck later.
+/// Applies a batch of hints that a peer replayed to this node, and acknowledges the batch once it is durable. The
+/// acknowledgment lists the rejected cells so that the peer can retry them later.
 pub(super) fn take_in(cx: &mut NodeContext, from: NodeId, batch: u64, cells: Vec<(Bytes, Cell)>) {
     if cells.len() > REPLAY_CELLS_MAX {
         return cx.note(format!("refused {} hints at once", cells.len()));

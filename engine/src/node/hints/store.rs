@@ -1,4 +1,4 @@
-//! Which hints a node keeps, for how long, and what it replays in which order.
+//! The hint policy: which hints a node stores, for how long, and in which order it replays them.
 
 use core::fmt;
 use core::time::Duration;
@@ -8,10 +8,12 @@ use crate::base::time::Wall;
 use crate::causal::Cell;
 use crate::node::replica::Hint;
 
-/// Decides over the hints that a node keeps for others. They lie on its disk, within limits that hold whatever is decided.
+/// A policy that decides which hints a node stores and replays. The node keeps the hints on its disk and enforces its
+/// count and size limits regardless of the policy.
 pub trait HintStore: fmt::Debug + Send {
-    /// `target` has missed a write, a key and its cell: whether a hint is kept of it, which then bears the time `now`.
-    /// `oldest` is when the first of those was kept that wait for `target`, as far as this life of the node knows.
+    /// Returns whether to store a hint for a write (a key and its cell) that `target` missed. A stored hint gets the
+    /// time `now`. `oldest` is when the oldest pending hint for `target` was stored, if the node has learned that since
+    /// it last started.
     fn add(
         &mut self,
         target: NodeId,
@@ -20,16 +22,18 @@ pub trait HintStore: fmt::Debug + Send {
         now: Wall,
     ) -> bool;
 
-    /// `target` seems to be back. Of the hints that wait for it on the disk, the next ones in the order in which they were
-    /// kept, the places of those that it is sent, in this order. Those that are left out are dropped.
+    /// Selects the hints to send to `target`, which appears to be reachable again. `waiting` is the next batch of its
+    /// hints, oldest first. Returns indexes into `waiting`, in the order in which to send the hints. Hints that are
+    /// left out are deleted.
     fn replay(&mut self, target: NodeId, waiting: &[Hint], now: Wall) -> Vec<usize>;
 
-    /// The hints of these numbers wait for `target` no more: it has them on its disk, or owns their keys no longer.
+    /// Notifies the policy that the hints with these sequence numbers are no longer pending, because `target` has made
+    /// them durable or no longer replicates their keys.
     fn delivered(&mut self, target: NodeId, numbers: &[u64]);
 }
 
-/// Gives a target up when a hint has waited for it for longer than this window: no more is kept then, and what is older
-/// is not replayed. The rest goes in the order in which it came.
+/// The built-in hint policy, with a maximum hint age. Once a target's oldest hint is older than this window, no new
+/// hints are stored for that target. Hints older than the window are dropped, and the rest are replayed oldest first.
 #[derive(Clone, Copy, Debug)]
 pub struct HintWindow(pub Duration);
 

@@ -1,4 +1,4 @@
-//! Hinted handoff: what is kept for an owner that is away, and how it gets it.
+//! Tests of hinted handoff: storing hints for a replica that is down, and replaying them.
 
 use core::time::Duration;
 use std::collections::BTreeMap;
@@ -19,7 +19,7 @@ use crate::node::{
 
 const TARGET: u32 = 3;
 
-/// Another node asks `one` to keep a write for the target.
+/// Has n2 ask `one` to store a hint for `TARGET`, and checks that the hint is acknowledged only once it is durable.
 fn keep(one: &mut One, id: u64, value: &[u8]) {
     let cell = cell(2, Some(value));
     let hold = Message::Write(WriteMessage::Hold(
@@ -36,7 +36,7 @@ fn keep(one: &mut One, id: u64, value: &[u8]) {
     assert_eq!(one.run_disk().sent(), ["n2 hinted"]);
 }
 
-/// The next look at the hints: the batch's number and the values in it, if one is sent.
+/// Runs the next replay pass. Returns the number and values of the batch that it sent, if any.
 fn replayed(one: &mut One) -> Option<(u64, Vec<Bytes>)> {
     one.pass(1_000);
     batch_in(&one.run_disk())
@@ -118,7 +118,7 @@ fn hints_are_replayed_in_their_order_one_batch_at_a_time() {
         4,
         "each stays until the target has it on its disk"
     );
-    // Nobody else can acknowledge it.
+    // An acknowledgment from a node other than the target is ignored.
     one.peer(2, Message::Hint(HintMessage::Replayed(first, vec![])));
     assert_eq!(
         (batch_in(&one.run_disk()), one.hints_for(TARGET)),
@@ -144,7 +144,7 @@ fn a_late_acknowledgement_of_an_earlier_batch_drops_nothing() {
     keep(&mut one, 1, b"milk");
     let (first, _) = replayed(&mut one).unwrap();
     keep(&mut one, 2, b"eggs");
-    // The first batch is given up, and the next one holds more.
+    // The first batch times out, and the retry also includes the second hint.
     one.pass(2_000);
     let (second, values) = match batch_in(&one.run_disk()) {
         Some(found) => found,
@@ -266,7 +266,7 @@ fn hints_past_the_window_are_dropped_and_counted() {
     );
     one.peer(TARGET, Message::Hint(HintMessage::Replayed(batch, vec![])));
     one.run_disk();
-    // It is back, so its next absence has a window of its own.
+    // The target has caught up, so its next outage starts a new hint window.
     one.sees(TARGET, Liveness::Dead);
     put(&mut one, 4, "salt");
     assert_eq!(
@@ -275,7 +275,8 @@ fn hints_past_the_window_are_dropped_and_counted() {
     );
 }
 
-/// The target is back, and three batches that are too old lie before a hint that has a second left.
+/// Returns a node whose hint target has just come back up. Its queue holds three expired batches, followed by one hint
+/// that is about to expire.
 fn behind_old_batches() -> One {
     let settings = Settings {
         hint_window: Duration::from_secs(10),
@@ -328,7 +329,7 @@ fn hints_past_the_limit_are_dropped_and_counted() {
         (one.hints_for(TARGET), one.node.stats().hints_dropped),
         (0, 1)
     );
-    // A stand-in says so, that another one may be found.
+    // A fallback node with a full hint queue replies `Busy`, so that the coordinator can try another node.
     let hold = Message::Write(WriteMessage::Hold(
         RequestId(9),
         0,
@@ -339,7 +340,8 @@ fn hints_past_the_limit_are_dropped_and_counted() {
     assert_eq!(one.peer(2, hold).sent(), ["n2 busy"]);
 }
 
-/// A write is durable, and then the disk refuses its hint.
+/// Makes a write durable locally, then fails the write of its hint with `error`. Returns the node and the resulting
+/// trace events.
 fn with_a_refused_hint(error: crate::Error) -> (One, Vec<String>) {
     let mut one = One::new(1);
     one.sees(TARGET, Liveness::Dead);
@@ -373,7 +375,8 @@ fn a_hint_waits_for_room_on_a_full_disk() {
     assert_eq!(one.node.stats().hints_dropped, 0);
 }
 
-/// An owner's disk had no room for a write, and no other node can be reached: it stands in for all, itself included.
+/// Returns a replica whose disk was too full for a write and whose peers are all down. It therefore stores hints for
+/// every replica, including itself.
 fn standing_in_for_itself() -> One {
     let mut one = One::with(
         1,
@@ -432,7 +435,8 @@ fn an_owner_takes_its_hints_in_and_says_so_when_they_are_durable() {
         "{heard:?}"
     );
     assert_eq!(one.held().shown_values(), ["eggs", "milk"]);
-    // One from a clock that is ahead, and one of a key that it does not own: they stay with their keeper.
+    // The replica rejects a hint whose timestamp is too far ahead and a hint for a key that it doesn't replicate. The
+    // sender keeps both.
     let mut ahead = Cell::default();
     let stamp = Stamp {
         wall_ms: one.now().wall.0 + HLC_AHEAD_MS_MAX + 1,

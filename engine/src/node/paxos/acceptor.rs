@@ -1,11 +1,12 @@
-//! One owner's part in a register: what it has promised, and what it has accepted.
+//! The Paxos acceptor: the ballot that one replica has promised and the state that it has accepted for a register.
 
 use super::ballot::Ballot;
 use super::state::RegisterState;
 use crate::Result;
 use crate::base::codec::Reader;
 
-/// An acceptor (Lamport 2001, section 2.2), of one register on one node. Whatever it answers is on its disk first.
+/// The Paxos acceptor state of one register on one node (Lamport 2001, section 2.2). The node makes every change to
+/// this state durable before it replies.
 ///
 /// ```text
 ///   Prepare(b)        b >= promised    promised = b                          Promised(accepted, state)
@@ -16,27 +17,27 @@ use crate::base::codec::Reader;
 /// Invariant: `promised >= accepted`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Acceptor {
-    /// Nothing below this is taken any more.
+    /// The highest ballot promised. The acceptor rejects any lower ballot.
     pub promised: Ballot,
-    /// Under which ballot `state` was accepted.
+    /// The ballot under which `state` was accepted.
     pub accepted: Ballot,
-    /// What was accepted last.
+    /// The most recently accepted register state.
     pub state: RegisterState,
-    /// The greatest ballot that is known to be chosen: a majority has accepted it.
+    /// The highest ballot that is known to be chosen, meaning that a majority has accepted it.
     pub chosen: Ballot,
 }
 
-/// What an acceptor says to a proposal.
+/// An acceptor's response to a prepare or accept request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Vote {
-    /// Yes.
+    /// The acceptor granted the request.
     Taken,
-    /// No: it has promised this ballot, which is greater.
+    /// The acceptor rejected the request because it has promised this higher ballot.
     Refused(Ballot),
 }
 
 impl Acceptor {
-    /// Phase 1: promises to take nothing below `ballot`.
+    /// Paxos phase 1: promises to reject ballots lower than `ballot`, unless a higher ballot is already promised.
     pub fn prepare(&mut self, ballot: Ballot) -> Vote {
         if ballot < self.promised {
             return Vote::Refused(self.promised);
@@ -45,11 +46,12 @@ impl Acceptor {
         Vote::Taken
     }
 
-    /// Phase 2: takes a state, and promises `next`, the same proposer's next ballot, in one step: with the promises
-    /// of a majority it need not prepare again (Rystsov 2018, "CASPaxos", one-round-trip optimization).
+    /// Paxos phase 2: accepts `state` and, in the same step, promises the proposer's next ballot, `next`. With these
+    /// promises from a majority, the proposer can skip its next prepare phase (Rystsov 2018, "CASPaxos", one-round-trip
+    /// optimization).
     pub fn accept(&mut self, ballot: Ballot, state: RegisterState, next: Ballot) -> Vote {
         if ballot == self.accepted {
-            return Vote::Taken; // Asked once more: it has accepted this.
+            return Vote::Taken; // A retransmission of a request that was already accepted.
         }
         if ballot < self.promised {
             return Vote::Refused(self.promised);
@@ -60,7 +62,8 @@ impl Acceptor {
         Vote::Taken
     }
 
-    /// Takes in what another acceptor of the register has promised and accepted. True where that was news.
+    /// Merges in the promised, accepted and chosen state of another acceptor of the same register. Returns whether
+    /// anything changed.
     pub fn learn(&mut self, other: &Self) -> bool {
         let before = (self.promised, self.accepted, self.chosen);
         self.promised = self.promised.max(other.promised);
@@ -72,7 +75,7 @@ impl Acceptor {
         before != (self.promised, self.accepted, self.chosen)
     }
 
-    /// Puts its bytes into `out`, which is emptied first.
+    /// Clears `out` and serializes the acceptor into it.
     pub fn encode(&self, out: &mut Vec<u8>) {
         out.clear();
         self.promised.encode(out);
@@ -81,10 +84,10 @@ impl Acceptor {
         self.state.encode(out);
     }
 
-    /// The acceptor behind its bytes.
+    /// Deserializes an acceptor.
     ///
     /// # Errors
-    /// [`Error::Corruption`](crate::Error::Corruption) when they make no sense.
+    /// Returns [`Error::Corruption`](crate::Error::Corruption) if the bytes are malformed.
     pub fn decode(bytes: &[u8]) -> Result<Self> {
         let mut reader = Reader::new(bytes);
         let acceptor = Self {

@@ -1,22 +1,24 @@
-//! Whose votes decide a register.
+//! The set of Paxos acceptors for a register, and the majority rule over that set.
 
 use super::ballot::Ballot;
 use crate::NodeId;
 use crate::base::id::Nodes;
 
-/// The owners of a register: while a range moves there are two sets, and a proposal needs a majority of each.
+/// The replicas that act as Paxos acceptors for a register. During a topology change there are two sets, current and
+/// pending, and a proposal needs a majority of each.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Acceptors {
-    /// The owners.
+    /// The register's current replicas.
     pub owners: Nodes,
-    /// The owners to come, while the range moves; empty otherwise.
+    /// The register's replicas after the current topology change. Empty if its range is not moving.
     pub coming: Nodes,
-    /// Whether there is one owner more, the proposer, whose votes are lost: a majority must be one without it.
+    /// Whether the proposer is an additional acceptor that lost its disk. It counts toward the size of the set but
+    /// can't vote, so the other acceptors must form a majority without it.
     pub one_lost: bool,
 }
 
 impl Acceptors {
-    /// One set.
+    /// Creates a single set of acceptors, with no pending replicas.
     #[must_use]
     pub fn of(owners: Nodes) -> Self {
         Self {
@@ -25,21 +27,22 @@ impl Acceptors {
         }
     }
 
-    /// All of them, each once.
+    /// Returns all current and pending acceptors, without duplicates.
     pub fn all(&self) -> impl Iterator<Item = NodeId> + '_ {
         let coming = self.coming.iter();
         let coming = coming.filter(|node| !self.owners.contains(node));
         self.owners.iter().chain(coming).copied()
     }
 
-    /// Whether `node` is one of them.
+    /// Returns whether `node` is a current or pending acceptor.
     #[must_use]
     pub fn contains(&self, node: NodeId) -> bool {
         self.owners.contains(&node) || self.coming.contains(&node)
     }
 
-    /// The newest ballot that any of these has accepted, where a majority has: its state is chosen, and none newer was
-    /// when they were asked. Of a majority that has accepted nothing it is [`Ballot::NONE`].
+    /// Returns the highest ballot in `accepted` if a majority has accepted that same ballot. Its state is then chosen,
+    /// and no newer state had been chosen when the acceptors were queried. Returns [`Ballot::NONE`] if a majority has
+    /// responded and no responder has accepted anything.
     #[must_use]
     pub fn agreed(
         &self,
@@ -50,7 +53,8 @@ impl Acceptors {
         self.majority(same.map(|(node, _)| node)).then_some(highest)
     }
 
-    /// Whether these are a majority of each set: any two majorities have a member in common that has lost nothing.
+    /// Returns whether `votes` contains a majority of the current acceptors and, if there are any, of the pending
+    /// acceptors. Any two such majorities share an acceptor that has not lost its state.
     #[must_use]
     pub fn majority(&self, votes: impl Iterator<Item = NodeId> + Clone) -> bool {
         let of = |set: &Nodes| {

@@ -1,22 +1,22 @@
-//! Ballots: the order of proposals of one register.
+//! Paxos ballots, which order the proposals for a register.
 
 use crate::base::codec::{Reader, put_varint};
 use crate::{NodeId, Result};
 
-/// The number of a proposal (Lamport 2001, "Paxos Made Simple", section 2.2): of two, one is greater, and no two
-/// proposals ever have the same one. A node's life is in it since a node that was started again does not know
-/// which rounds it has used.
+/// A Paxos proposal number (Lamport 2001, "Paxos Made Simple", section 2.2). Ballots are totally ordered, and no two
+/// proposals share one. A ballot includes the proposer's incarnation because a restarted node doesn't remember which
+/// rounds it has used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ballot {
-    /// Counts up: a proposer goes beyond every round that it was told of.
+    /// The round number. A proposer picks a round higher than any that it has seen.
     pub round: u64,
-    /// Whose proposal it is.
+    /// The id of the proposing node.
     pub node: u32,
-    /// In which of its lives, from 1.
+    /// The incarnation of the proposing node, starting at 1.
     pub life: u32,
 }
 
-/// `3.n1`: the round, and whose it is; in a later life of that node `3.n1.2`.
+/// Formats a ballot as round and proposer, such as `3.n1`. An incarnation after the first is appended, as in `3.n1.2`.
 impl core::fmt::Display for Ballot {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         match (self.is_none(), self.life) {
@@ -28,20 +28,20 @@ impl core::fmt::Display for Ballot {
 }
 
 impl Ballot {
-    /// Before every proposal.
+    /// The null ballot, which is lower than the ballot of any proposal.
     pub const NONE: Self = Self {
         round: 0,
         node: 0,
         life: 0,
     };
 
-    /// Whether it stands before every proposal.
+    /// Returns whether this is the null ballot.
     #[must_use]
     pub fn is_none(self) -> bool {
         self == Self::NONE
     }
 
-    /// The proposer's next one.
+    /// Returns the same proposer's ballot for the next round.
     #[must_use]
     pub fn next(self) -> Self {
         Self {
@@ -50,7 +50,7 @@ impl Ballot {
         }
     }
 
-    /// The node that proposes under it.
+    /// Returns the id of the node that created this ballot.
     #[must_use]
     pub fn proposer(self) -> NodeId {
         NodeId(self.node)

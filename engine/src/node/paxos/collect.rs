@@ -1,18 +1,18 @@
-//! Forgetting registers that were deleted.
+//! Garbage collection of deleted registers.
 //!
 //! ```text
-//!   collector               the owners, all of them
-//!     |  Prepare(b) ---------> |   as for any change
-//!     | <-- Promised --------- |   the newest state is a tombstone, and old enough
-//!     |  Accept(b, it) ------> |
-//!     | <-- Accepted --------- |   by every one: none holds anything older any more
-//!     |  Erase(b) -----------> |   erased where nothing has come between, and the floor raised
+//!   collector               all replicas
+//!     |  Prepare(b) ---------> |   as for any other change
+//!     | <-- Promised --------- |   the newest state is a tombstone past its grace period
+//!     |  Accept(b, state) ---> |
+//!     | <-- Accepted --------- |   from every replica, so none holds an older state
+//!     |  Erase(b) -----------> |   each erases the register if it is unchanged, and raises its floor
 //! ```
 //!
-//! CASPaxos (Rystsov 2018, section on deletion) forgets in two steps for the same reason: an owner that missed the
-//! tombstone would bring the old value back. There each proposer is then visited, so that nothing which it has sent
-//! before takes effect after; here each owner keeps one [`Floor`] for all that it has forgotten: below it nothing is
-//! accepted, and versions go on from there.
+//! CASPaxos (Rystsov 2018, section on deletion) also deletes in two steps, because a replica that missed the tombstone
+//! would resurrect the old value. CASPaxos then contacts every proposer to invalidate the messages that it sent
+//! earlier. Here, each replica instead keeps a single low-water mark, the [`Floor`], for all registers that it has
+//! erased. It rejects ballots below the floor, and a re-created register's versions continue from the floor.
 
 use bytes::Bytes;
 
@@ -32,23 +32,24 @@ use crate::node::settings::Purge;
 use crate::node::table::Table;
 use crate::{NodeId, Result};
 
-/// What an owner remembers of the registers that it has forgotten: the greatest of what it knew of each.
+/// A low-water mark that summarizes all registers that a replica has erased: the highest ballot and version among them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Floor {
-    /// Nothing below this is accepted for a register of which nothing is known.
+    /// The lowest ballot that the replica accepts for a register with no stored state.
     pub ballot: Ballot,
-    /// Such a register's versions begin behind this.
+    /// The version after which a register with no stored state starts counting.
     pub version: u64,
 }
 
 impl Floor {
-    /// Takes in what another knows.
+    /// Raises the ballot and the version to at least those of `other`.
     pub fn raise(&mut self, other: Self) {
         self.ballot = self.ballot.max(other.ballot);
         self.version = self.version.max(other.version);
     }
 
-    /// The floor that a register leaves: further up than a change that may still be under way can bridge.
+    /// Returns the floor that erasing this register leaves behind. The version skips ahead by
+    /// `REGISTER_OPS_REMEMBERED`, so that a change that is still in flight can't be applied a second time.
     #[must_use]
     pub fn under(promised: Ballot, state: &RegisterState) -> Self {
         Self {
@@ -57,16 +58,16 @@ impl Floor {
         }
     }
 
-    /// Puts its bytes behind those in `out`.
+    /// Appends the serialized floor to `out`.
     pub fn encode(self, out: &mut Vec<u8>) {
         self.ballot.encode(out);
         put_varint(out, self.version);
     }
 
-    /// The floor behind its bytes.
+    /// Deserializes a floor.
     ///
     /// # Errors
-    /// [`Error::Corruption`](crate::Error::Corruption) when they make no sense.
+    /// Returns [`Error::Corruption`](crate::Error::Corruption) if the bytes are malformed.
     pub fn decode(bytes: &[u8]) -> Result<Self> {
         let mut reader = Reader::new(bytes);
         let floor = Self {
@@ -79,17 +80,19 @@ impl Floor {
 }
 
 impl RegisterState {
-    /// Since when it has no value; none while it has one. A state that was never written has none to forget.
+    /// Returns the time from which the register counts as deleted or expired. Returns `None` if it still has a value,
+    /// or if it was never written and so has nothing to collect.
     #[must_use]
     pub fn dead_since(&self, now: Wall) -> Option<Wall> {
         let since = self.deadline.filter(|deadline| *deadline <= now)?;
-        // A change that its client may ask for again would find nothing of it.
+        // Keep the register for the idempotency window. Otherwise a client's retry would find no record of its change
+        // and would be applied again.
         let named = self.done.iter().any(|done| done.operation.node == 0);
         let wait_ms = if named { IDEMPOTENCY_WINDOW_MS } else { 0 };
         Some(Wall(since.0.saturating_add(wait_ms)))
     }
 
-    /// What is left of it when its value has ended.
+    /// Returns this state as a tombstone, with its value removed.
     #[must_use]
     pub fn buried(mut self) -> Self {
         self.value = None;
@@ -98,7 +101,7 @@ impl RegisterState {
 }
 
 impl RegisterProposer {
-    /// Looks for registers that were deleted, part of the disk at a time.
+    /// Scans the next batch of stored registers for deleted ones to garbage collect.
     pub(in crate::node) fn look_for_dead(&mut self, cx: &mut NodeContext) {
         let mut tables = (0..cx.tables.len()).filter_map(|id| cx.tables.get(id as u8));
         if cx.settings.purge == Purge::Safe && tables.any(Table::is_of_registers) {
@@ -108,8 +111,8 @@ impl RegisterProposer {
         }
     }
 
-    /// The disk has looked through its registers, and found these without a value. Whose first owner this node is
-    /// begins to be forgotten.
+    /// Handles the deleted registers that a disk scan found. Starts garbage collection of those that are past the grace
+    /// period and for which this node is the primary replica.
     pub(super) fn on_dead(&mut self, cx: &mut NodeContext, dead: Vec<(Bytes, RegisterState)>) {
         let moving = cx.shape.topology.coming.is_some() || !cx.is_member();
         if cx.settings.purge != Purge::Safe || cx.rebuilding || moving {
@@ -134,7 +137,8 @@ impl RegisterProposer {
         }
     }
 
-    /// Every owner has accepted the tombstone under this ballot.
+    /// Tells the replicas to erase a register. The caller must know that all of them have accepted its tombstone under
+    /// `ballot`.
     pub(super) fn erase(
         &mut self,
         cx: &mut NodeContext,

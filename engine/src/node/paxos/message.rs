@@ -1,4 +1,4 @@
-//! What proposers and acceptors say to each other.
+//! The messages between Paxos proposers and acceptors.
 
 use bytes::Bytes;
 
@@ -10,29 +10,31 @@ use crate::base::id::RequestId;
 use crate::node::contents::{CarriedState, MessageContents, named, says};
 use crate::node::wire;
 
-/// A message about one register. What is said under a ballot is answered under it; `u64` numbers the proposer's
-/// work on the register, so that an answer finds it.
+/// A Paxos message about one register. A reply repeats the ballot of its request. The leading `u64` is the proposer's
+/// id for the proposal, which routes the reply back to that proposal.
 #[derive(Clone, Debug)]
 pub enum PaxosMessage {
-    /// To an acceptor: promise to take nothing below this ballot, and tell what you have accepted.
+    /// Phase 1 request: asks an acceptor to promise this ballot and to report the state that it last accepted.
     Prepare(u64, Bytes, Ballot),
-    /// From one that did: it had accepted this state under this ballot.
+    /// Phase 1 reply: the acceptor promised the first ballot, and last accepted this state under the second ballot.
     Promised(u64, Ballot, Ballot, Box<RegisterState>),
-    /// To an acceptor: take this state, and promise the second ballot.
+    /// Phase 2 request: asks an acceptor to accept this state under the first ballot and to promise the second ballot.
     Accept(u64, Bytes, Ballot, Ballot, Box<RegisterState>),
-    /// From one that did.
+    /// Phase 2 reply: the acceptor accepted the state proposed under this ballot.
     Accepted(u64, Ballot),
-    /// From one that did neither: it has promised this greater one.
+    /// The acceptor rejected the first ballot because it has promised the second, higher ballot.
     Refused(u64, Ballot, Ballot),
-    /// From one that has lost its disk, to another that has: it knows nothing of this register.
+    /// The acceptor lost its disk and has no state for this register. Only a proposer that also lost its disk uses this
+    /// reply.
     Blank(u64, Ballot),
-    /// To an acceptor: what do you hold?
+    /// Asks an acceptor for its accepted state, without requesting a promise.
     Query(RequestId, Bytes),
-    /// From an acceptor: this, accepted under the first ballot; the second is the greatest that it knows to be chosen.
+    /// The reply to `Query`: the ballot that the acceptor last accepted, the highest ballot that it knows to be chosen,
+    /// and its accepted state.
     Holds(RequestId, Ballot, Ballot, Box<RegisterState>),
-    /// To an acceptor: every one has accepted a tombstone under this ballot; forget the register.
+    /// Tells an acceptor to erase the register, because all acceptors have accepted a tombstone under this ballot.
     Erase(Bytes, Ballot),
-    /// To an acceptor: a majority has accepted this ballot.
+    /// Notifies an acceptor that a majority has accepted this ballot.
     Chosen(Bytes, Ballot),
 }
 
@@ -65,7 +67,7 @@ impl PaxosMessage {
         }
     }
 
-    /// The greatest round that it names: one beyond all sense is not believed.
+    /// Returns the highest ballot round in this message, so that the receiver can reject an implausibly large round.
     #[must_use]
     pub fn round(&self) -> u64 {
         match self {
@@ -82,7 +84,7 @@ impl PaxosMessage {
         }
     }
 
-    /// One word for pictures and traces.
+    /// Returns a short label for this message, for traces and diagrams.
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {

@@ -1,31 +1,35 @@
-//! Lessons 4 and 7: compare-and-set. One register a key, whose owners agree on each of its states.
+//! Lessons 4 and 7: compare-and-set. Each key is a register whose replicas reach consensus on every new state.
 //!
-//! The protocol is CASPaxos (Rystsov 2018, "CASPaxos: Replicated State Machines without logs"): Paxos (Lamport 2001)
-//! without a log. The state itself is what is agreed on, again and again, each time under a greater ballot.
+//! The protocol is CASPaxos (Rystsov 2018, "CASPaxos: Replicated State Machines without logs"), which is Paxos
+//! (Lamport 2001) without a log. The replicas repeatedly agree on the state itself, each time under a higher ballot.
 //!
 //! ```text
-//!  client      proposer                    owners, the acceptors
-//!    | cas k --> |  Prepare(ballot) ---------> |  each promises to take nothing older, and tells its state
+//!  client      proposer                    replicas (the acceptors)
+//!    | cas k --> |  Prepare(ballot) ---------> |  each promises to reject lower ballots and returns its state
 //!    |           | <-- Promised(state) ------- |
-//!    |           |  of a majority's states the newest; the change is applied to it
-//!    |           |  Accept(ballot, state') --> |  each takes it, and promises the proposer's next ballot, too
-//!    | <-- ok -- | <-- Accepted -------------- |  of a majority: state' is chosen
+//!    |           |  applies the change to the newest state from a majority
+//!    |           |  Accept(ballot, state') --> |  each accepts state' and promises the proposer's next ballot
+//!    | <-- ok -- | <-- Accepted -------------- |  state' is chosen once a majority has accepted it
 //! ```
 //!
-//! The next change through the same proposer begins with its Accept: one round trip, as long as no other proposer
-//! has come between.
+//! The same proposer's next change skips the prepare phase. It takes one round trip, unless another proposer has
+//! intervened.
 //!
-//! | part | what it does |
+//! | Item | Responsibility |
 //! |---|---|
-//! | [`Ballot`], [`RegisterState`], [`Acceptor`], [`Acceptors`] | the protocol's own, without a node |
-//! | `collect`, [`Floor`] | forgetting registers that were deleted |
-//! | `serial` | a client's request, from its beginning to its end |
+//! | [`Ballot`], [`RegisterState`], [`Acceptor`], [`Acceptors`] | the protocol's types, which are independent of the node |
+//! | `collect`, [`Floor`] | garbage collection of deleted registers |
+//! | `serial` | the life cycle of a client request |
 //! | `proposer` | the proposals of one node |
-//! | this file | the way between proposers and acceptors; what an acceptor refuses |
+//! | this file | routes messages between proposers and acceptors, and filters invalid ones |
 //!
-//! Rules that this keeps: what an acceptor answers is on its disk; a change takes effect once, though several
-//! proposals carry it, since the state remembers the latest; a change whose condition fails is answered by a state that
-//! is known to be chosen; an error says whether the change may have taken effect.
+//! Invariants:
+//!
+//! - An acceptor's state is durable before the acceptor replies.
+//! - A change takes effect at most once even if several proposals carry it, because the state records the latest
+//!   changes.
+//! - A failed condition is reported only against a state that is known to be chosen.
+//! - An error indicates whether the change may have taken effect.
 
 mod acceptor;
 mod acceptors;
@@ -61,42 +65,42 @@ use crate::base::id::RequestId;
 use crate::base::limits::BALLOT_ROUND_MAX;
 use crate::base::mutant::Mutant;
 
-/// The least that a read waits for all acceptors, before it takes part in a proposal.
+/// The minimum time that a serial read waits for acceptors to reply before it falls back to a full Paxos round.
 const QUERY_PATIENCE: Duration = Duration::from_millis(20);
 
-/// What an acceptor works for.
+/// The kind of request that an acceptor is handling, which determines its reply.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum PaxosStep {
-    /// A promise of this ballot, for the work of this number.
+    /// A prepare request, with its proposal id and ballot.
     Promise(u64, Ballot),
-    /// A state under this ballot.
+    /// An accept request, with its proposal id and ballot.
     Accept(u64, Ballot),
-    /// A read.
+    /// A query from the serial read with this id.
     Query(RequestId),
-    /// Nobody waits.
+    /// An erase or chosen notification, which needs no reply.
     Learn,
 }
 
-/// What follows a storage operation on registers.
+/// The step to run when a storage operation on registers completes.
 #[derive(Debug)]
 pub(super) enum RegisterStep {
-    /// An acceptor has worked for this node.
+    /// Send the local acceptor's reply to this proposer node.
     Vote(NodeId, PaxosStep),
-    /// Deleted registers were looked for.
+    /// Start garbage collection of the deleted registers that a scan found.
     LookedForDead,
 }
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum RegisterAlarm {
     Deadline(RequestId),
-    /// Acceptors that a read asked are silent.
+    /// A serial read's query to the acceptors has timed out.
     QueryUnanswered(RequestId),
-    /// A back-off is over, or acceptors are silent.
+    /// The backoff or the retransmission timeout of the proposal with this id has elapsed.
     Proposal(u64),
 }
 
 impl RegisterProposer {
-    /// Says something to a node, which may be this one.
+    /// Sends a Paxos message to a node, or handles it directly if the recipient is this node.
     fn say(&mut self, cx: &mut NodeContext, to: NodeId, message: PaxosMessage) {
         if to == cx.id {
             self.receive(cx, to, message);
@@ -105,7 +109,7 @@ impl RegisterProposer {
         }
     }
 
-    /// Takes a message of a proposer or an acceptor.
+    /// Handles a Paxos message from a proposer or an acceptor.
     pub(super) fn receive(&mut self, cx: &mut NodeContext, from: NodeId, message: PaxosMessage) {
         if message.round() > BALLOT_ROUND_MAX {
             cx.note(format!(
@@ -160,7 +164,7 @@ impl RegisterProposer {
         op: RegisterOp,
         step: PaxosStep,
     ) {
-        // Silence is safe: the proposer asks once more, or another acceptor is enough.
+        // It is safe not to reply: the proposer retransmits or reaches a majority without this acceptor.
         if cx.votes_on(key) && !cx.is_swamped() {
             cx.store_in_epoch(StoreOp::Register(op), RegisterStep::Vote(from, step));
         } else if is_log_key(key)
@@ -173,7 +177,8 @@ impl RegisterProposer {
         }
     }
 
-    /// What the disk says of an acceptor's work goes to whoever waits for it.
+    /// Handles a completed register operation: sends the acceptor's reply to the proposer, or processes the result of a
+    /// scan for deleted registers.
     pub(super) fn on_stored(
         &mut self,
         cx: &mut NodeContext,

@@ -1,8 +1,10 @@
-//! A page of registers: each shows what a serial read of it would, of some time since the page was asked for.
+//! Range scans over registers. Each row holds the value that a serial read would have returned at some point after the
+//! page was requested.
 //!
-//! Most are known at once: a majority of their owners has sent what it accepted under one ballot, and nobody a newer
-//! one. Where they differ a proposal is under way, or was left; such a register is read by itself, which finishes the
-//! proposal or voids it. Registers are told one by one: what two of them show may never have stood at one time.
+//! Most rows are resolved immediately, because a majority of the register's replicas reported the same accepted ballot
+//! and none reported a higher one. If the replicas differ, a proposal is in progress or was abandoned. That register
+//! then gets its own serial read, which completes or supersedes the proposal. A page is not a snapshot: the values of
+//! two rows may never have existed at the same time.
 
 use core::time::Duration;
 
@@ -15,23 +17,23 @@ use crate::node::context::{Client, NodeContext};
 use crate::node::io::{Answer, Page};
 use crate::{Error, NodeId, Result};
 
-/// Registers of one page that are read at a time.
+/// The maximum number of concurrent serial reads for one scan page.
 const READ_AT_ONCE: usize = 16;
 
-/// A scan's page of which some registers are read by themselves.
+/// A scan page that is waiting for serial reads of the registers whose replicas disagreed.
 #[derive(Debug)]
 pub(in crate::node) struct RegisterPage {
     page: Page,
-    /// The rows that nobody reads yet.
+    /// The indexes of the rows whose serial reads have not started yet.
     unread: Vec<usize>,
     under_way: usize,
-    /// Until when the scan may take, and how long that was from its beginning.
+    /// The scan's deadline and its original timeout.
     span: (Mono, Duration),
     deadline: TimerId,
 }
 
 impl RegisterPage {
-    /// `unread` are the rows that are still to be agreed on.
+    /// Creates a pending page. `unread` lists the indexes of the rows that still need a serial read.
     pub(in crate::node) fn new(
         page: Page,
         unread: Vec<usize>,
@@ -49,7 +51,8 @@ impl RegisterPage {
 }
 
 impl RegisterProposer {
-    /// Reads what is unread of a page, and answers the scan.
+    /// Starts serial reads for the page's unresolved rows. The scan's client gets its response once all of them
+    /// complete.
     pub(in crate::node) fn read_page(
         &mut self,
         cx: &mut NodeContext,
@@ -71,7 +74,8 @@ impl RegisterProposer {
         }
     }
 
-    /// One of those reads has ended.
+    /// Records the result of one row's serial read. Responds to the client if this was the last row or if the read
+    /// failed.
     pub(super) fn on_row_read(
         &mut self,
         cx: &mut NodeContext,
@@ -100,7 +104,7 @@ impl RegisterProposer {
         }
     }
 
-    /// The scan's time is up.
+    /// Fails a scan that timed out while it was waiting for serial reads.
     pub(in crate::node) fn on_page_deadline(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(page) = self.pages.remove(&id) else {
             return;
@@ -115,7 +119,8 @@ impl RegisterProposer {
     }
 }
 
-/// What the owners of a register have agreed on, as far as the nodes that `came` tell: none within is no value.
+/// Returns the register's chosen value according to the replies from the nodes in `came`. Returns `None` if those
+/// replies show no agreement, and `Some(None)` if they agree that the register has no value.
 pub(in crate::node) fn agreed_value(
     cx: &NodeContext,
     key: &[u8],
@@ -123,7 +128,7 @@ pub(in crate::node) fn agreed_value(
     came: &[NodeId],
 ) -> Option<Option<Bytes>> {
     let of = |node: NodeId| held.iter().find(|(other, _)| *other == node);
-    // Who sent nothing of it has accepted nothing.
+    // A node that replied without this register has accepted nothing for it.
     let accepted = |node: &NodeId| {
         let ballot = of(*node).map_or(Ballot::NONE, |(_, acceptor)| acceptor.accepted);
         (*node, ballot)

@@ -1,17 +1,17 @@
-//! A node's part as a proposer: one piece of work for each register that its clients want something of.
+//! The Paxos proposer. A node runs one proposal at a time for each register that has pending requests.
 //!
 //! ```text
-//!            prepared ballot at hand
+//!            ballot already prepared
 //!          .-------------------------.
 //!          |                         v
-//!   Idle --+--> Preparing ------> Accepting ---> chosen: clients are answered, the next ones begin
+//!   Idle --+--> Preparing ------> Accepting ---> chosen: reply to clients, start the next round
 //!                  ^  majority of      |
 //!                  |  Promised         | Refused
 //!                  '--- BackingOff <---'
 //! ```
 //!
-//! What waits for a register when a round begins goes into it together, one change after the other, and is answered
-//! when the state that they make is chosen.
+//! The requests that are queued for a register when a round starts are batched into that round and applied in order.
+//! They get their responses when the resulting state is chosen.
 
 mod phases;
 
@@ -36,63 +36,66 @@ use crate::base::time::nanos;
 use crate::node::context::NodeContext;
 use crate::node::requests::RequestMap;
 
-/// How long acceptors may take before they are asked once more.
+/// The initial timeout after which a proposer retransmits to acceptors that have not replied.
 const PATIENCE: Duration = Duration::from_millis(40);
-/// The longest that a proposer asks in vain before it asks once more.
+/// The maximum retransmission timeout.
 const PATIENCE_MAX: Duration = Duration::from_millis(400);
-/// The longest first back-off, which doubles with each further one.
+/// The upper bound of the first randomized backoff. The bound doubles with each consecutive lost round.
 const BACK_OFF: Duration = Duration::from_millis(4);
-/// The longest back-off of all.
+/// The cap on the exponential backoff.
 const BACK_OFF_MAX: Duration = Duration::from_millis(256);
 
-/// How far a proposal has come.
+/// The phase that a Paxos proposal is in.
 #[derive(Debug)]
 enum ProposalPhase {
-    /// There is none.
+    /// No round is in progress.
     Idle,
-    /// Acceptors are asked for their promise.
+    /// Phase 1: the proposer is waiting for promises from a majority.
     Preparing {
         ballot: Ballot,
         promises: SmallVec<[(NodeId, Ballot, Box<RegisterState>); 3]>,
         refusals: Nodes,
     },
-    /// They are asked to accept.
+    /// Phase 2: the proposer is waiting for a majority to accept `state`.
     Accepting {
         ballot: Ballot,
         next: Ballot,
-        /// Under which ballot the state is chosen, then: an earlier one where this round has nothing accepted. This
-        /// round's ballot may be its next one's, too, and whoever has accepted that must not take it for chosen.
+        /// The ballot to announce as chosen when the round completes. If the round changes nothing and skips phase 2,
+        /// this is the earlier ballot under which the state was chosen. The next round may then reuse `ballot`, and an
+        /// acceptor must not mistake that round's state for a chosen one.
         told: Ballot,
         state: Box<RegisterState>,
         acks: Nodes,
         refusals: Nodes,
     },
-    /// Another proposer was faster.
+    /// A higher ballot preempted this proposal, so the proposer is waiting before it retries.
     BackingOff,
 }
 
-/// The work on one register.
+/// The proposer's state for one register: the current Paxos round and the requests queued behind it.
 #[derive(Debug)]
 struct Proposal {
     key: Bytes,
     acceptors: Acceptors,
     phase: ProposalPhase,
-    /// The requests of the round under way.
+    /// The requests batched into the current round.
     current: SmallVec<[RequestId; 4]>,
     waiting: VecDeque<RequestId>,
-    /// Rounds of this work that were lost to another proposer, and askings in vain of this round.
+    /// The number of consecutive rounds lost to another proposer, which determines the backoff. `unheard` counts the
+    /// timeouts in the current phase.
     lost: u32,
     unheard: u32,
-    /// Whether the round under way forgets the register: it ends when every owner has accepted the tombstone.
+    /// Whether the current round garbage collects the register. Such a round completes only when every replica has
+    /// accepted the tombstone.
     collects: bool,
-    /// Acceptors that have lost their disks: they vote for nothing, and against nothing.
+    /// The acceptors that reported a lost disk. They vote neither for nor against the proposal.
     blanks: Nodes,
     timer: Option<TimerId>,
 }
 
 impl Proposal {
-    /// Whether so many votes decide. Where the proposer's own are lost, those of all others do, too, as far as they
-    /// have lost none themselves.
+    /// Returns whether `votes` form a quorum, which is normally a majority. If the proposer lost its own disk, votes
+    /// from all acceptors that still have their disks are also enough.
     fn enough(&self, votes: &Nodes) -> bool {
         let lost = self
             .blanks
@@ -104,48 +107,51 @@ impl Proposal {
     }
 }
 
-/// A ballot that a majority has promised, and the state that it goes on from.
+/// A ballot that a majority has already promised, and the state that the next change builds on. It lets that change
+/// skip phase 1.
 #[derive(Clone, Debug)]
 struct Prepared {
     ballot: Ballot,
     state: Box<RegisterState>,
 }
 
-/// See the module.
+/// A node's Paxos proposer, which runs the serial reads and compare-and-set requests for all registers.
 #[derive(Debug, Default)]
 pub(in crate::node) struct RegisterProposer {
     pub(super) requests: RequestMap<RegisterRequest>,
-    /// Pages of scans, while registers on which their owners differ are read.
+    /// Scan pages that are waiting for serial reads of the registers whose replicas disagreed.
     pub(super) pages: RequestMap<RegisterPage>,
     work: BTreeMap<u64, Proposal>,
     numbers: BTreeMap<Bytes, u64>,
-    /// Ballots for the next change of a register, the oldest first in `prepared_order`.
+    /// A cache of the ballot already promised for each register's next change. `prepared_order` lists the keys oldest
+    /// first, for eviction.
     prepared: BTreeMap<Bytes, Prepared>,
     prepared_order: VecDeque<Bytes>,
     next_number: u64,
-    /// Requests of this node's own.
+    /// The number of internal requests that this node has started, used to generate their ids.
     pub(super) own_requests: u64,
-    /// Where the next look for deleted registers begins.
+    /// The key after which the next scan for deleted registers resumes.
     pub(super) looked_until: Option<Bytes>,
-    /// Changes that this life has taken, for their names.
+    /// The number of operation ids that this incarnation has assigned to changes.
     pub(super) operations: u64,
-    /// The greatest round that this node has used or heard of.
+    /// The highest ballot round that this node has used or seen.
     round: u64,
     back_offs: u64,
 }
 
 impl RegisterProposer {
-    /// Requests under way.
+    /// Returns the number of register requests and scan pages in flight.
     pub(in crate::node) fn len(&self) -> usize {
         self.requests.len() + self.pages.len()
     }
 
-    /// New ballots begin behind this round, as far as that leaves room for later ones.
+    /// Makes new ballots start above `round`. The value is capped at half of the maximum round to leave room for later
+    /// ballots.
     pub(in crate::node) fn skip_to(&mut self, round: u64) {
         self.round = self.round.max(round.min(BALLOT_ROUND_MAX / 2));
     }
 
-    /// Whether there is work on a register.
+    /// Returns whether this node has a proposal in progress for the register.
     pub(super) fn has_work_on(&self, key: &Bytes) -> bool {
         self.numbers.contains_key(key)
     }
@@ -163,10 +169,10 @@ impl RegisterProposer {
         }
     }
 
-    /// Takes out the ballot that is at hand for a register. Its place in the order stays, and is used again.
+    /// Removes and returns the cached prepared ballot for a register, along with its entry in the eviction order.
     fn take_prepared(&mut self, key: &Bytes) -> Option<Prepared> {
         let prepared = self.prepared.remove(key)?;
-        // A busy register stands near the end.
+        // Search from the back, where frequently updated registers are.
         if let Some(place) = self.prepared_order.iter().rposition(|other| other == key) {
             self.prepared_order.remove(place);
         }
@@ -175,7 +181,7 @@ impl RegisterProposer {
 }
 
 impl RegisterProposer {
-    /// Puts a request behind those that wait for its register.
+    /// Queues a request for its register, and starts a Paxos round if none is in progress.
     pub(super) fn propose_for(&mut self, cx: &mut NodeContext, id: RequestId, key: &Bytes) {
         let number = match self.numbers.get(key) {
             Some(number) => *number,
@@ -192,8 +198,8 @@ impl RegisterProposer {
         }
     }
 
-    /// Somebody waits behind the forgetting of a register, which needs every owner, and one may be away: it is tried
-    /// again later.
+    /// Aborts the garbage collection of a register because a request is queued behind it. Collection needs every
+    /// replica, so a single down replica would block that request. A later scan retries the collection.
     fn break_collection_off(&mut self, cx: &mut NodeContext, number: u64) {
         let Some(work) = self.work.get_mut(&number) else {
             return;
@@ -230,7 +236,7 @@ impl RegisterProposer {
         number
     }
 
-    /// Begins with what waits; where nothing does, the work is over.
+    /// Starts a Paxos round with the next batch of queued requests, or ends the proposal if the queue is empty.
     fn begin_round(&mut self, cx: &mut NodeContext, number: u64) {
         let Some(work) = self.work.get_mut(&number) else {
             return;
@@ -242,7 +248,7 @@ impl RegisterProposer {
             let serial = self.requests.get(&id);
             let collects = serial.is_some_and(RegisterRequest::collects);
             if collects && !work.current.is_empty() {
-                // It has a round to itself.
+                // Garbage collection needs a round of its own, so leave it for the next round.
                 work.waiting.push_front(id);
                 break;
             }
@@ -272,7 +278,7 @@ impl RegisterProposer {
         }
     }
 
-    /// A ballot beyond all that this node knows.
+    /// Returns a new ballot that is higher than any that this node has used or seen.
     fn fresh_ballot(&mut self, cx: &mut NodeContext) -> Ballot {
         self.round = self.round.saturating_add(1);
         Ballot {
@@ -315,7 +321,8 @@ impl RegisterProposer {
         }
     }
 
-    /// A back-off is over, or acceptors are silent: those are asked once more.
+    /// Handles a proposal's timer. Restarts phase 1 after a backoff. After a timeout, backs off if any acceptor
+    /// rejected the ballot, and otherwise retransmits to the acceptors that have not replied.
     pub(in crate::node) fn on_timer(&mut self, cx: &mut NodeContext, number: u64) {
         let Some(work) = self.work.get_mut(&number) else {
             return;
@@ -362,7 +369,7 @@ impl RegisterProposer {
         }
     }
 
-    /// Takes a request out of the work on its register. Where nobody else waits, the work ends with it.
+    /// Removes a request from its register's proposal, and ends the proposal if no other request is waiting.
     pub(super) fn leave_work(&mut self, cx: &mut NodeContext, id: RequestId, key: &Bytes) {
         let Some(&number) = self.numbers.get(key) else {
             return;
@@ -377,8 +384,8 @@ impl RegisterProposer {
         }
     }
 
-    /// Every promise and every proposal of this node is void: owners or the collection number have changed. What
-    /// waits begins anew.
+    /// Discards all cached promises and restarts every proposal from phase 1. Called on a topology change, which may
+    /// change the acceptors and so invalidates their earlier replies.
     pub(in crate::node) fn restart_proposals(&mut self, cx: &mut NodeContext) {
         self.prepared.clear();
         self.prepared_order.clear();

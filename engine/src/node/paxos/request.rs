@@ -1,4 +1,4 @@
-//! One request of a register, and what it makes of the register's state.
+//! A single request on a register, and how it transforms the register's state.
 
 use core::time::Duration;
 
@@ -14,29 +14,30 @@ use crate::node::io::Answer;
 use crate::node::level::Level;
 use crate::{Error, NodeId, Result};
 
-/// What a client wants of a register.
+/// The operation that a request performs on a register.
 #[derive(Debug)]
 pub(super) enum RegisterWant {
-    /// To see it.
+    /// Reads the register.
     Read,
-    /// To forget it, of this node's own accord, where it has no value.
+    /// Garbage collects the register if it has no value. The node starts this operation itself.
     Collect,
-    /// To change it, where the conditions hold.
+    /// Applies `edit` to the register if all `conditions` hold.
     Change {
         conditions: Vec<Condition>,
         edit: Edit,
         operation: OperationId,
-        /// When the value expires that it puts. A sum that goes on from another one keeps that one's, unless the client
-        /// said how long it shall live.
+        /// When the new value expires. Incrementing an existing value keeps that value's expiry time, unless the client
+        /// specified a TTL (`renews`).
         deadline: Option<Wall>,
         renews: bool,
     },
 }
 
-/// Of whom: under which ballot it has accepted its state, and the greatest that it knows to be chosen.
+/// An acceptor's reply to a query: its node id, its last accepted ballot, the highest ballot that it knows to be
+/// chosen, and its accepted state.
 type Holding = (NodeId, Ballot, Ballot, Box<RegisterState>);
 
-/// See the module.
+/// An in-flight read, change or garbage collection of one register.
 #[derive(Debug)]
 pub(super) struct RegisterRequest {
     pub(super) key: Bytes,
@@ -44,21 +45,23 @@ pub(super) struct RegisterRequest {
     pub(super) level: Level,
     pub(super) until: Mono,
     pub(super) timeout: Duration,
-    /// Whether it decides a document: whatever is chosen is its answer.
+    /// Whether this request proposes a topology document. Its result is whichever document is chosen, even if another
+    /// node proposed it.
     pub(super) decides: bool,
-    /// The scan, and its row, for which it reads.
+    /// The scan request and the row index that this read resolves, if it is part of a scan.
     pub(super) scans: Option<(RequestId, usize)>,
     pub(super) timer: TimerId,
-    /// What acceptors hold, while a read asks; who was asked.
+    /// The acceptors' replies to a serial read's query. `asked` lists the acceptors that were queried.
     pub(super) replies: SmallVec<[Holding; 3]>,
     pub(super) asked: Nodes,
-    /// The version that this change would have made in a proposal that was sent. It may have taken effect.
+    /// The highest version that this change produced in any proposal sent so far. If set, the change may have taken
+    /// effect.
     pub(super) sent: Option<u64>,
-    /// How it ends, once the round's state is chosen.
+    /// The result to return if the current round's state is chosen.
     pub(super) outcome: Option<Result<Answer>>,
 }
 
-/// What a reader is told of a state.
+/// Builds the response to a read of `state` at time `now`.
 pub(super) fn told(state: &RegisterState, now: Wall) -> Answer {
     Answer {
         values: state.value_at(now).cloned().into_iter().collect(),
@@ -68,7 +71,8 @@ pub(super) fn told(state: &RegisterState, now: Wall) -> Answer {
 }
 
 impl RegisterRequest {
-    /// One that has not begun. `deadline` says until when it may take, and how long that was from its beginning.
+    /// Creates a request that has not started yet. `deadline` holds the time at which it times out and its original
+    /// timeout.
     pub(super) fn new(
         key: &Bytes,
         want: RegisterWant,
@@ -96,12 +100,12 @@ impl RegisterRequest {
         matches!(self.want, RegisterWant::Collect)
     }
 
-    /// Whether what it has found may be forgotten.
+    /// Returns whether this is a garbage collection request that found the register deleted, so that it can be erased.
     pub(super) fn may_erase(&self) -> bool {
         self.collects() && matches!(&self.outcome, Some(Ok(answer)) if answer.version == 1)
     }
 
-    /// What it is called, if it is a change.
+    /// Returns the operation id if this request is a change.
     pub(super) fn operation(&self) -> Option<OperationId> {
         match &self.want {
             RegisterWant::Read | RegisterWant::Collect => None,
@@ -109,18 +113,19 @@ impl RegisterRequest {
         }
     }
 
-    /// Whether the state has to be accepted even where nothing changes.
+    /// Returns whether the round must run phase 2 even if the state is unchanged.
     ///
-    /// A change that fails may stand in a former proposal, its own or, of a retry, another node's. An acceptor may hold
-    /// that one still, and whoever finds it there would finish it; once something was accepted under a greater ballot,
-    /// nobody does. And a tombstone goes to every owner before any of them forgets it.
+    /// A change that fails now may have been part of an earlier proposal, from this node or, for a client's retry, from
+    /// another node. An acceptor may still hold that proposal, and a later proposer that finds it would complete it.
+    /// Accepting a state under a higher ballot rules that out. Garbage collection also needs phase 2, because every
+    /// replica must have the tombstone before any replica erases it.
     pub(super) fn insists(&self) -> bool {
         let carried =
             self.sent.is_some() || self.operation().is_some_and(OperationId::is_of_client);
         carried && matches!(self.outcome, Some(Err(_))) || self.may_erase()
     }
 
-    /// Carries it out on a state, and notes how it ends if the state that comes out is chosen.
+    /// Applies this request to `state` and returns the new state. Records the result to return if that state is chosen.
     pub(super) fn carry_out(&mut self, state: RegisterState, now: Wall) -> RegisterState {
         if self.decides
             && let Some(document) = &state.value
@@ -157,7 +162,8 @@ impl RegisterRequest {
             }
         };
         if let Some(done) = state.find(operation) {
-            // An earlier proposal of it was finished, by this node or another.
+            // This node or another proposer already completed an earlier proposal of this change, so return its
+            // recorded result.
             self.outcome = Some(Ok(Answer {
                 values: done.sum.map(state::shown).into_iter().collect(),
                 version: done.version,

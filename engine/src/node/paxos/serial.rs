@@ -1,10 +1,10 @@
-//! A client's request of a register: a read at SERIAL or LOCAL_SERIAL, or a change with conditions.
+//! Client requests on registers: reads at `SERIAL` or `LOCAL_SERIAL`, and conditional changes.
 //!
-//! | read | what happens |
+//! | Replies to a read | Outcome |
 //! |---|---|
-//! | a majority has accepted one ballot | its state is chosen: the client is answered, after one round trip |
-//! | LOCAL_SERIAL: a majority of the owners in this zone has answered, and the newest state there is known to be chosen | the client is answered; others may have chosen a newer one |
-//! | otherwise | the read takes part in a proposal like a change, and so finishes the one that it found, or voids it |
+//! | A majority has accepted the same ballot. | That state is chosen, so the read completes in one round trip. |
+//! | `LOCAL_SERIAL`: a majority of the local zone's replicas replied, and their newest state is known to be chosen. | The read returns that state, although other zones may have chosen a newer one. |
+//! | Anything else | The read joins a Paxos round like a change does, which completes or supersedes the unfinished proposal. |
 
 use core::time::Duration;
 
@@ -24,7 +24,7 @@ use crate::node::pending::PartEvent;
 use crate::node::request::expiry;
 use crate::{Error, NodeId, Result};
 
-/// How long a register may take to be forgotten; it is tried again later.
+/// The timeout for garbage collecting a register. A later scan retries after a timeout.
 const COLLECTED_WITHIN: Duration = Duration::from_secs(1);
 
 impl RegisterProposer {
@@ -49,7 +49,7 @@ impl RegisterProposer {
         Ok(())
     }
 
-    /// Asks the members to decide a document. What they decide goes to whoever hears [`PartEvent::Decided`].
+    /// Proposes a topology document to the members. The chosen document is reported through [`PartEvent::Decided`].
     pub(in crate::node) fn start_decision(
         &mut self,
         cx: &mut NodeContext,
@@ -75,7 +75,7 @@ impl RegisterProposer {
         self.propose_for(cx, id, &key);
     }
 
-    /// Reads a register for a row of a page.
+    /// Starts a serial read of a register to resolve one row of a scan page.
     pub(super) fn read_for_page(
         &mut self,
         cx: &mut NodeContext,
@@ -93,7 +93,7 @@ impl RegisterProposer {
         self.query(cx, id);
     }
 
-    /// Begins to forget a register.
+    /// Starts garbage collection of a deleted register.
     pub(super) fn start_collection(&mut self, cx: &mut NodeContext, key: &Bytes) {
         let id = self.own_request(cx);
         let until = cx.now.mono.after(COLLECTED_WITHIN);
@@ -104,7 +104,7 @@ impl RegisterProposer {
         self.propose_for(cx, id, key);
     }
 
-    /// Gives a document up.
+    /// Cancels the request that is proposing a topology document.
     pub(in crate::node) fn drop_decision(&mut self, cx: &mut NodeContext, id: RequestId) {
         if let Some(serial) = self.requests.remove(&id) {
             cx.cancel(serial.timer);
@@ -112,12 +112,13 @@ impl RegisterProposer {
         }
     }
 
-    /// A number that no client's request has, and none of an earlier life: what an acceptor answers to a read bears
-    /// nothing else, and a late answer tells of a time before this read began.
+    /// Returns an id for an internal request that differs from all client request ids and from the ids of earlier
+    /// incarnations. Acceptors' replies to a read are matched by this id alone, so a reused id would let a late reply
+    /// return stale state.
     fn own_request(&mut self, cx: &NodeContext) -> RequestId {
         self.own_requests += 1;
         let number = (u64::from(cx.actor.incarnation) << 40).wrapping_add(self.own_requests);
-        // The last quarter of all numbers is the topology's.
+        // Stay below the top quarter of the id space, which is reserved for topology proposals.
         RequestId(1 << 63 | number & u64::MAX >> 2)
     }
 
@@ -147,7 +148,7 @@ impl RegisterProposer {
         })
     }
 
-    /// Asks acceptors what they hold.
+    /// Starts the fast path of a serial read by querying the acceptors for their accepted state.
     fn query(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(serial) = self.requests.get(&id) else {
             return;
@@ -199,7 +200,7 @@ impl RegisterProposer {
         }
     }
 
-    /// The state that a read's replies show to be chosen, and none newer to be for all that they tell.
+    /// Returns the register's state if the read's replies prove that it is chosen and show no newer state.
     fn known_chosen(&self, cx: &NodeContext, id: RequestId, key: &Bytes) -> Option<RegisterState> {
         let serial = self.requests.get(&id)?;
         let replies = &serial.replies;
@@ -211,7 +212,8 @@ impl RegisterProposer {
         }
         let acceptors = cx.acceptors(key);
         if highest.is_none() {
-            // Of owners that know nothing one may have forgotten more than another.
+            // No responder has accepted a state, but their floors for erased registers may differ. Use the highest
+            // version.
             let newest = replies.iter().max_by_key(|(_, _, _, state)| state.version);
             let enough = acceptors.majority(replies.iter().map(|(node, ..)| *node));
             return newest
@@ -228,7 +230,7 @@ impl RegisterProposer {
         acceptors.agreed(accepted).map(|_| (**state).clone())
     }
 
-    /// Acceptors are silent, or differ: the read takes part in a proposal.
+    /// Falls back to a full Paxos round for a read whose acceptors disagreed or didn't reply in time.
     fn queue_read(&mut self, cx: &mut NodeContext, id: RequestId, key: &Bytes) {
         if let Some(serial) = self.requests.get_mut(&id) {
             serial.asked.clear();
@@ -256,7 +258,7 @@ impl RegisterProposer {
         self.queue_read(cx, id, &key);
     }
 
-    /// Answers a request whose round is chosen.
+    /// Sends a request's recorded result once its round's state is chosen.
     pub(super) fn answer_serial(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(serial) = self.requests.get_mut(&id) else {
             return;
@@ -276,7 +278,7 @@ impl RegisterProposer {
             match serial.scans {
                 Some(row) => self.on_row_read(cx, row, result),
                 None if serial.decides => cx.raise(PartEvent::Decided(id, Box::new(result))),
-                // Nobody waits for what a node does by itself.
+                // Garbage collection has no client to respond to.
                 None if serial.collects() => {}
                 None => cx.answer(Client::Here, id, result),
             }
@@ -306,7 +308,7 @@ impl RegisterProposer {
         self.end_serial(cx, id, Err(error));
     }
 
-    /// Reads that ask acceptors ask anew: what these have said no longer counts.
+    /// Restarts every serial read that is querying acceptors, discarding the replies received so far.
     pub(in crate::node) fn restart_queries(&mut self, cx: &mut NodeContext) {
         let ids: Vec<RequestId> = self.requests.ids().collect();
         for id in ids {
@@ -318,11 +320,11 @@ impl RegisterProposer {
     }
 }
 
-/// When the value of a change expires.
+/// Returns the expiry time to store with an edit, or `None` if the new value never expires.
 fn edit_deadline(cx: &NodeContext, request: &Request, edit: &Edit) -> Result<Option<Wall>> {
     match edit {
         Edit::Put(_) | Edit::Add(_) => expiry(cx, &request.key, request.ttl),
-        // Since when it is gone, for whoever shall forget it.
+        // Record the deletion time, from which garbage collection measures the grace period.
         Edit::Delete => Ok(Some(cx.now.wall)),
     }
 }

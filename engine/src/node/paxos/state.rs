@@ -1,4 +1,4 @@
-//! What a register holds, and what changes it.
+//! The state of a register, and the conditions and edits that operate on it.
 
 use bytes::Bytes;
 use smallvec::SmallVec;
@@ -8,20 +8,20 @@ use crate::base::limits::{REGISTER_OPS_REMEMBERED, VALUE_BYTES_MAX};
 use crate::base::time::Wall;
 use crate::{Error, Result};
 
-/// One change of one client, whatever becomes of the proposals that carry it: a change that two proposals brought
-/// in is found by this in the state of the first.
+/// The unique id of a client's change, which stays the same in every proposal that carries the change. A later proposal
+/// looks for this id in the register's state to avoid applying the change twice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct OperationId {
-    /// The node that took it; 0 for one that its client has named by an idempotency key.
+    /// The node that received the request, or 0 if the client supplied an idempotency key.
     pub node: u32,
-    /// In which of its lives.
+    /// The incarnation of the node that received the request.
     pub life: u32,
-    /// Its number there, or the client's key.
+    /// The receiving node's sequence number for the change, or the client's idempotency key.
     pub number: u64,
 }
 
 impl OperationId {
-    /// The one that its client has named by an idempotency key, whichever nodes take it.
+    /// Returns the operation id for a client's idempotency key, which is the same on every node.
     pub(super) const fn of_client(key: u64) -> Self {
         Self {
             node: 0,
@@ -35,56 +35,58 @@ impl OperationId {
     }
 }
 
-/// A change that has taken effect.
+/// The record of an applied change, kept so that a retry returns the same result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DoneOperation {
-    /// Which.
+    /// The id of the applied change.
     pub operation: OperationId,
-    /// The version that it made.
+    /// The register version that the change produced.
     pub version: u64,
-    /// And the sum, of an addition.
+    /// The resulting value, if the change was an increment.
     pub sum: Option<i64>,
 }
 
-/// What must hold of a register for a change to take place.
+/// A precondition of a compare-and-set on a register.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Condition {
-    /// It has no value.
+    /// The register has no value.
     Absent,
-    /// It has one.
+    /// The register has a value.
     Exists,
-    /// It has a value, of this version; 0 is that of a register without one.
+    /// The register has this version. A register without a value has version 0.
     Version(u64),
-    /// Its value is this.
+    /// The register's value equals these bytes.
     Value(Bytes),
 }
 
-/// A change of a register.
+/// A change to a register's value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Edit {
-    /// A new value.
+    /// Replaces the value.
     Put(Bytes),
-    /// No value any more.
+    /// Deletes the value.
     Delete,
-    /// The sum of the decimal number that is there, none being 0, and this.
+    /// Adds this amount to the value, which must be a decimal integer. A missing value counts as 0.
     Add(i64),
 }
 
-/// What a register holds.
+/// The state of a register that its replicas agree on through Paxos.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RegisterState {
-    /// The value; none when it was deleted, or never was.
+    /// The register's value, or `None` if it was deleted or never written.
     pub value: Option<Bytes>,
-    /// How often it was changed. It never goes back, not even when a register that was deleted is written again.
+    /// The version number, which increases with every change. It never decreases, even if the register is deleted and
+    /// written again.
     pub version: u64,
-    /// When the value expires.
+    /// When the value expires or, for a deleted register, when it was deleted.
     pub deadline: Option<Wall>,
-    /// The latest changes, the oldest first, without those of which their proposer has told its client.
+    /// The most recent changes, oldest first, used to detect retries. A proposer removes its own entries once it has
+    /// responded to their clients.
     pub done: SmallVec<[DoneOperation; 2]>,
 }
 
 impl RegisterState {
-    /// The value at a time.
+    /// Returns the value, or `None` if it is absent or has expired at `now`.
     #[must_use]
     pub fn value_at(&self, now: Wall) -> Option<&Bytes> {
         self.value
@@ -92,28 +94,29 @@ impl RegisterState {
             .filter(|_| self.deadline.is_none_or(|deadline| now < deadline))
     }
 
-    /// The version of the value at a time; 0 where there is none: what it was before it was deleted may be forgotten.
+    /// Returns the version that clients see at `now`. This is 0 if there is no value, because a deleted register's
+    /// version may already have been garbage collected.
     #[must_use]
     pub fn version_at(&self, now: Wall) -> u64 {
         self.value_at(now).map_or(0, |_| self.version)
     }
 
-    /// The change, if it is among the latest.
+    /// Returns the record of `operation` if it is among the most recent changes.
     #[must_use]
     pub fn find(&self, operation: OperationId) -> Option<DoneOperation> {
         let mut done = self.done.iter();
         done.find(|done| done.operation == operation).copied()
     }
 
-    /// Forgets changes that nobody will look for again.
+    /// Removes the records of the changes for which `over` returns true, meaning that they won't be retried.
     pub fn forget(&mut self, over: impl Fn(OperationId) -> bool) {
         self.done.retain(|done| !over(done.operation));
     }
 
-    /// Whether all conditions hold.
+    /// Checks that the register satisfies all `conditions` at time `now`.
     ///
     /// # Errors
-    /// [`Error::Conflict`] with the first that does not, and what stands there.
+    /// Returns [`Error::Conflict`] with the first failed condition and the register's actual value.
     pub fn check(&self, conditions: &[Condition], now: Wall) -> Result<()> {
         let value = self.value_at(now);
         let holds = |condition: &Condition| match condition {
@@ -143,11 +146,11 @@ impl RegisterState {
         })
     }
 
-    /// The state after a change, which counts as one version more.
+    /// Returns the state that results from applying `edit`, with the version incremented.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for a sum with what is no number, or beyond 64 bits; [`Error::Overloaded`] for a
-    /// register that was changed 2^64 times.
+    /// Returns [`Error::InvalidArgument`] if an increment finds a non-integer value or overflows 64 bits, and
+    /// [`Error::Overloaded`] if the 64-bit version number is exhausted.
     pub fn edited(
         &self,
         edit: &Edit,
@@ -257,7 +260,7 @@ impl RegisterState {
     }
 }
 
-/// A sum, as the value of a register.
+/// Formats the result of an increment as a register value, in decimal.
 pub(super) fn shown(sum: i64) -> Bytes {
     Bytes::from(sum.to_string())
 }

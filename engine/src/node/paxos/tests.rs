@@ -1,4 +1,4 @@
-//! What acceptors answer to an earlier life of a proposer.
+//! Tests that a restarted proposer ignores acceptors' replies to its earlier incarnation.
 
 use std::sync::Arc;
 
@@ -23,7 +23,7 @@ fn registers() -> Settings {
     }
 }
 
-/// An acceptor that has taken the value in this round of n1.
+/// Returns an acceptor that has accepted `value` under n1's ballot for `round`.
 fn holding(round: u64, value: &'static str) -> Acceptor {
     let ballot = Ballot {
         round,
@@ -43,7 +43,8 @@ fn holding(round: u64, value: &'static str) -> Acceptor {
     }
 }
 
-/// Scans, and finds that the owners of [`KEY`] differ: the read that is to settle it.
+/// Runs a scan in which the replicas of [`KEY`] disagree. Returns the id of the serial read that the node starts to
+/// resolve the key.
 fn scan(one: &mut One, id: u64) -> RequestId {
     let scan = Request {
         level: Level::Serial,
@@ -62,7 +63,7 @@ fn scan(one: &mut One, id: u64) -> RequestId {
     }
 }
 
-/// Two of the three owners answer a read alike.
+/// Delivers the same reply to a serial read from two of the three replicas.
 fn majority_holds(one: &mut One, read: RequestId, held: &Acceptor) -> Heard {
     let state = Box::new(held.state.clone());
     let holds = PaxosMessage::Holds(read, held.accepted, held.chosen, state);
@@ -85,7 +86,7 @@ fn a_late_answer_to_an_earlier_life_puts_nothing_into_a_scan() {
 
 #[test]
 fn who_told_an_earlier_life_of_a_lost_disk_is_waited_for_in_this_one() {
-    // On a blank disk it proposes to be taken in again: its first work, under its first ballot.
+    // The node boots on a blank disk and proposes its own readmission, with proposal id 0 and ballot round 1.
     let mut one = One::boot(1, settings(), 3, |_| {});
     let first_of = |life| Ballot {
         round: 1,

@@ -1,4 +1,4 @@
-//! Bugs on the way from the node to the part that an input is for.
+//! Injected bugs that alter or drop an input before it reaches its component.
 
 use crate::NodeId;
 use crate::base::mutant::Mutant;
@@ -7,12 +7,13 @@ use crate::node::pending::{Alarm, Continuation};
 use crate::node::write::{WriteAlarm, WriteMessage};
 use crate::node::{Hints, Message, Node, Purge, Settings, StoreResult};
 
-/// A peer's message.
+/// Delivers a peer's message, unless `bug` drops it. The bug may also alter the message first.
 #[cold]
 pub(in crate::node) fn deliver(node: &mut Node, bug: Mutant, from: NodeId, mut message: Message) {
     match (bug, &mut message) {
         (Mutant::DeafToDead, Message::Gossip(_)) if node.cx.is_dead(from) => return,
-        // Whether or not its place was used up, it finds one.
+        // Create a new reservation even if the original was already used, so that a duplicated message is applied
+        // twice.
         (Mutant::ForwardTwice, Message::Write(WriteMessage::Forward(id, number, _))) => {
             node.writes.release(&node.cx, *number);
             *number = node.writes.reserve(&node.cx, from, *id);
@@ -27,7 +28,7 @@ pub(in crate::node) fn deliver(node: &mut Node, bug: Mutant, from: NodeId, mut m
     node.deliver(from, message);
 }
 
-/// What the disk has answered.
+/// Delivers the result of a storage operation, unless `bug` drops it or changes how it is handled.
 #[cold]
 pub(in crate::node) fn on_stored(
     node: &mut Node,
@@ -41,7 +42,7 @@ pub(in crate::node) fn on_stored(
             |settings| settings.purge = Purge::Grace,
             |node| node.on_stored(step, result),
         ),
-        // The refusal of its own acceptor, which is no message.
+        // Also drop rejections from the local acceptor, which arrive as storage results instead of messages.
         (
             Mutant::ReuseBallot,
             Continuation::Register(RegisterStep::Vote(
@@ -54,7 +55,7 @@ pub(in crate::node) fn on_stored(
     }
 }
 
-/// A timer that came due.
+/// Delivers a timer that has fired, with altered settings if `bug` applies to that timer.
 #[cold]
 pub(in crate::node) fn on_alarm(node: &mut Node, bug: Mutant, alarm: Alarm) {
     match (bug, &alarm) {
@@ -67,12 +68,13 @@ pub(in crate::node) fn on_alarm(node: &mut Node, bug: Mutant, alarm: Alarm) {
     }
 }
 
-/// Who does not tell its lives apart takes the ballots of all of them for its own, and no refusal for them to heart.
+/// Returns whether both ballots come from the same node. With the `ReuseBallot` bug, a proposer can't tell its
+/// incarnations apart, so it treats such a ballot as its own and ignores the rejection.
 fn seems_own(under: Ballot, promised: Ballot) -> bool {
     promised.node == under.node
 }
 
-/// Has the node take one input under other settings.
+/// Runs `take` with the node's settings temporarily modified by `change`.
 fn with_settings(
     node: &mut Node,
     change: impl FnOnce(&mut Settings),

@@ -1,27 +1,28 @@
-//! Where [planted bugs](crate::base::mutant) get into a node: not in its parts, but in what these are given, and in what
-//! goes in and out of them. Without a bug each seam costs one branch.
+//! The hooks through which [injected bugs](crate::base::mutant) enter a node. The hooks alter the components' inputs
+//! and outputs instead of the components themselves. With no bug enabled, each hook costs one branch.
 //!
-//! | seam | what a bug does there |
+//! | Hook | What a bug does there |
 //! |---|---|
-//! | [`given`] | falsifies what the context tells the parts: owners, quorums, the clock, the node's life |
-//! | [`inputs`] | changes or swallows a message, a disk's answer or an alarm; gives a part other settings for one of them |
-//! | [`operations`] | changes a storage operation that a part asks for, or what follows it |
-//! | `replica/planted.rs` | has the disk do something else than it was asked |
-//! | `sim/drive.rs` | breaks a duty of the driver: `skip-fsync`, `reuse-dot` |
+//! | [`given`] | falsifies values from the context: replicas, quorums, the clock, the node's incarnation |
+//! | [`inputs`] | alters or drops a message, storage result or timer, or handles it under different settings |
+//! | [`operations`] | alters a storage operation or its continuation |
+//! | `replica/planted.rs` | makes the storage layer execute an operation incorrectly |
+//! | `sim/drive.rs` | violates a guarantee of the driver: `skip-fsync`, `reuse-dot` |
 //!
-//! Some bugs are a wrong decision on what one part alone knows, and no seam sees that. They stand where it is taken:
+//! Some bugs are wrong decisions based on a component's private state, which no hook can see. These bugs are written
+//! inline, where the decision is made:
 //!
-//! | bug | where | what no seam sees |
+//! | Bug | Module | Private state involved |
 //! |---|---|---|
-//! | `sloppy-as-strict` | `write` | which hints are durable, beside the acknowledgements |
-//! | `ignore-session` | `read` | the floor as a test of the answer; it also says whom to ask |
-//! | `backward-read-repair` | `read` | the oldest of the replies; that it overwrites is planted here |
+//! | `sloppy-as-strict` | `write` | which hints are durable, in addition to the acknowledgments |
+//! | `ignore-session` | `read` | the check of the result against the session token, which also determines the replicas to contact |
+//! | `backward-read-repair` | `read` | the oldest reply; the overwrite itself is injected by a hook |
 //! | `scan-gap` | `scan` | the first key that a page leaves out |
-//! | `eager-accept` | `paxos` | a proposer's word to its own acceptor, which never leaves the part |
+//! | `eager-accept` | `paxos` | a proposer's message to its local acceptor, which never leaves the component |
 //! | `leave-proposal` | `paxos` | whether the replies to a read agree |
-//! | `apply-twice` | `paxos` | the state that a round goes on from, which may be one kept from the last |
-//! | `erase-at-once` | `paxos` | that a register is due to be forgotten; the owners' half is the replica's |
-//! | `skip-epoch` | `topology`, `write` | parked messages, documents sent unasked, acknowledgements already counted |
+//! | `apply-twice` | `paxos` | the state that a round builds on, which may be cached from the previous round |
+//! | `erase-at-once` | `paxos` | whether a register is due for garbage collection; the acceptors' half of the bug is in `replica` |
+//! | `skip-epoch` | `topology`, `write` | buffered messages, unsolicited topology documents, acknowledgments already counted |
 
 pub(super) mod given;
 pub(super) mod inputs;

@@ -1,4 +1,4 @@
-//! Bugs on the way from a part to the disk.
+//! Injected bugs that alter a storage operation before it reaches the storage layer.
 
 use crate::base::mutant::Mutant;
 use crate::base::time::Wall;
@@ -7,7 +7,7 @@ use crate::node::pending::Continuation;
 use crate::node::replica::StoreOp;
 use crate::node::write::{WriteMessage, WriteStep};
 
-/// A storage operation, and what follows it.
+/// Applies `bug` to a storage operation that is about to be issued, or to its continuation.
 #[cold]
 pub(in crate::node) fn issue(
     cx: &mut NodeContext,

@@ -1,33 +1,34 @@
-//! What nodes say to each other about tombstones that may go.
+//! The messages of the protocol that purges tombstones.
 
 use bytes::Bytes;
 
 use crate::node::wire;
 
-/// A key's tombstone: the full key, and its cell's digest.
+/// Identifies a tombstone by its full key and the digest of its cell.
 pub type Tombstone = (Bytes, u64);
 
-/// What nodes say about tombstones.
+/// A message of the tombstone purge protocol. The leading `u64` is the new repair epoch, which identifies the round.
 #[derive(Clone, Debug)]
 pub enum PurgeMessage {
-    /// To every node: can these go? The round's epoch, which is to come.
+    /// Phase 1 request: asks every node whether these tombstones can be purged. Carries the repair epoch that the round
+    /// will advance to.
     Survey(u64, Vec<Tombstone>),
-    /// From a node: these can.
+    /// Phase 1 reply: one flag per surveyed tombstone, set if the sender agrees to purge it.
     Surveyed(u64, Vec<bool>),
-    /// To every node: go on to this epoch.
+    /// Phase 2 request: tells every node to advance to this repair epoch.
     Advance(u64),
-    /// From a node: done, and durable.
+    /// Phase 2 reply: the sender has durably advanced to this repair epoch.
     Advanced(u64),
-    /// To every node: can they still?
+    /// Phase 3 request: asks every node whether the surveyed tombstones can still be purged.
     Confirm(u64),
-    /// From a node: these can.
+    /// Phase 3 reply: one flag per surveyed tombstone, set if the sender still agrees to purge it.
     Confirmed(u64, Vec<bool>),
-    /// To every owner: remove these.
+    /// Tells the replicas to remove these tombstones, which every node has confirmed.
     Purge(u64, Vec<Tombstone>),
 }
 
 impl PurgeMessage {
-    /// One or two words for pictures and traces.
+    /// Returns a short label for this message, for traces and diagrams.
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {

@@ -1,25 +1,26 @@
-//! When a tombstone may go.
+//! Safe removal of tombstones.
 //!
-//! A tombstone that is forgotten while an older version of its key is still somewhere (on a replica that was
-//! away, in a hint, in a message under way) brings the deleted value back. Waiting for some days is a hope, not
-//! a proof. Here time is never the gate; every node must answer, in three rounds:
+//! If a tombstone is removed while an older version of its key still exists (on a replica that was down, in a hint, or
+//! in an in-flight message), the deleted value is resurrected. A grace period of several days makes this unlikely but
+//! doesn't rule it out. This protocol therefore doesn't rely on time for safety. Every node must reply in three phases
+//! before the purge:
 //!
 //! ```text
-//!   survey   are these tombstones, just so, on your disk? do you keep any hint, or work on one of these keys?
-//!   advance  go on to a later repair epoch, durably: from now on you refuse cells sent in an earlier one
-//!   confirm  have you, since the survey, sent or kept anything else of these keys?
-//!   purge    remove each that is still just so
+//!   survey   Do you store exactly these tombstones, with no hints and no in-flight request for these keys?
+//!   advance  Durably move to a later repair epoch, and reject cells sent in earlier epochs from now on.
+//!   confirm  Since the survey, have you avoided sending or storing any other version of these keys?
+//!   purge    Remove each tombstone that is still unchanged.
 //! ```
 //!
-//! Why that is enough. After the survey every owner holds the tombstone, so whatever a node says of the key from
-//! then on is the tombstone or something newer, unless it had older content in its memory or its hints: then it
-//! answers no at the survey, or has marked the key by the time of confirming. What was sent before the survey
-//! bears an earlier epoch, and after the advance nobody takes it in. A node that is down, or cut off, answers
-//! nothing, and nothing is purged. Epochs are durable before they are acknowledged, and are greater than any
-//! before; a node that has gone on to a later one meanwhile, for another round, says no.
+//! Why this is safe: after the survey, every replica holds the tombstone. Anything that a node sends for the key from
+//! then on is the tombstone or newer, unless the node had older data in memory or in a hint. In that case it either
+//! votes no in the survey or has flagged the key by the confirm phase. Messages sent before the survey carry an earlier
+//! repair epoch, so every node rejects them after the advance. If a node is down or partitioned, it doesn't reply and
+//! nothing is purged. A repair epoch is durable before it is acknowledged, and is higher than all earlier ones. A node
+//! that has since advanced further for another round doesn't confirm.
 //!
-//! What is left of a purged key on a node that missed the last message is the tombstone alone: it spreads again,
-//! and goes in a later round.
+//! A node that misses the final message is left with only the tombstone. The tombstone then spreads to the other
+//! replicas again and is purged in a later round.
 
 mod message;
 #[cfg(test)]
@@ -43,26 +44,27 @@ use crate::base::id::TimerId;
 use crate::base::limits::{PURGE_KEYS_LOOKED_AT, PURGE_KEYS_MAX, REPAIR_EPOCH_MAX};
 use crate::base::time::Wall;
 
-/// How long all nodes together may take for one round.
+/// The timeout for all phases of one purge round.
 const ROUND_PATIENCE: Duration = Duration::from_secs(2);
 
-/// What follows a storage operation of a purge.
+/// The step to run when a storage operation of the purge protocol completes.
 #[derive(Debug)]
 pub(super) enum PurgeStep {
-    /// Dead cells were looked for.
+    /// Start a round for the tombstones that a disk scan found.
     Looked,
-    /// They were compared for this stage of a node's round.
+    /// Reply to a round's leader, now that its tombstones have been compared with local storage. The fields are the
+    /// leader, the repair epoch and the phase.
     Compared(NodeId, u64, PurgeStage),
-    /// The epoch is durable.
+    /// Enter this repair epoch, which is now durable, and acknowledge it to the round's leader.
     Advanced(NodeId, u64),
-    /// They are gone.
+    /// Count the tombstones that were removed.
     Gone,
 }
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum PurgeAlarm {
     Look,
-    /// Not all nodes have answered in this round.
+    /// The purge round for this repair epoch has timed out.
     Round(u64),
 }
 
@@ -73,19 +75,19 @@ pub(super) enum PurgeStage {
     Confirm,
 }
 
-/// A round that this node leads.
+/// A purge round that this node leads.
 #[derive(Debug)]
 struct PurgeRound {
     epoch: u64,
     stage: PurgeStage,
     tombstones: Vec<Tombstone>,
-    /// Which of them every answer so far lets go.
+    /// One flag per tombstone, set as long as every reply so far has agreed to purge it.
     going: Vec<bool>,
     waiting: BTreeSet<NodeId>,
     timer: TimerId,
 }
 
-/// A round that this node takes part in, and its keys.
+/// A purge round in which this node participates, with the round's keys in survey order.
 #[derive(Debug)]
 struct PurgeWatch {
     leader: NodeId,
@@ -93,7 +95,7 @@ struct PurgeWatch {
     order: Vec<Bytes>,
 }
 
-/// What holds a tombstone back: requests for its key, and any hint.
+/// The node's in-flight work that can block a purge: reads and writes of the tombstone's key, and any pending hint.
 #[derive(Debug)]
 pub(super) struct AtWork<'a> {
     pub(super) writes: &'a WriteCoordinator,
@@ -101,16 +103,16 @@ pub(super) struct AtWork<'a> {
     pub(super) hints: &'a HintQueues,
 }
 
-/// See the module.
+/// A node's state in the tombstone purge protocol, both as a round's leader and as a participant.
 #[derive(Debug, Default)]
 pub(super) struct Purger {
     round: Option<PurgeRound>,
     watch: Option<PurgeWatch>,
-    /// Where the next look for tombstones begins.
+    /// The key after which the next scan for tombstones resumes.
     after: Option<Bytes>,
     looking: bool,
     turns: u64,
-    /// The epoch of the last round that this life has led.
+    /// The repair epoch of the last round that this node has led since it started.
     led: u64,
 }
 
@@ -119,7 +121,7 @@ impl Purger {
         if cx.settings.purge == Purge::Off || cx.settings.purge_every.is_zero() {
             return;
         }
-        // Rounds of two nodes at one time stop each other: each node has its own part of the interval.
+        // Concurrent rounds led by different nodes abort each other, so stagger the nodes across the interval.
         let every = cx.settings.purge_every;
         let members = cx.shape.owners.members().len().max(1) as u32;
         let wait = match self.turns {
@@ -130,9 +132,9 @@ impl Purger {
         cx.arm(cx.now.mono.after(wait), PurgeAlarm::Look);
     }
 
-    /// Looks for tombstones that are old enough, part of the disk at a time.
+    /// Scans the next batch of stored keys for tombstones that can be purged.
     pub(super) fn start(&mut self, cx: &mut NodeContext) {
-        // Nobody knows of every copy while ranges move.
+        // Don't purge during a topology change, because no node knows where all copies of a key are.
         let moving = cx.shape.topology.coming.is_some() || !cx.is_member();
         if self.round.is_some() || self.looking || cx.rebuilding || moving {
             return;
@@ -146,7 +148,8 @@ impl Purger {
         cx.store(op, PurgeStep::Looked);
     }
 
-    /// Takes what the disk gave; `work` is what this node is doing meanwhile.
+    /// Handles the result of a storage operation of the purge protocol. `work` is the node's in-flight work, which can
+    /// block a purge.
     pub(super) fn on_stored(
         &mut self,
         cx: &mut NodeContext,
@@ -177,7 +180,7 @@ impl Purger {
     }
 
     pub(super) fn on_round_deadline(&mut self, cx: &mut NodeContext, epoch: u64) {
-        // A node does not answer: nothing is purged this time.
+        // At least one node didn't reply in time, so abandon the round without purging.
         if self
             .round
             .as_ref()
@@ -187,8 +190,8 @@ impl Purger {
         }
     }
 
-    /// Removes them alone, where the settings say so; otherwise begins a round over those whose first owner this
-    /// node is.
+    /// Starts a purge round for the tombstones in `old` for which this node is the primary replica. In `Purge::Grace`
+    /// mode, removes all of them locally instead, without asking other nodes.
     fn propose(&mut self, cx: &mut NodeContext, mut old: Vec<Tombstone>) {
         if cx.settings.purge == Purge::Grace {
             return self.remove(cx, old);
@@ -212,11 +215,12 @@ impl Purger {
         self.ask_all(cx, PurgeStage::Survey, PurgeMessage::Survey(epoch, old));
     }
 
-    /// Greater than this node's, and no other round's: answers name tombstones by their places alone, so a late yes to a
-    /// round that failed must not count for the next.
+    /// Returns the repair epoch for a new round. It is higher than this node's current epoch and unique to the round.
+    /// Replies identify tombstones only by index, so a late vote for a failed round must not count toward the next.
     ///
-    /// A count, and below it a byte each for node, life and try. The last two count down, so that they only tell rounds
-    /// apart: who has gone on for an earlier try goes on again for a greater count or node alone.
+    /// The epoch is a counter in the high bits, followed by one byte each for the node id, the incarnation and the
+    /// attempt. The last two count down, so they only distinguish rounds: a node that advanced for an earlier attempt
+    /// advances again only for a higher counter or node id.
     fn next_epoch(&mut self, cx: &NodeContext) -> u64 {
         let leader = u64::from(cx.id.0 & 0xff) << 16 | u64::from(!cx.actor.incarnation & 0xff) << 8;
         let first_behind = |epoch: u64| ((epoch >> 24) + 1) << 24 | leader | 0xff;
@@ -229,9 +233,9 @@ impl Purger {
         self.led
     }
 
-    /// Begins a stage: every node is asked, this one too.
+    /// Starts a phase of the round by sending `message` to every node, including this one.
     fn ask_all(&mut self, cx: &mut NodeContext, stage: PurgeStage, message: PurgeMessage) {
-        // Also those that have left and may keep something still.
+        // Include draining nodes, which may still hold hints.
         let draining = cx.shape.topology.draining.iter().copied();
         let others: Vec<NodeId> = cx.others().chain(draining).collect();
         let me = cx.id;
@@ -317,7 +321,8 @@ impl Purger {
         compare(cx, (from, epoch, PurgeStage::Survey), tombstones);
     }
 
-    /// Answers a survey or a confirmation, now that the disk has been looked at.
+    /// Replies to a survey or confirm request. `same` says which of the tombstones are stored unchanged on the local
+    /// disk.
     fn tell(
         &mut self,
         cx: &mut NodeContext,
@@ -346,7 +351,7 @@ impl Purger {
         self.reply(cx, leader, reply);
     }
 
-    /// Counts an answer; the last one takes the round to its next stage.
+    /// Records a node's reply, and moves the round to its next phase once all nodes have replied.
     fn on_answer(
         &mut self,
         cx: &mut NodeContext,
@@ -410,7 +415,7 @@ impl Purger {
         self.receive(cx, me, PurgeMessage::Purge(epoch, tombstones));
     }
 
-    /// In another epoch other nodes must agree: the round is over.
+    /// Abandons the current purge round after a topology change, because a different set of nodes would have to agree.
     pub(super) fn stop(&mut self, cx: &mut NodeContext) {
         self.end_round(cx);
         self.watch = None;
@@ -423,7 +428,8 @@ impl Purger {
         }
     }
 
-    /// Removes tombstones that are still just so, and writes those keys under a new name from now on.
+    /// Removes the tombstones that are still unchanged. Also switches to a new actor id, so that later writes to these
+    /// keys can't reuse a dot of a purged cell.
     fn remove(&mut self, cx: &mut NodeContext, mut tombstones: Vec<Tombstone>) {
         tombstones.retain(|(key, _)| cx.owns(key));
         if tombstones.is_empty() {
@@ -434,7 +440,7 @@ impl Purger {
     }
 }
 
-/// The tombstones among dead cells that the grace has passed for.
+/// Returns the deleted or expired cells whose grace period has elapsed, as tombstones.
 fn old_enough(cx: &NodeContext, cells: Vec<(Bytes, u64, Wall)>) -> Vec<Tombstone> {
     let (now, grace) = (cx.now.wall.0, cx.settings.grace.as_millis());
     let grace_ms = u64::try_from(grace).unwrap_or(u64::MAX);
@@ -443,7 +449,7 @@ fn old_enough(cx: &NodeContext, cells: Vec<(Bytes, u64, Wall)>) -> Vec<Tombstone
     old.map(|(key, digest, _)| (key, digest)).collect()
 }
 
-/// Looks whether tombstones are still just so on the disk here, to tell the round's leader.
+/// Checks whether the tombstones are stored unchanged on the local disk. The result is sent to the round's leader.
 fn compare(
     cx: &mut NodeContext,
     (leader, epoch, stage): (NodeId, u64, PurgeStage),

@@ -1,4 +1,4 @@
-//! When a tombstone may go: the leader's rounds, and what makes a node say no.
+//! Tests of tombstone purging: the rounds that a leader runs, and the conditions under which a node votes no.
 
 use core::time::Duration;
 
@@ -15,14 +15,14 @@ use crate::node::{
 };
 
 const ASKED: RequestId = RequestId(1);
-/// That of n1's first round.
+/// The repair epoch of n1's first purge round.
 const EPOCH: u64 = 0x01_01_fe_ff;
 
 fn milk() -> Cell {
     cell(1, Some(b"milk"))
 }
 
-/// What is left of a deleted [`milk`].
+/// Returns the cell that results from deleting [`milk`].
 fn tombstone() -> Cell {
     let mut cell = milk();
     let seen = cell.seen().clone();
@@ -31,7 +31,7 @@ fn tombstone() -> Cell {
     cell
 }
 
-/// A node that holds the tombstone, as every owner does.
+/// Boots node `id`, with the tombstone on its disk if it is one of the key's replicas (n1 to n3).
 fn holding(id: u32, settings: Settings) -> One {
     let merge = StoreOp::Merge(vec![(KEY, tombstone())]);
     One::boot(id, settings, 1, |replica| {
@@ -51,13 +51,13 @@ fn all(what: &str) -> Vec<String> {
     (2..=5).map(|node| format!("n{node} {what}")).collect()
 }
 
-/// n1 looks for tombstones, and what follows on its own disk.
+/// Triggers a scan for tombstones, runs the resulting storage operations, and returns the node's outputs.
 fn look(one: &mut One) -> Heard {
     one.command(AdminCommand::Purge);
     one.run_disk()
 }
 
-/// Every other node says the same; what followed from the last.
+/// Delivers `message` from each of n2 to n5. Checks that only the last delivery produces outputs, and returns them.
 fn all_say(one: &mut One, message: &PurgeMessage) -> Heard {
     (2..=4).for_each(|node| assert!(say(one, node, message.clone()).is_empty()));
     say(one, 5, message.clone())
@@ -67,7 +67,7 @@ fn survey() -> PurgeMessage {
     PurgeMessage::Survey(EPOCH, vec![(KEY, tombstone().digest())])
 }
 
-/// What a member answers to n1's survey, or confirmation.
+/// Returns the votes in a node's reply to n1's survey or confirm request.
 fn answer(heard: &Heard) -> &Vec<bool> {
     let answers = heard.messages().find_map(|(to, message)| match message {
         Message::Purge(PurgeMessage::Surveyed(EPOCH, ok) | PurgeMessage::Confirmed(EPOCH, ok)) => {
@@ -79,7 +79,7 @@ fn answer(heard: &Heard) -> &Vec<bool> {
     answers.unwrap_or_else(|| panic!("no answer: {heard:?}"))
 }
 
-/// The member goes on to the round's epoch, and is asked to confirm.
+/// Advances the node to the round's repair epoch, then sends it a confirm request and returns its outputs.
 fn confirm(one: &mut One) -> Heard {
     let heard = say(one, 1, PurgeMessage::Advance(EPOCH));
     assert_eq!(heard.sent(), ["n1 advanced"]);
@@ -102,7 +102,7 @@ fn a_tombstone_goes_when_every_node_has_surveyed_advanced_and_confirmed() {
         (one.node.stats().purge_rounds, one.node.stats().purged),
         (1, 1)
     );
-    // The key is written anew under another name, so that no dot is given twice.
+    // A new write to the purged key uses a new actor id, so that no dot is reused.
     one.put(1, "tea");
     let dot = one.held().live().dots().next().unwrap();
     assert_eq!((dot.actor.epoch, dot.counter), (1, 1));
@@ -123,7 +123,7 @@ fn a_node_that_is_silent_in_any_stage_stops_the_round_and_a_later_one_may_do() {
             .iter()
             .for_each(|stage| drop(all_say(&mut one, stage)));
         (2..=4).for_each(|node| drop(say(&mut one, node, stages[silent].clone())));
-        // Who speaks twice does not speak for another, and nobody speaks of another round.
+        // Neither a duplicate reply nor a reply for another round makes up for the missing reply from n5.
         assert!(say(&mut one, 4, stages[silent].clone()).is_empty());
         assert!(say(&mut one, 5, PurgeMessage::Surveyed(EPOCH + 256, vec![true])).is_empty());
         assert!(look(&mut one).is_empty(), "a round is under way");
@@ -155,7 +155,7 @@ fn one_no_is_enough_and_ends_the_round() {
     assert_eq!(one.held(), tombstone());
 }
 
-/// The epoch of the round that n1 begins.
+/// Has n1 start a purge round, and returns that round's repair epoch.
 fn begin_round(one: &mut One) -> u64 {
     match look(one).to(2) {
         Message::Purge(PurgeMessage::Survey(epoch, _)) => *epoch,
@@ -237,7 +237,7 @@ fn a_member_says_yes_only_to_a_tombstone_that_it_holds_just_so() {
         [false],
         "that is no tombstone"
     );
-    // Or something came in between.
+    // The node also votes no if a write arrives between the survey and the confirm request.
     let mut one = holding(2, settings());
     assert_eq!(*answer(&say(&mut one, 1, survey())), [true]);
     one.peer(
@@ -256,7 +256,7 @@ fn a_member_that_keeps_any_hint_says_no() {
     one.peer(2, hold.clone());
     one.run_disk();
     assert_eq!(*answer(&say(&mut one, 1, survey())), [false]);
-    // Also one that came after the survey.
+    // A hint that is stored after the survey also blocks the purge.
     let mut one = holding(4, settings());
     assert_eq!(*answer(&say(&mut one, 1, survey())), [true]);
     one.peer(2, hold);
@@ -297,7 +297,8 @@ fn a_member_that_works_on_the_key_says_no() {
     );
 }
 
-/// n4 reads between survey and confirmation, and mends what is stale.
+/// Has n4 coordinate a read with read repair between the survey and the confirm request, in which n2 returns `found`.
+/// Returns whether n4 still confirms the purge.
 fn read_between(found: &Cell) -> bool {
     let mut one = holding(
         4,
@@ -362,7 +363,7 @@ fn a_member_that_went_on_for_another_round_does_not_confirm() {
     say(&mut one, 1, PurgeMessage::Advance(EPOCH));
     say(&mut one, 3, PurgeMessage::Advance(2 * EPOCH));
     assert!(say(&mut one, 1, PurgeMessage::Confirm(EPOCH)).is_empty());
-    // Nor does it purge in the name of a round that is over.
+    // The node also ignores the purge message of the superseded round.
     let purge = PurgeMessage::Purge(EPOCH, vec![(KEY, tombstone().digest())]);
     say(&mut one, 1, purge);
     assert_eq!(one.held(), tombstone());

@@ -1,4 +1,4 @@
-//! What a coordinator and the replicas say to each other for a read.
+//! The messages between a read's coordinator and the replicas.
 
 use core::time::Duration;
 
@@ -9,42 +9,45 @@ use crate::causal::Cell;
 use crate::node::contents::{CarriedState, MessageContents, missed_cell, named, says};
 use crate::node::wire;
 
-/// How much of a cell a read wants.
+/// Whether a read asks a replica for the full cell or only for its digest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReadPart {
-    /// All of it.
+    /// Request the full cell.
     Cell,
-    /// Its digest.
+    /// Request only a hash of the cell.
     Digest,
 }
 
-/// What a replica holds.
+/// The data that a replica returns for a read.
 #[derive(Clone, Debug)]
 #[expect(
     clippy::large_enum_variant,
     reason = "a whole cell is the common answer, and a box would cost each read an allocation"
 )]
 pub enum ReadReply {
-    /// All of it.
+    /// The full cell, with all of its versions.
     Cell(Cell),
-    /// Its digest.
+    /// A hash of the replica's cell.
     Digest(u64),
 }
 
-/// See the module. What carries a cell carries the sender's repair epoch, too.
+/// A message between a read's coordinator and a replica. Variants that push a cell to a replica also carry the sender's
+/// repair epoch.
 #[derive(Clone, Debug)]
 pub enum ReadMessage {
-    /// To a replica: what do you hold? The asker waits so long.
+    /// Asks a replica for a key's cell or digest. The duration is how much longer the coordinator will wait.
     Read(RequestId, Bytes, ReadPart, Duration),
-    /// From a replica: this.
+    /// A replica's reply to a read.
     Value(RequestId, ReadReply),
-    /// From one that has too much to do, or whose disk fails: ask somebody else.
+    /// The replica can't serve the request, for example because it is overloaded or its disk failed. The coordinator
+    /// should try another replica.
     Busy(RequestId),
-    /// To an owner that was found stale: take in this cell and say so, the answer waits for it.
+    /// Blocking read repair: asks a stale replica to merge this cell and acknowledge it. The read waits for the
+    /// acknowledgment.
     Mend(RequestId, u64, Bytes, Cell),
-    /// From that owner: it is durable here.
+    /// Acknowledges that the cell sent by a blocking read repair is durable on the replica.
     Mended(RequestId),
-    /// To an owner that was found stale: take in this cell. Nobody waits.
+    /// Asynchronous read repair: asks a stale replica to merge this cell, without an acknowledgment.
     Repair(u64, Bytes, Cell),
 }
 
@@ -63,7 +66,7 @@ impl ReadMessage {
         }
     }
 
-    /// One word for pictures and traces.
+    /// Returns a short label for this message, for traces and diagrams.
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {

@@ -1,15 +1,15 @@
-//! Coordinating a read: ask as many owners as the level needs, the first for its cell and the others for a
-//! digest; answer when enough of them are known to agree, or have been merged.
+//! The read coordinator. It contacts as many replicas as the consistency level requires, asking the first for the full
+//! cell and the others for a digest. It responds once enough replicas agree or their cells have been merged.
 //!
-//! | when | what happens |
+//! | Event | Action |
 //! |---|---|
-//! | enough replies, all alike | the client is answered |
-//! | enough replies, digests differ | whoever differs is asked for its cell |
-//! | no answer within the hedge, or a replica whose disk fails | one owner more is asked |
-//! | enough cells, they differ | merged and answered; stale replicas get read repair, before the answer where it blocks |
-//! | read repair blocks, and one cannot take it | another owner takes what was merged: what is shown is durable on as many as the level needs |
-//! | the session has seen more | every owner is asked; only an answer that knows as much counts, or all of them |
-//! | the deadline comes | unavailable |
+//! | Enough replies arrive and all match. | Respond to the client. |
+//! | Enough replies arrive, but digests differ. | Fetch the full cell from each replica that differs. |
+//! | The hedge delay elapses, or a replica's disk fails. | Contact one more replica. |
+//! | Enough cells arrive, and they differ. | Merge them and respond. Send read repair to stale replicas, before responding if read repair is blocking. |
+//! | A replica can't apply a blocking read repair. | Repair another replica, so that the result is durable on as many replicas as the level requires. |
+//! | The request has a session token. | Contact every replica. Respond once the result covers the token or all replicas have replied. |
+//! | The request times out. | Fail with `Unavailable`. |
 
 mod message;
 mod pending;
@@ -38,36 +38,37 @@ use crate::causal::Cell;
 use crate::{Error, NodeId, Result};
 use pending::{Mending, PendingRead};
 
-/// Decides what the answers to a read come to: what the client gets, and which replicas are sent it.
+/// A pluggable policy that resolves the replies to a read. It picks the result for the client and the replicas that
+/// need read repair.
 pub trait ResolveRead: fmt::Debug + Send {
-    /// Of the cells of enough replicas, in the order in which they came, the place of the one that the client gets, and
-    /// the nodes that lack it; none leaves the decision to the engine, which merges them.
+    /// Resolves a read from the cells of a quorum of replicas, given in arrival order. Returns the index of the cell
+    /// for the client and the nodes to repair with that cell. Returns `None` to let the engine merge the cells instead.
     fn resolve(&mut self, replies: &[(NodeId, &Cell)]) -> Option<(usize, Nodes)>;
 }
 
-/// What follows a storage operation of a read.
+/// The step to run when a storage operation of a read completes.
 #[derive(Debug)]
 pub(super) enum ReadStep {
-    /// This node's own cell of a read.
+    /// Count the local replica's cell as a reply to this read.
     Here(RequestId),
-    /// A merged cell that blocks a read.
+    /// Count the local replica as repaired for this read's blocking read repair.
     MendHere(RequestId),
-    /// A cell for a peer, which waits until then.
+    /// Send the cell or its digest to the coordinating peer, unless the peer's deadline (the last field) has passed.
     For(NodeId, RequestId, ReadPart, Mono),
-    /// A merged cell that a peer's read waits for.
+    /// Acknowledge a blocking read repair to the coordinating peer.
     MendFor(NodeId, RequestId),
 }
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum ReadAlarm {
     Deadline(RequestId),
-    /// Whoever was asked is slow.
+    /// The hedge delay has elapsed, so the read contacts one more replica.
     Hedge(RequestId),
-    /// A removal goes on with what the owners in reach hold.
+    /// The read that precedes a removal stops waiting for its quorum and uses the reachable replicas.
     Patience(RequestId),
 }
 
-/// The reads that this node coordinates.
+/// Tracks the in-flight reads that this node coordinates.
 #[derive(Debug)]
 pub(super) struct ReadCoordinator {
     pending: RequestMap<PendingRead>,
@@ -75,7 +76,7 @@ pub(super) struct ReadCoordinator {
 }
 
 impl ReadCoordinator {
-    /// `own` resolves them, where that is not built in.
+    /// Creates a read coordinator. If `own` is set, it resolves replies instead of the built-in merge.
     pub(super) fn new(own: Option<Box<dyn ResolveRead>>) -> Self {
         Self {
             pending: RequestMap::default(),
@@ -157,7 +158,7 @@ impl ReadCoordinator {
                 Err(error) => self.on_disk_failed(cx, id, &error),
             },
             ReadStep::For(peer, id, part, until) => match result.cell() {
-                // Whoever asked has given up by then.
+                // The coordinator has already timed out, so don't reply.
                 Ok(_) if cx.now.mono > until => {}
                 Ok(cell) => {
                     let reply = match part {
@@ -188,7 +189,8 @@ impl ReadCoordinator {
         self.on_busy(cx, id);
     }
 
-    /// With sloppy quorums, silent owners are not waited for until the deadline: what the others hold must do.
+    /// Relaxes the read that precedes a removal to a single reply, and contacts all remaining replicas. With sloppy
+    /// quorums, a removal uses the reachable replicas instead of waiting for unresponsive ones until its deadline.
     fn on_patience(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(read) = self.pending.get_mut(&id) else {
             return;
@@ -205,7 +207,7 @@ impl ReadCoordinator {
         self.advance(cx, id);
     }
 
-    /// Owners have changed: what was read of the former ones does not count.
+    /// Restarts all in-flight reads after a topology change, discarding the replies from the previous replicas.
     pub(super) fn restart(&mut self, cx: &mut NodeContext) {
         for id in self.pending.ids().collect::<Vec<_>>() {
             let Some(read) = self.pending.get_mut(&id) else {
@@ -226,7 +228,7 @@ impl ReadCoordinator {
         }
     }
 
-    /// Whoever was asked and has not answered is slow, or away: one owner more is asked.
+    /// Sends a hedged request to one more replica, because the replicas contacted so far are slow or down.
     fn on_hedge(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(read) = self.pending.get_mut(&id) else {
             return;
@@ -244,7 +246,7 @@ impl ReadCoordinator {
         read.arm_hedge(cx);
     }
 
-    /// A replica has too much to do, or its disk fails: another one is asked.
+    /// Contacts another replica after one reported that it is overloaded or that its disk failed.
     fn on_busy(&mut self, cx: &mut NodeContext, id: RequestId) {
         if let Some(read) = self.pending.get_mut(&id) {
             match read.mending.is_some() {
@@ -259,7 +261,8 @@ impl ReadCoordinator {
             return;
         };
         if let ReadReply::Cell(cell) = &reply {
-            // A reader shows what there is, whatever its stamp; only the clock keeps out of it.
+            // Ignore the error: a read returns a version even if its timestamp is too far ahead. The local clock just
+            // doesn't advance to it.
             let _ = cx.heed(read.key(), cell.stamp());
         }
         if !read.owners.contains(&by) || read.mending.is_some() {
@@ -269,7 +272,7 @@ impl ReadCoordinator {
             cx.peers.answered_after(cx.now.mono.since(read.started));
         }
         match read.replies.iter_mut().find(|(node, _)| *node == by) {
-            // A cell says more than a digest, and a later one more than an earlier.
+            // A full cell replaces the replica's earlier reply, but a digest never does.
             Some((_, known)) => {
                 if matches!(reply, ReadReply::Cell(_)) {
                     *known = reply;
@@ -280,7 +283,8 @@ impl ReadCoordinator {
         self.advance(cx, id);
     }
 
-    /// Answers a read when enough is known, and asks for what is not.
+    /// Resolves a read once the cells of a quorum are known. If a quorum has replied but some digests don't match,
+    /// fetches those cells.
     fn advance(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(read) = self.pending.get_mut(&id) else {
             return;
@@ -294,7 +298,8 @@ impl ReadCoordinator {
         }
     }
 
-    /// Merges what is known, and answers, or first repairs.
+    /// Merges the cells received so far and responds to the client. With blocking read repair, repairs the stale
+    /// replicas first.
     fn resolve(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(read) = self.pending.get_mut(&id) else {
             return;
@@ -305,7 +310,8 @@ impl ReadCoordinator {
         for cell in cells {
             merged.merge(cell, resolve);
         }
-        // What no owner knows any more was purged, with a tombstone; unless a stand-in may keep it.
+        // If all replicas have replied and none has the session's version, that version was deleted and purged. This
+        // doesn't hold with sloppy quorums, where a fallback node may still have it.
         let all = !cx.settings.stands_in()
             && read.request.pinned.is_empty()
             && read.replies.len() == read.owners.len();
@@ -325,7 +331,7 @@ impl ReadCoordinator {
         }
         if let Some(own) = &mut self.own {
             let replies = read.told();
-            // A place that there is not decides nothing.
+            // If the custom resolver returns an out-of-range index, keep the built-in merge.
             if let Some((place, lacking)) = own.resolve(&replies)
                 && let Some((_, cell)) = replies.get(place)
             {
@@ -346,7 +352,8 @@ impl ReadCoordinator {
         self.finish(cx, id, merged, &stale);
     }
 
-    /// A stale replica holds what the read has merged.
+    /// Records that a replica has applied a blocking read repair, and responds to the client once a quorum holds the
+    /// merged cell.
     fn on_mended(&mut self, cx: &mut NodeContext, id: RequestId, by: NodeId) {
         let Some(read) = self.pending.get_mut(&id) else {
             return;
@@ -415,7 +422,8 @@ impl ReadCoordinator {
     }
 }
 
-/// A peer asks what this replica holds.
+/// Handles a coordinator's read request by reading the key from local storage. Replies `Busy` if this node is
+/// overloaded or rebuilding.
 fn on_read(
     cx: &mut NodeContext,
     (from, id): (NodeId, RequestId),

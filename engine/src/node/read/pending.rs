@@ -1,4 +1,4 @@
-//! One read under way: whom it has asked, what they hold, and what it does about those that are stale.
+//! The state of one in-flight read: the replicas contacted, their replies, and read repair of the stale ones.
 
 use bytes::Bytes;
 use smallvec::SmallVec;
@@ -15,48 +15,50 @@ use crate::node::quorums::Quorums;
 use crate::node::replica::StoreOp;
 use crate::node::settings::{Hedge, Reads as Asked};
 
-/// See the module.
+/// The coordinator's state for one in-flight read.
 #[derive(Debug)]
 pub(super) struct PendingRead {
     pub(super) id: RequestId,
     pub(super) request: Request,
     pub(super) quorums: Quorums,
-    /// In the order of asking; the first `asked` were asked.
+    /// The replicas in the order in which to contact them. The first `asked` of them have been contacted.
     pub(super) owners: Nodes,
     pub(super) asked: usize,
-    /// Those asked for their cell after their digest differed.
+    /// The replicas that were asked for their full cell after a digest mismatch.
     pub(super) fetched: Nodes,
     pub(super) replies: SmallVec<[(NodeId, ReadReply); 3]>,
-    /// Once read repair blocks.
+    /// The progress of blocking read repair, once it has started.
     pub(super) mending: Option<Mending>,
     pub(super) started: Mono,
     pub(super) until: Mono,
     pub(super) deadline: TimerId,
     pub(super) hedge: Option<TimerId>,
-    /// Of a removal with sloppy quorums: when it goes on with what the owners in reach hold, and whether it does.
+    /// For the read that precedes a removal with sloppy quorums, the timer after which the read settles for the
+    /// reachable replicas. `promise` becomes `Sloppy` when that timer fires.
     pub(super) patience: Option<TimerId>,
     pub(super) promise: Promise,
 }
 
-/// What a read has merged, on its way to enough owners.
+/// The progress of a blocking read repair, which writes the merged cell to a quorum of replicas.
 #[derive(Debug)]
 pub(super) struct Mending {
     pub(super) merged: Cell,
-    /// Who is known to hold it.
+    /// The replicas that are known to hold the merged cell.
     pub(super) fresh: Nodes,
-    /// Who was sent it.
+    /// The replicas to which the merged cell has been sent.
     pub(super) sent: Nodes,
 }
 
 impl Mending {
-    /// Whether a node holds what was merged, or was sent it.
+    /// Returns whether `node` already holds the merged cell or has been sent it.
     fn concerns(&self, node: NodeId) -> bool {
         self.fresh.contains(&node) || self.sent.contains(&node)
     }
 }
 
 impl PendingRead {
-    /// Who is known to hold what: each reply's node, once its cell is here or another with its digest.
+    /// Returns the replicas whose data is known: those that sent a full cell, and those whose digest matches a received
+    /// cell.
     pub(super) fn known(&self) -> impl Iterator<Item = NodeId> + Clone + '_ {
         self.replies
             .iter()
@@ -78,7 +80,8 @@ impl PendingRead {
         })
     }
 
-    /// What each replica holds, as far as it is known.
+    /// Returns each replica whose data is known, with its cell. A digest is replaced by the received cell that it
+    /// matches.
     pub(super) fn told(&self) -> Vec<(NodeId, &Cell)> {
         let mut told = Vec::with_capacity(self.replies.len());
         for (node, held) in &self.replies {
@@ -91,7 +94,7 @@ impl PendingRead {
         told
     }
 
-    /// The nodes that were asked and have not answered.
+    /// Returns the replicas that were contacted but have not replied.
     pub(super) fn silent(&self) -> Nodes {
         let replied = |node: &NodeId| self.replies.iter().any(|(by, _)| by == node);
         let asked = self.owners.iter().take(self.asked);
@@ -105,7 +108,7 @@ impl PendingRead {
         }
     }
 
-    /// Asks as many nodes as the level needs. Those that bring the request nearer to its end come first.
+    /// Contacts as many replicas as the consistency level requires, starting with those that count toward its quorums.
     pub(super) fn ask_enough(&mut self, cx: &mut NodeContext) {
         let mut chosen = Nodes::new();
         let (wanted, rest): (Nodes, Nodes) = in_order_of_asking(cx, self.quorums.all())
@@ -118,7 +121,8 @@ impl PendingRead {
                 }
                 wanted
             });
-        // A session that has seen something wants whoever knows of it.
+        // With a session token, contact all replicas, because any of them might be the only one with the session's
+        // version.
         let enough = match self.request.floor.seen.is_empty() {
             true => wanted.len(),
             false => wanted.len() + rest.len(),
@@ -153,7 +157,7 @@ impl PendingRead {
         cx.send(node, ReadMessage::Read(self.id, key, part, left));
     }
 
-    /// Asks those for their cell whose digest is another than that of every cell here.
+    /// Requests the full cell from each replica whose digest matches none of the cells received so far.
     pub(super) fn fetch_what_differs(&mut self, cx: &mut NodeContext) {
         let unknown = self.replies.iter().filter(|(_, held)| !self.knows(held));
         let mut differ: Nodes = unknown
@@ -161,7 +165,7 @@ impl PendingRead {
             .filter(|node| !self.fetched.contains(node))
             .collect();
         if self.cells().next().is_none() {
-            // There is nothing to differ from yet: the first digest's owner is asked for its own.
+            // No full cell has arrived to compare digests with, so fetch one from the first replica that sent a digest.
             differ.truncate(usize::from(self.fetched.is_empty()));
         }
         cx.stats.digest_mismatches += u64::from(!differ.is_empty());
@@ -182,7 +186,7 @@ impl PendingRead {
         }
     }
 
-    /// Read repair that blocks: whoever is stale takes the merged cell in and acknowledges it.
+    /// Starts blocking read repair by sending the merged cell to each stale replica, which must acknowledge it.
     pub(super) fn mend(&self, cx: &mut NodeContext, merged: &Cell, stale: &[NodeId]) {
         let key = &self.request.key;
         for &node in stale {
@@ -198,7 +202,7 @@ impl PendingRead {
         }
     }
 
-    /// A stale replica does not take the merged cell, or is slow: an owner that was not asked for its own takes it.
+    /// Sends the merged cell to one more replica, because a stale replica rejected the blocking read repair or is slow.
     pub(super) fn mend_one_more(&mut self, cx: &mut NodeContext) {
         let Some(mending) = &mut self.mending else {
             return;
@@ -212,7 +216,7 @@ impl PendingRead {
         self.mend(cx, &merged, &[owner]);
     }
 
-    /// Read repair that nobody waits for.
+    /// Sends the merged cell to each stale replica as asynchronous read repair, without waiting for acknowledgments.
     pub(super) fn repair(&self, cx: &mut NodeContext, merged: &Cell, stale: &[NodeId]) {
         let key = &self.request.key;
         let cell = match cx.settings.has(Mutant::BackwardRepair) {
@@ -230,13 +234,13 @@ impl PendingRead {
         }
     }
 
-    /// What the planted bug `backward-read-repair` sends.
+    /// Returns the oldest cell among the replies, which the injected bug `backward-read-repair` sends as the repair.
     fn oldest(&self) -> Option<&Cell> {
         self.cells()
             .min_by_key(|cell| (cell.stamp(), cell.seen().len()))
     }
 
-    /// Why no answer came in time.
+    /// Returns the error message that explains why this read timed out.
     pub(super) fn timed_out(&self) -> String {
         let waited = crate::base::time::Pretty(self.request.timeout);
         let (came, count) = (self.replies.len(), self.quorums.count());
@@ -260,7 +264,8 @@ impl PendingRead {
     }
 }
 
-/// This node first, then whoever seems well, then the rest; otherwise as the preference list has it.
+/// Sorts replicas into the order in which a read contacts them: this node, then responsive peers, then unresponsive
+/// ones, then nodes that are down. Ties keep their preference list order.
 fn in_order_of_asking(cx: &NodeContext, mut owners: Nodes) -> Nodes {
     owners.sort_by_key(|node| {
         let here = *node == cx.id && !cx.rebuilding;

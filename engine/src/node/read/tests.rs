@@ -1,4 +1,4 @@
-//! Coordinating a read, and answering one.
+//! Tests of reads, on both the coordinator and the replica side.
 
 use core::time::Duration;
 
@@ -15,7 +15,7 @@ use crate::node::{
 
 const ASKED: RequestId = RequestId(1);
 
-/// A node that holds `own`, of 3 copies.
+/// Boots n1, one of the three replicas of `KEY`, with the cell `own` on its disk.
 fn holding(settings: Settings, own: &Cell) -> One {
     let merged = StoreOp::Merge(vec![(KEY, own.clone())]);
     One::boot(1, settings, 1, |replica| drop(replica.execute(merged)))
@@ -29,7 +29,7 @@ fn whole(cell: &Cell) -> Message {
     Message::Read(ReadMessage::Value(ASKED, ReadReply::Cell(cell.clone())))
 }
 
-/// What stands after a write over `before`.
+/// Returns the cell that results when `node` overwrites `before` with `value`.
 fn over(before: &Cell, node: u32, value: &'static [u8]) -> Cell {
     let mut after = before.clone();
     let seen = before.seen().clone();
@@ -92,7 +92,7 @@ fn digests_that_come_before_any_cell_wait_for_it_unless_the_level_is_met() {
     assert!(one.peer(3, digest(&eggs)).is_empty());
     let heard = one.run_disk();
     assert_eq!(heard.sent(), ["n2 read", "n3 read"]);
-    // One cell tells what both digests stand for.
+    // The two digests are equal, so one full cell resolves both.
     let heard = one.peer(3, whole(&eggs));
     assert_eq!(heard.answer(1).values, ["eggs", "milk"]);
 }
@@ -120,7 +120,7 @@ fn a_hedge_asks_one_more_after_what_99_of_100_answers_took() {
     assert_eq!(one.pass(1).sent(), ["n3 read digest"]);
     assert_eq!(one.peer(3, digest(&milk)).answer(1).values, ["milk"]);
     assert_eq!(one.node.stats().hedges, 1);
-    // Who was slow comes last from now on.
+    // n2 was slow, so later reads contact it last.
     assert_eq!(one.ask(2, get()).sent(), ["n3 read digest"]);
 }
 
@@ -175,7 +175,7 @@ fn blocking_read_repair_answers_once_the_stale_replica_has_acknowledged() {
             .values,
         ["eggs"]
     );
-    // Where the acknowledgement stays out, the read fails: a later one could miss what it returned.
+    // If the repair is never acknowledged, the read must fail, because a later read could miss the value.
     one.ask(1, get());
     one.run_disk();
     one.peer(2, whole(&milk));
@@ -360,7 +360,7 @@ fn a_delete_without_a_context_removes_what_a_read_has_seen_and_no_more() {
     one.pass(100);
     let heard = one.peer(2, digest(&milk));
     assert_eq!(heard.reply(1), None, "it has only read");
-    // Meanwhile another write comes in, which the delete has not seen.
+    // A concurrent write arrives after the delete's read, so the delete must not remove it.
     let eggs = cell(3, Some(b"eggs"));
     one.peer(
         3,

@@ -1,4 +1,4 @@
-//! The side that began an exchange, and drives it.
+//! The initiator's side of an anti-entropy exchange. The initiator drives the exchange and tracks its progress.
 
 use bytes::Bytes;
 
@@ -80,7 +80,8 @@ impl Repair {
         self.read_tree(cx, op, RepairStep::Leaves(peer, exchange, upto));
     }
 
-    /// The round goes up to `upto`: no further than the peer looked, nor than one message holds.
+    /// Sends the peer the leaf hashes of the branches that differ. `upto` is the last replica group of this round,
+    /// which is limited by how far the peer compared and by the message size.
     pub(super) fn offer_leaves(
         &mut self,
         cx: &mut NodeContext,
@@ -93,7 +94,7 @@ impl Repair {
             return;
         };
         running.upto = upto;
-        // What differed a moment ago may agree by now.
+        // The trees may have converged since the roots were compared.
         if leaves.is_empty() {
             self.end_round(cx, peer);
             return;
@@ -135,7 +136,8 @@ impl Repair {
         self.read_tree(cx, op, step);
     }
 
-    /// Both pages are here; `upto` is how far this replica's goes, and so how far they can be compared.
+    /// Compares the local page of key digests with the peer's page, then requests and sends the cells that differ.
+    /// `upto` is the last key that the local page covers, so the comparison stops there.
     pub(super) fn compare(
         &mut self,
         cx: &mut NodeContext,
@@ -213,14 +215,15 @@ impl Repair {
         }
     }
 
-    /// The groups up to `upto` are dealt with: on to those behind it, or that was the end.
+    /// Finishes the current round of replica groups. Continues with the groups after `upto`, or ends the exchange if
+    /// there are none.
     fn end_round(&mut self, cx: &mut NodeContext, peer: NodeId) {
         let Some(running) = self.running.get_mut(&peer) else {
             return;
         };
         if let Some(upto) = running.upto.take() {
             if running.place.groups.as_ref() >= Some(&upto) {
-                // A peer that leads back would never let it end.
+                // The peer's cursor didn't advance. Abort, because the exchange could otherwise loop forever.
                 self.running.remove(&peer);
                 return;
             }

@@ -1,22 +1,23 @@
-//! A token bucket: how fast a node may stream.
+//! A token bucket that limits the rate at which a node sends repair and streaming data.
 
 use crate::base::limits::REPAIR_BYTES_MAX;
 use crate::base::time::{Mono, nanos};
 
 const NANOS: i128 = 1_000_000_000;
 
-/// Fills with `rate` bytes a second up to one message. Whoever finds something in it may take a whole cell, however
-/// large; the bucket then stands below zero until that is made up for, so that the rate holds over time.
+/// A token bucket that refills at `rate` bytes per second, up to the size of one repair message. While the bucket is
+/// not empty, a caller may send a whole cell of any size. The balance then goes negative until it is repaid, which
+/// preserves the average rate.
 #[derive(Clone, Debug)]
 pub(super) struct Bucket {
     rate: u64,
-    /// Bytes times 10^9, so that no fraction of a byte is lost.
+    /// The current balance in bytes, scaled by 10^9 so that refills don't lose fractions of a byte.
     level: i128,
     filled: Mono,
 }
 
 impl Bucket {
-    /// Of `rate` bytes a second, 0 for as many as there are.
+    /// Creates a full bucket that refills at `rate` bytes per second. A rate of 0 means unlimited.
     pub(super) fn new(rate: u64) -> Self {
         Self {
             rate,
@@ -25,7 +26,8 @@ impl Bucket {
         }
     }
 
-    /// How many bytes may go now, at most one message's; 0 is to wait.
+    /// Returns the number of bytes that may be sent now, up to the size of one message. If this is 0, the caller must
+    /// wait.
     pub(super) fn available(&mut self, now: Mono) -> usize {
         if self.rate == 0 {
             return REPAIR_BYTES_MAX;

@@ -1,4 +1,4 @@
-//! What two pages of keys differ in.
+//! Compares two replicas' pages of key digests to find the keys that differ.
 
 use core::cmp::Ordering;
 
@@ -6,44 +6,44 @@ use bytes::Bytes;
 
 use crate::node::replica::KeyDigest;
 
-/// What to send and what to ask for, of two replicas' keys of one stretch.
+/// The result of comparing two replicas' key digests over the same key range.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Diff {
-    /// Keys whose cells the peer lacks or holds otherwise.
+    /// The keys to send to the peer, because its cell is missing or different.
     pub(super) give: Vec<Bytes>,
-    /// Keys whose cells the peer holds and this replica lacks or holds otherwise.
+    /// The keys to request from the peer, because the local cell is missing or different.
     pub(super) want: Vec<Bytes>,
-    /// Keys compared.
+    /// The number of keys compared.
     pub(super) compared: u64,
-    /// Keys that differ.
+    /// The number of keys that differ.
     pub(super) differing: u64,
-    /// What those take on both sides.
+    /// The total size in bytes of the differing keys and cells, summed over both replicas.
     pub(super) bytes: u64,
-    /// How far it came.
+    /// Where and why the comparison stopped.
     pub(super) end: DiffEnd,
 }
 
-/// Why a comparison ended.
+/// The reason that a comparison of two pages stopped.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) enum DiffEnd {
-    /// Both pages are dealt with.
+    /// Both pages were compared completely.
     #[default]
     Whole,
-    /// One message is full. Everything up to this key is dealt with.
+    /// The differences found so far fill one message. All keys up to and including this key were compared.
     Full(Bytes),
-    /// Nothing may be given now. Everything up to this key is dealt with, or nothing at all.
+    /// The rate limit allows nothing to be sent now. Holds the last key that was compared, if any.
     Empty(Option<Bytes>),
 }
 
-/// How many bytes may go in each direction.
+/// The number of bytes that a comparison may send to the peer (`give`) and request from it (`want`).
 #[derive(Clone, Copy, Debug)]
 pub(super) struct DiffRoom {
     pub(super) give: usize,
     pub(super) want: usize,
 }
 
-/// Compares two pages of the same stretch, each in key order. It ends early before what does not fit, but one key
-/// always fits where there is room at all.
+/// Compares two sorted pages of key digests that cover the same key range. Stops before the first difference that would
+/// exceed `room`, but always includes at least one difference unless the send budget is zero.
 pub(super) fn diff(mine: &[KeyDigest], theirs: &[KeyDigest], room: DiffRoom) -> Diff {
     let mut diff = Diff::default();
     let (mut give_bytes, mut want_bytes) = (0_usize, 0_usize);

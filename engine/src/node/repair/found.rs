@@ -1,4 +1,4 @@
-//! What the disk found in the trees, and where it goes.
+//! Dispatches the result of a Merkle tree read to the next step of the repair exchange.
 
 use super::{Repair, RepairMessage, RepairStep};
 use crate::node::context::NodeContext;

@@ -1,4 +1,4 @@
-//! What two nodes say to each other while one of them repairs.
+//! The messages for anti-entropy repair and for streaming data between nodes.
 
 use bytes::Bytes;
 
@@ -7,111 +7,115 @@ use crate::node::contents::{MessageContents, missed, missed_cells, says};
 use crate::node::replica::{KeyDigest, LeafSet, Leaves, OwnerGroup, Page, StreamWhy, TreeRow};
 use crate::node::wire;
 
-/// One exchange of one node with a peer: unique among those that it ever began.
+/// The id of an anti-entropy exchange, which is unique among all exchanges that its initiator has ever started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Exchange(pub u64);
 
-/// A message of anti-entropy, or of a rebuild. "Asker" is who began the exchange, "peer" whom it asked. All carry
-/// what their receiver needs: the peer remembers nothing of an exchange.
+/// An anti-entropy or streaming message. The initiator is the node that started the exchange, and the peer is the node
+/// that it contacted. Each message is self-contained, because the peer keeps no state for an exchange.
 #[derive(Clone, Debug)]
 pub enum RepairMessage {
-    /// Asker, step 1: the roots of the groups that we are both in, behind `after` up to `upto` (none: to the last).
+    /// Step 1, from the initiator: the Merkle roots of the replica groups that both nodes belong to, for the groups
+    /// after `after` up to and including `upto`.
     Roots {
-        /// Which exchange.
+        /// The id of the exchange that this message belongs to.
         exchange: Exchange,
-        /// Behind this group.
+        /// The exclusive lower bound of the replica groups covered. `None` starts at the first group.
         after: Option<OwnerGroup>,
-        /// Up to this one.
+        /// The last replica group covered. `None` extends to the last group.
         upto: Option<OwnerGroup>,
-        /// Group and root; what is not named is 0.
+        /// Each replica group with its root hash. A group that is omitted has root 0.
         roots: Vec<(OwnerGroup, u64)>,
     },
-    /// Peer, instead of step 2: mine are the same, up to `upto`.
+    /// From the peer, instead of step 2: all of its roots up to `upto` match the initiator's.
     Agreed {
-        /// Which exchange.
+        /// The id of the exchange that this message belongs to.
         exchange: Exchange,
-        /// Up to this group.
+        /// The last replica group that was compared. `None` if the comparison reached the last group.
         upto: Option<OwnerGroup>,
     },
-    /// Peer, step 2: up to `upto` these differ; my branches of them.
+    /// Step 2, from the peer: its branch hashes for each replica group up to `upto` whose root differs.
     Branches {
-        /// Which exchange.
+        /// The id of the exchange that this message belongs to.
         exchange: Exchange,
-        /// Up to this group.
+        /// The last replica group that was compared. `None` if the comparison reached the last group.
         upto: Option<OwnerGroup>,
-        /// Group and branches.
+        /// Each replica group whose root differs, with its branch hashes.
         branches: Vec<(OwnerGroup, TreeRow)>,
     },
-    /// Asker, step 3: these branches differ; my leaves of them. Then name your keys behind `after`.
+    /// Step 3, from the initiator: its leaf hashes for the branches that differ. Asks the peer to list its keys after
+    /// `after` in the leaves that differ.
     Leaves {
-        /// Which exchange.
+        /// The id of the exchange that this message belongs to.
         exchange: Exchange,
-        /// Behind this key.
+        /// The exclusive lower bound of the key range. `None` starts at the first key.
         after: Option<Bytes>,
-        /// Group, branch, leaves.
+        /// For each branch that differs: its replica group, its index and its leaf hashes.
         leaves: Vec<(OwnerGroup, u8, TreeRow)>,
     },
-    /// Peer, step 4: these leaves differ, and behind `after` up to `upto` (none: to the last key) I hold in them
-    /// just these keys.
+    /// Step 4, from the peer: the leaves that differ, and a page that lists all of the peer's keys in those leaves
+    /// after `after` up to and including `upto`.
     Keys {
-        /// Which exchange.
+        /// The id of the exchange that this message belongs to.
         exchange: Exchange,
-        /// The leaves that differ.
+        /// The Merkle tree leaves whose hashes differ between the two nodes.
         leaves: Leaves,
-        /// Behind this key.
+        /// The exclusive lower bound of the key range. `None` starts at the first key.
         after: Option<Bytes>,
-        /// Up to this one.
+        /// The last key that this page covers. `None` extends to the end of the key space.
         upto: Option<Bytes>,
-        /// In key order.
+        /// The peer's keys with their digests, in key order.
         keys: Vec<KeyDigest>,
     },
-    /// Asker, step 4 again: go on behind `after`.
+    /// From the initiator: repeats step 4 by requesting the next page of keys.
     More {
-        /// Which exchange.
+        /// The id of the exchange that this message belongs to.
         exchange: Exchange,
-        /// The leaves that differ.
+        /// The Merkle tree leaves whose hashes differ between the two nodes.
         leaves: Leaves,
-        /// Behind this key.
+        /// The key after which the next page starts.
         after: Bytes,
     },
-    /// Asker, step 5: send me the cells of these keys.
+    /// Step 5, from the initiator: requests the cells of these keys.
     Want(Vec<Bytes>),
-    /// Either, step 5: take in these cells.
+    /// Step 5, from either node: cells for the receiver to merge.
     Cells(Vec<(Bytes, Cell)>),
-    /// From a node that lost its disk, or gains ranges: send me what I lack, behind `after`.
+    /// Requests the next page of a stream. Sent by a node that lost its disk or is gaining ranges in a topology change.
     StreamAsk {
-        /// Which life of the asker asks: an answer to an earlier one is none to this.
+        /// The requester's incarnation, which lets it ignore replies to requests from before a restart.
         life: u32,
-        /// Of which keys.
+        /// The reason for the stream, which determines the keys that are sent.
         why: StreamWhy,
-        /// Behind this key.
+        /// The exclusive lower bound of the key range. `None` starts at the first key.
         after: Option<Bytes>,
-        /// Stored bytes of keys and cells; one cell always fits.
+        /// The maximum stored size of the page's keys and cells, in bytes. The first cell is included even if it is
+        /// larger.
         bytes_max: usize,
     },
-    /// To that node: here it is. `next` is where to go on; the same as `after` says that nothing can be sent now.
+    /// The reply to `StreamAsk`, with one page of data. If `next` points at `after` again, the sender can't stream
+    /// right now.
     StreamPage {
-        /// As it was asked.
+        /// The requester's incarnation, copied from the request.
         life: u32,
-        /// As it was asked.
+        /// The key after which this page starts, copied from the request.
         after: Option<Bytes>,
-        /// In key order.
+        /// The cells and registers, in key order.
         page: Page,
-        /// What it adds up to.
+        /// The checksum of `page`.
         sum: u64,
-        /// Where to go on, or that this was the end.
+        /// The cursor for the next page, or the end of the stream.
         next: StreamNext,
-        /// Whether the sender knows the repair epoch: one that lost its own disk may not yet.
+        /// Whether the sender knows the current repair epoch. A sender that lost its own disk may not know it yet.
         settled: bool,
     },
 }
 
-/// Where a stream goes on.
+/// The position at which a stream continues.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StreamNext {
-    /// Behind this key; none is the beginning.
+    /// The stream continues after this key, or from the beginning if it is `None`.
     Behind(Option<Bytes>),
-    /// Nowhere: that was all.
+    /// The stream is complete.
     End,
 }
 
@@ -138,7 +142,7 @@ impl RepairMessage {
         matches!(self, Self::Roots { .. } | Self::Agreed { .. })
     }
 
-    /// One word for pictures and traces.
+    /// Returns a short label for this message, for traces and diagrams.
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
@@ -155,13 +159,13 @@ impl RepairMessage {
         }
     }
 
-    /// Whether it carries cells that its receiver takes in.
+    /// Returns whether this message carries cells for its receiver to merge.
     #[must_use]
     pub fn carries_cells(&self) -> bool {
         matches!(self, Self::Cells(_) | Self::StreamPage { .. })
     }
 
-    /// What it names apart from cells takes about this many bytes.
+    /// Returns the approximate size in bytes of the hashes and keys in this message, excluding cell data.
     #[must_use]
     pub fn tree_bytes(&self) -> usize {
         let group = |group: &OwnerGroup| size_of_val(group.nodes());

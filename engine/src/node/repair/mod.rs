@@ -1,22 +1,25 @@
-//! Lesson 8: anti-entropy. Replicas compare their hash trees and exchange what differs (Dynamo 2007, section 4.7).
+//! Lesson 8: anti-entropy. Replicas compare their Merkle trees and exchange the cells that differ (Dynamo 2007, section
+//! 4.7).
 //!
 //! ```text
-//!   asker                                          peer
-//!     | 1  roots of the groups that both are in ---> |
-//!     | <--- agreed, or 2  branches where they differ|
-//!     | 3  leaves where those differ --------------> |
-//!     | <--- 4  (key, digest) pairs of those leaves  |   a page of keys at a time; "more" asks for the next
-//!     | 5  want these cells; cells of mine --------> |
-//!     | <--- 5  the cells                            |   both merge
+//!   initiator                                       peer
+//!     | 1  roots of the shared replica groups ------> |
+//!     | <--- agreed, or 2  branches of differing roots|
+//!     | 3  leaves of differing branches ------------> |
+//!     | <--- 4  (key, digest) pairs in those leaves   |   one page at a time; "more" requests the next
+//!     | 5  keys wanted, and the initiator's cells --> |
+//!     | <--- 5  the wanted cells                      |   both nodes merge
 //! ```
 //!
-//! Keys are named before any value, so what is streamed is bounded by what differs. Pages follow the order of keys
-//! over all differing leaves, so no leaf is too large, and what is found missing never depends on where a page ends.
-//! The asker drives: it asks for the next page when it has dealt with the last, and remembers for each peer how
-//! far it came. A lost message ends an exchange, an empty bucket pauses it; the next one goes on from there. The
-//! peer remembers nothing.
+//! The nodes compare key digests before they send any value, so only cells that differ are transferred. Pages follow
+//! key order across all differing leaves. A leaf of any size can therefore be repaired, and the differences found don't
+//! depend on page boundaries.
 //!
-//! [`Streams`] fills a node that lost its disk: it asks each peer for all that both own.
+//! The initiator drives the exchange. It requests the next page after processing the previous one, and remembers its
+//! position for each peer. A lost message ends the exchange and an exhausted rate limit pauses it. In both cases the
+//! next exchange resumes from the saved position. The peer keeps no state.
+//!
+//! [`Streams`] rebuilds a node that lost its disk by asking each peer for all keys that both nodes replicate.
 
 mod asker;
 mod bucket;
@@ -47,10 +50,10 @@ pub use stats::RepairStats;
 pub use stream::Streams;
 pub(super) use stream::{StreamStep, page_sum};
 
-/// An exchange that has not moved for this long is taken for lost, and its peer may be asked anew.
+/// How long an exchange may go without progress before it is considered lost and a new one may start with that peer.
 const SILENCE: Duration = Duration::from_secs(1);
 
-/// A node's part in repair.
+/// A node's anti-entropy state: its running exchanges, their resume positions, and the rate limit.
 #[derive(Debug)]
 pub(super) struct Repair {
     turn: usize,
@@ -61,23 +64,24 @@ pub(super) struct Repair {
     stats: RepairStats,
 }
 
-/// How far an exchange came: the groups behind which its round began, and the last key that was dealt with.
+/// The position of an exchange: the replica group after which the current round starts, and the last key processed in
+/// that round.
 #[derive(Clone, Debug, Default)]
 struct ExchangePlace {
     groups: Option<OwnerGroup>,
     key: Option<Bytes>,
 }
 
-/// An exchange that this node began.
+/// An in-progress anti-entropy exchange that this node initiated.
 #[derive(Clone, Debug)]
 struct PendingExchange {
     exchange: Exchange,
     moved: Mono,
     place: ExchangePlace,
-    /// The last group of this round.
+    /// The last replica group of the current round, or `None` if this is the final round.
     upto: Option<OwnerGroup>,
     awaits: Awaits,
-    /// Whether all that was compared since the first group was equal.
+    /// Whether the exchange started at the first replica group and has found no difference so far.
     found: ExchangeFound,
 }
 
@@ -87,39 +91,41 @@ enum ExchangeFound {
     Other,
 }
 
-/// What an exchange waits for. An answer that comes twice, or late, finds it waiting for something else.
+/// The event that an exchange is waiting for. A duplicate or late reply doesn't match it and is ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Awaits {
-    /// Its own disk.
+    /// The completion of a local storage operation.
     Disk,
-    /// The peer's word on the roots.
+    /// The peer's reply to the Merkle roots.
     Roots,
-    /// A page of the peer's keys.
+    /// A page of the peer's key digests.
     Page,
 }
 
-/// What shall happen with what the disk returns.
+/// The step to run when a storage operation of repair completes.
 #[derive(Clone, Debug)]
 pub(super) enum RepairStep {
-    /// Asker: send the roots.
+    /// On the initiator: send the Merkle roots to the peer.
     Roots(NodeId, Exchange),
-    /// Peer: send the branches that differ.
+    /// On the peer: send the branch hashes of the trees whose roots differ.
     Branches(NodeId, Exchange),
-    /// Asker: send the leaves that differ, of branches up to this group.
+    /// On the initiator: send the leaf hashes of the branches that differ. The last field is the last replica group of
+    /// the round.
     Leaves(NodeId, Exchange, Option<OwnerGroup>),
-    /// Peer: list the keys of the leaves that differ behind this key.
+    /// On the peer: list the keys in the leaves that differ, starting after this key.
     Differing(NodeId, Exchange, Option<Bytes>),
-    /// Peer: send this page of keys.
+    /// On the peer: send the page of key digests to the initiator.
     Keys(NodeId, Exchange, Leaves, Option<Bytes>),
-    /// Asker: compare with the peer's page.
+    /// On the initiator: compare the local page of key digests with this page from the peer.
     Compare(NodeId, Exchange, Leaves, Vec<KeyDigest>),
-    /// Send the cells, then go on where there is something to go on with.
+    /// Send the cells that were read, then continue the exchange if an `Onward` is given.
     Give(NodeId, Option<Onward>),
-    /// Send this page of a stream, to this life of the peer, behind this key.
+    /// Send the stream page that was read. The fields are the requester, its incarnation, and the key after which the
+    /// page starts.
     Stream(NodeId, u32, Option<Bytes>),
 }
 
-/// How an exchange goes on after a page.
+/// Describes how an exchange continues after a page of keys has been processed.
 #[derive(Clone, Debug)]
 pub(super) struct Onward {
     exchange: Exchange,
@@ -129,11 +135,11 @@ pub(super) struct Onward {
 
 #[derive(Clone, Debug)]
 enum AfterPage {
-    /// With the next page.
+    /// Request the next page, which starts after this key.
     More(Bytes),
-    /// There is no further page.
+    /// Finish the round, because there are no more pages.
     Round,
-    /// Another time: the bucket is empty. Behind this key.
+    /// Pause because the rate limit is exhausted. The next exchange resumes after this key.
     Pause(Option<Bytes>),
 }
 
@@ -149,7 +155,8 @@ impl Repair {
         }
     }
 
-    /// The exchange with `peer`, if it is this one and waits for this. It has moved, and waits for its disk now.
+    /// Returns the running exchange with `peer` if its id is `exchange` and it is waiting for `by`. Also records the
+    /// progress and marks the exchange as waiting for local storage.
     fn moved(
         &mut self,
         cx: &NodeContext,
@@ -176,7 +183,7 @@ impl Repair {
         if every.is_zero() {
             return;
         }
-        // Nodes start at different points of the interval, so that they do not all compare at once.
+        // Stagger the first repair by node id, so that the nodes don't all compare trees at once.
         let first = if self.turn == 0 {
             every / 16 * (cx.id.0 % 16)
         } else {
@@ -185,7 +192,8 @@ impl Repair {
         cx.arm(cx.now.mono.after(first.max(every / 16)), Alarm::Repair);
     }
 
-    /// The next peer's turn.
+    /// Starts or resumes an exchange with the next peer in round-robin order, unless one with that peer is still making
+    /// progress.
     pub(super) fn on_timer(&mut self, cx: &mut NodeContext) {
         self.turn = self.turn.wrapping_add(1);
         let peers: Vec<NodeId> = cx.others().collect();
@@ -201,21 +209,21 @@ impl Repair {
         self.schedule(cx);
     }
 
-    /// Compares everything with every peer now.
+    /// Starts a full repair with every peer immediately.
     pub(super) fn start_with_everybody(&mut self, cx: &mut NodeContext) {
         for peer in cx.others().collect::<Vec<_>>() {
             self.start_with(cx, peer);
         }
     }
 
-    /// Compares everything with `peer` now, from the first group on. An exchange that is under way with it ends.
+    /// Starts a full repair with `peer` from the first replica group, replacing any running exchange with that peer.
     pub(super) fn start_with(&mut self, cx: &mut NodeContext, peer: NodeId) {
         self.resume.remove(&peer);
         self.begin(cx, peer, ExchangePlace::default());
     }
 
     fn begin(&mut self, cx: &mut NodeContext, peer: NodeId, place: ExchangePlace) {
-        // A late message of an earlier life must not pass for an answer to this one.
+        // Include the incarnation in the id, so that a late reply from before a restart can't match this exchange.
         let exchange = Exchange((u64::from(cx.actor.incarnation) << 32) + self.begun);
         self.begun += 1;
         self.stats.begun += 1;
@@ -236,13 +244,14 @@ impl Repair {
         self.ask_roots(cx, peer);
     }
 
-    /// In another epoch keys are of other groups: exchanges begin anew.
+    /// Discards all exchanges and resume positions. Called on a topology change, which assigns keys to different
+    /// replica groups.
     pub(super) fn forget(&mut self) {
         self.running.clear();
         self.resume.clear();
     }
 
-    /// Asks the disk for something of repair.
+    /// Issues a storage operation for repair, and runs `step` when it completes.
     fn store(&mut self, cx: &mut NodeContext, op: StoreOp, step: RepairStep) {
         cx.store(op, step);
     }
@@ -268,7 +277,7 @@ impl Repair {
         cx.send(to, Message::Repair(epoch, message));
     }
 
-    /// Takes a peer's message of repair.
+    /// Validates and handles a repair message from a peer.
     pub(super) fn receive(&mut self, cx: &mut NodeContext, from: NodeId, message: RepairMessage) {
         let label = message.label();
         if !sane::is_sane(&message, cx.id, from) {
@@ -317,12 +326,12 @@ impl Repair {
             } => {
                 self.stream_asked(cx, from, (life, why, after, bytes_max));
             }
-            // It is for the streams to this node.
+            // `Streams` handles these pages. One that arrives here is for an earlier incarnation.
             RepairMessage::StreamPage { .. } => {}
         }
     }
 
-    /// Takes what the disk gave for repair.
+    /// Handles the result of a storage operation for repair.
     pub(super) fn on_stored(
         &mut self,
         cx: &mut NodeContext,
@@ -336,7 +345,7 @@ impl Repair {
             }
             step => result.tree().map(|found| self.on_tree(cx, step, found)),
         };
-        // The exchange is not driven on, and so ends; the next one is begun in time.
+        // On a storage error the exchange stalls. The repair timer starts a new one later.
         if let Err(error) = done {
             cx.note(format!("repair: {error}"));
         }

@@ -1,4 +1,4 @@
-//! The side that is asked, which remembers nothing; and the sending of cells, which both do.
+//! The stateless responding side of an anti-entropy exchange, and the code that both sides use to send cells.
 
 use bytes::Bytes;
 
@@ -61,7 +61,8 @@ impl Repair {
         self.read_tree(cx, op, RepairStep::Keys(from, exchange, leaves, after));
     }
 
-    /// Reads cells to send them to `peer`. What finds the bucket empty is not sent: the next exchange finds it anew.
+    /// Reads the cells of `keys` to send them to `peer`. Cells that exceed the rate limit are skipped, and the next
+    /// exchange finds them again.
     pub(super) fn give(
         &mut self,
         cx: &mut NodeContext,
@@ -128,7 +129,7 @@ impl Repair {
     ) {
         let (life, why, after, bytes_max) = ask;
         let bytes_max = self.bucket.available(cx.now.mono).min(bytes_max);
-        // A node that is being filled itself does not know all that it should give.
+        // A node that is still rebuilding has incomplete data, so it can't be the source for a range transfer.
         let lacking = why == StreamWhy::Gained && cx.rebuilding;
         if bytes_max == 0 || lacking {
             let page = RepairMessage::StreamPage {

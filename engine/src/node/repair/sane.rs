@@ -1,4 +1,4 @@
-//! What may be believed of a peer's message.
+//! Validates repair messages received from peers.
 
 use bytes::Bytes;
 
@@ -7,7 +7,8 @@ use crate::NodeId;
 use crate::base::limits::{REPAIR_GROUPS_MAX, REPAIR_KEYS_MAX, REPAIR_ROOTS_MAX, REPAIR_ROWS_MAX};
 use crate::node::replica::{Leaves, OwnerGroup};
 
-/// Whether a message of `from` stays within its limits, and names only groups that both nodes are in.
+/// Returns whether a repair message from `from` is within the size limits and refers only to replica groups that both
+/// nodes belong to.
 pub(super) fn is_sane(message: &RepairMessage, here: NodeId, from: NodeId) -> bool {
     let shared = |group: &OwnerGroup| group.contains(here) && group.contains(from);
     let sets = |leaves: &Leaves| {

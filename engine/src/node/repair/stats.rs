@@ -1,26 +1,28 @@
-//! What repair did, counted since the node's boot.
+//! Counters for anti-entropy repair since the node started.
 
-/// See the module. Bytes are stored bytes of keys and cells, before any envelope.
+/// Counters for anti-entropy repair since the node started. Byte counts are the stored sizes of keys and cells, without
+/// message framing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RepairStats {
-    /// Exchanges that this node began.
+    /// The number of exchanges that this node initiated.
     pub begun: u64,
-    /// Of those, how many came to their end.
+    /// The number of initiated exchanges that ran to completion.
     pub ended: u64,
-    /// Of those, in how many nothing differed.
+    /// The number of completed exchanges that found no differences.
     pub agreed: u64,
-    /// Cells that this node sent.
+    /// The number of cells that this node sent for repair.
     pub cells_sent: u64,
-    /// What they took.
+    /// The total size of the cells sent for repair, in bytes.
     pub cell_bytes_sent: u64,
-    /// What this node streamed to peers that had lost their disk.
+    /// The number of bytes streamed to peers that lost their disk or are gaining ranges.
     pub streamed_bytes: u64,
-    /// What this node sent of hashes and keys to find out which cells those are.
+    /// The number of bytes of Merkle hashes and keys sent to find out which cells differ.
     pub tree_bytes_sent: u64,
-    /// Keys that this node compared with a peer's, one by one.
+    /// The number of keys whose digests this node compared with a peer's.
     pub keys_compared: u64,
-    /// Of those, how many differed or were missing on one side.
+    /// The number of compared keys that differed or were missing on one side.
     pub keys_differing: u64,
-    /// What those take on both sides together: no exchange streams more.
+    /// The total size in bytes of the differing keys and cells on both replicas. This is an upper bound on the data
+    /// that exchanges transfer.
     pub differing_bytes: u64,
 }

@@ -1,13 +1,13 @@
-//! Streams: a node is filled by its peers, since it lost its disk or since ranges move to it.
+//! Streams data from peers to this node, after a disk loss or when a topology change assigns it new ranges.
 //!
-//! It asks one peer after another for what it lacks, a page at a time, and takes each page in before it asks for the
-//! next: a page that is lost is asked for again. A peer that stays silent, or may not stream now, is left for later and
-//! another is asked. When the last peer has given all, the node remembers it on its disk.
+//! The node requests its data from one peer after another, a page at a time, and stores each page before it requests
+//! the next. A lost page is requested again. If a peer doesn't reply or can't stream right now, the node moves on to
+//! another peer and returns to it later. When the last peer has finished, the node records the completion on disk.
 //!
-//! | why | from whom | which keys | one that dies before the end |
+//! | Reason | Sources | Keys | If the receiver crashes midway |
 //! |---|---|---|---|
-//! | its disk was lost | every peer | all that both hold | begins anew: what it has been given is merged once more |
-//! | ranges move to it | every owner until now that is not known to be dead | those that it gains | goes on behind the last page that it took in |
+//! | The disk was lost. | every peer | all keys that both nodes replicate | It starts over and merges the same data again. |
+//! | The node gains ranges. | every current member that is not marked as dead | the keys that it gains | It resumes after the last stored page. |
 
 use core::time::Duration;
 use std::collections::BTreeMap;
@@ -25,43 +25,44 @@ use crate::node::replica::{
     Content, Page, REGISTERS, StoreOp, StoreResult, StreamProgress, StreamWhy,
 };
 
-/// How long a page may take before another peer is asked.
+/// How long to wait for a stream page before trying another peer.
 const PAGE_PATIENCE: Duration = Duration::from_millis(200);
 
-/// How far the streams to this node have come.
+/// The progress of the data streams from peers to this node.
 #[derive(Clone, Debug, Default)]
 pub struct Streams {
     content: Content,
-    /// What is streamed now, if anything is.
+    /// The reason for the current streaming, if any is in progress.
     purpose: StreamPurpose,
-    /// The peers that have not given all yet, and the last key that each gave.
+    /// The peers that have not finished streaming, each with the last key received from it.
     left: BTreeMap<NodeId, Option<Bytes>>,
     asked: Option<NodeId>,
-    /// Whose page the disk is taking in. One at a time: what comes beside it was asked for twice.
+    /// The peer whose page is being written to disk. Only one page is written at a time, and any page that arrives
+    /// meanwhile answers a repeated request and is dropped.
     taking: Option<NodeId>,
-    /// Whether a page came since the alarm was set.
+    /// Whether a page has arrived since the page timer was set.
     stir: Stir,
-    /// Whether the alarm is set.
+    /// Whether the page timer is set.
     armed: bool,
 }
 
-/// What follows a storage operation on a stream.
+/// The step to run when a storage operation of a stream completes.
 #[derive(Debug)]
 pub(in crate::node) enum StreamStep {
-    /// A page of the peer's stream is taken in; go on there.
+    /// A page from this peer is durable, so continue its stream at this position.
     Taken(NodeId, StreamNext),
-    /// The beginning or the end is remembered.
+    /// The start or the completion of streaming has been recorded on disk.
     Remembered,
 }
 
-/// Why pages come.
+/// The reason that this node is receiving a stream.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum StreamPurpose {
     #[default]
     None,
-    /// The disk was lost.
+    /// The node lost its disk and is rebuilding.
     Lost,
-    /// Ranges move here since this epoch.
+    /// The node is gaining ranges in the topology change that began in this epoch.
     Gained(u64),
 }
 
@@ -82,18 +83,18 @@ enum Stir {
 }
 
 impl Streams {
-    /// Whether the replica holds what it should.
+    /// Returns whether the local replica is complete or still rebuilding.
     #[must_use]
     pub fn content(&self) -> Content {
         self.content
     }
 
-    /// The peers that have not given all yet.
+    /// Returns the peers that have not finished streaming to this node.
     pub fn left(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.left.keys().copied()
     }
 
-    /// The peer to ask when `asked` has nothing to give now.
+    /// Returns the next unfinished peer after `asked`, in round-robin order.
     fn after(&self, asked: Option<NodeId>) -> Option<NodeId> {
         let mut behind = self.left.keys().copied();
         let next = behind.find(|peer| Some(*peer) > asked);
@@ -113,12 +114,12 @@ impl Streams {
 }
 
 impl Streams {
-    /// Whether ranges are being streamed here.
+    /// Returns whether this node is receiving ranges for the topology change that began in epoch `since`.
     pub(in crate::node) fn gains_since(&self, since: u64) -> bool {
         self.purpose == StreamPurpose::Gained(since)
     }
 
-    /// Begins to fill this node, which has lost its disk, from its peers. A rebuild that is under way begins anew.
+    /// Starts streaming this node's data back from all peers after a disk loss. Restarts any rebuild in progress.
     pub(in crate::node) fn start_rebuild(&mut self, cx: &mut NodeContext) {
         self.content = Content::Rebuilding;
         let left = cx.others().map(|peer| (peer, None)).collect();
@@ -129,7 +130,8 @@ impl Streams {
         self.ask(cx);
     }
 
-    /// The others have taken this node in again: what they promised and accepted of registers is asked for once more.
+    /// Streams the registers' acceptor state again from every peer, now that the cluster has readmitted this node.
+    /// Cells that were already received are not requested again.
     pub(in crate::node) fn rebuild_registers(&mut self, cx: &mut NodeContext) {
         let begun = &self.left;
         let peers = cx.others();
@@ -146,7 +148,8 @@ impl Streams {
         self.ask(cx);
     }
 
-    /// Begins to take in what the move since this epoch brings, from these owners, each behind a key.
+    /// Starts streaming the ranges that this node gains in the topology change that began in epoch `since`. `left` maps
+    /// each source to the key after which its stream resumes.
     pub(in crate::node) fn start_gaining(
         &mut self,
         cx: &mut NodeContext,
@@ -158,7 +161,7 @@ impl Streams {
         self.ask(cx);
     }
 
-    /// These owners are not waited for any more.
+    /// Stops waiting for streams from the nodes in `dead`.
     pub(in crate::node) fn stop_asking(&mut self, cx: &mut NodeContext, dead: &[NodeId]) {
         let before = self.left.len();
         self.left.retain(|node, _| !dead.contains(node));
@@ -167,7 +170,7 @@ impl Streams {
         }
     }
 
-    /// The move is over: what it would have brought is no longer waited for.
+    /// Cancels the streaming of gained ranges, because the topology change has ended.
     pub(in crate::node) fn stop_gaining(&mut self) {
         if matches!(self.purpose, StreamPurpose::Gained(_)) {
             self.begin(StreamPurpose::None, BTreeMap::new());
@@ -181,14 +184,16 @@ impl Streams {
         }
     }
 
-    /// Asks the current peer, or the first.
+    /// Requests the next page from the current peer, or from the next unfinished peer. If all peers have finished,
+    /// records the completion on disk.
     fn ask(&mut self, cx: &mut NodeContext) {
         let still = self.asked.filter(|peer| self.left.contains_key(peer));
         self.asked = still.or_else(|| self.after(self.asked));
         let Some(peer) = self.asked else {
             let op = match self.purpose {
                 StreamPurpose::None => return,
-                // What others promise of registers counts only once they have taken it in again.
+                // The rebuild can't complete before this node is readmitted, because Paxos promises streamed before
+                // then may be out of date.
                 StreamPurpose::Lost if cx.outside => return,
                 StreamPurpose::Lost => StoreOp::SetContent(Content::Whole),
                 StreamPurpose::Gained(since) => StoreOp::SetMoved(since),
@@ -273,7 +278,7 @@ impl Streams {
             StreamStep::Taken(peer, next) => match result.merged() {
                 Ok(_) => self.on_taken(cx, peer, next),
                 Err(error) => {
-                    // The page is asked for again at the alarm.
+                    // The page timer will request this page again.
                     self.taking = None;
                     cx.note(format!("stream: {error}"));
                 }
@@ -285,7 +290,7 @@ impl Streams {
         }
     }
 
-    /// What a page brought is durable: on with the same peer.
+    /// Advances the cursor of `peer` once its page is durable, and requests the next page.
     fn on_taken(&mut self, cx: &mut NodeContext, peer: NodeId, next: StreamNext) {
         (self.taking, self.asked) = (None, Some(peer));
         let left = &mut self.left;
@@ -300,7 +305,8 @@ impl Streams {
         self.ask(cx);
     }
 
-    /// The disk remembers how the streams stand.
+    /// Handles the durable record of a stream's start or completion. If all peers have finished, ends the rebuild or
+    /// the range transfer.
     fn on_remembered(&mut self, cx: &mut NodeContext) {
         if !self.left.is_empty() {
             return;
@@ -311,7 +317,8 @@ impl Streams {
                 self.purpose = StreamPurpose::None;
                 self.content = Content::Whole;
                 cx.rebuilding = false;
-                // Where nobody knew the epoch, every disk was lost, and with them all that could come back.
+                // If no peer knew the repair epoch, then every disk was lost, and no old data is left that could be
+                // resurrected.
                 cx.repair_epoch.begin_anew();
                 cx.note("rebuilt");
                 cx.raise(PartEvent::Rebuilt);
@@ -324,7 +331,7 @@ impl Streams {
     }
 }
 
-/// What a page adds up to, whatever its order.
+/// Returns an order-independent checksum of a page's cells and registers.
 pub(in crate::node) fn page_sum(page: &Page) -> u64 {
     let cells = page.cells.iter();
     let cells = cells.map(|(key, cell)| hash64_with(cell.digest(), key));

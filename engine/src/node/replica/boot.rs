@@ -1,4 +1,4 @@
-//! The one scan of a boot, which a failed sync repeats.
+//! Recovers a replica's in-memory state with one full scan of the store, at startup and after a failed fsync.
 
 use core::ops::Bound;
 use std::collections::{BTreeMap, VecDeque};
@@ -18,34 +18,38 @@ use crate::causal::Stamp;
 use crate::storage::{Store, WriteBatch};
 use crate::{Error, NodeId, Result};
 
-/// What a replica found on its disk.
+/// The state that a replica recovered from its disk at startup.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Recovered {
-    /// The highest stamp: the node's clock goes on from there.
+    /// The highest timestamp on disk, from which the node's hybrid logical clock continues.
     pub stamp: Stamp,
-    /// Keys that have a cell.
+    /// The number of keys that have a stored cell.
     pub cells: u64,
-    /// The hints that it keeps.
+    /// The number and size of the stored hints for each target.
     pub hints: BTreeMap<NodeId, HintCount>,
-    /// As [`StoreOp::SetRepairEpoch`](super::StoreOp::SetRepairEpoch) left it, at first 0.
+    /// The repair epoch last stored by [`StoreOp::SetRepairEpoch`](super::StoreOp::SetRepairEpoch), or 0 if none was
+    /// stored.
     pub repair_epoch: u64,
-    /// As [`StoreOp::SetContent`](super::StoreOp::SetContent) left it; none on a disk that is new, or was lost.
+    /// The rebuild status last stored by [`StoreOp::SetContent`](super::StoreOp::SetContent). `None` if the disk is
+    /// blank, because it is new or replaces a lost disk.
     pub content: Option<Content>,
-    /// The last move of which all is here: the epoch in which it began, or 0.
+    /// The starting epoch of the last topology change for which this node received all of its ranges, or 0 if there is
+    /// none.
     pub moved: u64,
-    /// How far each peer's stream came: of which move, and the last key; none is all of it.
+    /// The progress of each peer's stream: the starting epoch of the topology change, and the last key received (`None`
+    /// if the stream is complete).
     pub progress: BTreeMap<NodeId, (u64, Option<Bytes>)>,
-    /// In which life the disk was opened last, by [`Replica::begin_life`].
+    /// The incarnation that last used this disk, as recorded by [`Replica::begin_life`].
     pub life: Option<u32>,
-    /// What a [node of one's own](crate::node::OwnNode) has saved, in key order.
+    /// The key-value pairs that a [custom node](crate::node::OwnNode) saved, in key order.
     pub saved: Vec<(Bytes, Bytes)>,
 }
 
 impl Replica {
-    /// The replica of node `id` on `store`. It reads all of it once.
+    /// Opens the replica of node `id` on `store`, scanning the entire store once to recover its state.
     ///
     /// # Errors
-    /// [`Error::Corruption`](crate::Error::Corruption) when stored bytes make no sense.
+    /// Returns [`Error::Corruption`](crate::Error::Corruption) if stored data is malformed.
     pub fn open(
         store: impl Into<Arc<Store>>,
         id: NodeId,
@@ -89,11 +93,11 @@ impl Replica {
         Ok((replica, found))
     }
 
-    /// Marks the disk with its node and the life that begins, so that a copy of it from an earlier life, or one for
-    /// another node, is known for what it is.
+    /// Durably records the node's id and new incarnation on the disk. This makes it possible to detect an outdated copy
+    /// of the disk, or a disk that belongs to another node.
     ///
     /// # Errors
-    /// What the disk reports.
+    /// Returns an error if the write or the fsync fails.
     pub fn begin_life(&mut self, life: u32) -> Result<()> {
         self.batch.put(IDENTITY, self.forest.here().0.to_be_bytes());
         self.batch.put(LIFE, life.to_be_bytes());
@@ -103,7 +107,7 @@ impl Replica {
 }
 
 impl Replica {
-    /// Goes back to what the last good sync has left.
+    /// Rolls the replica back to its state at the last successful fsync.
     pub(super) fn forget_undurable(&mut self) -> Result<()> {
         self.store.return_to(&self.durable)?;
         if let Some(shape) = self.shape_before.take() {
@@ -114,10 +118,10 @@ impl Replica {
         Ok(())
     }
 
-    /// Marks a new node's disk, before its first life begins: from then on a blank disk is a lost one.
+    /// Marks a new node's disk as initialized before its first boot. After that, a blank disk indicates data loss.
     ///
     /// # Errors
-    /// What the disk reports.
+    /// Returns an error if the write or the fsync fails.
     pub fn format(&mut self) -> Result<Content> {
         let (result, _) = self.execute(StoreOp::SetContent(Content::Whole));
         if let StoreResult::Failed(error) = result {
@@ -128,12 +132,12 @@ impl Replica {
     }
 }
 
-/// What a replica knows of its disk all the time, found by reading all of it.
+/// The state that a replica keeps in memory, rebuilt by scanning the entire store.
 struct Survey {
     forest: Forest,
     hints: HintIndex,
     metadata: Metadata,
-    /// Without what the metadata says.
+    /// The recovered state, except for the fields that the caller fills in from `metadata`.
     found: Recovered,
 }
 
@@ -157,7 +161,7 @@ impl Survey {
                     found.stamp = found.stamp.max(held.cell.stamp());
                     found.cells += 1;
                 }
-                // Of a kind that is not known here.
+                // Skip the remaining record kinds, such as registers, which recovery doesn't need.
                 _ => {}
             }
         }
@@ -171,7 +175,7 @@ impl Survey {
     }
 }
 
-/// The trees over a store, from nothing.
+/// Builds the Merkle trees from scratch by scanning all cells in the store.
 pub(super) fn plant(store: &Store, keys: &Keyspace, here: NodeId) -> Result<Forest> {
     let mut forest = Forest::new(here);
     let mut range = cells::range(store, Bound::Unbounded, Bound::Unbounded)?;

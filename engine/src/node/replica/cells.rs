@@ -1,4 +1,4 @@
-//! The only place where cells and stored bytes meet.
+//! Converts between cells and their stored bytes.
 
 use core::ops::Bound;
 
@@ -11,13 +11,13 @@ use crate::base::time::Wall;
 use crate::causal::{Cell, Version};
 use crate::storage::{Range, Store};
 
-/// A cell as the disk holds it.
+/// A cell read from the store, with its digest and stored size.
 #[derive(Debug, Default)]
 pub(super) struct StoredCell {
     pub(super) cell: Cell,
-    /// None when the key is not there.
+    /// The cell's digest, or `None` if the key is not in the store.
     pub(super) digest: Option<u64>,
-    /// Its stored bytes.
+    /// The size of the encoded cell, in bytes.
     pub(super) bytes: usize,
 }
 
@@ -47,16 +47,17 @@ impl StoredCell {
     }
 }
 
-/// Puts a cell's bytes into `out`, which is emptied first.
+/// Clears `out` and serializes `cell` into it.
 pub(super) fn encode(cell: &Cell, out: &mut Vec<u8>) {
     out.clear();
     cell.encode_into(out);
 }
 
-/// Since when nothing lives in a cell: its versions are tombstones, or have expired. None while something does.
+/// Returns the time since which all of a cell's versions have been tombstones or expired, or `None` if a version is
+/// still live.
 ///
-/// A cell that remembers idempotency tokens counts as dead only when none can be tried again: a retry that found
-/// the cell gone would be carried out a second time, over the delete.
+/// If the cell holds idempotency keys, the time is no earlier than the end of their retry window. A retry that found
+/// the cell purged would be applied a second time and undo the delete.
 pub(super) fn dead_since(cell: &Cell, now: Wall) -> Option<Wall> {
     let ended = |version: &Version| {
         let deadline = version.deadline.filter(|_| !version.is_delete());
@@ -69,7 +70,7 @@ pub(super) fn dead_since(cell: &Cell, now: Wall) -> Option<Wall> {
     last.max(token).filter(|_| cell.is_dead(now))
 }
 
-/// The cells behind `after`, up to `upto`.
+/// Returns an iterator over the cells with keys greater than `after`, up to and including `upto`.
 pub(super) fn behind(store: &Store, after: Option<&[u8]>, upto: Option<&[u8]>) -> Result<Range> {
     range(
         store,
@@ -78,7 +79,8 @@ pub(super) fn behind(store: &Store, after: Option<&[u8]>, upto: Option<&[u8]>) -
     )
 }
 
-/// The cells between the bounds; the replica's own records, which stand behind them, are left out.
+/// Returns an iterator over the cells between the bounds. It excludes the replica's internal records, which sort after
+/// all cells.
 pub(super) fn range(store: &Store, from: Bound<&[u8]>, to: Bound<&[u8]>) -> Result<Range> {
     const END: Bound<&[u8]> = Bound::Excluded(&[RECORDS]);
     let to = match to {
@@ -88,10 +90,10 @@ pub(super) fn range(store: &Store, from: Bound<&[u8]>, to: Bound<&[u8]>) -> Resu
     store.range(from, to)
 }
 
-/// Every cell of a store, in key order.
+/// Returns all cells in a store, in key order.
 ///
 /// # Errors
-/// [`Error::Corruption`](crate::Error::Corruption) when stored bytes are not a cell.
+/// Returns [`Error::Corruption`](crate::Error::Corruption) if a stored cell is malformed.
 pub fn scan_cells(store: &Store) -> Result<Vec<(Bytes, Cell)>> {
     let mut range = range(store, Bound::Unbounded, Bound::Unbounded)?;
     let mut cells = Vec::new();
@@ -101,10 +103,10 @@ pub fn scan_cells(store: &Store) -> Result<Vec<(Bytes, Cell)>> {
     Ok(cells)
 }
 
-/// What a store holds of one key; empty when it is not there.
+/// Returns the cell stored under `key`, or an empty cell if the key is absent.
 ///
 /// # Errors
-/// As [`scan_cells`].
+/// Returns the same errors as [`scan_cells`].
 pub fn read_cell(store: &Store, key: &[u8]) -> Result<Cell> {
     Ok(StoredCell::read(store, key)?.cell)
 }

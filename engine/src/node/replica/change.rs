@@ -1,4 +1,5 @@
-//! Operations that write: what changes is staged, written as one batch, and only then taken into the trees.
+//! The storage operations that write. Each stages its changes, writes them as one atomic batch, and only then updates
+//! the Merkle trees.
 
 use bytes::Bytes;
 
@@ -15,10 +16,10 @@ use crate::node::table::Policy;
 use crate::storage::{Durability, WriteBatch};
 use crate::{Error, NodeId, Result, crdt};
 
-/// A batch that took more bytes gives its memory back.
+/// The largest write batch, in bytes, whose buffer is kept for reuse. Larger buffers are freed.
 const BATCH_BYTES_KEPT: usize = 1 << 20;
 
-/// A change of one key that is in the batch and not yet in the trees.
+/// A change to one key that is in the write batch but has not been applied to the Merkle trees yet.
 #[derive(Debug)]
 pub(super) struct StagedChange {
     pub(super) key: Bytes,
@@ -60,7 +61,7 @@ impl Replica {
         if !wrote.repeated {
             self.stage(key, digest, &cell);
         }
-        // Also with nothing to write: a store that is poisoned refuses.
+        // Commit even if the batch is empty, so that a poisoned store fails the operation.
         self.commit()?;
         let disk = match wrote.repeated {
             true => Disk::Clean,
@@ -69,8 +70,8 @@ impl Replica {
         Ok((StoreResult::Written(wrote, cell), disk))
     }
 
-    /// Joins the states that stand there, changes the result under the dot that the write will get, and writes it
-    /// over them.
+    /// Applies a CRDT update. Merges the key's stored states, applies `change` under the write's new dot, and stores
+    /// the result as one version that supersedes them.
     pub(super) fn update(
         &mut self,
         key: Bytes,
@@ -83,7 +84,7 @@ impl Replica {
         };
         let held = StoredCell::read(&self.store, &key)?;
         let seen = held.cell.seen().clone();
-        // What has ended by the writer's clock is as good as deleted: the type begins anew.
+        // Treat state that has expired by the write's timestamp as deleted, so that the CRDT starts empty.
         let now = Wall(writer.stamp.wall_ms);
         let mut state = crdt::held(kind, &held.cell, now)?;
         let origin = crdt::Origin {
@@ -113,7 +114,8 @@ impl Replica {
         } = StoredCell::read(&self.store, &key)?;
         let kept = (self.keys.policy(&key), self.keys.resolve(&key));
         let (wrote, learnt) = remove(&mut cell, kept, removal, context, writer)?;
-        // Also of a removal that was carried out before: who has learnt of it there vouches for it.
+        // Even a retried removal must be written if its read brought in new versions, because this replica's
+        // acknowledgment covers them too.
         let disk = match wrote.repeated && learnt == Merged::Nothing {
             true => Disk::Clean,
             false => Disk::Dirty,
@@ -129,7 +131,7 @@ impl Replica {
         for (key, _) in &cells {
             self.keys.check(key)?;
         }
-        // One key may come more than once: its cells are then joined before anything is written.
+        // Sort by key so that multiple cells for the same key are merged before anything is written.
         cells.sort_by(|(a, _), (b, _)| a.cmp(b));
         let merged = self.stage_merges(cells);
         if let Err(error) = merged {
@@ -152,8 +154,8 @@ impl Replica {
 
     fn commit_merges(&mut self) -> Result<(StoreResult, Disk)> {
         let news = self.staged.len();
-        // Also with nothing to write: a store that is poisoned refuses, and what it shows but could not make
-        // durable must not be acknowledged.
+        // Commit even if the batch is empty. A poisoned store must fail the operation, because data that it can read
+        // but couldn't make durable must not be acknowledged.
         self.commit()?;
         let disk = if news == 0 { Disk::Clean } else { Disk::Dirty };
         Ok((StoreResult::Merged { news }, disk))
@@ -282,9 +284,9 @@ impl Replica {
         self.batch.clear();
     }
 
-    /// Writes what is staged, whole or not at all. The store is not synced.
+    /// Writes the staged batch atomically and updates the Merkle trees. Doesn't fsync the store.
     pub(super) fn commit(&mut self) -> Result<()> {
-        // Handed to the disk at once, so that one without room refuses it here, where nothing has changed yet.
+        // Hand the batch to the OS now, so that a full disk fails here, before any in-memory state changes.
         let written = self.store.write(&self.batch, Durability::Os);
         if written.is_ok() {
             if let Some(bug) = self.keys.mutant {

@@ -1,11 +1,11 @@
-//! Hints on the disk: cells kept for nodes that cannot be reached (Dynamo 2007, section 4.6).
+//! The on-disk format of hints, which are cells stored for unreachable replicas (Dynamo 2007, section 4.6).
 //!
 //! ```text
-//! key   = f1  target (u32, big endian)  number (u64, big endian)     so a scan gives one target's in their order
+//! key   = f1  target (u32, big endian)  number (u64, big endian)     a range scan returns a target's hints in order
 //! value = at (varint)  key length  key  cell
 //! ```
 //!
-//! Counts and sizes are kept in memory, by which the limits are held; a boot counts anew.
+//! Hint counts and sizes are kept in memory to enforce the limits, and are recomputed at startup.
 
 use core::ops::Bound;
 use std::collections::BTreeMap;
@@ -23,16 +23,16 @@ use crate::{Error, NodeId, Result};
 
 pub(super) const KEY_BYTES: usize = 13;
 
-/// How much is kept for one node.
+/// The number and total size of the hints stored for one target node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct HintCount {
-    /// Hints.
+    /// The number of hints.
     pub count: usize,
-    /// What they take on the disk.
+    /// The total size of the hints on disk, in bytes.
     pub bytes: u64,
 }
 
-/// What there is, without the hints themselves.
+/// An in-memory summary of the stored hints: counts, sizes and sequence numbers per target.
 #[derive(Debug, Default)]
 pub(super) struct HintIndex {
     targets: BTreeMap<NodeId, Target>,
@@ -42,7 +42,7 @@ pub(super) struct HintIndex {
 #[derive(Clone, Copy, Debug, Default)]
 struct Target {
     kept: HintCount,
-    /// The highest number ever met.
+    /// The highest hint sequence number seen for this target.
     last: u64,
 }
 
@@ -54,10 +54,10 @@ impl HintIndex {
             .collect()
     }
 
-    /// The number of the next hint of `bytes` bytes.
+    /// Returns the sequence number for a new hint of `bytes` bytes for `target`.
     ///
     /// # Errors
-    /// [`Error::Overloaded`] past a limit.
+    /// Returns [`Error::Overloaded`] if the hint would exceed the per-target count limit or the total size limit.
     pub(super) fn number_for(&self, target: NodeId, bytes: u64) -> Result<u64> {
         let Target { kept, last } = self.targets.get(&target).copied().unwrap_or_default();
         if kept.count >= HINTS_PER_TARGET_MAX {
@@ -103,7 +103,7 @@ pub(super) fn key_of(target: NodeId, number: u64) -> [u8; KEY_BYTES] {
     key
 }
 
-/// Target and number of a hint's key.
+/// Parses a hint's storage key into its target node and sequence number.
 pub(super) fn named_by(key: &[u8]) -> Result<(NodeId, u64)> {
     let parts = key
         .split_first_chunk::<5>()
@@ -116,7 +116,7 @@ pub(super) fn named_by(key: &[u8]) -> Result<(NodeId, u64)> {
     ))
 }
 
-/// Puts a hint's value into `out`, which holds the cell's bytes and is taken over.
+/// Clears `out` and serializes a hint's stored value into it. `cell` is the already encoded cell.
 pub(super) fn encode(at: Wall, key: &[u8], cell: &[u8], out: &mut Vec<u8>) {
     out.clear();
     put_varint(out, at.0);
@@ -138,7 +138,7 @@ pub(super) fn decode(number: u64, value: &[u8]) -> Result<Hint> {
     })
 }
 
-/// See [`StoreOp::Hints`](super::StoreOp::Hints).
+/// Reads the next batch of hints for `target`. Implements [`StoreOp::Hints`](super::StoreOp::Hints).
 pub(super) fn read(
     store: &Store,
     target: NodeId,

@@ -1,4 +1,5 @@
-//! What a key's bytes say: whether it is a cell's, who owns it, and how its versions are joined.
+//! Interprets stored keys: whether a key holds a cell or an internal record, which nodes replicate it, and how its
+//! conflicts are resolved.
 
 use std::sync::Arc;
 
@@ -11,16 +12,16 @@ use crate::node::topology::Shape;
 use crate::ring::{Placement, Ring};
 use crate::{Error, NodeId, Result};
 
-/// From this first byte on, keys are the replica's own records; below stand the tables.
+/// The lowest key prefix byte of the replica's internal records. Lower prefix bytes are table ids.
 pub(super) const RECORDS: u8 = 0xf0;
-/// First byte of a hint.
+/// The key prefix byte of stored hints.
 pub(super) const HINTS: u8 = 0xf1;
-/// First byte of a register.
+/// The key prefix byte of stored Paxos acceptor state.
 pub(in crate::node) const REGISTERS: u8 = 0xf3;
-/// First byte of what a replica remembers of itself.
+/// The key prefix byte of the replica's metadata records.
 pub(super) const METADATA: u8 = 0xf2;
 
-/// The one place that knows how a key is read. What it answers depends on the key alone.
+/// Maps a full key to its table, replicas and conflict policy. The results depend only on the key, not on stored data.
 #[derive(Clone, Debug)]
 pub struct Keyspace {
     shape: Shape,
@@ -29,7 +30,8 @@ pub struct Keyspace {
 }
 
 impl Keyspace {
-    /// Keys of these tables, placed like this. `mutant` is a planted bug, for tests only.
+    /// Creates a keyspace with the given initial placement and tables. `mutant` enables an injected bug, for tests
+    /// only.
     #[must_use]
     pub fn new(placement: Arc<dyn Placement>, tables: Arc<Tables>, mutant: Option<Mutant>) -> Self {
         Self {
@@ -39,7 +41,7 @@ impl Keyspace {
         }
     }
 
-    /// The same keys in another epoch.
+    /// Returns a copy of this keyspace that uses the topology `shape`.
     #[must_use]
     pub fn shaped(&self, shape: Shape) -> Self {
         Self {
@@ -48,7 +50,7 @@ impl Keyspace {
         }
     }
 
-    /// The epoch, and who owns what in it.
+    /// Returns the current topology, including the placement of keys on replicas.
     #[must_use]
     pub fn shape(&self) -> &Shape {
         &self.shape
@@ -58,37 +60,37 @@ impl Keyspace {
         self.tables.of(key).replication
     }
 
-    /// Whether the node is an owner of the key, or will be one.
+    /// Returns whether `node` is a current or pending replica of the key.
     pub(super) fn holds(&self, node: NodeId, key: &[u8]) -> bool {
         self.shape.holds(node, key, self.replication(key))
     }
 
-    /// Whether the node is an owner of the key now.
+    /// Returns whether `node` is a current replica of the key.
     pub(super) fn owns(&self, node: NodeId, key: &[u8]) -> bool {
         self.shape
             .owners_of(key, self.replication(key))
             .contains(&node)
     }
 
-    /// Whether the node is no owner of the key, and will be one.
+    /// Returns whether `node` is a pending replica of the key but not a current one.
     pub(super) fn gains(&self, node: NodeId, key: &[u8]) -> bool {
         self.shape.gains(node, key, self.replication(key))
     }
 
-    /// From now on there are these tables.
+    /// Replaces the table definitions.
     pub(super) fn set_tables(&mut self, tables: Arc<Tables>) {
         self.tables = tables;
     }
 
-    /// What is in the key's table.
+    /// Returns the conflict policy of the key's table.
     pub(super) fn policy(&self, key: &[u8]) -> &Policy {
         &self.tables.of(key).policy
     }
 
-    /// Refuses a key that is no cell's: a peer must not write this replica's own records.
+    /// Checks that `key` belongs to a table, so that a peer can't overwrite the replica's internal records.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`].
+    /// Returns [`Error::InvalidArgument`] if the key is empty or its first byte is not in the range of table ids.
     pub fn check(&self, key: &[u8]) -> Result<()> {
         if is_cell(key) {
             return Ok(());
@@ -98,26 +100,26 @@ impl Keyspace {
         ))
     }
 
-    /// What is kept of a key's concurrent versions.
+    /// Returns the resolver that decides which of the key's concurrent versions are kept.
     #[must_use]
     pub fn resolve(&self, key: &[u8]) -> &dyn Resolve {
         planted::resolve(self.mutant, self.tables.resolve(key))
     }
 
-    /// N of the key.
+    /// Returns the key's replication factor.
     #[must_use]
     pub fn copies(&self, key: &[u8]) -> usize {
         self.shape.copies(key, self.replication(key))
     }
 
-    /// The nodes that hold the key, the preferred one first.
+    /// Returns the key's replicas, primary replica first.
     #[must_use]
     pub fn owners(&self, key: &[u8]) -> Vec<NodeId> {
         self.shape.owners.owners(placed(key), self.copies(key))
     }
 
-    /// The ring, where the placement is one, with the key's segment on it: the number of the token that owns it.
-    /// Keys of one segment have the same owners.
+    /// Returns the ring and the key's segment, which is the index of the token that owns the key. All keys in a segment
+    /// have the same replicas. Returns `None` if the placement is not a ring.
     pub(super) fn segment(&self, key: &[u8]) -> Option<(&Ring, usize)> {
         let ring = self.shape.owners.as_ring()?;
         let (position, tokens) = (hash64(placed(key)), ring.tokens());
@@ -126,12 +128,12 @@ impl Keyspace {
     }
 }
 
-/// The part of a key by which it is placed.
+/// Returns the part of a full key that determines its placement: the key without its table prefix.
 fn placed(key: &[u8]) -> &[u8] {
     client_key(key)
 }
 
-/// Whether a stored key is a cell's.
+/// Returns whether a stored key holds a table's cell, as opposed to an internal record.
 pub(in crate::node) fn is_cell(key: &[u8]) -> bool {
     key.first().is_some_and(|table| *table < RECORDS)
 }

@@ -1,4 +1,4 @@
-//! What a replica remembers of itself: small records under the first byte f2.
+//! A replica's metadata, stored as small records under the key prefix `0xf2`.
 
 use bytes::Bytes;
 
@@ -12,24 +12,24 @@ use crate::{Error, NodeId, Result};
 
 pub(super) const REPAIR_EPOCH: &[u8] = &[METADATA, b'e'];
 pub(super) const CONTENT: &[u8] = &[METADATA, b'c'];
-/// The document of the latest epoch.
+/// The key of the latest topology document.
 pub(super) const TOPOLOGY: &[u8] = &[METADATA, b't'];
-/// There while what is not owned any more is being removed.
+/// The key of a marker that exists while the cleanup of keys that this node no longer replicates is unfinished.
 pub(super) const DROPPING: &[u8] = &[METADATA, b'd'];
-/// The last move whose ranges are all here.
+/// The key that stores the starting epoch of the last topology change whose ranges this node fully received.
 pub(super) const MOVED: &[u8] = &[METADATA, b'm'];
-/// How far the stream of a peer came; its number follows.
+/// The key prefix for the progress of a peer's stream. The peer's node id follows the prefix.
 pub(super) const PROGRESS: &[u8] = &[METADATA, b'p'];
-/// What is left of registers that were forgotten.
+/// The key of the `Floor`, the low-water mark for erased registers.
 pub(super) const FLOOR: &[u8] = &[METADATA, b'f'];
-/// Whose disk it is.
+/// The key that stores the id of the node that this disk belongs to.
 pub(super) const IDENTITY: &[u8] = &[METADATA, b'i'];
-/// In which life it was opened last.
+/// The key that stores the incarnation that last used this disk.
 pub(super) const LIFE: &[u8] = &[METADATA, b'l'];
-/// What a node of one's own has saved; its key follows.
+/// The key prefix for values saved by a custom node. The custom node's own key follows the prefix.
 pub(super) const OWN: &[u8] = &[METADATA, b'o'];
 
-/// As they were last set.
+/// An in-memory copy of the replica's metadata records.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Metadata {
     pub(super) repair_epoch: u64,
@@ -40,12 +40,12 @@ pub(super) struct Metadata {
     pub(super) identity: Option<NodeId>,
     pub(super) life: Option<u32>,
     pub(super) floor: Floor,
-    /// In key order.
+    /// The key-value pairs saved by a custom node, in key order.
     pub(super) saved: Vec<(Bytes, Bytes)>,
 }
 
 impl Metadata {
-    /// Takes one record in. A record of an unknown name is passed over.
+    /// Parses one stored metadata record into the matching field. Ignores records with unknown keys.
     pub(super) fn take(&mut self, key: &[u8], value: &[u8]) -> Result<()> {
         match key {
             REPAIR_EPOCH => {

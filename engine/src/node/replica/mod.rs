@@ -1,19 +1,24 @@
-//! What a replica does to its own disk.
+//! A node's storage layer, which executes storage operations on the local store.
 //!
 //! ```text
-//!  StoreOp --> Replica --> one batch into the Store      cells under their keys, hints under f1, itself under f2
-//!                 |------> Forest: three XORs a key      in memory; the boot's one scan builds it anew
-//!                 '------> StoreResult, and whether there is something to sync
+//!  StoreOp --> Replica --> one batch into the Store      cells under their keys, hints under f1, metadata under f2
+//!                 |------> Forest: three XORs per key    in-memory Merkle trees, rebuilt by a scan at startup
+//!                 '------> StoreResult, and whether an fsync is needed
 //! ```
 //!
-//! A full key's first byte is its table, 0 to 239; from 240 on stand the replica's own records, which no peer can
-//! reach: hints, what it knows of itself, and its part in registers. Invariants: an operation is one batch, whole or not at all, also across a crash; the forest and the
-//! counts of hints are what a boot would find; an operation that failed changed neither.
+//! The first byte of a full key is its table id, from 0 to 239. Prefixes from 240 up hold the replica's internal
+//! records, which peers can't write directly: hints, metadata and Paxos acceptor state.
 //!
-//! The driver holds the [`Replica`], runs operations in their order, and syncs once for all that it ran. A full disk
-//! refuses an operation, and nothing of it is there. After a failed sync the replica stands where the last good one
-//! left it, and takes no more changes before it is opened again: nobody is shown, sent or promised what a power cut
-//! takes back.
+//! Invariants:
+//!
+//! - An operation is one atomic batch, even across a crash.
+//! - The Merkle trees and the hint counts match what a scan at startup would compute.
+//! - A failed operation changes neither the trees nor the counts.
+//!
+//! The driver owns the [`Replica`], runs operations in order, and issues one fsync for each group of operations. If the
+//! disk is full, an operation fails and leaves no trace. After a failed fsync, the replica rolls back to the last
+//! successful one and rejects changes until it is reopened. The node therefore never returns, sends or acknowledges
+//! data that a power failure could lose.
 
 mod boot;
 mod cells;
@@ -67,71 +72,72 @@ use hints::HintIndex;
 use metadata::Metadata;
 use pages::KeysWanted;
 
-/// What one step of a store's upkeep merges, bytes.
+/// The number of bytes that one background maintenance step of the store compacts.
 const UPKEEP_STEP_BYTES: u64 = 1 << 20;
 
-/// One node's disk, and what it must know of it all the time.
+/// A node's local store, together with the in-memory state derived from it, such as Merkle trees and hint counts.
 #[derive(Debug)]
 pub struct Replica {
-    /// A live driver shares it with the threads of its upkeep.
+    /// The storage engine. A live driver shares it with its flush and compaction threads.
     store: Arc<Store>,
     keys: Keyspace,
     forest: Forest,
-    /// What finds the leaves in which it differs from a peer.
+    /// The comparison that finds the Merkle tree branches and leaves that differ from a peer's.
     diff: Box<dyn DiffRows>,
     hints: HintIndex,
     metadata: Metadata,
     batch: WriteBatch,
     staged: Vec<StagedChange>,
     scratch: Vec<u8>,
-    /// What was written last, for the planted bug `stream-without-tail`; empty without it.
+    /// The most recently written keys, which the injected bug `stream-without-tail` omits from streams. Empty if that
+    /// bug is off.
     tail: VecDeque<Bytes>,
-    /// What was there at the last good sync, and who owned what if that has changed since: after a bad one it is
-    /// all that is left.
+    /// A snapshot from the last successful fsync, to which the replica rolls back if an fsync fails. `shape_before`
+    /// holds the topology from that time if it has changed since.
     durable: Snapshot,
     shape_before: Option<Shape>,
 }
 
 impl Replica {
-    /// The disk.
+    /// Returns the underlying storage engine.
     #[must_use]
     pub fn store(&self) -> &Store {
         &self.store
     }
 
-    /// The epoch that it knows, and who owns what in it.
+    /// Returns the topology that this replica last stored.
     #[must_use]
     pub fn shape(&self) -> &Shape {
         self.keys.shape()
     }
 
-    /// The trees over it.
+    /// Returns the Merkle trees over this replica's cells.
     #[must_use]
     pub fn forest(&self) -> &Forest {
         &self.forest
     }
 
-    /// Every cell, in key order.
+    /// Returns all stored cells, in key order.
     ///
     /// # Errors
-    /// As [`scan_cells`].
+    /// Returns the same errors as [`scan_cells`].
     pub fn cells(&self) -> Result<Vec<(Bytes, Cell)>> {
         scan_cells(&self.store)
     }
 
-    /// One key's cell; empty when it is not there.
+    /// Returns the cell stored under `key`, or an empty cell if the key is absent.
     ///
     /// # Errors
-    /// As [`scan_cells`].
+    /// Returns the same errors as [`scan_cells`].
     pub fn cell(&self, key: &[u8]) -> Result<Cell> {
         read_cell(&self.store, key)
     }
 
-    /// Makes all that was done since the last time survive a power cut, or undoes it.
+    /// Fsyncs all operations since the last sync, or rolls them back if the fsync fails.
     ///
     /// # Errors
-    /// As [`Store::sync`]: what was done since the last good sync is not seen any
-    /// more. The disk may hold it all the same, and show it to the next life.
+    /// Returns the errors of [`Store::sync`]. The changes since the last successful sync are then no longer visible,
+    /// but they may have reached the disk and may reappear after a restart.
     pub fn sync(&mut self) -> Result<()> {
         match Store::sync(&self.store) {
             Ok(()) => {
@@ -146,16 +152,16 @@ impl Replica {
         }
     }
 
-    /// Does a share of the store's upkeep.
+    /// Runs one bounded step of the store's background maintenance (flush and compaction).
     ///
     /// # Errors
-    /// As [`Store::step`].
+    /// Returns the errors of [`Store::step`].
     pub fn maintain(&mut self) -> Result<Step> {
         self.store.step(UPKEEP_STEP_BYTES)
     }
 
-    /// Runs `op`. It does not sync: the driver does, once for all that it ran. A store that is poisoned or full
-    /// answers [`StoreResult::Failed`] to whatever would write.
+    /// Executes `op` without an fsync, because the driver syncs once for a group of operations. If the store is
+    /// poisoned or full, any operation that writes returns [`StoreResult::Failed`].
     pub fn execute(&mut self, op: StoreOp) -> (StoreResult, Disk) {
         let poisoned = self.store.is_poisoned();
         let done = match self.keys.mutant {
@@ -164,7 +170,7 @@ impl Replica {
         };
         match done {
             Ok(done) => done,
-            // The disk failed under this very operation, and may hold it.
+            // This operation poisoned the store, so its write may or may not be on disk.
             Err(error) if self.store.is_poisoned() != poisoned => {
                 (StoreResult::Undurable(error), Disk::Clean)
             }
@@ -311,17 +317,17 @@ impl Replica {
         })
     }
 
-    /// From now on there are these tables. Keys of a table that is new have no cell yet, so the trees stand.
+    /// Replaces the table definitions. A new table has no cells yet, so the Merkle trees remain valid.
     pub fn set_tables(&mut self, tables: Arc<Tables>) {
         self.keys.set_tables(tables);
     }
 
-    /// From now on `diff` finds the leaves in which this replica differs from a peer.
+    /// Replaces the comparison that finds the Merkle tree branches and leaves that differ from a peer's.
     pub fn compare_by(&mut self, diff: Box<dyn DiffRows>) {
         self.diff = diff;
     }
 
-    /// What is kept for whom.
+    /// Returns the number and size of the stored hints for each target.
     #[must_use]
     pub fn hint_counts(&self) -> BTreeMap<NodeId, HintCount> {
         self.hints.counts()

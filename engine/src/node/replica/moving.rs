@@ -1,4 +1,5 @@
-//! Ranges that come and go: what a replica does when its epoch changes, and with what others stream to it.
+//! The storage side of topology changes: storing a new topology, cleaning up ranges that moved away, and streaming
+//! ranges in and out.
 
 use core::ops::Bound;
 use std::collections::BTreeMap;
@@ -20,14 +21,14 @@ use crate::node::topology::{Shape, is_log_key};
 use crate::storage::{Store, WriteBatch};
 use crate::{NodeId, Result};
 
-/// Keys that are removed in one batch.
+/// The number of keys that cleanup scans per write batch.
 const DROPPED_AT_ONCE: usize = 1 << 10;
-/// When a hint was kept that is never too old.
+/// A hint creation time so far in the future that the hint never leaves the hint window.
 const AGELESS: Wall = Wall(u64::MAX - 1);
 
 impl Replica {
-    /// From now on the keys are owned as this document says. What this node does not own is to be removed next, by
-    /// [`Self::drop_strangers`], also after a crash; unless the move goes on that it was in before.
+    /// Stores a new topology and rebuilds the Merkle trees for it. Unless the same topology change is still in
+    /// progress, also writes a marker so that [`Self::drop_strangers`] runs next, even after a crash.
     pub(super) fn adopt(&mut self, shape: Shape) -> Result<(StoreResult, Disk)> {
         let since = |shape: &Shape| shape.topology.coming.as_ref().map(|coming| coming.since);
         let (before, after) = (since(self.keys.shape()), since(&shape));
@@ -50,8 +51,8 @@ impl Replica {
         Ok((StoreResult::Done, Disk::Dirty))
     }
 
-    /// Removes what this node does not own: it has been given to others, or is left from an earlier time and would
-    /// come back wrong.
+    /// Deletes the keys that this node no longer replicates. They have moved to other nodes, or are left over from an
+    /// earlier topology and could resurrect stale data.
     pub(super) fn drop_strangers(&mut self) -> Result<(StoreResult, Disk)> {
         self.remove_strangers()?;
         self.batch.delete(DROPPING);
@@ -63,7 +64,8 @@ impl Replica {
     fn remove_strangers(&mut self) -> Result<()> {
         let here = self.forest.here();
         let topology = &self.keys.shape().topology;
-        // Its owners may never have got what was written here alone.
+        // A draining member may hold the only copy of some writes, so it converts the deleted cells into hints for
+        // their new replicas.
         let hands_over = topology.has(here) && topology.draining.contains(&here);
         let mut after: Option<Vec<u8>> = None;
         loop {
@@ -84,7 +86,7 @@ impl Replica {
                         let owner = self.keys.owners(key).first().copied();
                         hints::encode(AGELESS, key, stored, &mut self.scratch);
                         let bytes = (hints::KEY_BYTES + self.scratch.len()) as u64;
-                        // Past the limit of hints it is dropped, as any other.
+                        // If the hint limit is reached, drop the cell, as with any other hint.
                         if let Some(owner) = owner
                             && let Ok(number) = self.hints.number_for(owner, bytes)
                         {
@@ -114,7 +116,7 @@ impl Replica {
         }
     }
 
-    /// Takes in a page that another node has streamed, and how far that came, at once.
+    /// Merges a page that a peer streamed and records the stream's progress in the same atomic batch.
     pub(super) fn import(
         &mut self,
         page: Page,
@@ -150,7 +152,7 @@ impl Replica {
         merged.map(|(result, _)| (result, Disk::Dirty))
     }
 
-    /// Remembers that all that the move since this epoch brings is here.
+    /// Records that this node has received all of its ranges for the topology change that began in epoch `since`.
     pub(super) fn set_moved(&mut self, since: u64) -> Result<(StoreResult, Disk)> {
         self.batch.put(MOVED, since.to_be_bytes());
         self.commit()?;
@@ -158,7 +160,8 @@ impl Replica {
         Ok((StoreResult::Done, Disk::Dirty))
     }
 
-    /// See [`TreeOp::Stream`](super::TreeOp::Stream).
+    /// Reads the next page of cells and registers to stream to `peer`. Implements
+    /// [`TreeOp::Stream`](super::TreeOp::Stream).
     pub(super) fn stream(
         &self,
         (peer, why): (NodeId, StreamWhy),
@@ -213,7 +216,7 @@ impl Replica {
     }
 }
 
-/// A page as it fills.
+/// A stream page under construction, with its remaining scan and size budgets.
 struct Taken {
     looks_left: usize,
     bytes_max: usize,
@@ -243,7 +246,8 @@ impl Taken {
         more
     }
 
-    /// Whether so much more fits; the first always does.
+    /// Reserves space for an entry of `stored` bytes plus its key, and returns whether it fits. The first entry always
+    /// fits.
     fn takes(&mut self, key: &[u8], stored: usize) -> bool {
         let more = key.len() + stored;
         let first = self.cells.is_empty() && self.registers.is_empty();
@@ -275,13 +279,14 @@ pub(super) fn progress_key(peer: NodeId) -> Vec<u8> {
     [PROGRESS, &peer.0.to_be_bytes()].concat()
 }
 
-/// How far each peer's stream came: of which move, and the last key; none is all of it.
+/// The progress of each peer's stream: the starting epoch of the topology change, and the last key received (`None` if
+/// the stream is complete).
 pub(super) type Progresses = BTreeMap<NodeId, (u64, Option<Bytes>)>;
 
-/// The document that a disk knows.
+/// Returns the topology document saved in `store`, if there is one.
 ///
 /// # Errors
-/// [`Error::Corruption`](crate::Error::Corruption) when stored bytes make no sense.
+/// Returns [`Error::Corruption`](crate::Error::Corruption) if the stored document is malformed.
 pub fn read_topology(store: &Store) -> Result<Option<crate::ring::Topology>> {
     let stored = store.get(TOPOLOGY)?;
     stored

@@ -1,4 +1,4 @@
-//! What a node asks of its disk, and what it gets.
+//! The storage operations that a node issues, and the types that they take and return.
 
 use bytes::Bytes;
 use core::ops::Bound;
@@ -11,205 +11,210 @@ use crate::node::remove::Removal;
 use crate::node::topology::Shape;
 use crate::{NodeId, crdt};
 
-/// Who writes, and when.
+/// The metadata of a write: its actor, timestamp, expiry time and idempotency key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Writer {
-    /// Whose next dot the write gets.
+    /// The actor whose next dot (unique version id) is assigned to the write.
     pub actor: Actor,
-    /// When it was taken.
+    /// The timestamp assigned when the write was received.
     pub stamp: Stamp,
-    /// When its value expires.
+    /// When the written value expires, if it has a TTL.
     pub deadline: Option<Wall>,
     /// The client's idempotency key.
     pub token: Option<Token>,
 }
 
-/// An operation on a replica's disk. What one of them changes, it changes whole or not at all.
+/// An operation on a replica's local storage. Each operation's changes are atomic.
 #[derive(Clone, Debug)]
 pub enum StoreOp {
-    /// Read one key.
+    /// Reads the cell of one key.
     Read(Bytes),
-    /// Read several keys, in their order, until the cells take more than `bytes_max` bytes; one is always read.
+    /// Reads the cells of several keys in order, stopping before their total size exceeds `bytes_max`. The first cell
+    /// is returned even if it is larger.
     ReadMany {
-        /// The keys.
+        /// The full keys to read.
         keys: Vec<Bytes>,
-        /// Stored bytes of keys and cells.
+        /// The maximum stored size of the returned keys and cells, in bytes.
         bytes_max: usize,
     },
-    /// Add a version under the next dot of an actor.
+    /// Writes a new version of a key under the writer's next dot.
     Write {
-        /// The key.
+        /// The full key, including its table prefix.
         key: Bytes,
-        /// The value; none deletes.
+        /// The value to write, or `None` to write a tombstone.
         value: Option<Bytes>,
-        /// The writes that it supersedes.
+        /// The version vector of the writes that the new version supersedes.
         supersedes: VersionVector,
-        /// Who writes.
+        /// The write's actor, timestamp, expiry time and idempotency key.
         writer: Writer,
     },
-    /// Join what stands there of a replicated data type, change it, and write it as one version.
+    /// Merges a CRDT's stored states, applies `change`, and writes the result as a single version.
     Update {
-        /// The key, in a table of such a type.
+        /// The full key, which must belong to a CRDT table.
         key: Bytes,
-        /// What to change.
+        /// The CRDT operation to apply.
         change: crdt::Change,
-        /// Who writes.
+        /// The write's actor, timestamp, expiry time and idempotency key.
         writer: Writer,
     },
-    /// Remove a key, or a part of a data type.
+    /// Deletes a key, or removes an element or field from a CRDT.
     Remove {
-        /// The key.
+        /// The full key, including its table prefix.
         key: Bytes,
-        /// What goes.
+        /// The part to remove, and the result of any read that preceded the removal.
         removal: Box<Removal>,
-        /// What the writer has seen.
+        /// The causal context: the versions that the writer has seen.
         context: Context,
-        /// Who writes.
+        /// The write's actor, timestamp, expiry time and idempotency key.
         writer: Writer,
     },
-    /// Take in what other replicas know.
+    /// Merges cells received from other replicas into the local cells.
     Merge(Vec<(Bytes, Cell)>),
-    /// The same of one key, as most writes are: without a list.
+    /// Merges a single cell. This is the common case of `Merge`, without allocating a vector.
     MergeOne(Bytes, Cell),
-    /// Put cells in the place of what is there: what a planted bug does, and nothing else.
+    /// Replaces the stored cells instead of merging with them. Only an injected bug uses this operation.
     Overwrite(Vec<(Bytes, Cell)>),
-    /// A page of cells in key order.
+    /// Reads a page of cells in key order.
     Scan {
-        /// Where it begins.
+        /// The lower bound of the key range.
         from: Bound<Bytes>,
-        /// Where it ends.
+        /// The upper bound of the key range.
         to: Bound<Bytes>,
-        /// Cells in the page.
+        /// The maximum number of cells in the page.
         keys_max: usize,
-        /// Stored bytes of keys and cells; one cell always fits.
+        /// The maximum stored size of the page's keys and cells, in bytes. The first cell is included even if it is
+        /// larger.
         bytes_max: usize,
     },
-    /// Keep a cell for a node that cannot be reached.
+    /// Stores a hint for an unreachable replica.
     Hint {
-        /// Whose it is.
+        /// The replica that missed the write.
         target: NodeId,
-        /// The key.
+        /// The full key, including its table prefix.
         key: Bytes,
-        /// What it shall take in.
+        /// The cell to replay to the target.
         cell: Cell,
-        /// When it was kept.
+        /// When the hint was created.
         at: Wall,
     },
-    /// The hints for a node that were kept after number `after`; 0 is before the first.
+    /// Reads a batch of the hints for `target` whose sequence numbers are greater than `after`.
     Hints {
-        /// Whose.
+        /// The replica that the hints are for.
         target: NodeId,
-        /// The last number that is known already.
+        /// The sequence number after which to start reading. 0 starts at the first hint.
         after: u64,
-        /// Stored bytes; one hint always fits.
+        /// The maximum stored size of the batch, in bytes. The first hint is included even if it is larger.
         bytes_max: usize,
     },
-    /// Forget hints; numbers that are not there are passed over.
+    /// Deletes hints, ignoring sequence numbers that don't exist.
     DropHints {
-        /// Whose.
+        /// The replica that the hints are for.
         target: NodeId,
-        /// Which.
+        /// The sequence numbers of the hints to delete.
         numbers: Vec<u64>,
     },
-    /// Look at keys for cells in which nothing lives.
+    /// Scans a batch of keys for cells whose versions are all tombstones or expired.
     Dead {
-        /// The last key that was looked at; none begins.
+        /// The key after which the scan resumes. `None` starts at the first key.
         after: Option<Bytes>,
-        /// Keys to look at.
+        /// The maximum number of keys to examine.
         keys_max: usize,
-        /// The time, for versions that expire.
+        /// The current time, used to decide which versions have expired.
         now: Wall,
     },
-    /// Whether each cell here has just this digest, and nothing in it lives.
+    /// Checks, for each key, whether the stored cell has the given digest and no live version.
     Same {
-        /// Key and digest.
+        /// The keys to check, each with its expected cell digest.
         cells: Vec<(Bytes, u64)>,
-        /// The time, for versions that expire.
+        /// The current time, used to decide which versions have expired.
         now: Wall,
     },
-    /// Remove each cell that still has just this digest.
+    /// Removes each listed cell if its digest is unchanged.
     Purge(Vec<(Bytes, u64)>),
-    /// Remember the repair epoch.
+    /// Persists the repair epoch.
     SetRepairEpoch(u64),
-    /// Remember whether all that should be here is.
+    /// Persists whether the replica is complete or still rebuilding.
     SetContent(Content),
-    /// From now on keys are owned as this says.
+    /// Persists a new topology and switches to its key placement.
     Adopt(Shape),
-    /// Remove what is not owned here. A member without which a move went on keeps it as hints for the owners.
+    /// Deletes the keys that this node no longer replicates. A member that missed a topology change converts them into
+    /// hints for their new replicas.
     DropStrangers,
-    /// Take in a page of a stream, and remember how far it came.
+    /// Merges a streamed page and, if given, persists the stream's progress.
     Import(Page, Option<StreamProgress>),
-    /// Remember that all that a move brings is here: the epoch in which it began.
+    /// Records that this node has received all of its ranges for the topology change that began in this epoch.
     SetMoved(u64),
-    /// Act as an acceptor of a register.
+    /// Performs a Paxos acceptor operation on a register.
     Register(RegisterOp),
-    /// Keep a value for a [node of one's own](crate::node::OwnNode), in place of what was there under this key.
+    /// Saves a key-value pair for a [custom node](crate::node::OwnNode), replacing any previous value.
     Save(Bytes, Bytes),
-    /// Read the trees.
+    /// Reads the Merkle trees, or a page of keys for repair or streaming.
     Tree(TreeOp),
 }
 
-/// Part of what one node streams to another.
+/// One page of the data that a node streams to a peer.
 #[derive(Clone, Debug, Default)]
 pub struct Page {
-    /// Cells, in key order.
+    /// The streamed cells, in key order.
     pub cells: Vec<(Bytes, Cell)>,
-    /// What the sender has promised and accepted of registers, in key order.
+    /// The sender's Paxos acceptor state for each streamed register, in key order.
     pub registers: Vec<(Bytes, Acceptor)>,
-    /// What it remembers of those that it has forgotten.
+    /// The sender's low-water mark for the registers that it has erased.
     pub floor: Floor,
 }
 
-/// How far the stream of one peer came.
+/// The progress of one peer's stream during a topology change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StreamProgress {
-    /// The epoch in which the move began.
+    /// The epoch in which the topology change began.
     pub since: u64,
-    /// Whose stream.
+    /// The peer that is sending the stream.
     pub peer: NodeId,
-    /// The last key that is here; none is all of it.
+    /// The last key received, or `None` if the stream is complete.
     pub place: Option<Bytes>,
 }
 
-/// Why one node streams to another.
+/// The reason for a stream, which determines the keys that the sender includes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StreamWhy {
-    /// The other lost its disk: it gets all that both own.
+    /// The receiver lost its disk and needs all keys that both nodes replicate.
     Lost,
-    /// Ranges move: it gets what is owned here and will be owned there.
+    /// The receiver is gaining ranges and needs the sender's keys for which it is a new pending replica.
     Gained,
 }
 
-/// What an acceptor does (see [`crate::node::paxos`]), and tells then.
+/// A storage operation on Paxos acceptor state (see [`crate::node::paxos`]).
 #[derive(Clone, Debug)]
 pub enum RegisterOp {
-    /// Tell what was accepted.
+    /// Reads the register's acceptor state without changing it.
     Query(Bytes),
-    /// Promise to take nothing below this ballot.
+    /// Paxos phase 1: promises to reject ballots lower than this ballot.
     Prepare(Bytes, Ballot),
-    /// Take a state under the first ballot, and promise the second.
+    /// Paxos phase 2: accepts the state under the first ballot and promises the second ballot.
     Accept(Bytes, Ballot, Ballot, Box<RegisterState>),
-    /// Forget it, if this ballot was the last thing that was accepted or promised of it.
+    /// Erases the register if its state was accepted under this ballot and no other proposal has been promised since.
     Erase(Bytes, Ballot),
-    /// Tell registers without a value, behind this key, of so many.
+    /// Scans for deleted or expired registers. The fields are the key after which to resume, the maximum number of
+    /// registers to examine, and the current time.
     Dead(Option<Bytes>, usize, Wall),
-    /// Tell what was accepted of the registers from a full key on, up to another, which is left out.
+    /// Reads a page of acceptor states for the registers in a key range.
     Scan {
-        /// Where it begins.
+        /// The inclusive start of the range, as a full key.
         from: Bytes,
-        /// Where it ends.
+        /// The exclusive end of the range, as a full key.
         to: Bytes,
-        /// Registers in the page.
+        /// The maximum number of registers in the page.
         keys_max: usize,
-        /// Stored bytes of keys and registers; one register always fits.
+        /// The maximum stored size of the page's keys and registers, in bytes. The first register is included even if
+        /// it is larger.
         bytes_max: usize,
     },
-    /// Remember that this ballot is chosen, if it was accepted here, or a later one was.
+    /// Records that this ballot is chosen, provided that this acceptor has accepted it or a higher ballot.
     Chosen(Bytes, Ballot),
 }
 
 impl RegisterOp {
-    /// Whose register it is.
+    /// Returns the key of the register that this operation targets, or `None` for scans.
     #[must_use]
     pub fn key(&self) -> Option<&Bytes> {
         Some(match self {
@@ -223,166 +228,170 @@ impl RegisterOp {
     }
 }
 
-/// Whether a replica holds what it should.
+/// Whether a replica's data is complete or still being rebuilt.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Content {
-    /// All that it acknowledged.
+    /// The replica holds every write that it has acknowledged.
     #[default]
     Whole,
-    /// It lost its disk and is being filled by its peers.
+    /// The replica lost its disk and is streaming its data back from its peers.
     Rebuilding,
 }
 
-/// One cell kept for a node that could not be reached.
+/// A stored hint: a write that is kept for a replica that was unreachable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hint {
-    /// Its number among the target's, from 1 in the order they were kept.
+    /// The hint's sequence number among the hints for its target, starting at 1.
     pub number: u64,
-    /// The key.
+    /// The full key, including its table prefix.
     pub key: Bytes,
-    /// What the target shall take in.
+    /// The cell to replay to the target.
     pub cell: Cell,
-    /// When it was kept.
+    /// When the hint was created.
     pub at: Wall,
-    /// What it takes on the disk.
+    /// The hint's size on disk, in bytes.
     pub bytes: u64,
 }
 
-/// A hint that was kept.
+/// The result of storing a hint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Hinted {
-    /// Its number.
+    /// The sequence number assigned to the hint.
     pub number: u64,
-    /// What it takes on the disk.
+    /// The hint's size on disk, in bytes.
     pub bytes: u64,
 }
 
-/// A read of the [`Forest`](super::Forest), or of the keys under it.
+/// A read of the Merkle trees in the [`Forest`](super::Forest), or of the keys that they cover.
 #[derive(Clone, Debug)]
 pub enum TreeOp {
-    /// The roots of the groups that `peer` is in too, behind group `after`.
+    /// Reads the root hashes of the replica groups that this node shares with `peer`.
     Roots {
-        /// With whom to compare.
+        /// The peer whose trees are being compared with this node's.
         peer: NodeId,
-        /// Where to go on.
+        /// The replica group after which to resume. `None` starts at the first group.
         after: Option<OwnerGroup>,
-        /// Groups to name.
+        /// The maximum number of replica groups to return.
         groups_max: usize,
     },
-    /// The branches of those groups behind `after` up to `upto` whose root is another than `theirs`. A root that is
-    /// not named is 0.
+    /// Reads the branch hashes of the replica groups in the given range whose roots differ from `theirs`. A group that
+    /// is missing from `theirs` has root 0.
     Branches {
-        /// Who named them.
+        /// The peer that sent the root hashes.
         peer: NodeId,
-        /// Behind this group.
+        /// The exclusive lower bound of the replica groups to compare. `None` starts at the first group.
         after: Option<OwnerGroup>,
-        /// Up to this one; none is to the last.
+        /// The last replica group to compare. `None` extends to the last group.
         upto: Option<OwnerGroup>,
-        /// Its roots.
+        /// The peer's root hash for each replica group.
         theirs: Vec<(OwnerGroup, u64)>,
-        /// Groups to name.
+        /// The maximum number of replica groups to return.
         groups_max: usize,
     },
-    /// The leaves under the branches that are others than `theirs`.
+    /// Reads the leaf hashes of the branches that differ from `theirs`.
     Leaves {
-        /// The peer's branches, in the order of groups.
+        /// The peer's branch hashes, sorted by replica group.
         theirs: Vec<(OwnerGroup, TreeRow)>,
-        /// Rows of leaves; those of one group always fit.
+        /// The maximum number of branches whose leaf hashes are returned. The first group's branches are all included
+        /// even if there are more.
         rows_max: usize,
     },
-    /// Which leaves are others than `theirs`.
+    /// Finds the leaves whose hashes differ from `theirs`.
     Differing {
-        /// The peer's leaves: group, branch, leaves.
+        /// The peer's leaf hashes. Each entry holds a replica group, a branch index, and the hashes of that branch's
+        /// leaves.
         theirs: Vec<(OwnerGroup, u8, TreeRow)>,
     },
-    /// The keys in `leaves` behind `after` up to `upto`, in key order.
+    /// Lists the keys that fall in `leaves` within a key range, with their digests, in key order.
     Keys {
-        /// The leaves.
+        /// The Merkle tree leaves whose keys are listed.
         leaves: Leaves,
-        /// Behind this key.
+        /// The exclusive lower bound of the key range. `None` starts at the first key.
         after: Option<Bytes>,
-        /// Up to this one; none is to the last.
+        /// The inclusive upper bound of the key range. `None` extends to the last key.
         upto: Option<Bytes>,
-        /// Keys to name.
+        /// The maximum number of keys to return.
         keys_max: usize,
-        /// Keys to look at.
+        /// The maximum number of stored keys to examine, including those that are skipped.
         looks_max: usize,
     },
-    /// Cells, then registers, of keys for `peer`, behind `after`, in the order in which they are stored.
+    /// Reads the next page of data to stream to `peer`, in storage order: cells first, then registers.
     Stream {
-        /// For whom.
+        /// The node that receives the stream.
         peer: NodeId,
-        /// Of which keys.
+        /// The reason for the stream, which determines the keys that are included.
         why: StreamWhy,
-        /// Behind this key.
+        /// The exclusive lower bound of the key range. `None` starts at the first key.
         after: Option<Bytes>,
-        /// Keys to look at.
+        /// The maximum number of stored keys to examine, including those that are skipped.
         looks_max: usize,
-        /// Stored bytes of keys and cells; one cell always fits.
+        /// The maximum stored size of the page's keys and cells, in bytes. The first cell is included even if it is
+        /// larger.
         bytes_max: usize,
     },
 }
 
-/// A key as two replicas compare it.
+/// A key with the digest and size of its cell, which replicas compare during repair.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyDigest {
-    /// The key.
+    /// The full key, including its table prefix.
     pub key: Bytes,
-    /// The digest of its cell.
+    /// The digest of the key's cell.
     pub digest: u64,
-    /// Stored bytes of key and cell: what it costs to send.
+    /// The stored size of the key and its cell in bytes, which is the cost of sending them.
     pub bytes: usize,
 }
 
-/// What a [`TreeOp`] gave. `upto` and `next` say how far it came; none is to the end.
+/// The result of a [`TreeOp`]. The `upto` and `next` fields are cursors that say where the read stopped. `None` means
+/// that it reached the end.
 #[derive(Clone, Debug)]
 pub enum TreeResult {
-    /// Of [`TreeOp::Roots`].
+    /// The result of [`TreeOp::Roots`].
     Roots {
-        /// Group and root.
+        /// Each shared replica group with its root hash.
         roots: Vec<(OwnerGroup, u64)>,
-        /// The last group that was looked at.
+        /// The last replica group that the result covers, or `None` if it extends to the last group.
         upto: Option<OwnerGroup>,
     },
-    /// Of [`TreeOp::Branches`].
+    /// The result of [`TreeOp::Branches`].
     Branches {
-        /// Group and branches.
+        /// Each replica group whose root differs, with its local branch hashes.
         branches: Vec<(OwnerGroup, TreeRow)>,
-        /// The last group that was looked at.
+        /// The last replica group that the result covers, or `None` if it extends to the last group.
         upto: Option<OwnerGroup>,
     },
-    /// Of [`TreeOp::Leaves`].
+    /// The result of [`TreeOp::Leaves`].
     Leaves {
-        /// Group, branch, leaves.
+        /// For each branch that differs: its replica group, its index and its local leaf hashes.
         leaves: Vec<(OwnerGroup, u8, TreeRow)>,
-        /// The last group that was looked at, when it was not the last.
+        /// The last replica group that was compared, or `None` if all of the requested groups were compared.
         upto: Option<OwnerGroup>,
     },
-    /// Of [`TreeOp::Differing`].
+    /// The result of [`TreeOp::Differing`]: the leaves whose hashes differ.
     Differing(Leaves),
-    /// Of [`TreeOp::Keys`].
+    /// The result of [`TreeOp::Keys`].
     Keys {
-        /// In key order.
+        /// The matching keys with their digests, in key order.
         keys: Vec<KeyDigest>,
-        /// The last key that was looked at; none when it was the last of all.
+        /// The last key that the page covers, or `None` if the page extends to the end of the key space.
         upto: Option<Bytes>,
     },
-    /// Of [`TreeOp::Stream`].
+    /// The result of [`TreeOp::Stream`].
     Stream {
-        /// What was found.
+        /// The cells and registers to send.
         page: Page,
-        /// Stored bytes of keys and cells.
+        /// The stored size of the page's entries, in bytes.
         bytes: usize,
-        /// Where to go on.
+        /// The key after which the next page starts, or `None` if the stream is complete.
         next: Option<Bytes>,
     },
 }
 
-/// Whether an operation left something to sync.
+/// Whether a storage operation wrote data that needs an fsync.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Disk {
-    /// Nothing was written.
+    /// The operation wrote nothing.
     Clean,
-    /// Something was written: sync before the completion is told.
+    /// The operation wrote data. The driver must fsync before it reports the completion to the node.
     Dirty,
 }

@@ -1,5 +1,5 @@
-//! Walks over the cells, a bounded number of keys at a time. Where a walk stopped is a key, so that it goes on
-//! behind it whatever was written in between.
+//! Paginated scans over the stored cells. Each scan examines a bounded number of keys and uses a key as its cursor, so
+//! it resumes correctly regardless of writes between pages.
 
 use core::ops::Bound;
 use std::collections::BTreeMap;
@@ -24,7 +24,7 @@ fn as_slice(bound: &Bound<Bytes>) -> Bound<&[u8]> {
     }
 }
 
-/// Where a walk stands, in keys that it has looked at.
+/// The progress of a scan: the last key examined and the number of keys examined.
 #[derive(Default)]
 struct Stride {
     last: Vec<u8>,
@@ -43,7 +43,7 @@ impl Stride {
     }
 }
 
-/// See [`StoreOp::Scan`](super::StoreOp::Scan).
+/// Reads a page of cells in key order. Implements [`StoreOp::Scan`](super::StoreOp::Scan).
 pub(super) fn page(
     store: &Store,
     from: &Bound<Bytes>,
@@ -64,7 +64,7 @@ pub(super) fn page(
     Ok(StoreResult::Page { cells, more })
 }
 
-/// See [`StoreOp::Dead`](super::StoreOp::Dead).
+/// Scans a batch of keys for deleted or expired cells. Implements [`StoreOp::Dead`](super::StoreOp::Dead).
 pub(super) fn dead(
     store: &Store,
     after: Option<&[u8]>,
@@ -87,7 +87,7 @@ pub(super) fn dead(
     Ok(StoreResult::Dead { cells, next })
 }
 
-/// What to name of the keys between two keys.
+/// The parameters of `keys_in`: the Merkle tree leaves to list, the key range, and the page limits.
 pub(super) struct KeysWanted<'a> {
     pub(super) leaves: &'a Leaves,
     pub(super) after: Option<&'a [u8]>,
@@ -96,7 +96,8 @@ pub(super) struct KeysWanted<'a> {
     pub(super) looks_max: usize,
 }
 
-/// See [`TreeOp::Keys`](super::TreeOp::Keys).
+/// Lists a page of the keys in the given Merkle tree leaves, with their digests. Implements
+/// [`TreeOp::Keys`](super::TreeOp::Keys).
 pub(super) fn keys_in(
     store: &Store,
     keyspace: &Keyspace,
@@ -105,7 +106,7 @@ pub(super) fn keys_in(
 ) -> Result<TreeResult> {
     let sets: BTreeMap<usize, LeafSet> = forest.numbered(wanted.leaves);
     if sets.is_empty() {
-        // No key here is of those groups: the page is empty, however long it is.
+        // This replica has no keys in any of the requested groups, so one empty page covers the whole range.
         return Ok(TreeResult::Keys {
             keys: Vec::new(),
             upto: wanted.upto.map(Bytes::copy_from_slice),
@@ -122,7 +123,7 @@ pub(super) fn keys_in(
             break;
         }
         stride.look(key);
-        // Most keys fall out here, by their hash alone.
+        // Filter by leaf first. This rules out most keys without the more expensive replica group lookup.
         let leaf = leaf_of(key);
         if !any.contains(leaf) {
             continue;

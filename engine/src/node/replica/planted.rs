@@ -1,5 +1,5 @@
-//! The planted bugs of the disk: between an operation and what carries it out, and between the store and the trees.
-//! Those of the node are in `node/planted`.
+//! Injected bugs in the storage layer. They alter an operation before it runs, or the changes that reach the Merkle
+//! trees. The node's injected bugs are in `node/planted`.
 
 use std::sync::Arc;
 
@@ -14,10 +14,10 @@ use crate::causal::{Cell, KeepLatest, Resolve};
 use crate::node::table::{Policy, Table, Tables};
 use crate::{Result, crdt};
 
-/// Keys that `stream-without-tail` leaves out.
+/// The number of most recently written keys that the injected bug `stream-without-tail` omits from streams.
 const TAIL_KEYS: usize = 4;
 
-/// What is kept of concurrent versions.
+/// Returns the conflict resolver to use: `right` normally, or last-write-wins if the `DropSibling` bug is enabled.
 pub(super) fn resolve(bug: Option<Mutant>, right: &dyn Resolve) -> &dyn Resolve {
     match bug {
         Some(Mutant::DropSibling) => &KeepLatest,
@@ -26,7 +26,7 @@ pub(super) fn resolve(bug: Option<Mutant>, right: &dyn Resolve) -> &dyn Resolve 
 }
 
 impl Replica {
-    /// Runs an operation, or what the bug makes of it.
+    /// Runs a storage operation, altered by `bug` if the bug applies to it.
     #[cold]
     pub(super) fn run_with(&mut self, bug: Mutant, mut op: StoreOp) -> Result<(StoreResult, Disk)> {
         match (bug, &mut op) {
@@ -69,7 +69,7 @@ impl Replica {
         self.run(op)
     }
 
-    /// What is staged is in the store, and the trees are to hear of it.
+    /// Applies `bug` after the staged changes are written to the store and before they update the Merkle trees.
     #[cold]
     pub(super) fn committed_with(&mut self, bug: Mutant) {
         match bug {
@@ -83,7 +83,7 @@ impl Replica {
         }
     }
 
-    /// What the planted bug `backward-read-repair` does instead of a merge.
+    /// Replaces the stored cells instead of merging with them, for the injected bug `backward-read-repair`.
     pub(super) fn overwrite(&mut self, cells: Vec<(Bytes, Cell)>) -> Result<(StoreResult, Disk)> {
         let news = cells.len();
         for (key, cell) in cells {
@@ -95,7 +95,7 @@ impl Replica {
         Ok((StoreResult::Merged { news }, Disk::Dirty))
     }
 
-    /// Runs an operation on a key of `table` as if that held plain values.
+    /// Runs an operation on a key of `table` as if the table held plain values instead of CRDTs.
     fn run_as_of_plain_values(&mut self, table: Table, op: StoreOp) -> Result<(StoreResult, Disk)> {
         let policy = Policy::Siblings;
         let plain = Arc::new(Tables::new(Table { policy, ..table }));

@@ -1,4 +1,4 @@
-//! Registers on the disk: what this node, as an acceptor, has promised and accepted of each key.
+//! The on-disk format of registers: this node's Paxos acceptor state for each key.
 //!
 //! ```text
 //! key   = f3  full key
@@ -20,7 +20,7 @@ use crate::node::paxos::{Acceptor, Ballot, Floor, Vote};
 use crate::node::topology::is_log_key;
 use crate::storage::Store;
 
-/// Where a register stands.
+/// Returns the storage key under which a register's acceptor state is stored.
 pub(super) fn key_of(key: &[u8]) -> Vec<u8> {
     let mut stored = Vec::with_capacity(key.len() + 1);
     stored.push(REGISTERS);
@@ -28,11 +28,11 @@ pub(super) fn key_of(key: &[u8]) -> Vec<u8> {
     stored
 }
 
-/// What an acceptor has promised and accepted of a key; where it never heard of it, or has forgotten it, nothing
-/// but its floor.
+/// Reads the acceptor state of a register. If the register has no accepted state, because it is new or was erased, its
+/// promised ballot and version start at `floor`.
 ///
 /// # Errors
-/// [`Error::Corruption`](crate::Error::Corruption) when stored bytes make no sense.
+/// Returns [`Error::Corruption`](crate::Error::Corruption) if the stored state is malformed.
 pub fn read_acceptor(store: &Store, key: &[u8], floor: Floor) -> Result<Acceptor> {
     let stored = store.get(&key_of(key))?;
     let mut acceptor = match stored {
@@ -46,10 +46,11 @@ pub fn read_acceptor(store: &Store, key: &[u8], floor: Floor) -> Result<Acceptor
     Ok(acceptor)
 }
 
-/// What an acceptor has promised and accepted of every register of a client, in key order.
+/// Returns the acceptor state of every client register, in key order. Excludes the registers that hold topology
+/// documents.
 ///
 /// # Errors
-/// As [`read_acceptor`].
+/// Returns the same errors as [`read_acceptor`].
 pub fn scan_acceptors(store: &Store) -> Result<Vec<(Bytes, Acceptor)>> {
     let mut range = store.range(
         Bound::Included(&[REGISTERS]),
@@ -64,10 +65,10 @@ pub fn scan_acceptors(store: &Store) -> Result<Vec<(Bytes, Acceptor)>> {
     Ok(registers)
 }
 
-/// The floor that a disk knows.
+/// Returns the stored low-water mark for erased registers, or the default if none is stored.
 ///
 /// # Errors
-/// As [`read_acceptor`].
+/// Returns the same errors as [`read_acceptor`].
 pub fn read_floor(store: &Store) -> Result<Floor> {
     let stored = store.get(FLOOR)?;
     Ok(stored
@@ -128,14 +129,15 @@ impl Replica {
             self.put_acceptor(&key, &acceptor);
         }
         if !asks {
-            // Also with nothing to write: a store that is poisoned refuses.
+            // Commit even if the batch is empty, so that a poisoned store fails the operation.
             self.commit()?;
         }
         let disk = if dirty { Disk::Dirty } else { Disk::Clean };
         Ok((StoreResult::Voted(verdict, Box::new(acceptor)), disk))
     }
 
-    /// Forgets a register of which nothing has come since a tombstone was accepted under this ballot.
+    /// Erases a register, unless another proposal has been promised or accepted since its tombstone was accepted under
+    /// `ballot`.
     fn erase_register(
         &mut self,
         key: &Bytes,
@@ -153,7 +155,7 @@ impl Replica {
         ))
     }
 
-    /// Nothing is left of it but a higher floor.
+    /// Deletes a register's acceptor state and raises the floor to cover its ballot and version.
     pub(super) fn forget_register(
         &mut self,
         key: &Bytes,
@@ -174,7 +176,8 @@ impl Replica {
         let mut bytes = Vec::new();
         floor.encode(&mut bytes);
         self.batch.put(FLOOR, bytes);
-        // Should the batch fail, a floor that is too high does no harm.
+        // Updating the in-memory floor before the commit is safe: if the batch fails, a floor that is too high does no
+        // harm.
         self.metadata.floor = floor;
     }
 
@@ -205,7 +208,7 @@ impl Replica {
         Ok(StoreResult::DeadRegisters { dead, next: None })
     }
 
-    /// See [`RegisterOp::Scan`].
+    /// Reads a page of acceptor states in key order. Implements [`RegisterOp::Scan`].
     fn scan_registers(
         &mut self,
         from: &[u8],
@@ -213,7 +216,7 @@ impl Replica {
         keys_max: usize,
         bytes_max: usize,
     ) -> Result<StoreResult> {
-        // As for a single one: a store that is poisoned refuses.
+        // Commit an empty batch, so that a poisoned store fails the scan.
         self.commit()?;
         let (from, to) = (key_of(from), key_of(to));
         let mut range = self

@@ -1,4 +1,4 @@
-//! What a node gets of its disk.
+//! The results of storage operations.
 
 use std::collections::BTreeMap;
 
@@ -13,78 +13,80 @@ use crate::causal::{Cell, Wrote};
 use crate::node::paxos::{Acceptor, RegisterState, Vote};
 use crate::{Error, NodeId, Result};
 
-/// What an operation gave.
+/// The result of a storage operation.
 #[derive(Clone, Debug)]
 pub enum StoreResult {
-    /// Of [`StoreOp::Read`]; empty when the key is not there.
+    /// The result of [`StoreOp::Read`]. The cell is empty if the key is absent.
     Cell(Cell),
-    /// Of [`StoreOp::ReadMany`].
+    /// The result of [`StoreOp::ReadMany`].
     Cells {
-        /// What is there, in the order that was asked.
+        /// The cells that were found, in the order requested.
         cells: Vec<(Bytes, Cell)>,
-        /// Stored bytes of keys and cells.
+        /// The stored size of the returned keys and cells, in bytes.
         bytes: usize,
-        /// Keys that did not fit.
+        /// The keys that were not returned because the size limit was reached.
         unread: Vec<Bytes>,
     },
-    /// Of [`StoreOp::Write`], [`StoreOp::Update`] and [`StoreOp::Remove`].
+    /// The result of [`StoreOp::Write`], [`StoreOp::Update`] or [`StoreOp::Remove`]: the outcome of the write and the
+    /// key's resulting cell.
     Written(Wrote, Cell),
-    /// Of [`StoreOp::Merge`] and [`StoreOp::MergeOne`].
+    /// The result of [`StoreOp::Merge`] or [`StoreOp::MergeOne`].
     Merged {
-        /// Keys of which something was new.
+        /// The number of keys whose cells the merge changed.
         news: usize,
     },
-    /// Of [`StoreOp::Scan`].
+    /// The result of [`StoreOp::Scan`].
     Page {
-        /// In key order.
+        /// The page's cells, in key order.
         cells: Vec<(Bytes, Cell)>,
-        /// Whether there are more up to the end of the range.
+        /// Whether the range contains more keys after this page.
         more: bool,
     },
-    /// Of [`StoreOp::Hint`].
+    /// The result of [`StoreOp::Hint`].
     Hinted(Hinted),
-    /// Of [`StoreOp::Hints`], in the order they were kept.
+    /// The result of [`StoreOp::Hints`]: a batch of hints, oldest first.
     Hints(Vec<Hint>),
-    /// Of [`StoreOp::Dead`].
+    /// The result of [`StoreOp::Dead`].
     Dead {
-        /// Key and digest of the dead, and since when they are.
+        /// The key and digest of each deleted or expired cell, with the time since which it has had no live version.
         cells: Vec<(Bytes, u64, Wall)>,
-        /// Where to go on; none when the last key was looked at.
+        /// The key after which the next scan resumes, or `None` if the scan reached the end.
         next: Option<Bytes>,
     },
-    /// Of [`StoreOp::Same`], in its order.
+    /// The result of [`StoreOp::Same`]: one flag per requested key, in request order.
     Same(Vec<bool>),
-    /// Of [`StoreOp::Purge`]: how many were removed.
+    /// The result of [`StoreOp::Purge`]: the number of cells removed.
     Purged(usize),
-    /// Of [`StoreOp::DropStrangers`]: the hints that are kept then.
+    /// The result of [`StoreOp::DropStrangers`]: the hint counts per target after the cleanup.
     Dropped(BTreeMap<NodeId, HintCount>),
-    /// Of the operations that tell nothing.
+    /// The result of a successful operation that returns no data.
     Done,
-    /// Of [`StoreOp::Register`]: whether it was taken, and the acceptor as it is now.
+    /// The result of [`StoreOp::Register`]: the acceptor's vote and its resulting state.
     Voted(Vote, Box<Acceptor>),
-    /// Of [`RegisterOp::Dead`].
+    /// The result of [`RegisterOp::Dead`].
     DeadRegisters {
-        /// Registers without a value, in key order.
+        /// The deleted or expired registers, in key order.
         dead: Vec<(Bytes, RegisterState)>,
-        /// The last that was looked at; none when it was the last of all.
+        /// The key after which the next scan resumes, or `None` if the scan reached the end.
         next: Option<Bytes>,
     },
-    /// Of [`RegisterOp::Scan`].
+    /// The result of [`RegisterOp::Scan`].
     Registers {
-        /// In key order.
+        /// The acceptor state of each register in the page, in key order.
         registers: Vec<(Bytes, Acceptor)>,
-        /// Whether there are more up to the end of the range.
+        /// Whether the range contains more keys after this page.
         more: bool,
     },
-    /// Of [`StoreOp::Tree`].
+    /// The result of [`StoreOp::Tree`].
     Tree(TreeResult),
-    /// It failed, and changed nothing.
+    /// The operation failed and changed nothing.
     Failed(Error),
-    /// The disk failed before it was durable. Nothing of it is seen any more; the node's next life may find it.
+    /// The disk failed before the operation was durable. The change is no longer visible, but it may reappear after a
+    /// restart.
     Undurable(Error),
 }
 
-/// One method for each kind of result, with the type that was asked for, or why the operation failed.
+/// Generates one accessor per kind of result. Each returns the expected payload, or the error if the operation failed.
 macro_rules! told {
     ($($name:ident -> $type:ty { $($found:pat => $value:expr),+ $(,)? })+) => {
         impl StoreResult {
@@ -104,7 +106,7 @@ told! {
     written -> (Wrote, Cell) { Self::Written(wrote, cell) => (wrote, cell) }
     merged -> usize { Self::Merged { news } => news }
     hinted -> Hinted { Self::Hinted(hinted) => hinted }
-    // A hint for the node itself is merged at once.
+    // A hint whose target is this node is merged directly, so it has no `Hinted` record.
     kept -> Option<Hinted> { Self::Hinted(hinted) => Some(hinted), Self::Merged { .. } => None }
     hints -> Vec<Hint> { Self::Hints(hints) => hints }
     dead -> (Vec<(Bytes, u64, Wall)>, Option<Bytes>) { Self::Dead { cells, next } => (cells, next) }
@@ -120,7 +122,8 @@ told! {
 }
 
 impl StoreResult {
-    /// Why it is not what was asked for.
+    /// Returns the error of a failed operation. Panics if the operation succeeded, because the caller then expected the
+    /// wrong kind of result.
     pub(in crate::node) fn failure(self) -> Error {
         match self {
             Self::Failed(error) | Self::Undurable(error) => error,

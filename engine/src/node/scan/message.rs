@@ -1,4 +1,4 @@
-//! What the coordinator of a range scan and the other nodes say to each other.
+//! The messages between a range scan's coordinator and the other nodes.
 
 use core::time::Duration;
 
@@ -8,17 +8,18 @@ use super::{ScanPart, ScanRow};
 use crate::base::id::RequestId;
 use crate::node::wire;
 
-/// See the module.
+/// A range scan request from a coordinator, or a node's reply.
 #[derive(Clone, Debug)]
 pub enum ScanMessage {
-    /// To every node: your cells between these keys, so many at most. The asker waits so long.
+    /// Asks a node for its rows in a key range. The fields are the request id, the inclusive start key, the exclusive
+    /// end key, the row limit, and how much longer the coordinator will wait.
     Ask(RequestId, Bytes, Option<Bytes>, usize, Duration),
-    /// From a node: these, and where more begin, if there are more.
+    /// A node's reply: its rows and, if it has more, the last key that the reply covers.
     Part(RequestId, ScanPart),
 }
 
 impl ScanMessage {
-    /// One word for pictures and traces.
+    /// Returns a short label for this message, for traces and diagrams.
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {

@@ -1,15 +1,17 @@
-//! Coordinating a range scan over a cluster that places keys by their hash: every node holds keys of the range.
+//! The range scan coordinator. Keys are placed by hash, so any range is spread over all nodes.
 //!
 //! ```text
 //!   n1  a   c     f g  | h ...       each node sends its first keys from the cursor on
 //!   n2  a b     e f    | i ...
-//!   n3    b c d e      | (end)       up to g every node has told all it holds: the page ends there
+//!   n3    b c d e      | (end)       every reply is complete up to g, so the page ends there
 //! ```
 //!
-//! A page goes up to the last key that every answer covers, so that no key at its edge is missed or comes twice;
-//! the next one begins at the first key after it. It ends earlier where it has its keys, or [`SCAN_BYTES_MAX`] of keys and
-//! values; a row that is larger goes alone. Each key is merged from as many of its owners as a read would
-//! ask. Registers are agreed on instead: see [`paxos`](super::paxos).
+//! A page ends at the last key that every reply covers, so that no key at a page boundary is missed or duplicated. The
+//! next page starts at the following key. A page ends earlier if it reaches its key limit or [`SCAN_BYTES_MAX`] bytes
+//! of keys and values. A row that exceeds that size gets a page of its own.
+//!
+//! Each key is merged from as many replicas as a read at the same consistency level would use. Registers require
+//! consensus instead (see [`paxos`](super::paxos)).
 
 mod message;
 #[cfg(test)]
@@ -37,31 +39,32 @@ use crate::base::time::{Mono, Pretty};
 use crate::causal::Cell;
 use crate::{Error, NodeId, Result};
 
-/// What one node holds of a key.
+/// One node's stored state for one key in a scan.
 #[derive(Clone, Debug)]
 #[expect(
     clippy::large_enum_variant,
     reason = "most rows are cells, and a box would cost each of them an allocation"
 )]
 pub enum ScanRow {
-    /// Its versions.
+    /// The key's cell, with all of its versions.
     Cell(Cell),
-    /// What it has accepted of a register.
+    /// The node's Paxos acceptor state, if the key is a register.
     Register(Box<Acceptor>),
 }
 
-/// One node's part of a page, in key order, and the last key that it covers; none is all.
+/// One node's reply to a scan: its rows in key order, and the last key that they cover (`None` if they cover the whole
+/// range).
 pub type ScanPart = (Vec<(Bytes, ScanRow)>, Option<Bytes>);
 
-/// What follows a look at this node's disk.
+/// The step to run when a scan's read of local storage completes.
 #[derive(Debug)]
 pub(super) enum ScanStep {
     Here(RequestId),
-    /// For a peer, which waits until then.
+    /// Send the rows to the coordinating peer, unless the peer's deadline (the last field) has passed.
     For(NodeId, RequestId, Mono),
 }
 
-/// A scan under way.
+/// The coordinator's state for one in-flight range scan.
 #[derive(Debug)]
 struct PendingScan {
     request: Request,
@@ -74,7 +77,7 @@ struct PendingScan {
     deadline: TimerId,
 }
 
-/// The range scans that this node coordinates.
+/// Tracks the in-flight range scans that this node coordinates.
 #[derive(Debug, Default)]
 pub(super) struct ScanCoordinator {
     pending: RequestMap<PendingScan>,
@@ -135,7 +138,7 @@ impl ScanCoordinator {
         Ok(())
     }
 
-    /// Owners have changed: every page begins anew.
+    /// Restarts all in-flight scans after a topology change, discarding the replies received so far.
     pub(super) fn restart(&mut self, cx: &mut NodeContext) {
         for id in self.pending.ids().collect::<Vec<_>>() {
             if let Some(scan) = self.pending.get_mut(&id) {
@@ -190,7 +193,7 @@ impl ScanCoordinator {
             return;
         };
         scan.parts.insert(from, part);
-        // With so few answers missing, each key has a read quorum of owners among those that came.
+        // Wait until at most N - R nodes are missing, which guarantees a read quorum for every key.
         let missing = members - scan.parts.len().min(members);
         if missing > scan.replication - scan.quorum {
             return;
@@ -213,7 +216,8 @@ impl ScanCoordinator {
         }
     }
 
-    /// False where the scan is over, or waits for registers alone.
+    /// Fails a scan that has timed out. Returns `false` if the scan already completed or is only waiting for serial
+    /// reads of registers.
     pub(super) fn on_deadline(&mut self, cx: &mut NodeContext, id: RequestId) -> bool {
         let Some(scan) = self.pending.remove(&id) else {
             return false;
@@ -233,7 +237,7 @@ impl ScanCoordinator {
 }
 
 impl PendingScan {
-    /// Asks every member for its part of the page.
+    /// Discards any earlier replies and asks every member for its rows in the range.
     fn ask_everybody(&mut self, cx: &mut NodeContext, id: RequestId) {
         self.parts.clear();
         let left = self.until.since(cx.now.mono);
@@ -249,8 +253,8 @@ impl PendingScan {
         }
     }
 
-    /// Merges what the nodes sent, up to the last key that all of them cover. Rows on which the owners have not agreed
-    /// are left empty, and named.
+    /// Merges the nodes' replies into a page, up to the last key that all replies cover. Also returns the indexes of
+    /// the register rows whose replicas disagree. Those rows are left empty.
     fn page(&mut self, cx: &NodeContext) -> Result<(Page, Vec<usize>)> {
         let parts = core::mem::take(&mut self.parts);
         let covered = parts.values().filter_map(|(_, after)| after.clone()).min();
@@ -315,7 +319,7 @@ impl PendingScan {
     }
 }
 
-/// What the nodes hold of one key.
+/// The state of one key, combined from all replies to a scan.
 #[derive(Default)]
 struct ScannedKey {
     cell: Cell,
@@ -323,7 +327,8 @@ struct ScannedKey {
 }
 
 impl ScannedKey {
-    /// What a client is shown; none of a register on which the nodes that `came` have not agreed.
+    /// Returns the values that the client sees for this key. Returns `None` for a register if the replies from the
+    /// nodes in `came` show no agreement.
     fn values(&self, cx: &NodeContext, key: &[u8], came: &[NodeId]) -> Result<Option<Vec<Bytes>>> {
         if self.registers.is_empty() {
             return cx.shown(key, &self.cell).map(Some);
@@ -332,7 +337,8 @@ impl ScannedKey {
         Ok(agreed.map(|value| value.into_iter().collect()))
     }
 
-    /// The room that such a register needs, bytes: any of the values may turn out to be the chosen one.
+    /// Returns the size in bytes of the longest value that any acceptor reported. The page reserves this much for an
+    /// unresolved register, because any of those values may turn out to be chosen.
     fn longest(&self) -> usize {
         let states = self.registers.iter().map(|(_, acceptor)| &acceptor.state);
         let values = states.filter_map(|state| state.value.as_ref());
@@ -340,7 +346,8 @@ impl ScannedKey {
     }
 }
 
-/// A peer asks for this node's part of a page.
+/// Handles a coordinator's scan request by reading the range from local storage. Doesn't reply if this node is
+/// overloaded or rebuilding.
 fn on_ask(
     cx: &mut NodeContext,
     (from, id): (NodeId, RequestId),
@@ -354,9 +361,9 @@ fn on_ask(
     }
 }
 
-/// How the disk is asked for the first keys of a range.
+/// Builds the storage operation that reads the first `keys_max` cells or registers of a range.
 fn look(cx: &NodeContext, from: Bytes, to: Option<Bytes>, keys_max: usize) -> StoreOp {
-    // A table's keys end where the next table's byte begins.
+    // Without an end key, scan up to the next table's prefix byte.
     let to = to.unwrap_or_else(|| Bytes::from(vec![from[0].saturating_add(1)]));
     match cx.tables.of(&from).is_of_registers() {
         true => StoreOp::Register(RegisterOp::Scan {
@@ -374,7 +381,7 @@ fn look(cx: &NodeContext, from: Bytes, to: Option<Bytes>, keys_max: usize) -> St
     }
 }
 
-/// What a disk gave for a page.
+/// Converts the result of a storage scan into this node's reply for the page.
 fn part_of(found: StoreResult) -> Result<ScanPart> {
     let (rows, more): (Vec<(Bytes, ScanRow)>, bool) = match found {
         StoreResult::Page { cells, more } => {

@@ -1,4 +1,4 @@
-//! Where a merged page ends, when each node's part is within its bound and their sum is not.
+//! Tests of where a merged scan page ends when each node's reply is within the size limit but their total is not.
 
 use std::sync::Arc;
 
@@ -14,7 +14,8 @@ use crate::node::{
     Acceptor, Ballot, Level, Page, Policy, Request, RequestKind, Settings, Table, Tables,
 };
 
-/// n1, which holds nothing, scans; each of the others tells the rows that are its own by `rows`.
+/// Has n1, which stores nothing, coordinate a scan in which each other node replies with `rows(node)`. Returns n1's
+/// outputs.
 fn scanned(mut one: One, level: Level, rows: impl Fn(u32) -> Vec<(Bytes, ScanRow)>) -> Heard {
     let scan = Request {
         key: key(0),
@@ -33,7 +34,7 @@ fn scanned(mut one: One, level: Level, rows: impl Fn(u32) -> Vec<(Bytes, ScanRow
     Heard(heard)
 }
 
-/// Twelve keys, three of them for each of n2 to n5.
+/// Returns the three rows that `node` holds when twelve keys are dealt round-robin to n2 through n5.
 fn three_of(node: u32, row: &ScanRow) -> Vec<(Bytes, ScanRow)> {
     let numbers = (u64::from(node) - 2..12).step_by(4);
     numbers.map(|number| (key(number), row.clone())).collect()

@@ -1,4 +1,4 @@
-//! What a node lets in.
+//! Tests of admission control and request validation.
 
 use core::time::Duration;
 
@@ -95,7 +95,7 @@ fn what_makes_no_sense_is_refused_before_anything_is_sent() {
         ask(&|put| put.kind = RequestKind::Update(add.clone())),
         refused
     );
-    // A context whose stamp no sound clock gave.
+    // A context whose timestamp is too far in the future is also rejected.
     let stamp = Stamp {
         wall_ms: 1_000_000 + HLC_AHEAD_MS_MAX + 1,
         logical: 0,

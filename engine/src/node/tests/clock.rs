@@ -1,4 +1,4 @@
-//! What time a node goes by: one of five, whose wall clock is wrong.
+//! Tests of clock skew handling on one node of a five-node cluster whose wall clock is wrong.
 
 use super::fixture::{One, TIMEOUT_MS, put};
 use crate::Code;
@@ -7,7 +7,7 @@ use crate::node::{Message, TimeMessage};
 
 const HOUR_MS: i64 = 3_600_000;
 
-/// When the others were asked.
+/// Checks that the node sent a time query to all four peers, and returns the query's monotonic time.
 fn asked(heard: &super::fixture::Heard) -> Mono {
     let asked: Vec<Mono> = heard
         .messages()
@@ -20,7 +20,8 @@ fn asked(heard: &super::fixture::Heard) -> Mono {
     asked[0]
 }
 
-/// A node says that its clock, and the time that it goes by, are this far from the true time.
+/// Delivers a reply to the time query from node `from`, whose raw and corrected times are both `off_ms` milliseconds
+/// off the true time.
 fn tells(one: &mut One, from: u32, asked: Mono, off_ms: i64) {
     let skew_ms = core::mem::replace(&mut one.skew_ms, off_ms);
     let wall = one.now().wall;

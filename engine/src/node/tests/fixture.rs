@@ -1,4 +1,5 @@
-//! One node with its disk, both driven by hand: five nodes, three copies of each key, and [`KEY`] on n1, n2 and n3.
+//! A test harness that steps a single node and its disk. The node belongs to a five-node cluster with replication
+//! factor 3, in which n1, n2 and n3 replicate [`KEY`].
 
 use core::fmt;
 use core::time::Duration;
@@ -23,12 +24,12 @@ use crate::storage::{Options, Store};
 use crate::vfs::MemoryDisk;
 use crate::{Code, NodeId, Zone};
 
-/// A full key whose owners are n1, n2 and n3, in this order; n4 and n5 come behind them.
+/// A full key whose replicas are n1, n2 and n3, in that order. Its fallback nodes are n4 and n5.
 pub(in crate::node) const KEY: Bytes = Bytes::from_static(b"\0k1");
-/// How long a client waits, unless a test says otherwise, milliseconds.
+/// The default client timeout in tests, in milliseconds.
 pub(in crate::node) const TIMEOUT_MS: u64 = 500;
 
-/// Nothing goes on by itself: no repair, no purge, no hedge, no bound on requests.
+/// Returns the default test settings, with periodic repair, periodic purging, hedging and rate limits disabled.
 pub(in crate::node) fn settings() -> Settings {
     Settings {
         tables: tables(),
@@ -59,7 +60,7 @@ pub(in crate::node) fn placement() -> Arc<dyn Placement> {
     Arc::new(Modulo::new((1..=5).map(member).collect()).unwrap())
 }
 
-/// Sees as dead whom a test says to be.
+/// A fake failure detector in which the test sets which nodes are down, as a bit mask by node id.
 #[derive(Clone, Debug, Default)]
 struct Told(Arc<AtomicU32>);
 
@@ -90,11 +91,11 @@ impl Detector for Told {
     }
 }
 
-/// What one input led to, without timers and storage operations.
+/// The outputs that a node produced, excluding timers and storage operations.
 pub(in crate::node) struct Heard(pub(in crate::node) Vec<Output>);
 
 impl Heard {
-    /// To whom what was sent, as `"n2 put"`.
+    /// Returns the recipient and label of each message sent, such as `"n2 put"`.
     pub(in crate::node) fn sent(&self) -> Vec<String> {
         self.messages()
             .map(|(to, message)| format!("{to} {}", message.label()))
@@ -108,7 +109,7 @@ impl Heard {
         })
     }
 
-    /// The one message that went to a node.
+    /// Returns the message sent to `node`. Panics unless there is exactly one.
     pub(in crate::node) fn to(&self, node: u32) -> &Message {
         let mut to = self.messages().filter(|(to, _)| *to == NodeId(node));
         let (_, message) = to
@@ -121,7 +122,7 @@ impl Heard {
         message
     }
 
-    /// The answer to a client's request, if it came.
+    /// Returns the response to the client request `id`, if it is among these outputs.
     pub(in crate::node) fn reply(&self, id: u64) -> Option<Result<Answer, Code>> {
         self.0.iter().find_map(|output| match output {
             Output::Reply(to, result) if *to == RequestId(id) => {
@@ -157,7 +158,8 @@ impl fmt::Debug for Heard {
     }
 }
 
-/// See the module. Storage operations wait until [`One::run_disk`] runs them.
+/// A single node under test, with an in-memory disk and a manual clock. Its storage operations are queued until
+/// [`One::run_disk`] runs them.
 pub(in crate::node) struct One {
     pub(in crate::node) node: Node,
     pub(in crate::node) replica: Replica,
@@ -167,16 +169,16 @@ pub(in crate::node) struct One {
     life: u32,
     dead: Told,
     ms: u64,
-    /// How far the wall clock is off.
+    /// The offset of the node's wall clock from the true time, in milliseconds.
     pub(in crate::node) skew_ms: i64,
     pub(in crate::node) waiting: VecDeque<(OpId, StoreOp)>,
     armed: BTreeMap<TimerId, Mono>,
-    /// What it said when this life began.
+    /// The outputs that the node produced when it last booted.
     pub(in crate::node) at_boot: Heard,
 }
 
 impl One {
-    /// Node n`id` in its first life, on a blank disk.
+    /// Boots node `id` for the first time, on a blank disk with the default test settings.
     pub(in crate::node) fn new(id: u32) -> Self {
         Self::with(id, settings())
     }
@@ -185,7 +187,7 @@ impl One {
         Self::boot(id, settings, 1, |_| {})
     }
 
-    /// In this life, on a disk that `before` has prepared.
+    /// Boots node `id` with incarnation `life`, on a disk that `before` has populated.
     pub(in crate::node) fn boot(
         id: u32,
         settings: Settings,
@@ -200,12 +202,12 @@ impl One {
         Self::start(id, settings, life, disk, Told::default(), 0).told_time()
     }
 
-    /// Dies, and begins its next life on the same disk.
+    /// Restarts the node on the same disk with the next incarnation, and answers its time query.
     pub(in crate::node) fn restart(self) -> Self {
         self.restart_unsure().told_time()
     }
 
-    /// As [`restart`](Self::restart), and nobody has told it the time yet.
+    /// Restarts the node like [`restart`](Self::restart), but leaves its time query unanswered.
     pub(in crate::node) fn restart_unsure(self) -> Self {
         drop(self.replica);
         Self::start(
@@ -218,7 +220,7 @@ impl One {
         )
     }
 
-    /// After a time away a node asks for the time. Two of the others say that its clock is right.
+    /// Answers the time query that a restarted node sends at boot, with two peers confirming its clock.
     fn told_time(mut self) -> Self {
         let wall = self.now().wall;
         let answer = |(to, message): (NodeId, &Message)| match message {
@@ -243,7 +245,7 @@ impl One {
         ms: u64,
     ) -> Self {
         let (mut replica, mut recovered) = open(&disk, id);
-        // As a driver does it: the disk of a new node is marked before its first life.
+        // Format a new node's disk before its first boot, as a real driver does.
         if life == 1 && recovered.content.is_none() {
             recovered.content = Some(replica.format().unwrap());
         }
@@ -316,7 +318,7 @@ impl One {
         self.tell(Input::Admin(command))
     }
 
-    /// Runs the storage operations that wait, and those that they lead to.
+    /// Runs all queued storage operations, including any that their completions trigger.
     pub(in crate::node) fn run_disk(&mut self) -> Heard {
         let mut heard = Vec::new();
         while !self.waiting.is_empty() {
@@ -325,7 +327,7 @@ impl One {
         Heard(heard)
     }
 
-    /// The first operation that waits fails.
+    /// Fails the oldest queued storage operation with `error`.
     pub(in crate::node) fn disk_fails(&mut self, error: crate::Error) -> Heard {
         let (id, _) = self
             .waiting
@@ -334,7 +336,7 @@ impl One {
         self.tell(Input::Stored(id, StoreResult::Failed(error)))
     }
 
-    /// Runs the storage operation that waits longest, and tells of it once it is durable.
+    /// Runs the oldest queued storage operation, syncs it, and delivers its result to the node.
     pub(in crate::node) fn run_one(&mut self) -> Heard {
         let (id, op) = self
             .waiting
@@ -347,7 +349,7 @@ impl One {
         self.tell(Input::Stored(id, result))
     }
 
-    /// Lets time pass; timers ring when they are due.
+    /// Advances time by `ms` milliseconds, firing each timer when it is due.
     pub(in crate::node) fn pass(&mut self, ms: u64) -> Heard {
         let (end, mut heard) = (self.ms + ms, Vec::new());
         loop {
@@ -363,7 +365,7 @@ impl One {
         Heard(heard)
     }
 
-    /// From now on the detector sees a node as dead, or alive.
+    /// Sets whether the failure detector reports `node` as dead or alive.
     pub(in crate::node) fn sees(&mut self, node: u32, liveness: Liveness) {
         match liveness {
             Liveness::Dead => self.dead.0.fetch_or(1 << node, Ordering::Relaxed),
@@ -375,19 +377,19 @@ impl One {
         self.tell(Input::Client(RequestId(id), request))
     }
 
-    /// A client puts a value under [`KEY`], durable here.
+    /// Sends a client put of `value` under [`KEY`], and runs storage operations until the write is durable locally.
     pub(in crate::node) fn put(&mut self, id: u64, value: &'static str) -> Heard {
         let mut heard = self.ask(id, put(value)).0;
         heard.extend(self.run_disk().0);
         Heard(heard)
     }
 
-    /// What the disk holds of [`KEY`].
+    /// Returns the cell stored under [`KEY`] on the node's disk.
     pub(in crate::node) fn held(&self) -> Cell {
         self.replica.cell(&KEY).unwrap()
     }
 
-    /// How many hints the disk keeps for a node.
+    /// Returns the number of hints on disk for the target `node`.
     pub(in crate::node) fn hints_for(&self, node: u32) -> usize {
         self.replica
             .hint_counts()
@@ -395,7 +397,7 @@ impl One {
             .map_or(0, |kept| kept.count)
     }
 
-    /// As if its disk had told of these hints at the boot.
+    /// Sets the node's hint counts as if it had recovered them from disk at boot.
     pub(in crate::node) fn finds_hints(&mut self, hints: BTreeMap<NodeId, HintCount>) {
         self.node.hints.counted(&hints);
     }
@@ -418,7 +420,7 @@ fn at(ms: u64, skew_ms: i64) -> Now {
     }
 }
 
-/// A request about [`KEY`] that two replicas must answer.
+/// Returns a request for [`KEY`] that needs responses from two replicas.
 pub(in crate::node) fn request(kind: RequestKind) -> Request {
     Request {
         key: KEY,

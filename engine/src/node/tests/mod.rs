@@ -1,4 +1,4 @@
-//! One node, called by hand: inputs go in one by one, and what comes out is looked at.
+//! Tests that feed a single node one input at a time and check its outputs.
 
 mod admit;
 mod clock;

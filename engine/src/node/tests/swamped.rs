@@ -1,4 +1,4 @@
-//! A node whose disk has more to do than it may hold.
+//! Tests of a node whose queue of storage operations is full.
 
 use core::time::Duration;
 
@@ -24,7 +24,7 @@ fn a_swamped_node_says_busy_and_takes_nothing_more_until_its_disk_is_through() {
     for message in [read(), put(), hold()] {
         assert_eq!(one.peer(2, message).sent(), ["n2 busy"]);
     }
-    // Whoever asks for a coordinator, or a page, asks others too: silence is enough.
+    // Coordination and scan requests get no `Busy` reply, because their senders also contact other nodes.
     assert!(
         one.peer(4, Message::Write(WriteMessage::Ask(ASKED, KEY)))
             .is_empty()

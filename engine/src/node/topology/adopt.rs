@@ -1,4 +1,4 @@
-//! A node enters the next epoch.
+//! Persists a newly decided topology and moves the node into its epoch.
 
 use std::collections::BTreeMap;
 
@@ -27,7 +27,8 @@ impl Node {
         }
     }
 
-    /// Takes in a document that was decided, if it is newer than what is here: on the disk first.
+    /// Starts adopting a decided topology document, if it is valid and newer than the current one. The node persists
+    /// the document before it enters the new epoch.
     pub(super) fn adopt(&mut self, document: Topology) {
         let newest = self.topology.adopting.unwrap_or(0).max(self.cx.epoch());
         if document.epoch <= newest {
@@ -54,8 +55,8 @@ impl Node {
         );
     }
 
-    /// This node is in another epoch from now on. What was promised to it in the last one is void; what it asks of
-    /// others begins anew.
+    /// Switches the node to a new topology epoch that is already durable. Discards the Paxos promises from the previous
+    /// epoch and restarts in-flight requests against the new replicas.
     fn enter(&mut self, shape: Shape) {
         if shape.epoch() <= self.cx.epoch() {
             return;
@@ -82,7 +83,8 @@ impl Node {
             self.remove_strangers();
         }
         self.cx.zones = zones(&self.cx.shape);
-        // Cells that were given away, and come back, must not find a dot given twice.
+        // Switch to a new actor id. If this node drops a range and later regains it, it must not reuse a dot that it
+        // assigned before.
         self.cx.actor.epoch += 1;
         let members = self.cx.shape.topology.everybody();
         let members: Vec<NodeId> = members.map(|member| member.node).collect();
@@ -114,7 +116,8 @@ impl Node {
         self.take_parked();
     }
 
-    /// Lets the disk remove what is not owned here any more. Until it has, nothing is taken in that it might remove.
+    /// Starts deleting the keys that this node no longer replicates. Until the cleanup completes, the node accepts no
+    /// data that the cleanup might delete.
     pub(super) fn remove_strangers(&mut self) {
         self.cx.undropped = true;
         self.cx
@@ -122,7 +125,8 @@ impl Node {
         self.tick_move();
     }
 
-    /// The disk has removed what is not owned here.
+    /// Handles the completion of the cleanup of keys that this node no longer replicates, and resumes the work that was
+    /// waiting for it.
     fn on_strangers_dropped(&mut self, hints: &BTreeMap<NodeId, HintCount>) {
         self.cx.undropped = false;
         self.hints.counted(hints);

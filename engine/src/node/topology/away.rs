@@ -1,15 +1,16 @@
-//! A move and a member that has died.
+//! Lets a topology change complete while a member is down.
 //!
-//! A node that gains ranges takes them in from every owner. One that stays silent for long is not waited for, where
-//! nothing is lost by that:
+//! A node that gains ranges streams them from every current replica. If a member stays down for a long time, the change
+//! proceeds without it, provided that no data is lost as a result:
 //!
-//! | the silent one | the move |
+//! | The member that is down | The topology change |
 //! |---|---|
-//! | stays and gains nothing, and of no key a quorum of the owners is away | goes on without it: whatever a quorum has acknowledged, another owner has given |
-//! | leaves, joins, or gains ranges, or more owners are away than that | waits: what only it has would be lost, or it would own what it does not have |
+//! | It stays in the cluster and gains no ranges, and no key has a quorum of its replicas down. | Proceeds without it, because another replica supplies every write that a quorum acknowledged. |
+//! | It is leaving, joining or gaining ranges, or more replicas are down. | Waits. Otherwise data that only this member has would be lost, or it would own ranges that it doesn't have. |
 //!
-//! The members agree on it, as on any epoch. What was written to the silent one alone (W=1) is on its disk still. When
-//! it is back it gives up what it no longer owns as hints for the owners, and is `draining` until these have them.
+//! The members agree on this decision through Paxos, as for any new epoch. Writes that reached only the down member
+//! (W=1) remain on its disk. When it comes back, it converts the keys that it no longer replicates into hints, and
+//! stays `draining` until their new replicas have them.
 
 use core::time::Duration;
 use std::collections::BTreeSet;
@@ -21,12 +22,13 @@ use crate::base::time::Mono;
 use crate::node::Node;
 use crate::ring::plan;
 
-/// How long a member may be dead before a move goes on without it: most are back sooner, and then nothing has to be
-/// handed over.
+/// How long a member must be down before a topology change proceeds without it. Most members return sooner, which
+/// avoids having to hand off their data later.
 const AWAY_PATIENCE: Duration = Duration::from_secs(60);
 
 impl Node {
-    /// Proposes to go on without members that have been dead for long. The first member that is alive does.
+    /// Proposes to continue the topology change without the members that have been down for `AWAY_PATIENCE`. Only the
+    /// first live member makes this proposal.
     pub(super) fn look_for_the_dead(&mut self) {
         let topology = Arc::clone(&self.cx.shape.topology);
         let Some(coming) = &topology.coming else {
@@ -54,7 +56,7 @@ impl Node {
             return;
         }
         if !self.can_go_on_without(&away) {
-            // That is much to find out: it is asked again after the same time.
+            // The check is expensive, so reset the timers and repeat it only after another `AWAY_PATIENCE`.
             self.topology.away.clear();
             return;
         }
@@ -63,13 +65,15 @@ impl Node {
         }
     }
 
-    /// Whether the move under way loses nothing without these members. See the module.
+    /// Returns whether the topology change can safely complete without the members in `away`. They must stay in the
+    /// cluster and gain no ranges, no replication factor may be changing, and fewer than a quorum of any key's replicas
+    /// may be down.
     fn can_go_on_without(&self, away: &[NodeId]) -> bool {
         let topology = &self.cx.shape.topology;
         let (Some(coming), Some(placement)) = (&topology.coming, &self.cx.shape.coming) else {
             return false;
         };
-        // Only of a ring it is known who owns each range.
+        // Only ring placement lets us enumerate the ranges that move. With any other placement, keep waiting.
         let (Some(before), Some(after)) = (self.cx.shape.owners.as_ring(), placement.as_ring())
         else {
             return false;
@@ -79,7 +83,7 @@ impl Node {
             let moves = plan(before, after, copies).moves;
             moves.iter().any(|moved| away.contains(&moved.to))
         };
-        // A quorum of N is N/2 + 1. Those that have just died count, too.
+        // At most N/2 members may be down, one fewer than a quorum. Members that went down only recently count too.
         let silent = self.topology.away.len() + coming.dead.len();
         away.iter().all(stay)
             && self
@@ -88,7 +92,7 @@ impl Node {
                 .all(|(old, new)| old == new && silent <= old / 2 && !gains(old))
     }
 
-    /// N of each table, now and when the move has ended: every pair once.
+    /// Returns the distinct pairs of a table's replication factor before and after the current topology change.
     fn copies_of_tables(&self) -> BTreeSet<(usize, usize)> {
         let tables = (0..self.cx.tables.len()).filter_map(|id| {
             let table = self.cx.tables.get(id as u8)?;

@@ -1,25 +1,25 @@
-//! What nodes say to each other about topology.
+//! The messages that spread the topology and report the progress of a topology change.
 
 use std::sync::Arc;
 
 use crate::node::wire;
 use crate::ring::Topology;
 
-/// See the module.
+/// A message that spreads the topology or reports the progress of a topology change.
 #[derive(Clone, Debug)]
 pub enum TopologyMessage {
-    /// Send me your document, if it is newer than mine, of this epoch.
+    /// Requests the receiver's topology document if it is newer than this epoch.
     Ask(u64),
-    /// This is decided.
+    /// Announces a topology document that Paxos has decided.
     Document(Arc<Topology>),
-    /// All that the move since this epoch brings me is here.
+    /// The sender has received all of its new ranges for the topology change that began in this epoch.
     Moved(u64),
-    /// I have left, and keep nothing for anybody any more.
+    /// The sender, a draining node, has handed off all data that it held for other nodes.
     Drained,
 }
 
 impl TopologyMessage {
-    /// One word for pictures and traces.
+    /// Returns a short label for this message, for traces and diagrams.
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {

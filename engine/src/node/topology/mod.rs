@@ -1,30 +1,32 @@
-//! Lessons 2, 4, 6 and 8: who owns what, agreed on by the members, and how ranges move.
+//! Lessons 2, 4, 6 and 8: consensus on cluster membership and key placement, and the movement of ranges.
 //!
 //! ```text
-//!   operator      any member            members                       who gains ranges
-//!     | join n6 --> | proposes document 5 --> a majority accepts: it is decided, once
-//!     |             |  epoch 5, Moving ------> adopt it, on the disk first ------> streams from every owner
-//!     | <-- ok ---- |                         writes: quorum in both owner sets      |
+//!   operator      any member            members                       nodes that gain ranges
+//!     | join n6 --> | proposes document 5 --> decided once a majority accepts
+//!     |             |  epoch 5, Moving ------> persist it, then adopt it --------> stream from every replica
+//!     | <-- ok ---- |                         writes need old and new quorums        |
 //!     |             | <------------------------------------------------- moved ------'
-//!     |             | proposes document 6, Stable: the members that came own their keys
+//!     |             | proposes document 6, Stable: the new replicas own their keys
 //! ```
 //!
-//! A document is decided by the register of its number ([`super::paxos`]), whose acceptors are the members of the
-//! document before it; so no two nodes ever believe in different owners for one epoch. Every message carries its sender's
-//! epoch. Whoever is behind is sent the newest document, and refused until it has adopted it; whoever is ahead is
-//! asked for it, and its message waits.
+//! A topology document describes the cluster in one epoch. Each epoch's document is decided in its own Paxos register
+//! ([`super::paxos`]), whose acceptors are the members of the previous epoch. Two nodes therefore never disagree about
+//! a key's replicas in the same epoch.
 //!
-//! | part | what it does |
+//! Every message carries its sender's epoch. If the sender is behind, the receiver rejects the message and sends the
+//! newest document. If the sender is ahead, the receiver requests the document and buffers the message.
+//!
+//! | Item | Responsibility |
 //! |---|---|
-//! | [`Shape`] | a document with the placements that it names |
-//! | `adopt` | takes a document in, and starts anew what it concerns |
-//! | `spread` | documents on their way; messages of other epochs |
-//! | `moving` | the node's part in a move, and its end |
-//! | `away` | a move and a member that has died |
-//! | `rejoin` | a node that lost its disk is taken in again |
+//! | [`Shape`] | a topology document with the key placements computed from it |
+//! | `adopt` | persists a new document and restarts the work that it affects |
+//! | `spread` | distributes documents and handles messages from other epochs |
+//! | `moving` | runs and completes a topology change |
+//! | `away` | completes a topology change while a member is down |
+//! | `rejoin` | readmits a node that lost its disk |
 //!
-//! Cassandra's CEP-21 and Scylla's topology coordinator keep such a log for the same reason: gossiped ownership let
-//! two coordinators count different quorums.
+//! Cassandra's CEP-21 and Scylla's topology coordinator keep a similar log for the same reason: with gossiped
+//! ownership, two coordinators could count different quorums.
 
 mod adopt;
 mod away;
@@ -51,10 +53,10 @@ use crate::base::id::{RequestId, TimerId};
 use crate::base::time::Mono;
 use crate::ring::Topology;
 
-/// The first byte of the registers in which documents are decided: no table has this number.
+/// The key prefix byte of the Paxos registers that decide topology documents. No table uses this id.
 const LOG: TableId = 0xef;
 
-/// The register that decides the document of an epoch.
+/// Returns the key of the Paxos register that decides the topology document for `epoch`.
 #[must_use]
 pub fn log_key(epoch: u64) -> Bytes {
     let mut key = vec![LOG];
@@ -62,57 +64,59 @@ pub fn log_key(epoch: u64) -> Bytes {
     key.into()
 }
 
-/// Whether a full key is one of those registers'.
+/// Returns whether a full key belongs to a Paxos register that decides a topology document.
 #[must_use]
 pub fn is_log_key(key: &[u8]) -> bool {
     key.first() == Some(&LOG)
 }
 
-/// The epoch that such a register decides.
+/// Returns the epoch that a topology register decides, or `None` if `key` is not the key of a topology register.
 #[must_use]
 pub fn log_epoch(key: &[u8]) -> Option<u64> {
     let number = key.strip_prefix(&[LOG])?;
     number.try_into().ok().map(u64::from_be_bytes)
 }
 
-/// What follows a storage operation on the topology.
+/// The step to run when a storage operation for a topology change completes.
 #[derive(Debug)]
 pub(super) enum TopologyStep {
-    /// The document of this shape is on the disk.
+    /// Enter this topology, whose document is now durable.
     Adopted(Box<Shape>),
-    /// What is not owned here is removed.
+    /// Resume normal operation, now that the keys that this node no longer replicates have been deleted.
     StrangersDropped,
 }
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum TopologyAlarm {
-    /// A look at the move under way.
+    /// The periodic check on the progress of the current topology change.
     Move,
-    /// A node that lost its disk asks to be taken in.
+    /// The timer on which a node that lost its disk retries its request for readmission.
     Rejoin,
 }
 
-/// What a node does about topology.
+/// A node's state for proposing, adopting and carrying out topology changes.
 #[derive(Debug, Default)]
 pub(super) struct Reshaping {
-    /// The epoch of the document that the disk is taking in.
+    /// The epoch of the topology document that is being written to disk, if any.
     adopting: Option<u64>,
-    /// Messages of epochs to come.
+    /// Messages that are buffered until this node reaches their epoch or finishes its cleanup, each with its sender and
+    /// epoch.
     parked: VecDeque<(NodeId, u64, Message)>,
-    /// When each node was last sent a document, or asked for one.
+    /// When this node last sent each peer a topology document or a request for one, for rate limiting.
     told: BTreeMap<NodeId, Mono>,
-    /// Whoever has all that the move under way brings it.
+    /// The nodes that have received all of their new ranges in the current topology change.
     moved: BTreeSet<NodeId>,
-    /// Since when this node has seen members of the move under way as dead.
+    /// When this node first saw each member as down during the current topology change.
     away: BTreeMap<NodeId, Mono>,
-    /// The last move of which this node has all.
+    /// The starting epoch of the last topology change for which this node received all of its ranges.
     moved_here: u64,
-    /// How far the streams to this node had come when its life began: of which move, and behind which key.
+    /// The progress of each peer's stream as recovered at boot: the starting epoch of the topology change, and the key
+    /// after which to resume.
     progress: BTreeMap<NodeId, (u64, Option<Bytes>)>,
-    /// A document that this node has proposed, and for which request.
+    /// The topology document that this node is currently proposing, if any.
     proposal: Option<ProposedDocument>,
     timer: Option<TimerId>,
-    /// Ticks of the timer in this epoch.
+    /// The number of times that the progress timer has fired in this epoch.
     ticks: u32,
 }
 
@@ -126,7 +130,7 @@ impl Reshaping {
     }
 }
 
-/// A document under way to its decision.
+/// A topology document that this node has proposed, and the request that is waiting for the decision.
 #[derive(Debug)]
 struct ProposedDocument {
     document: Topology,

@@ -1,4 +1,5 @@
-//! A node's part in a move: it proposes one for an operator, takes in what it gains, and ends it with the others.
+//! A node's role in a topology change: proposing it for an operator, streaming the ranges that the node gains, and
+//! completing it.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -13,9 +14,10 @@ use crate::node::io::Answer;
 use crate::ring::{Reshape, Topology};
 use crate::{Error, Result};
 
-/// How often a node looks at a move that is under way.
+/// The interval between checks on the progress of a topology change.
 pub(super) const TICK: Duration = Duration::from_millis(200);
-/// Ticks after which the next member ends a move that is over.
+/// The number of ticks that each member waits, per member with a lower id, before it proposes to complete a topology
+/// change.
 const TICKS_A_MEMBER: u32 = 3;
 
 impl Node {
@@ -26,7 +28,7 @@ impl Node {
         }
     }
 
-    /// An operator asks for another topology.
+    /// Validates an operator's topology change and proposes it to the members.
     pub(in crate::node) fn start_reshape(
         &mut self,
         id: RequestId,
@@ -52,13 +54,15 @@ impl Node {
         });
         let copies = copies.max().unwrap_or(1);
         let document = self.cx.shape.topology.reshaped(reshape, copies)?;
-        // Members that make no placement are refused here, not by everybody.
+        // Check that the new members form a valid placement before proposing, instead of having every node reject the
+        // decided document.
         self.cx.shape.of(document.clone())?;
         self.propose_document(Some(id), document, timeout);
         Ok(())
     }
 
-    /// Proposes the document of the next epoch. Without a request nobody waits for what comes of it.
+    /// Proposes the topology document for the next epoch. `id` is the operator's request, or `None` if the node
+    /// proposes the document on its own.
     pub(super) fn propose_document(
         &mut self,
         id: Option<RequestId>,
@@ -76,7 +80,8 @@ impl Node {
             .start_decision(&mut self.cx, request, key, document, timeout);
     }
 
-    /// What this node has proposed is decided, or another document is; or nobody can know yet.
+    /// Handles the outcome of this node's topology proposal. Adopts the chosen document, which may be another node's,
+    /// or reports the error to the operator.
     pub(in crate::node) fn on_decided(&mut self, request: RequestId, found: Result<Answer>) {
         let proposal = &mut self.topology.proposal;
         let ours = proposal.take_if(|proposal| proposal.request == request);
@@ -87,7 +92,7 @@ impl Node {
         let Some(proposal) = ours else { return };
         let result = match chosen {
             Some(Ok(document)) => {
-                // The answer comes when this node has entered the epoch.
+                // Keep the proposal, so that the operator gets a response once this node has entered the new epoch.
                 self.topology.proposal = Some(proposal);
                 return self.adopt(document);
             }
@@ -98,13 +103,14 @@ impl Node {
     }
 
     fn answer_reshape(&mut self, request: RequestId, result: Result<Answer>) {
-        // Nobody waits for what a node proposes by itself.
+        // Ids in the upper half of the range belong to internal proposals, which have no client to respond to.
         if request.0 < u64::MAX / 2 {
             self.cx.answer(Client::Here, request, result);
         }
     }
 
-    /// The disk has not taken the document in: whoever sends it again is heard.
+    /// Handles a failure to persist a topology document. Fails this node's proposal for that epoch, and allows the
+    /// document to be adopted when a peer sends it again.
     pub(in crate::node) fn not_adopted(&mut self, error: Error) {
         let epoch = self.topology.adopting.take();
         let decided = |proposal: &mut ProposedDocument| Some(proposal.document.epoch) == epoch;
@@ -114,7 +120,8 @@ impl Node {
         }
     }
 
-    /// A newer epoch has come: whatever this node has proposed for an older one is over.
+    /// Resolves this node's pending topology proposal once the node has entered that epoch or a later one, and responds
+    /// to the operator.
     pub(super) fn look_at_proposal(&mut self) {
         let epoch = self.cx.epoch();
         let over = |proposal: &mut ProposedDocument| proposal.document.epoch <= epoch;
@@ -133,7 +140,7 @@ impl Node {
                     "a different change was agreed on for epoch {epoch}: check it, then try again"
                 ),
             }),
-            // This one may have come between, or not.
+            // This node skipped the proposal's epoch, so it can't tell whether the proposal was chosen.
             (false, false) => Err(Error::Ambiguous {
                 detail: format!(
                     "the cluster is already in epoch {epoch}; check whether it includes the change"
@@ -143,19 +150,21 @@ impl Node {
         self.answer_reshape(proposal.request, result);
     }
 
-    /// Whether this node gains ranges in the move under way: some key may be its that was not.
+    /// Returns whether this node may gain ranges in the current topology change, which is true for every member of the
+    /// new topology.
     fn gains(&self) -> bool {
         let Some(coming) = &self.cx.shape.topology.coming else {
             return false;
         };
-        // Who keeps its place may gain ranges all the same: another's departure, or other weights, give it some.
+        // An existing member can gain ranges too, when another member leaves or weights change.
         coming
             .members
             .iter()
             .any(|member| member.node == self.cx.id)
     }
 
-    /// Takes up its part in the move under way, if there is one.
+    /// Advances this node's role in the current topology change, if any: starts streaming the ranges that it gains, or
+    /// reports that it has them.
     pub(in crate::node) fn look_at_move(&mut self) {
         let topology = Arc::clone(&self.cx.shape.topology);
         self.look_at_draining();
@@ -186,7 +195,8 @@ impl Node {
         self.streams.start_gaining(&mut self.cx, coming.since, left);
     }
 
-    /// All that the move brings is on the disk here.
+    /// Records that all ranges gained in the topology change that began in epoch `since` are durable, and tells the
+    /// other members.
     pub(in crate::node) fn on_gained(&mut self, since: u64) {
         self.topology.moved_here = since;
         let of_now = self.cx.shape.topology.coming.as_ref();
@@ -209,7 +219,8 @@ impl Node {
         self.end_move();
     }
 
-    /// Whether every node that gains something has it.
+    /// Returns whether every member of the new topology has received its ranges, apart from members that are marked as
+    /// dead.
     fn is_moved(&self) -> bool {
         let coming = self.cx.shape.topology.coming.as_ref();
         coming.is_some_and(|coming| {
@@ -218,7 +229,8 @@ impl Node {
         })
     }
 
-    /// Proposes the end of a move that is over. The first member does at once, the others in turn if it does not.
+    /// Proposes to complete the topology change once all ranges have moved. The member with the lowest id proposes
+    /// immediately, and the others follow in turn if it doesn't.
     fn end_move(&mut self) {
         let away = self.topology.proposal.is_some() || self.cx.rebuilding || self.cx.outside;
         if away || !self.is_moved() || !self.cx.shape.topology.has(self.cx.id) {
@@ -237,21 +249,22 @@ impl Node {
         }
     }
 
-    /// A node that has left, or without which a move went on, hands over what it keeps for others; then that is
-    /// forgotten.
+    /// If this node is draining, announces `Drained` once it has handed off all data that it holds for other nodes. A
+    /// node drains after it leaves the cluster or misses a topology change.
     fn look_at_draining(&mut self) {
         if !self.cx.shape.topology.draining.contains(&self.cx.id) {
             return;
         }
         self.tick_move();
-        // A member goes on with what clients ask of it; of who has left, nobody asks any more.
+        // A node that left gets no new requests, so it waits for its in-flight writes. A draining member keeps serving
+        // clients and may never be idle.
         let idle = self.writes.len() == 0;
         if self.hints.is_empty() && !self.cx.undropped && (idle || self.cx.hands_over()) {
             self.cx.send_to_others(TopologyMessage::Drained);
         }
     }
 
-    /// The first member that hears of it proposes to forget a node that has left.
+    /// Handles a `Drained` message. The first live member proposes a topology that no longer lists `from` as draining.
     pub(super) fn on_drained(&mut self, from: NodeId) {
         let away = self.topology.proposal.is_some() || self.cx.rebuilding || self.cx.outside;
         let first = |node: &NodeId| *node == self.cx.id || !self.cx.is_dead(*node);
@@ -277,7 +290,7 @@ impl Node {
         }
     }
 
-    /// A look at the move under way: what was told may have been lost.
+    /// Runs the periodic check on a topology change, repeating any step whose messages may have been lost.
     fn on_tick(&mut self) {
         self.topology.timer = None;
         self.topology.ticks = self.topology.ticks.saturating_add(1);
@@ -294,7 +307,7 @@ impl Node {
         if self.cx.settings.has(Mutant::SkipEpoch) {
             return;
         }
-        // Members that hear nothing else hear of the epoch.
+        // Resend the document, so that members that receive no other traffic still learn of the new epoch.
         self.spread_document(&[]);
     }
 }

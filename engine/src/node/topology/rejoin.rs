@@ -1,6 +1,8 @@
-//! A node that lost its disk has lost what it promised, too. It votes on nothing before the others have agreed on an
-//! epoch in which it begins anew: whatever was promised to anybody in an earlier one is void then, its own lost
-//! promises with it. Then it is filled.
+//! Readmits a node that lost its disk.
+//!
+//! Such a node has also lost its Paxos promises, so it must not vote until the other members agree on a new epoch that
+//! readmits it. A new epoch invalidates all promises from earlier epochs, including the lost ones. The node then
+//! completes its rebuild from its peers.
 
 use core::time::Duration;
 
@@ -9,11 +11,12 @@ use crate::node::Node;
 use crate::node::pending::Continuation;
 use crate::node::replica::{Content, StoreOp};
 
-/// How often it asks to be taken in.
+/// The interval at which a node that lost its disk retries its request for readmission.
 const ASK_AGAIN: Duration = Duration::from_millis(300);
 
 impl Node {
-    /// Asks for the newest document, and proposes the one with which it is taken in.
+    /// Requests the newest topology document from all peers, and proposes a new one that readmits this node after a
+    /// disk loss.
     pub(in crate::node) fn ask_to_rejoin(&mut self) {
         if !self.cx.outside {
             return;
@@ -29,10 +32,12 @@ impl Node {
         }
     }
 
-    /// In another epoch: is this node taken in?
+    /// Checks whether the new epoch readmits this node, and restarts an unfinished rebuild. `same_owners` says whether
+    /// key placement is unchanged from the previous epoch.
     pub(super) fn look_at_rejoin(&mut self, same_owners: bool) {
         if self.cx.rebuilding && !self.cx.is_member() {
-            // It belongs to nobody, so nobody counts on what it has lost.
+            // The node is no longer a member, so the cluster doesn't depend on its lost data and there is nothing to
+            // rebuild.
             (self.cx.outside, self.cx.rebuilding) = (false, false);
             self.cx.repair_epoch.begin_anew();
             let op = StoreOp::SetContent(Content::Whole);
@@ -44,8 +49,8 @@ impl Node {
                 self.cx.outside = false;
             }
         }
-        // Whoever fills it does so in its epoch: what they gave in an earlier one does not count, but for cells of
-        // keys whose owners are the same.
+        // Data streamed in an earlier epoch must be streamed again. If key placement is unchanged, the cells remain
+        // valid and only the registers are repeated.
         if self.cx.rebuilding && self.cx.is_member() {
             match same_owners {
                 true => self.streams.rebuild_registers(&mut self.cx),

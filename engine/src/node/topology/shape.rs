@@ -1,4 +1,4 @@
-//! A topology, as a node looks keys up in it.
+//! A node's view of the topology, used to look up the replicas of a key.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -8,29 +8,31 @@ use crate::ring::topology::{Topology, placed};
 use crate::ring::{Member, Placement};
 use crate::{NodeId, Result};
 
-/// The document of an epoch with the placements that it names. Cheap to clone.
+/// The topology document of one epoch, with the key placements computed from it. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Shape {
-    /// The document.
+    /// The topology document, which lists the epoch and its members.
     pub topology: Arc<Topology>,
-    /// Who owns which key.
+    /// The current placement of keys on replicas.
     pub owners: Arc<dyn Placement>,
-    /// Who will, while ranges move.
+    /// The placement that takes effect when the current topology change completes, if one is in progress.
     pub coming: Option<Arc<dyn Placement>>,
     founding: Arc<dyn Placement>,
     placed: Arc<PlacementMemo>,
 }
 
-/// Placements that were worked out last, each with the one before it: nodes of one process hear of the same documents.
+/// A cache of recently computed placements, each paired with the placement that it was derived from. Nodes in the same
+/// process adopt the same documents, so they can share the results.
 #[derive(Debug, Default)]
 struct PlacementMemo(Mutex<Vec<[Arc<dyn Placement>; 2]>>);
 
-/// How many are kept: more than the nodes of a process differ by.
+/// The capacity of the placement cache. It exceeds the number of epochs by which the nodes in one process are expected
+/// to differ.
 const PLACED_KEPT_MAX: usize = 16;
 
 impl PlacementMemo {
     fn place(&self, from: &Arc<dyn Placement>, members: &[Member]) -> Result<Arc<dyn Placement>> {
-        // A panic leaves the list whole: it is changed last.
+        // Ignoring lock poisoning is safe, because the list is modified only after the code that could panic.
         let mut made = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let same = |[before, then]: &&[Arc<dyn Placement>; 2]| {
             Arc::ptr_eq(before, from) && then.members() == members
@@ -51,7 +53,7 @@ impl PlacementMemo {
 }
 
 impl Shape {
-    /// That of a cluster's first epoch.
+    /// Returns the topology of a cluster's first epoch, with the given placement.
     #[must_use]
     pub fn founding(placement: Arc<dyn Placement>) -> Self {
         Self {
@@ -63,10 +65,10 @@ impl Shape {
         }
     }
 
-    /// That of another document of the same cluster.
+    /// Computes the placements for another topology document of the same cluster.
     ///
     /// # Errors
-    /// As [`placed`], for members that make no placement.
+    /// Returns the errors of [`placed`] if the document's members don't form a valid placement.
     pub fn of(&self, topology: Topology) -> Result<Self> {
         let owners = match self.known(&topology) {
             Some(owners) => Arc::clone(owners),
@@ -89,8 +91,9 @@ impl Shape {
         })
     }
 
-    /// The placement of a document's members, where it is at hand: documents follow one another, and to place members
-    /// from the founding on is most of the work of a node that hears of one.
+    /// Returns this shape's current or pending placement if it matches the document's members. Documents usually arrive
+    /// in sequence, so this avoids replaying all membership changes since the first epoch, which would dominate the
+    /// cost of adopting a document.
     fn known(&self, topology: &Topology) -> Option<&Arc<dyn Placement>> {
         let here = &self.topology;
         if (&topology.past, &topology.members) == (&here.past, &here.members) {
@@ -104,13 +107,14 @@ impl Shape {
         (follows && coming.members() == topology.members).then_some(coming)
     }
 
-    /// The number of its epoch.
+    /// Returns the epoch number of this topology.
     #[must_use]
     pub fn epoch(&self) -> u64 {
         self.topology.epoch
     }
 
-    /// N of a full key, whose table was made with `replication`.
+    /// Returns the replication factor of a full key: the topology's override for its table if there is one, and
+    /// otherwise `replication`, the factor that the table was created with.
     #[must_use]
     pub fn copies(&self, key: &[u8], replication: usize) -> usize {
         let table = key.first().copied().unwrap_or(0);
@@ -118,14 +122,15 @@ impl Shape {
         set.copied().unwrap_or(replication)
     }
 
-    /// The owners of a full key.
+    /// Returns the current replicas of a full key.
     #[must_use]
     pub fn owners_of(&self, key: &[u8], replication: usize) -> Nodes {
         let copies = self.copies(key, replication);
         self.owners.preference(client_key(key), copies)
     }
 
-    /// The owners to come of a full key; none where nothing moves.
+    /// Returns the replicas that a full key will have once the current topology change completes. The list is empty if
+    /// no change is in progress.
     #[must_use]
     pub fn coming_of(&self, key: &[u8], replication: usize) -> Nodes {
         let (Some(placement), Some(coming)) = (&self.coming, &self.topology.coming) else {
@@ -136,14 +141,14 @@ impl Shape {
         placement.preference(client_key(key), copies)
     }
 
-    /// Whether the node is an owner of a full key, or will be one.
+    /// Returns whether `node` is a current or pending replica of a full key.
     #[must_use]
     pub fn holds(&self, node: NodeId, key: &[u8], replication: usize) -> bool {
         self.owners_of(key, replication).contains(&node)
             || self.coming_of(key, replication).contains(&node)
     }
 
-    /// Whether the node is no owner of a full key, and will be one.
+    /// Returns whether `node` is a pending replica of a full key but not a current one.
     #[must_use]
     pub fn gains(&self, node: NodeId, key: &[u8], replication: usize) -> bool {
         self.coming_of(key, replication).contains(&node)

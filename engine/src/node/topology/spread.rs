@@ -1,4 +1,4 @@
-//! Documents on their way, and messages that do not fit this node's epoch.
+//! Distributes topology documents, and handles messages from peers that are in a different epoch.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -10,21 +10,24 @@ use crate::base::mutant::Mutant;
 use crate::node::Node;
 use crate::node::{Message, WriteMessage};
 
-/// How long a node that was told of another epoch is given before it is told again.
+/// The minimum interval between topology documents or requests sent to one peer because of an epoch mismatch.
 const TOLD_AGAIN: Duration = Duration::from_millis(5);
 
 impl Node {
-    /// Takes a message of a peer: at once where both are in one epoch, or it does not matter.
+    /// Checks the topology epoch of a peer's message. Delivers the message if the epochs match or it is valid in any
+    /// epoch. Otherwise buffers it if the sender is ahead, or drops it and sends the current document if the sender is
+    /// behind.
     pub(in crate::node) fn hear(&mut self, from: NodeId, epoch: u64, message: Message) {
         let here = self.cx.epoch();
         let skips = self.cx.settings.has(Mutant::SkipEpoch);
         let known = self.cx.shape.topology.hears(from) || epoch > here || skips;
         if !known && !matches!(message, Message::Topology(_) | Message::Gossip(_)) {
-            // It is no member, and may not know: what it says of keys is of another time.
+            // The sender is no longer a member and may not know that. Drop its outdated message and send it the current
+            // topology.
             return self.tell_document(from);
         }
         if epoch == here && self.cx.undropped && !message.is_of_every_epoch() {
-            // What is not owned here any more is being removed: nothing may come before that is done.
+            // Buffer the message until the cleanup of keys that this node no longer replicates has finished.
             return self.park(from, epoch, message);
         }
         if epoch == here || message.is_of_every_epoch() || skips {
@@ -35,7 +38,8 @@ impl Node {
         }
         if epoch < here {
             self.tell_document(from);
-            // What an owner has acknowledged in the last epoch it holds still, if it is one of this, too.
+            // An acknowledgment from the previous epoch still counts if its sender remains a replica, because the
+            // sender still has the write.
             if let Message::Write(WriteMessage::Ack(id)) = message
                 && epoch + 1 == here
             {
@@ -47,7 +51,7 @@ impl Node {
         self.park(from, epoch, message);
     }
 
-    /// Keeps a message until it can be taken; past the limit it is lost.
+    /// Buffers a message until this node can process it. Drops the message if the buffer is full.
     fn park(&mut self, from: NodeId, epoch: u64, message: Message) {
         if self.topology.parked.len() < PARKED_MESSAGES_MAX {
             self.topology.parked.push_back((from, epoch, message));
@@ -81,7 +85,7 @@ impl Node {
         }
     }
 
-    /// Tells everybody whom the document concerns, and who was concerned until now.
+    /// Sends the current topology document to all other members and to the nodes in `also`, such as former members.
     pub(super) fn spread_document(&mut self, also: &[NodeId]) {
         let mut concerned: Vec<NodeId> = self.cx.others().collect();
         let also = also.iter().copied().filter(|node| *node != self.cx.id);
@@ -107,7 +111,7 @@ impl Node {
         }
     }
 
-    /// Messages that waited for this epoch are taken now; those of a later one wait on.
+    /// Processes the buffered messages whose epoch this node has reached. Messages from later epochs stay buffered.
     pub(super) fn take_parked(&mut self) {
         let parked = core::mem::take(&mut self.topology.parked);
         for (from, epoch, message) in parked {

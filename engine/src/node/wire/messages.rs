@@ -1,4 +1,5 @@
-//! The tag of each part's messages, and the forms of what no one part owns. A part's own stand with its messages.
+//! The wire tags of the top-level message variants, and the encodings of shared types. Each component defines the
+//! encoding of its own messages next to their types.
 
 use super::{enums, structs};
 use crate::base::id::RequestId;

@@ -1,8 +1,8 @@
-//! A [`Message`] as bytes, for a driver that carries it over a network.
+//! The wire format of a [`Message`], for drivers that send messages over a network.
 //!
-//! Numbers are varints, bytes and lists stand behind their length, a struct is its fields in order, and an enum is a tag
-//! and its fields. What has a form on the disk keeps it here. A tag is never given another meaning, and a change of any
-//! form is a new [`WIRE_VERSION`].
+//! Integers are varints. Byte strings and lists are prefixed with their length. A struct is its fields in order, and an
+//! enum is a tag followed by its fields. Types that have an on-disk encoding use the same encoding here. A tag is never
+//! reused, and any change to an encoding requires a new [`WIRE_VERSION`].
 
 mod messages;
 mod values;
@@ -11,25 +11,25 @@ use super::Message;
 use crate::Result;
 use crate::base::codec::Reader;
 
-/// The version of the forms, those in this module and each part's own.
+/// The version of the wire format, which covers the encodings in this module and in every component.
 pub const WIRE_VERSION: u32 = 1;
 
-/// What can be sent.
+/// A type that can be serialized to and deserialized from the wire format.
 pub(super) trait Wire: Sized {
     fn put(&self, out: &mut Vec<u8>);
     fn take(input: &mut Reader<'_>) -> Result<Self>;
 }
 
 impl Message {
-    /// Appends its bytes.
+    /// Appends the serialized message to `out`.
     pub fn encode(&self, out: &mut Vec<u8>) {
         self.put(out);
     }
 
-    /// The message behind its bytes.
+    /// Deserializes a message.
     ///
     /// # Errors
-    /// [`Error::Corruption`](crate::Error::Corruption) when they make no sense.
+    /// Returns [`Error::Corruption`](crate::Error::Corruption) if the bytes are malformed.
     pub fn decode(bytes: &[u8]) -> Result<Self> {
         let mut input = Reader::new(bytes);
         let message = Self::take(&mut input)?;
@@ -38,7 +38,8 @@ impl Message {
     }
 }
 
-/// Both directions from one list of fields, so that they cannot differ.
+/// Implements `Wire` for structs. The encoder and the decoder are generated from one list of fields, so they can't
+/// diverge.
 macro_rules! structs {
     ($($type:ty { $($field:tt),+ })+) => {
         $(impl $crate::node::wire::Wire for $type {
@@ -53,7 +54,7 @@ macro_rules! structs {
     };
 }
 
-/// The same from a list of variants; one that is missing does not compile.
+/// Implements `Wire` for enums from a list of tags and variants. Omitting a variant is a compile error.
 macro_rules! enums {
     ($($type:ty { $($tag:literal $variant:ident $(($($place:ident),+))? $({$($field:ident),+})?,)+ })+) => {
         $(impl $crate::node::wire::Wire for $type {

@@ -1,4 +1,4 @@
-//! The forms of numbers, of containers, and of what is stored.
+//! The wire encodings of integers, containers, errors and stored types.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -52,7 +52,8 @@ forms! {
     RegisterState: |state, out| state.encode(out), |input| RegisterState::decode(input);
     Arc<Topology>: |document, out| put_slice(out, &document.encode()),
         |input| Topology::decode(slice(input)?).map(Arc::new);
-    // What was too large. Only a text of this program can stand there.
+    // The `what` field of `Error::TooLarge`. It is a `&'static str`, so decoding maps the bytes to one of the known
+    // literals.
     &'static str: |what, out| put_slice(out, what.as_bytes()), |input| {
         let sent = slice(input)?;
         let mut known = ["key", "value", "context"].into_iter();
@@ -97,7 +98,7 @@ impl<T: Wire> Wire for Vec<T> {
                 "a list of {count} items, the limit is {MESSAGE_ITEMS_MAX}"
             )));
         }
-        // It grows by what is there, not by what is claimed.
+        // Don't preallocate from the untrusted count. Grow the vector only as items are decoded.
         let mut items = Self::new();
         for _ in 0..count {
             items.push(T::take(input)?);

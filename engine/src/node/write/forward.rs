@@ -1,8 +1,8 @@
-//! Passing a write on to a node that owns its key.
+//! Forwards a write to one of its key's replicas, which then coordinates it.
 //!
-//! Owners are asked in turn whether they will coordinate; the first that accepts is sent the write, alone. Its
-//! acceptance bears a number that is good for one write: a message that arrives twice is carried out once. An owner
-//! whose disk refuses the write declines it, and the next one is asked.
+//! The forwarding node asks the replicas in turn whether they will coordinate, and sends the write only to the first
+//! that accepts. The acceptance carries a single-use reservation number, so a duplicated message is applied only once.
+//! If the replica's disk rejects the write, the replica declines it and the next replica is asked.
 
 use core::time::Duration;
 
@@ -18,22 +18,22 @@ use crate::node::hints::HintQueues;
 use crate::node::io::Answer;
 use crate::{Error, NodeId, Result};
 
-/// How long an owner may take to say that it will coordinate, before the next owner is asked; and how long a
-/// sloppy quorum waits for an owner before somebody stands in for it.
+/// How long a node waits for a replica to agree to coordinate a write before it asks the next replica. A sloppy quorum
+/// also waits this long for a replica before it uses a fallback node.
 pub const FORWARD_PATIENCE: Duration = Duration::from_millis(40);
-/// How long an owner keeps itself ready for a write that it has accepted.
+/// How long a replica keeps its reservation for a write that it has agreed to coordinate.
 const RESERVED_FOR: Duration = Duration::from_secs(1);
 
-/// A write that an owner coordinates for this node's client.
+/// A write from one of this node's clients that is being forwarded to a replica for coordination.
 #[derive(Debug)]
 pub(super) struct PendingForward {
     write: StampedWrite,
     owners: Nodes,
     asked: Nodes,
-    /// The one owner that was sent the write. Two would write it twice, under two dots, and a client that
-    /// was told of one could never remove the other.
+    /// The single replica to which the write was sent. Two coordinators would store the write under two dots, and a
+    /// client that knew of only one could never remove the other.
     entrusted: Option<NodeId>,
-    /// Owners whose disks took nothing of it, and why the last one's did not.
+    /// The replicas that declined the write without storing it. `why` holds the most recent error.
     declined: Nodes,
     why: Option<Error>,
     until: Mono,
@@ -46,7 +46,7 @@ impl PendingForward {
         &self.write.key
     }
 
-    /// The write, with the time that is left for it.
+    /// Returns a copy of the write with its timeout reduced to the time remaining.
     fn handed_on(&self, cx: &NodeContext) -> StampedWrite {
         StampedWrite {
             timeout: self.until.since(cx.now.mono),
@@ -55,7 +55,7 @@ impl PendingForward {
     }
 }
 
-/// A place that an owner keeps for a write it has accepted.
+/// A replica's record that it has agreed to coordinate a peer's write and is waiting for it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::node) struct Reservation {
     from: NodeId,
@@ -63,7 +63,7 @@ pub(in crate::node) struct Reservation {
 }
 
 impl WriteCoordinator {
-    /// Has one of these owners coordinate a write.
+    /// Starts forwarding a write to one of the replicas in `owners`, which will coordinate it.
     pub(in crate::node) fn forward(
         &mut self,
         cx: &mut NodeContext,
@@ -89,8 +89,8 @@ impl WriteCoordinator {
         self.ask_next_owner(cx, hints, id);
     }
 
-    /// Asks the first owner not asked yet; those that were silent lately come last. When all were asked in vain,
-    /// this node stands in for them, where the write allows it.
+    /// Asks the next replica to coordinate the write, trying down and unresponsive replicas last. Once all have been
+    /// asked, falls back to hinted handoff from this node if the write allows it.
     fn ask_next_owner(&mut self, cx: &mut NodeContext, hints: &mut HintQueues, id: RequestId) {
         let Some(forward) = self.forwarded.get_mut(&id) else {
             return;
@@ -107,8 +107,8 @@ impl WriteCoordinator {
         forward.unanswered = Some(cx.arm(at, WriteAlarm::Unanswered(id)));
     }
 
-    /// No owner has accepted: where hints may meet the level, the write goes on here. Where every owner has declined,
-    /// its client is told why.
+    /// Handles a write that no replica has agreed to coordinate. If hints can satisfy its consistency level, this node
+    /// coordinates it. Otherwise, if every replica declined, the client gets the last error.
     fn stand_in_for_all(&mut self, cx: &mut NodeContext, hints: &mut HintQueues, id: RequestId) {
         let waits = self.forwarded.get(&id);
         let Some(forward) = waits.filter(|forward| forward.entrusted.is_none()) else {
@@ -137,7 +137,8 @@ impl WriteCoordinator {
         }
     }
 
-    /// An owner that is asked to coordinate says yes by answering; nothing is promised yet.
+    /// Handles a request to coordinate a write. Reserves a slot and accepts if this node is a healthy replica with
+    /// capacity, and otherwise doesn't reply. Accepting doesn't write anything yet.
     pub(super) fn on_ask(
         &mut self,
         cx: &mut NodeContext,
@@ -157,7 +158,7 @@ impl WriteCoordinator {
         cx.send(from, WriteMessage::Accept(id, number));
     }
 
-    /// Keeps a place for a peer's write, and returns its number.
+    /// Reserves a slot for a write that a peer will forward, and returns the reservation number.
     pub(in crate::node) fn reserve(
         &mut self,
         cx: &NodeContext,
@@ -167,7 +168,7 @@ impl WriteCoordinator {
         cx.of_this_life(self.reserved.insert(Reservation { from, id }))
     }
 
-    /// Gives up the place of this number, and says for which write it was kept.
+    /// Removes and returns the reservation with this number, if it still exists.
     pub(in crate::node) fn release(
         &mut self,
         cx: &NodeContext,
@@ -176,7 +177,7 @@ impl WriteCoordinator {
         self.reserved.remove(cx.of_this_life(number))
     }
 
-    /// The first owner that accepts gets the write, and no other does.
+    /// Sends the write to the first replica that agrees to coordinate it, and ignores later acceptances.
     pub(super) fn on_accept(
         &mut self,
         cx: &mut NodeContext,
@@ -198,7 +199,7 @@ impl WriteCoordinator {
         }
     }
 
-    /// A write comes that this node has accepted.
+    /// Starts coordinating a forwarded write. Ignores the write unless it matches an unused reservation.
     pub(super) fn on_forward(
         &mut self,
         cx: &mut NodeContext,
@@ -235,7 +236,8 @@ impl WriteCoordinator {
         }
     }
 
-    /// What the entrusted owner says of the write is how it ended.
+    /// Relays the result of a forwarded write from its coordinating replica to the client. Tries the next replica if
+    /// the result is `Unavailable`.
     pub(super) fn on_outcome(
         &mut self,
         cx: &mut NodeContext,
@@ -248,7 +250,8 @@ impl WriteCoordinator {
             return;
         };
         if let Err(Error::Unavailable { .. }) = &result {
-            // It owns the key no longer, and has written nothing: the owners that there are now are asked.
+            // The replica wrote nothing, for example because it no longer replicates the key, so it is safe to ask
+            // another.
             forward.entrusted = None;
             return self.ask_next_owner(cx, hints, id);
         }
@@ -256,8 +259,8 @@ impl WriteCoordinator {
         cx.answer(Client::Here, id, result);
     }
 
-    /// The entrusted owner's disk took nothing of the write: it is free for the others, also for those that were slow
-    /// to accept.
+    /// Handles a coordinating replica that declined the write without storing it. Offers the write to the remaining
+    /// replicas again, including those that were slow to accept.
     pub(super) fn on_declined(
         &mut self,
         cx: &mut NodeContext,
@@ -291,7 +294,7 @@ impl WriteCoordinator {
         self.ask_next_owner(cx, hints, id);
     }
 
-    /// Owners have changed: a write that none was entrusted with is offered to those that there are now.
+    /// After a topology change, offers each write that has no coordinator yet to its key's new replicas.
     pub(in crate::node) fn offer_anew(&mut self, cx: &mut NodeContext, hints: &mut HintQueues) {
         for id in self.forwarded.ids().collect::<Vec<_>>() {
             let Some(forward) = self.forwarded.get_mut(&id) else {

@@ -1,4 +1,4 @@
-//! What a write's coordinator, the owners, the stand-ins and the node that took the write say to each other.
+//! The messages of the write path, between the forwarding node, the coordinator, the replicas and fallback nodes.
 
 use bytes::Bytes;
 
@@ -10,28 +10,30 @@ use crate::node::io::Answer;
 use crate::node::wire;
 use crate::{Error, NodeId, Result};
 
-/// See the module. What carries a cell carries the sender's repair epoch, too.
+/// A message that forwards, replicates or acknowledges a write. Variants that carry a cell also carry the sender's
+/// repair epoch.
 #[derive(Clone, Debug)]
 pub enum WriteMessage {
-    /// To an owner: take in this cell and acknowledge.
+    /// Asks a replica to merge this cell and acknowledge it.
     Put(RequestId, u64, Bytes, Cell),
-    /// From an owner: it is durable here.
+    /// Acknowledges that the write is durable on the sending replica.
     Ack(RequestId),
-    /// To a stand-in: keep this cell for that owner and acknowledge.
+    /// Asks a fallback node to store this cell as a hint for the given replica, and to acknowledge it.
     Hold(RequestId, u64, NodeId, Bytes, Cell),
-    /// From a stand-in: the hint for that owner is durable here.
+    /// Acknowledges that the hint for the given replica is durable on the fallback node.
     Holding(RequestId, NodeId),
-    /// From either, which has too much to do, or whose disk fails: ask somebody else.
+    /// The replica or fallback node can't store the write, for example because it is overloaded or its disk failed. The
+    /// coordinator should use another node.
     Busy(RequestId),
-    /// To an owner: will you coordinate a write of this key?
+    /// Asks a replica whether it will coordinate a write to this key.
     Ask(RequestId, Bytes),
-    /// From that owner: yes, under this number.
+    /// The replica agrees to coordinate the write, and returns a single-use reservation number.
     Accept(RequestId, u64),
-    /// To the first owner that accepted, and to no other: coordinate this write, under your number.
+    /// Sends the write, with the reservation number, to the first replica that accepted. No other replica receives it.
     Forward(RequestId, u64, Box<StampedWrite>),
-    /// From that owner: how it ended.
+    /// Returns the result of a forwarded write from its coordinator to the forwarding node.
     Outcome(RequestId, Box<Result<Answer>>),
-    /// From that owner: its disk took nothing of it, for this reason; somebody else may.
+    /// The replica stored nothing of the forwarded write because of this error, so another replica may coordinate it.
     Declined(RequestId, Box<Error>),
 }
 
@@ -61,7 +63,7 @@ impl WriteMessage {
         }
     }
 
-    /// One word for pictures and traces.
+    /// Returns a short label for this message, for traces and diagrams.
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
@@ -79,7 +81,8 @@ impl WriteMessage {
         }
     }
 
-    /// As [`Message::is_of_every_epoch`](crate::node::Message::is_of_every_epoch).
+    /// Returns whether the message is valid in any topology epoch. See
+    /// [`Message::is_of_every_epoch`](crate::node::Message::is_of_every_epoch).
     pub(in crate::node) fn is_of_every_epoch(&self) -> bool {
         !matches!(
             self,

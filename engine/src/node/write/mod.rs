@@ -1,12 +1,13 @@
-//! Coordinating a write: durable here, then at the other owners, answered when the level is met.
+//! The write coordinator. It makes a write durable locally, sends it to the other replicas, and responds once the
+//! consistency level is met.
 //!
-//! | when | what happens |
+//! | Event | Action |
 //! |---|---|
-//! | the disk here refuses it | another owner is asked to coordinate, where the level can be met without this one |
-//! | durable here | the cell goes to every other owner; for one that is known to be dead a stand-in or a hint is found at once |
-//! | an owner acknowledges | it counts; with the level met, the client is answered |
-//! | patience ends (sloppy quorums) | for each owner that is silent, the next node of the preference list keeps a hint, and counts |
-//! | the deadline comes | unanswered, the write is ambiguous; whoever is silent gets a hint either way |
+//! | The local disk rejects the write. | Ask another replica to coordinate, if the level can be met without this node. |
+//! | The write is durable locally. | Send the cell to every other replica. For a replica that is known to be down, store a hint immediately, locally or on a fallback node. |
+//! | A replica acknowledges. | Count the acknowledgment, and respond to the client if the level is met. |
+//! | The fallback timeout elapses (sloppy quorums). | For each unresponsive replica, have the next node in the preference list store a hint, which counts toward the quorum. |
+//! | The request times out. | Fail with `Ambiguous` if the client has no response yet. In any case, store a hint for each unresponsive replica. |
 
 mod forward;
 mod message;
@@ -40,30 +41,30 @@ use crate::{Error, NodeId, Result};
 use forward::{PendingForward, Reservation};
 use pending::PendingWrite;
 
-/// What follows a storage operation of a write.
+/// The step to run when a storage operation of a write completes.
 #[derive(Debug)]
 pub(super) enum WriteStep {
-    /// The first copy, which gives the write its dot.
+    /// The coordinator's initial local write, which assigns the dot, has completed. Replicate the write next.
     Here(RequestId),
-    /// This node's copy of a write that has its dot.
+    /// Count this node's acknowledgment of a write that already had its dot and has now been merged locally.
     OwnCopy(RequestId),
-    /// A copy for which a peer waits.
+    /// Acknowledge the write to the peer that coordinates it.
     For(NodeId, RequestId),
 }
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum WriteAlarm {
     Deadline(RequestId),
-    /// Silent owners are stood in for.
+    /// The write stops waiting for unresponsive replicas and uses fallback nodes for them.
     Patience(RequestId),
     ForwardDeadline(RequestId),
-    /// An owner that was asked to coordinate is silent.
+    /// A replica that was asked to coordinate this write didn't reply in time.
     Unanswered(RequestId),
-    /// A write that was accepted has not come.
+    /// The reservation with this number expires, if its forwarded write has not arrived.
     Reserved(u64),
 }
 
-/// The writes that this node coordinates, or has others coordinate.
+/// Tracks the in-flight writes that this node coordinates or has forwarded to a replica.
 #[derive(Debug, Default)]
 pub(super) struct WriteCoordinator {
     pending: RequestMap<PendingWrite>,
@@ -72,12 +73,12 @@ pub(super) struct WriteCoordinator {
 }
 
 impl WriteCoordinator {
-    /// Requests under way.
+    /// Returns the number of in-flight writes, both coordinated and forwarded.
     pub(super) fn len(&self) -> usize {
         self.pending.len() + self.forwarded.len()
     }
 
-    /// Places kept for writes that others may forward.
+    /// Returns the number of reservations for writes that peers are about to forward.
     pub(super) fn reserved(&self) -> usize {
         self.reserved.len()
     }
@@ -90,7 +91,8 @@ impl WriteCoordinator {
             .chain(forwarded)
     }
 
-    /// Coordinates a write of a key that this node owns.
+    /// Starts coordinating a write to a key that this node replicates. The first step is the local write, which assigns
+    /// the dot.
     pub(super) fn start(
         &mut self,
         cx: &mut NodeContext,
@@ -150,7 +152,8 @@ impl WriteCoordinator {
         Ok(())
     }
 
-    /// `has_room` says whether this node may coordinate one request more.
+    /// Handles a write message from a peer. `has_room` says whether this node has the capacity to coordinate another
+    /// request.
     pub(super) fn receive(
         &mut self,
         cx: &mut NodeContext,
@@ -196,7 +199,7 @@ impl WriteCoordinator {
             },
             (WriteStep::For(peer, id), result) => match result.merged() {
                 Ok(_) => cx.send(peer, WriteMessage::Ack(id)),
-                // A silent replica is as good as a dead one: its peers go on without it.
+                // Don't reply on a disk error. The coordinator treats this replica as down and continues without it.
                 Err(error) => cx.note_disk(&error),
             },
         }
@@ -217,7 +220,7 @@ impl WriteCoordinator {
         }
     }
 
-    /// The first copy is durable: now, and not before, its dot may leave this node.
+    /// Replicates a write once it is durable on the coordinator. Its dot must not leave this node any earlier.
     fn on_written(
         &mut self,
         cx: &mut NodeContext,
@@ -233,18 +236,19 @@ impl WriteCoordinator {
         let is_crdt = matches!(cx.tables.of(write.key()).policy, Policy::Crdt(_));
         let seen = &mut write.write.context.seen;
         if wrote.repeated && write.learnt.is_some() {
-            // The first try removed something, and this one nothing, whatever was read for it.
+            // This removal is a retry, so it removed nothing. The returned context must not cover the versions that
+            // were read for it.
             *seen = VersionVector::default();
         } else if !wrote.repeated && is_crdt {
-            // A change goes into all that stands there, and who has seen it has seen that.
+            // A CRDT update incorporates all stored states, so the returned context covers all of them.
             *seen = cell.seen().clone();
         }
         seen.see(wrote.dot);
         write.wrote = Some(wrote);
         write.cell = Some(cell);
         if write.until <= cx.now.mono {
-            // The client has given up on a disk this slow. The write has happened all the same, and its owners
-            // get their time to take it, or a hint.
+            // The request timed out while waiting for the local disk, but the write is now durable. Start a new timeout
+            // so that each replica still gets the write or a hint.
             write.until = cx.now.mono.after(write.write.timeout);
             write.deadline = cx.arm(write.until, WriteAlarm::Deadline(id));
         }
@@ -264,7 +268,8 @@ impl WriteCoordinator {
         }
     }
 
-    /// Answers a write whose level is met, and ends one that nobody is missing from.
+    /// Responds to the client once the write's consistency level is met. Stops tracking the write once every replica
+    /// has acknowledged it or has a durable hint.
     fn settle(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(write) = self.pending.get_mut(&id) else {
             return;
@@ -290,7 +295,8 @@ impl WriteCoordinator {
         }
     }
 
-    /// With sloppy quorums, silent owners are stood in for long before the deadline.
+    /// Uses fallback nodes for the replicas that have not acknowledged yet. With sloppy quorums, this happens well
+    /// before the request's deadline.
     fn on_patience(&mut self, cx: &mut NodeContext, hints: &mut HintQueues, id: RequestId) {
         let Some(write) = self.pending.get_mut(&id) else {
             return;
@@ -302,7 +308,8 @@ impl WriteCoordinator {
         }
     }
 
-    /// The write's time is up: its client is told, and every owner that is silent gets a hint.
+    /// Handles a write's deadline. Fails the request as ambiguous if it has no response yet, and stores a hint for each
+    /// replica that has not acknowledged.
     fn on_deadline(&mut self, cx: &mut NodeContext, hints: &mut HintQueues, id: RequestId) {
         let Some(write) = self.pending.get_mut(&id) else {
             return;
@@ -319,7 +326,7 @@ impl WriteCoordinator {
             cx.answer(write.client, id, Err(Error::Ambiguous { detail }));
         }
         let Some(cell) = &write.cell else {
-            return; // Its own disk will tell how it ended.
+            return; // The local write is still pending, and its completion finishes this request.
         };
         for owner in write.unhinted(cx) {
             if owner != cx.id {
@@ -330,7 +337,8 @@ impl WriteCoordinator {
         self.forget(cx, id);
     }
 
-    /// The disk here has failed under the write, and may hold it: nobody else may write it, under a second dot.
+    /// Fails a write whose local copy may or may not have reached the disk. The write must not be forwarded, because
+    /// another coordinator would give it a second dot.
     fn fail(&mut self, cx: &mut NodeContext, id: RequestId, error: Error) {
         if let Some(write) = self.forget(cx, id)
             && !write.answered
@@ -339,8 +347,9 @@ impl WriteCoordinator {
         }
     }
 
-    /// Nothing of the write is on the disk here. Another owner may take it, where the disk alone is to blame, and
-    /// where the level can be met without this node.
+    /// Handles a local write that failed without storing anything. Passes the write to another replica if the error is
+    /// specific to this node's disk and the consistency level can be met without this node. Otherwise returns the error
+    /// to the client.
     fn decline(
         &mut self,
         cx: &mut NodeContext,
@@ -387,7 +396,7 @@ impl WriteCoordinator {
         Some(write)
     }
 
-    /// Sends a write once more to an owner that had refused it for its repair epoch.
+    /// Resends a write to a replica that rejected it for carrying an outdated repair epoch.
     pub(super) fn send_again(&self, cx: &mut NodeContext, id: RequestId, to: NodeId) {
         let owned = |write: &&PendingWrite| write.owners.contains(&to);
         if let Some(write) = self.pending.get(&id).filter(owned) {
@@ -395,7 +404,8 @@ impl WriteCoordinator {
         }
     }
 
-    /// An owner acknowledges a write that it took in the epoch before this one.
+    /// Handles an acknowledgment from the previous topology epoch. It counts only if the sender is still a replica of
+    /// the key and has not lost its disk since.
     pub(super) fn on_earlier_ack(&mut self, cx: &mut NodeContext, id: RequestId, by: NodeId) {
         let write = self.pending.get(&id);
         let owned = write.is_some_and(|write| cx.owners(write.key()).contains(&by));
@@ -404,16 +414,19 @@ impl WriteCoordinator {
         }
     }
 
-    /// Owners have changed: each write is counted over those that there are now, and goes to whoever has not
-    /// acknowledged it. An owner that has holds it still, unless it may have given it away meanwhile, or lost its
-    /// disk: with a document left out (`all_anew`) nobody can tell.
+    /// Recomputes the quorums of in-flight writes after a topology change, and sends each write to the replicas that
+    /// have not acknowledged it.
+    ///
+    /// An earlier acknowledgment still counts if its sender remains a replica and has not lost its disk. If this node
+    /// skipped an epoch (`all_anew`), it can't tell whether the sender dropped the data in between, so it discards all
+    /// acknowledgments.
     pub(super) fn recheck(&mut self, cx: &mut NodeContext, all_anew: bool) {
         for id in self.pending.ids().collect::<Vec<_>>() {
             let Some(write) = self.pending.get_mut(&id).filter(|write| !write.pinned) else {
                 continue;
             };
             let terms = (write.write.level, write.write.zone);
-            // Where the level makes no sense of the new owners, the write goes on with what it has.
+            // If the new replicas can't satisfy the consistency level, keep the write's previous quorums.
             let Ok(quorums) = cx.quorums(write.key(), terms, Whom::Both) else {
                 continue;
             };
@@ -432,7 +445,8 @@ impl WriteCoordinator {
     }
 }
 
-/// A peer coordinates a write of a key that is owned here.
+/// Handles a coordinator's replication request by merging the cell into local storage. The acknowledgment is sent once
+/// the cell is durable.
 fn on_put(
     cx: &mut NodeContext,
     (from, id): (NodeId, RequestId),
@@ -448,10 +462,10 @@ fn on_put(
     cx.store_in_epoch(StoreOp::MergeOne(key, cell), WriteStep::For(from, id));
 }
 
-/// What the client of a write is told.
+/// Builds the response to a successful write.
 fn answer(cx: &NodeContext, write: &mut PendingWrite, strict: bool) -> Answer {
-    // The writer knows what it had seen, and its own write; the siblings that stand beside it here it has
-    // not been shown, and its next write must not remove them.
+    // The returned context covers only what the client had already seen, plus this write. It excludes concurrent
+    // siblings, which the client has not seen and which its next write must not supersede.
     let stamp = write.cell.as_ref().map(Cell::stamp).unwrap_or_default();
     let dot = write.wrote.map(|wrote| wrote.dot);
     let counts = match cx.tables.of(write.key()).policy {
@@ -476,7 +490,8 @@ fn answer(cx: &NodeContext, write: &mut PendingWrite, strict: bool) -> Answer {
     }
 }
 
-/// Whether an error says something of a node's disk, and nothing of the request.
+/// Returns whether an error is caused by this node's storage and not by the request, so that another replica might
+/// succeed.
 fn is_of_disk(error: &Error) -> bool {
     matches!(
         error,

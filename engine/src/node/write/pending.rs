@@ -1,4 +1,5 @@
-//! One write under way: who must take it, who has, and who keeps a hint for an owner out of reach.
+//! The state of one in-flight write: its replicas, their acknowledgments, and the hints stored for unreachable
+//! replicas.
 
 use bytes::Bytes;
 use smallvec::SmallVec;
@@ -15,36 +16,37 @@ use crate::node::quorums::Quorums;
 use crate::node::replica::StoreOp;
 use crate::node::settings::Hints as Keeping;
 
-/// See the module. It waits for its own disk first (`cell` is none), then for acknowledgements. Once answered it stays
-/// until its deadline, for the owners that are late.
+/// The coordinator's state for one in-flight write. The write first waits for the local disk, while `cell` is `None`,
+/// and then for acknowledgments. After the client gets its response, the state is kept until the deadline so that slow
+/// replicas can get hints.
 #[derive(Debug)]
 pub(super) struct PendingWrite {
     pub(super) id: RequestId,
     pub(super) client: Client,
-    /// As it was taken. Once it has a dot, the writer has seen that, too.
+    /// The write as it was received. Once the write has a dot, that dot is added to its causal context.
     pub(super) write: StampedWrite,
     pub(super) quorums: Quorums,
-    /// The owners and, while the key moves, those to come.
+    /// The key's current replicas and, during a topology change, its pending replicas.
     pub(super) owners: Nodes,
-    /// Whether owners beyond `owners` were left out on purpose.
+    /// Whether the client pinned the write to `owners`, deliberately excluding any other replicas.
     pub(super) pinned: bool,
     pub(super) until: Mono,
     pub(super) deadline: TimerId,
     pub(super) patience: Option<TimerId>,
     pub(super) cell: Option<Cell>,
     pub(super) wrote: Option<Wrote>,
-    /// Of a removal that was read for, whether as many owners as were asked for told what there is.
+    /// For a removal that read the key first, whether that read reached a strict quorum.
     pub(super) learnt: Option<Promise>,
     pub(super) acks: Nodes,
     pub(super) stand_ins: SmallVec<[StandIn; 2]>,
     pub(super) answered: bool,
 }
 
-/// An owner that could not be reached, and who keeps a hint for it.
+/// A hint that a write has requested: the unreachable replica (`target`) and the node that stores the hint (`keeper`).
 #[derive(Clone, Copy, Debug)]
 pub(super) struct StandIn {
     pub(super) target: NodeId,
-    /// This node itself, or one further along the preference list.
+    /// The node that stores the hint: the coordinator itself, or a fallback node from the preference list.
     pub(super) keeper: NodeId,
     pub(super) durable: bool,
 }
@@ -54,7 +56,7 @@ impl PendingWrite {
         &self.write.key
     }
 
-    /// The owners that have neither acknowledged nor somebody who keeps a hint for them.
+    /// Returns the replicas that have not acknowledged the write and for which no hint has been requested.
     pub(super) fn missing(&self) -> Nodes {
         let covered = |owner: &NodeId| {
             self.acks.contains(owner) || self.stand_ins.iter().any(|other| other.target == *owner)
@@ -70,13 +72,14 @@ impl PendingWrite {
         })
     }
 
-    /// Who keeps a hint, for each that is durable.
+    /// Returns the node that stores each durable hint. A node appears once per hint.
     pub(super) fn kept(&self) -> Nodes {
         let durable = self.stand_ins.iter().filter(|other| other.durable);
         durable.map(|other| other.keeper).collect()
     }
 
-    /// Nodes beyond the owners that keep a hint, each once: a hint on an owner is no further copy.
+    /// Returns the distinct fallback nodes that store a durable hint. A hint on one of the key's replicas doesn't
+    /// count, because it adds no extra copy.
     pub(super) fn keepers(&self) -> Nodes {
         let mut keepers = Nodes::new();
         for keeper in self.kept() {
@@ -87,7 +90,8 @@ impl PendingWrite {
         keepers
     }
 
-    /// Sends a write that is durable somewhere to every other owner.
+    /// Sends a locally durable write to every other replica. If hints are enabled, a replica that is down gets a hint
+    /// instead.
     pub(super) fn spread(&mut self, cx: &mut NodeContext, hints: &mut HintQueues) {
         let mut dead = Nodes::new();
         for &owner in &self.owners {
@@ -109,14 +113,14 @@ impl PendingWrite {
         }
     }
 
-    /// Gives an owner its copy, once there is one to give.
+    /// Sends the write's cell to the replica `owner`. Does nothing if the initial local write has not completed yet.
     pub(super) fn send_copy(&self, cx: &mut NodeContext, owner: NodeId) {
         let Some(cell) = self.cell.clone() else {
             return;
         };
         let key = self.key().clone();
         if owner == cx.id {
-            // It has become an owner of what it writes for others.
+            // A topology change made this node a replica of a write that it coordinates, so store the cell locally.
             cx.store(StoreOp::MergeOne(key, cell), WriteStep::OwnCopy(self.id));
         } else {
             let epoch = cx.repair_epoch.carries(&key, &cell);
@@ -124,8 +128,9 @@ impl PendingWrite {
         }
     }
 
-    /// Finds somebody who keeps a write for an owner out of reach: with sloppy quorums the next node of the
-    /// preference list that is alive, first of the owner's zone, otherwise this node. Who could not is not asked again.
+    /// Picks a node to store a hint for the unreachable replica `target`, and requests the hint. With sloppy quorums,
+    /// this is the next live node in the preference list, preferably in the target's zone. Otherwise it is this node. A
+    /// node that has already failed to store the hint is not asked again.
     pub(super) fn stand_in_for(
         &mut self,
         cx: &mut NodeContext,
@@ -137,7 +142,7 @@ impl PendingWrite {
         };
         let by_me = |other: &StandIn| (other.keeper, other.target) == (cx.id, target);
         let tried_here = self.stand_ins.iter().any(by_me);
-        // At level ANY this node keeps the hint itself, and others only where it cannot.
+        // At consistency level ANY, this node stores the hint itself and uses a fallback node only if that fails.
         let sloppy =
             !self.pinned && (cx.settings.stands_in() || tried_here && self.quorums.hint_suffices());
         let taken = |node: &NodeId| {
@@ -171,8 +176,8 @@ impl PendingWrite {
         }
     }
 
-    /// Of owners that are silent at the end, those that are still to get a hint. One of this node's own is on its way to
-    /// the disk, or was refused: it is not tried twice.
+    /// Returns the replicas that have not acknowledged the write and still need a hint at the deadline. Excludes
+    /// replicas for which this node has already tried to store a hint, whether that attempt is pending or failed.
     pub(super) fn unhinted(&self, cx: &NodeContext) -> Nodes {
         let kept = |owner: &NodeId| {
             let sure = |other: &StandIn| other.durable || other.keeper == cx.id;

@@ -1,4 +1,4 @@
-//! A write as the node took it that a client asked, on its way to one that owns the key.
+//! A timestamped write, as it is passed from the node that received it to the replica that coordinates it.
 
 use core::time::Duration;
 
@@ -12,34 +12,35 @@ use crate::node::level::Level;
 use crate::node::remove::Removal;
 use crate::{Zone, crdt};
 
-/// See the module. It was stamped where it was taken, so that a late copy is not taken for a newer write, and its deadline
-/// was fixed there.
+/// A client's write, ready to be coordinated or forwarded. The node that received it assigns the timestamp and the
+/// expiry time, so that a delayed copy is not mistaken for a newer write.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StampedWrite {
-    /// The full key.
+    /// The full key, including its table prefix.
     pub key: Bytes,
-    /// What to write.
+    /// The value, CRDT update or removal to apply.
     pub change: WriteChange,
-    /// What the writer has seen, and so what the write supersedes.
+    /// The causal context: the versions that the client has seen, which this write supersedes.
     pub context: Seen,
-    /// When the write was taken; the default where its coordinator is to say.
+    /// The timestamp assigned when the write was received. The default value means that the coordinator assigns the
+    /// timestamp.
     pub stamp: Stamp,
-    /// When its value expires.
+    /// When the written value expires, if it has a TTL.
     pub deadline: Option<Wall>,
     /// The client's idempotency key.
     pub token: Option<Token>,
-    /// How many must acknowledge, and which.
+    /// The consistency level, which determines how many replicas must acknowledge and in which zones.
     pub level: Level,
-    /// The zone of the node that took it: what the level calls local.
+    /// The zone of the node that received the write. Local consistency levels refer to this zone.
     pub zone: Zone,
-    /// The only owners that take part; empty for all.
+    /// The only replicas that take part in the write. If empty, all replicas take part.
     pub pinned: Nodes,
-    /// How long its client still waits.
+    /// The time remaining before the client's request times out.
     pub timeout: Duration,
 }
 
 impl StampedWrite {
-    /// The same, to be stamped by whoever coordinates it: the node that took it has no good stamps.
+    /// Clears the timestamp so that the coordinator assigns one. Used when the receiving node's clock is too far ahead.
     #[must_use]
     pub fn unstamped(self) -> Self {
         Self {
@@ -49,19 +50,20 @@ impl StampedWrite {
     }
 }
 
-/// What a write does to a key.
+/// The change that a write makes to a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum WriteChange {
-    /// A new value; none deletes.
+    /// Writes a new value, or a tombstone if the value is `None`.
     Value(Option<Bytes>),
-    /// A change of a replicated data type.
+    /// Applies an update to a CRDT.
     Crdt(crdt::Change),
-    /// Something goes that was read first, or a data type or a part of one.
+    /// Deletes a key that was read first, or removes all or part of a CRDT.
     Remove(Box<Removal>),
 }
 
 impl WriteChange {
-    /// Of a removal that was read for, whether as many owners as were asked for told what there is.
+    /// Returns whether the read that preceded a removal reached a strict quorum. Returns `None` if this change involved
+    /// no such read.
     pub(super) fn learnt(&self) -> Option<Promise> {
         match self {
             Self::Remove(removal) => removal.learnt.as_ref().map(|learnt| learnt.promise),

@@ -1,5 +1,5 @@
-//! Standing in: who keeps a write for an owner that is out of reach, and writes of which no owner can be reached
-//! (Dynamo 2007, section 4.6).
+//! Fallback nodes, which store hints for unreachable replicas, and the coordination of writes when no replica is
+//! reachable (Dynamo 2007, section 4.6).
 
 use smallvec::SmallVec;
 
@@ -15,7 +15,8 @@ use crate::node::replica::Writer;
 use crate::{Error, NodeId, Result};
 
 impl WriteCoordinator {
-    /// A hint for `target` is durable, on this node or on a stand-in.
+    /// Records that a hint for `target` is durable on `by`, which is this node or a fallback node, and checks whether
+    /// the write is complete.
     pub(super) fn on_holding(
         &mut self,
         cx: &mut NodeContext,
@@ -35,7 +36,8 @@ impl WriteCoordinator {
         self.settle(cx, id);
     }
 
-    /// What became of a hint for `target` that this node was to keep itself.
+    /// Handles the outcome of storing a hint for `target` on this node. Looks for a fallback node if the hint couldn't
+    /// be stored.
     pub(in crate::node) fn on_own_hint(
         &mut self,
         cx: &mut NodeContext,
@@ -53,7 +55,7 @@ impl WriteCoordinator {
         }
     }
 
-    /// A stand-in cannot keep the hint that it was asked to keep: another one is asked.
+    /// Handles a `Busy` reply from a fallback node by asking another node to store the hint.
     pub(super) fn on_busy(
         &mut self,
         cx: &mut NodeContext,
@@ -70,9 +72,9 @@ impl WriteCoordinator {
         }
     }
 
-    /// Coordinates a write of a key that this node does not own, when no owner can be reached: at level ANY, or
-    /// with sloppy quorums. Every owner gets a hint. The dot's actor is used for this one write, so that it
-    /// cannot be given twice by a node that keeps no cell of the key.
+    /// Coordinates a write on a non-replica when no replica is reachable, at consistency level ANY or with sloppy
+    /// quorums. Every replica gets a hint. This node stores no cell for the key and so can't track its earlier dots. It
+    /// avoids reusing a dot by using a new actor id for this one write.
     pub(super) fn start_for_absent(
         &mut self,
         cx: &mut NodeContext,

@@ -1,4 +1,4 @@
-//! The two phases of a round, and what the acceptors answer in each.
+//! The prepare and accept phases of a Paxos round, and the handling of acceptors' replies in each.
 
 use bytes::Bytes;
 use smallvec::SmallVec;
@@ -63,7 +63,8 @@ impl RegisterProposer {
         self.prepared(cx, number);
     }
 
-    /// Enough acceptors have promised: the newest state that they told is what the round goes on from.
+    /// Completes phase 1 once a quorum has promised, and starts phase 2 from the state with the highest accepted
+    /// ballot.
     fn prepared(&mut self, cx: &mut NodeContext, number: u64) {
         let Some(work) = self.work.get_mut(&number) else {
             return;
@@ -74,7 +75,7 @@ impl RegisterProposer {
         else {
             return;
         };
-        // Where all disks were lost one node founds anew, and no other.
+        // If every acceptor lost its disk, only the node with the lowest id may reinitialize the register.
         let first = work.acceptors.all().all(|node| cx.id < node);
         if promises.is_empty() && !first {
             return;
@@ -92,14 +93,16 @@ impl RegisterProposer {
         let state = found.map(|(.., state)| (**state).clone());
         let mut state = state.unwrap_or_default();
         if state.value.is_none() {
-            // Some may have forgotten it: it begins behind whatever it may have been.
+            // Some acceptors may have erased this register. Continue from the highest version reported, so that no
+            // version is reused.
             let versions = promises.iter().map(|(.., state)| state.version);
             state.version = versions.max().unwrap_or(0);
         }
         self.ask_to_accept(cx, number, under, state, chosen);
     }
 
-    /// An acceptor has lost what it once said. This counts where the proposer has lost its own, and asks everyone.
+    /// Handles a reply from an acceptor that lost its disk. The reply matters only if the proposer lost its disk too,
+    /// in which case the proposer may proceed once every acceptor has replied.
     pub(in crate::node) fn on_blank(
         &mut self,
         cx: &mut NodeContext,
@@ -110,7 +113,8 @@ impl RegisterProposer {
         let Some(work) = self.work.get_mut(&number) else {
             return;
         };
-        // It counts for every round of the work, whose number an earlier life has used, too.
+        // A blank reply counts for every round of this proposal, and proposal ids repeat after a restart. Ignore
+        // replies to an earlier incarnation.
         let late = under.life != cx.ballot_life();
         if late || !work.acceptors.one_lost || !work.acceptors.contains(from) {
             return;
@@ -134,9 +138,9 @@ impl RegisterProposer {
         }
     }
 
-    /// Phase 2: carries the requests of the round out on `base`, and asks for the state that they make to be
-    /// accepted. Where they change nothing and `base` is known to be `chosen`, under a ballot before this one, there is
-    /// nothing to ask, unless one of them insists.
+    /// Paxos phase 2: applies the round's requests to `base` and asks the acceptors to accept the resulting state.
+    /// Skips the accept messages if the state is unchanged, `base` is known to be `chosen` under an earlier ballot, and
+    /// no request insists on them.
     pub(super) fn ask_to_accept(
         &mut self,
         cx: &mut NodeContext,
@@ -155,7 +159,8 @@ impl RegisterProposer {
             let mut requests = ids.iter().filter_map(|id| self.requests.get(id));
             requests.any(|serial| serial.operation() == Some(operation))
         };
-        // This node's own that are not under way were answered.
+        // Drop the deduplication records of this incarnation's changes that are not in this round, because their
+        // clients already have a response.
         state.forget(|operation| {
             (operation.node, operation.life) == (me, life) && !current(operation)
         });
@@ -221,7 +226,7 @@ impl RegisterProposer {
         }
     }
 
-    /// The state is chosen: whoever waits for it is answered, and the next round begins.
+    /// Completes a round whose state is chosen: responds to its requests and starts the next round.
     pub(super) fn chosen(&mut self, cx: &mut NodeContext, number: u64) {
         let Some(work) = self.work.get_mut(&number) else {
             return;
@@ -272,7 +277,8 @@ impl RegisterProposer {
         self.begin_round(cx, number);
     }
 
-    /// An acceptor has promised a greater ballot. When no majority can follow any more, the proposer backs off.
+    /// Handles a rejection from an acceptor that has promised a higher ballot. Backs off once the remaining acceptors
+    /// can no longer form a majority.
     pub(in crate::node) fn on_refused(
         &mut self,
         cx: &mut NodeContext,
@@ -295,8 +301,9 @@ impl RegisterProposer {
             } => (*ballot, Some(*next), refusals),
             ProposalPhase::Idle | ProposalPhase::BackingOff => return,
         };
-        // What comes twice is refused for the next ballot, which the first has promised to this proposer. Where the same
-        // comes of an acceptor that was asked once more it is the floor of what that has forgotten.
+        // Ignore a rejection that names this proposer's own next ballot: it answers a duplicated Accept, whose first
+        // copy promised that ballot. After a retransmission, however, the same ballot comes from the acceptor's floor
+        // for erased registers, and the rejection counts.
         let twice = next == Some(promised) && work.unheard == 0;
         if ballot != under || promised <= under || twice || !work.acceptors.contains(from) {
             return;
@@ -313,7 +320,7 @@ impl RegisterProposer {
     }
 }
 
-/// Whether members stand in more than one zone.
+/// Returns whether the cluster's members are in more than one zone.
 fn spans_zones(cx: &NodeContext) -> bool {
     let mut zones = cx.shape.owners.members().iter().map(|member| member.zone);
     let first = zones.next();

@@ -1,4 +1,4 @@
-//! The comparison of two pages, and the bucket.
+//! Tests of the comparison of key digest pages, and of the repair rate limiter.
 
 use core::time::Duration;
 use std::collections::BTreeMap;
@@ -97,7 +97,7 @@ fn a_bucket_fills_to_one_message_and_a_large_cell_is_made_up_for() {
     bucket.spend(REPAIR_BYTES_MAX + 500);
     assert_eq!(bucket.available(at(1_000_500)), 0);
     assert_eq!(bucket.available(at(1_000_600)), 100);
-    // Time that stands, or goes back, gives nothing.
+    // The bucket doesn't refill if time stands still or goes backward.
     assert_eq!(bucket.available(at(1_000_000)), 100);
     assert_eq!(bucket.available(at(1_000_601)), 101);
     let mut slow = Bucket::new(3);

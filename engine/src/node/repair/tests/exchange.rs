@@ -1,4 +1,4 @@
-//! Exchanges between two nodes.
+//! Tests of anti-entropy exchanges between two nodes.
 
 use core::time::Duration;
 
@@ -13,7 +13,8 @@ use crate::node::replica::leaf_of;
 use crate::node::replica::tests::fixture::{cell, key, keyspace, merge, write};
 use crate::seeded::cases;
 
-/// Keys on both nodes, and then some that one of them wrote or deleted alone.
+/// Stores `keys` identical keys on n1 and n2, then applies `changes` random writes or deletes, each to only one of the
+/// two nodes.
 fn diverge(few: &mut Few, rng: &mut Rng, keys: u64, changes: u64) {
     for number in 0..keys {
         let value = vec![b'v'; 20 + (number % 50) as usize];
@@ -50,10 +51,10 @@ proptest! {
         let (one, two) = (few.stats(1), few.stats(2));
         prop_assert_eq!((one.keys_differing, one.differing_bytes), (differing, bytes));
         let streamed = one.cell_bytes_sent + two.cell_bytes_sent;
-        // Nothing is lost here, so all that differs travels, and nothing else does.
+        // No messages are lost in this test, so exactly the differing cells are transferred.
         prop_assert_eq!(streamed, bytes);
         prop_assert_eq!((one.begun, one.ended), (1, 1));
-        // The second one finds everything equal, in two messages.
+        // A second exchange finds no differences and takes only two messages.
         few.sent.clear();
         few.exchange(2, 1);
         let sent: Vec<_> = few.sent.clone().into_iter().collect();
@@ -94,11 +95,11 @@ fn a_message_that_comes_twice_does_not_double_an_exchange() {
         few.sent.values().sum::<u64>()
     };
     let (once, twice) = (messages(0.0), messages(1.0));
-    // The peer remembers nothing and answers twice; the asker hears one answer.
+    // The stateless peer replies to both copies of a message, but the initiator acts on only one reply.
     assert!(once > 15 && twice <= 2 * once, "{once} and {twice}");
 }
 
-/// Keys that all fall into one leaf.
+/// Returns `count` keys that all hash to the same Merkle tree leaf.
 fn crowded(count: usize) -> Vec<Bytes> {
     let all = (0_u64..).map(|number| Bytes::from(format!("{number}")));
     all.filter(|key| leaf_of(key) == 77).take(count).collect()
@@ -178,7 +179,7 @@ fn an_empty_bucket_pauses_an_exchange_and_the_rate_holds() {
     let mut rounds = 0_u64;
     while !few.agree(1, 2) {
         rounds += 1;
-        // Node 1 pushes when it asks, and is asked when node 2 does.
+        // Alternate the initiator, so that the rate limit covers both cells that n1 pushes and cells that n2 requests.
         let asker = 1 + (rounds % 2) as u32;
         few.resume(asker, 3 - asker);
         few.pass(Duration::from_secs(1));

@@ -1,4 +1,5 @@
-//! Messages that no honest peer would send: refused or answered, never a panic, and never without end.
+//! Tests with repair messages that no correct peer would send. The node must reject or answer them without panicking or
+//! looping forever.
 
 use crate::node::repair::page_sum;
 use crate::node::replica::{Page, StreamWhy};
@@ -161,7 +162,7 @@ proptest! {
         life in 1_u32..3,
     ) {
         let mut few = Few::new(1, 5, 0);
-        // In its second life the node has lost its disk, and is being filled.
+        // A blank disk in the second incarnation means that the node lost its disk and is rebuilding.
         few.boot(1, MemoryDisk::new(), life);
         prop_assert_eq!(few.side(1).node.is_rebuilding(), life > 1);
         for number in 0..50 {

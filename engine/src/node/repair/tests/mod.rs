@@ -1,4 +1,4 @@
-//! Nodes with their disks, driven by hand.
+//! A test harness for repair that steps several nodes and their in-memory disks over a simulated network.
 
 mod diff;
 mod exchange;
@@ -33,16 +33,16 @@ struct Side {
     events: Vec<String>,
 }
 
-/// What the network does to a message, by chance.
+/// The probabilities with which the simulated network drops, duplicates or reorders a message.
 #[derive(Clone, Copy, Default)]
 struct Weather {
     lost: f64,
     twice: f64,
-    /// Delivered before the one in front of it.
+    /// The probability that a message overtakes the message queued before it.
     early: f64,
 }
 
-/// Some nodes of a cluster; messages to the others are lost.
+/// The running nodes of a test cluster. Messages to nodes that are not running are dropped.
 struct Few {
     nodes: u32,
     rate: u64,
@@ -55,7 +55,7 @@ struct Few {
 }
 
 impl Few {
-    /// The first `up` nodes of `nodes`.
+    /// Creates a cluster of `nodes` members and boots the first `up` of them.
     fn new(up: u32, nodes: u32, rate: u64) -> Self {
         let mut few = Self {
             nodes,
@@ -129,7 +129,7 @@ impl Few {
         self.carry_out(id, out);
     }
 
-    /// The same of its part in repair alone.
+    /// Calls `call` on the repair component of node `id`, then executes the resulting outputs.
     fn repair(&mut self, id: u32, call: impl FnOnce(&mut Repair, &mut NodeContext)) {
         self.with(NodeId(id), |node, now, out| {
             node.cx.swap_outbox(out);
@@ -180,7 +180,7 @@ impl Few {
         }
     }
 
-    /// Lets everything happen that is under way.
+    /// Delivers storage completions and messages until none are left.
     fn settle(&mut self) {
         for _ in 0..1_000_000 {
             let with_done = self.sides.iter().find(|(_, side)| !side.done.is_empty());
@@ -203,7 +203,7 @@ impl Few {
         panic!("it never ends: {:?}", self.sent);
     }
 
-    /// Lets time pass, and every timer that comes due ring.
+    /// Advances time by `span`, fires the timers that are due, and processes the resulting work.
     fn pass(&mut self, span: Duration) {
         self.now = self.now.after(span);
         let ids: Vec<NodeId> = self.sides.keys().copied().collect();
@@ -225,13 +225,13 @@ impl Few {
         self.settle();
     }
 
-    /// A full exchange that `asker` begins with `peer`.
+    /// Runs a full anti-entropy exchange that `asker` initiates with `peer`.
     fn exchange(&mut self, asker: u32, peer: u32) {
         self.repair(asker, |repair, cx| repair.start_with(cx, NodeId(peer)));
         self.settle();
     }
 
-    /// The exchange that is due, which goes on where the last one ended.
+    /// Runs the next exchange between `asker` and `peer`, resuming where the previous one stopped.
     fn resume(&mut self, asker: u32, peer: u32) {
         self.now = self.now.after(SILENCE);
         let peer = NodeId(peer);
@@ -242,7 +242,7 @@ impl Few {
         self.settle();
     }
 
-    /// What a node holds of what both own.
+    /// Returns node `id`'s cells for the keys that both it and `peer` replicate.
     fn shared(&mut self, id: u32, peer: u32) -> BTreeMap<Bytes, Cell> {
         let cells = self.side(id).replica.cells().unwrap();
         let keys = keyspace(self.nodes);
@@ -267,7 +267,7 @@ impl Few {
         same
     }
 
-    /// Stored bytes, on both sides, of the keys that differ; and how many there are.
+    /// Returns the total stored size in bytes, on both nodes, of the keys that differ, and the number of those keys.
     fn differing(&mut self, one: u32, two: u32) -> (u64, u64) {
         let (here, there) = (self.shared(one, two), self.shared(two, one));
         let keys: BTreeSet<&Bytes> = here.keys().chain(there.keys()).collect();

@@ -1,4 +1,4 @@
-//! A node that lost its disk.
+//! Tests of rebuilding a node that lost its disk.
 
 use core::time::Duration;
 
@@ -26,7 +26,7 @@ fn content(few: &mut Few, id: u32) -> Content {
     few.side(id).node.streams.content()
 }
 
-/// Node 1 comes back with nothing, and so begins to ask its peers.
+/// Restarts n1 on an empty disk, which makes it start streaming from its peers.
 fn lose_disk(few: &mut Few, incarnation: u32) {
     few.boot(1, MemoryDisk::new(), incarnation);
 }
@@ -137,7 +137,7 @@ fn a_page_that_the_disk_refuses_is_asked_for_again() {
     assert!(few.agree(1, 2));
 }
 
-/// Which of the first three nodes are whole after a while.
+/// Advances time by `seconds`, then returns whether each of n1 to n3 has finished rebuilding.
 fn whole_after(few: &mut Few, seconds: u64) -> [bool; 3] {
     for _ in 0..seconds * 5 {
         few.pass(Duration::from_millis(200));
@@ -162,7 +162,7 @@ fn when_all_lost_their_disks_they_go_on_with_nothing() {
     let mut few = Few::new(3, 3, 0);
     (1..=3).for_each(|id| few.boot(id, MemoryDisk::new(), 2));
     assert_eq!(whole_after(&mut few, 5), [true; 3]);
-    // And take in what is written from then on.
+    // The rebuilt nodes accept and repair new writes as usual.
     merge(
         &mut few.side(1).replica,
         vec![(key(1), cell(1, Some(b"milk")))],

@@ -1,17 +1,18 @@
-//! Where two replicas' hashes differ.
+//! Compares one level of two replicas' Merkle trees.
 
 use core::fmt;
 
 use super::tree::{FANOUT, TreeRow};
 
-/// Compares hashes of two replicas that stand under one hash: the branches of a tree, or the leaves of a branch. What it
-/// names is gone into further; the leaves' keys are compared one by one.
+/// A pluggable comparison of the children of one Merkle tree node on two replicas: the branches of a root, or the
+/// leaves of a branch. Repair descends into each child that is reported as different, and compares the keys of a
+/// differing leaf individually.
 pub trait DiffRows: fmt::Debug + Send {
-    /// The places at which `theirs` has another hash than `mine`, from 0 on, ascending.
+    /// Returns the zero-based indexes at which the hashes in `mine` and `theirs` differ, in ascending order.
     fn differing(&mut self, mine: &TreeRow, theirs: &TreeRow) -> Vec<usize>;
 }
 
-/// Looks at each place.
+/// The built-in Merkle tree comparison, which compares the two hashes at every index.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct PlaceByPlace;
 

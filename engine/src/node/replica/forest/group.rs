@@ -1,4 +1,4 @@
-//! Sets of nodes that hold the same keys.
+//! Replica groups: the sets of nodes that replicate the same keys.
 
 use core::fmt;
 use std::collections::BTreeMap;
@@ -7,12 +7,12 @@ use std::sync::Arc;
 use crate::NodeId;
 use crate::node::replica::keyspace::Keyspace;
 
-/// The nodes that hold a key, as a set: in the order of their ids. Cheap to clone.
+/// A replica group: the set of nodes that replicate a key, sorted by node id. Cheap to clone.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct OwnerGroup(Arc<[NodeId]>);
 
 impl OwnerGroup {
-    /// The group of these owners, in whatever order they come.
+    /// Creates a replica group from nodes in any order, removing duplicates.
     #[must_use]
     pub fn new(mut owners: Vec<NodeId>) -> Self {
         owners.sort_unstable();
@@ -20,13 +20,13 @@ impl OwnerGroup {
         Self(owners.into())
     }
 
-    /// The nodes, by id.
+    /// Returns the group's nodes, sorted by id.
     #[must_use]
     pub fn nodes(&self) -> &[NodeId] {
         &self.0
     }
 
-    /// Whether `node` is one of them.
+    /// Returns whether `node` belongs to this replica group.
     #[must_use]
     pub fn contains(&self, node: NodeId) -> bool {
         self.0.contains(&node)
@@ -44,18 +44,19 @@ impl fmt::Display for OwnerGroup {
 
 const UNKNOWN: u32 = u32::MAX;
 
-/// Finds a key's group. On a ring it remembers the group of each segment, so that a key costs a search among the
-/// tokens and no walk.
+/// Maps keys to replica groups. For ring placement it caches the group of each ring segment, so a lookup costs a binary
+/// search of the tokens instead of a walk around the ring.
 #[derive(Debug, Default)]
 pub(super) struct Groups {
     groups: Vec<OwnerGroup>,
     numbers: BTreeMap<OwnerGroup, u32>,
-    /// By copies, then by segment: the group's number.
+    /// The cached group index for each ring segment, keyed by replication factor.
     segments: BTreeMap<usize, Vec<u32>>,
 }
 
 impl Groups {
-    /// The number of the key's group; numbers are counted from 0 as groups are met.
+    /// Returns the index of the key's replica group. Indexes are assigned from 0 in the order in which groups are first
+    /// seen.
     pub(super) fn number_of(&mut self, keys: &Keyspace, key: &[u8]) -> usize {
         let Some((ring, segment)) = keys.segment(key) else {
             return self.number(keys, key) as usize;
@@ -94,7 +95,7 @@ impl Groups {
         self.numbers.get(group).map(|number| *number as usize)
     }
 
-    /// The groups behind `after` in their order, with their numbers.
+    /// Returns the replica groups that sort after `after`, in order, with their indexes.
     pub(super) fn behind(
         &self,
         after: Option<&OwnerGroup>,

@@ -1,4 +1,4 @@
-//! A hash tree by itself, over keys and values.
+//! A standalone Merkle tree over keys and values.
 
 use std::collections::BTreeMap;
 
@@ -7,8 +7,8 @@ use bytes::Bytes;
 use super::tree::{FANOUT, Tree, leaf_of, word_of};
 use crate::base::hash::hash64;
 
-/// What two replicas compare to find what differs (Merkle 1987; Dynamo 2007, section 4.7): a root over 32 branches over
-/// 1,024 leaves, as each node keeps one for each set of owners.
+/// A Merkle tree, which two replicas compare to find the keys that differ (Merkle 1987; Dynamo 2007, section 4.7). It
+/// has one root, 32 branches and 1,024 leaves, like the trees that a node keeps for each replica group.
 ///
 /// ```
 /// use kvorum::node::MerkleTree;
@@ -25,12 +25,12 @@ use crate::base::hash::hash64;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MerkleTree {
     tree: Tree,
-    /// What each key has put in.
+    /// The hash that each key currently contributes to the tree.
     words: BTreeMap<Bytes, u64>,
 }
 
 impl MerkleTree {
-    /// Gives a key a value.
+    /// Inserts a key or replaces its value, and updates the tree's hashes.
     pub fn put(&mut self, key: &[u8], value: &[u8]) {
         let word = word_of(key, hash64(value));
         let before = self.words.insert(Bytes::copy_from_slice(key), word);
@@ -40,7 +40,7 @@ impl MerkleTree {
         self.tree.toggle(leaf_of(key), word);
     }
 
-    /// Takes a key out; false when it was not there.
+    /// Removes a key from the tree. Returns `false` if the key was not present.
     pub fn remove(&mut self, key: &[u8]) -> bool {
         let before = self.words.remove(key);
         if let Some(before) = before {
@@ -49,26 +49,26 @@ impl MerkleTree {
         before.is_some()
     }
 
-    /// The hash over all: equal where all is.
+    /// Returns the root hash. Trees with the same keys and values have the same root.
     #[must_use]
     pub fn root(&self) -> u64 {
         self.tree.root()
     }
 
-    /// How many keys there are.
+    /// Returns the number of keys in the tree.
     #[must_use]
     pub fn len(&self) -> usize {
         self.words.len()
     }
 
-    /// Whether there is none.
+    /// Returns whether the tree contains no keys.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.words.is_empty()
     }
 
-    /// The keys on either side in leaves that differ, which is all that has to be compared one by one; and how many hashes
-    /// of the other tree that took.
+    /// Compares two trees from the root down. Returns the keys of either tree that fall in differing leaves, which are
+    /// the only keys that need individual comparison, and the number of `other`'s hashes that were examined.
     #[must_use]
     pub fn differing(&self, other: &Self) -> (Vec<Bytes>, usize) {
         if self.root() == other.root() {

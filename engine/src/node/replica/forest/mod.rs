@@ -1,20 +1,21 @@
-//! Hash trees over a replica's keys (Merkle 1987; Dynamo 2007, section 4.7), one for each group of owners.
+//! The Merkle trees over a replica's keys (Merkle 1987; Dynamo 2007, section 4.7), with one tree per replica group.
 //!
 //! ```text
-//!  change of one key: old digest, new digest --> its group's tree: leaf, branch and root, three XORs
+//!  a key changes: old digest, new digest --> its group's tree: one XOR each into leaf, branch and root
 //!
-//!                    root                 of group n1+n2+n4: all keys that these three own
+//!                    root                 for group n1+n2+n4: all keys that these three nodes replicate
 //!            /        |        \
 //!        branch 0    ...    branch 31     the XOR of its leaves
 //!        /  |  \            /  |  \
-//!      leaf 0 ...         ... leaf 1023   the XOR of hash(key, digest of its cell) over its keys
+//!      leaf 0 ...         ... leaf 1023   the XOR of hash(key, cell digest) over its keys
 //! ```
 //!
-//! Two nodes compare the trees of the groups that both are in: equal roots, equal keys and cells. Invariant: the
-//! trees are what they would be if they were built anew from the store. They live in memory; a boot builds them.
+//! Two nodes compare the trees of the groups that both belong to. Equal roots mean equal keys and cells. Invariant: the
+//! trees always equal the trees that a full scan of the store would build. They exist only in memory and are rebuilt at
+//! startup.
 //!
-//! A change costs four hashes of the key and a search among the ring's tokens: some 2 in 100 of what a write takes
-//! (`perf record` of `tests/replica_speed.rs`). A tree takes at most 8.5 KiB.
+//! Updating a key costs four hashes of the key and a search of the ring's tokens, which is a small fraction of the cost
+//! of a write. A tree takes at most 8.5 KiB.
 
 mod difference;
 mod group;
@@ -36,15 +37,16 @@ pub(super) use tree::LEAVES;
 use tree::Tree;
 pub use tree::{FANOUT, LeafSet, TreeRow, leaf_of, word_of};
 
-/// Leaves of several groups' trees. Cheap to clone.
+/// A set of Merkle tree leaves for each of several replica groups. Cheap to clone.
 pub type Leaves = Arc<[(OwnerGroup, LeafSet)]>;
 
-/// See the module.
+/// A node's in-memory Merkle trees, one for each replica group that the node belongs to.
 #[derive(Debug)]
 pub struct Forest {
     here: NodeId,
     groups: Groups,
-    /// By the group's number. Groups that this node is not in have none: nobody compares those with it.
+    /// The trees, indexed by replica group. A group that excludes this node has no tree, because no peer compares that
+    /// group with this node.
     trees: Vec<Option<Tree>>,
 }
 
@@ -57,7 +59,8 @@ impl Forest {
         }
     }
 
-    /// Takes note that a key's digest was `old` and is `new`; none where the key was or is not there.
+    /// Updates the key's Merkle tree after its cell's digest changed from `old` to `new`. `None` means that the key is
+    /// absent.
     pub(super) fn apply(
         &mut self,
         keys: &Keyspace,
@@ -86,12 +89,12 @@ impl Forest {
         self.here
     }
 
-    /// The key's group, by number.
+    /// Returns the index of the key's replica group.
     pub(super) fn number_of(&mut self, keys: &Keyspace, key: &[u8]) -> usize {
         self.groups.number_of(keys, key)
     }
 
-    /// `leaves` by the numbers of their groups; groups that no key here is of are left out.
+    /// Returns `leaves` keyed by replica group index, omitting the groups in which this node has never seen a key.
     pub(super) fn numbered(&self, leaves: &Leaves) -> BTreeMap<usize, LeafSet> {
         let known = leaves.iter().filter_map(|(group, set)| {
             let number = self.groups.find(group)?;
@@ -100,8 +103,8 @@ impl Forest {
         known.collect()
     }
 
-    /// The root of every group's tree, 0 for one that has none: equal for two replicas of the same keys, in whatever
-    /// order they came.
+    /// Returns the nonzero root hash of each replica group that this node belongs to. Two replicas with the same cells
+    /// have the same roots, regardless of write order.
     #[must_use]
     pub fn roots(&self) -> BTreeMap<OwnerGroup, u64> {
         let all = self.groups.behind(None);
@@ -132,7 +135,8 @@ impl Forest {
         groups.filter(move |(group, _)| group.contains(self.here) && group.contains(peer))
     }
 
-    /// See [`TreeOp::Roots`](super::TreeOp::Roots).
+    /// Returns the root hashes of the replica groups shared with `peer`. Implements
+    /// [`TreeOp::Roots`](super::TreeOp::Roots).
     pub(super) fn roots_with(
         &self,
         peer: NodeId,
@@ -152,7 +156,8 @@ impl Forest {
         TreeResult::Roots { roots, upto }
     }
 
-    /// See [`TreeOp::Branches`](super::TreeOp::Branches).
+    /// Returns the branch hashes of the trees whose roots differ from `theirs`. Implements
+    /// [`TreeOp::Branches`](super::TreeOp::Branches).
     pub(super) fn branches_against(
         &self,
         peer: NodeId,
@@ -191,7 +196,8 @@ impl Forest {
         TreeResult::Branches { branches, upto }
     }
 
-    /// See [`TreeOp::Leaves`](super::TreeOp::Leaves).
+    /// Returns the leaf hashes of the branches that differ from `theirs`. Implements
+    /// [`TreeOp::Leaves`](super::TreeOp::Leaves).
     pub(super) fn leaves_against(
         &self,
         theirs: Vec<(OwnerGroup, TreeRow)>,
@@ -216,7 +222,8 @@ impl Forest {
         TreeResult::Leaves { leaves, upto: None }
     }
 
-    /// See [`TreeOp::Differing`](super::TreeOp::Differing).
+    /// Returns the leaves whose hashes differ from `theirs`. Implements
+    /// [`TreeOp::Differing`](super::TreeOp::Differing).
     pub(super) fn differing(
         &self,
         theirs: Vec<(OwnerGroup, u8, TreeRow)>,
@@ -239,7 +246,8 @@ impl Forest {
     }
 }
 
-/// Where two rows differ. A place that no row has is left out: what compares them may not be the engine's.
+/// Returns the indexes at which two rows of hashes differ. Drops out-of-range indexes, because `diff` may be a custom
+/// implementation.
 fn places(diff: &mut dyn DiffRows, mine: &TreeRow, theirs: &TreeRow) -> Vec<usize> {
     let mut places = diff.differing(mine, theirs);
     places.retain(|place| *place < FANOUT);
@@ -247,7 +255,8 @@ fn places(diff: &mut dyn DiffRows, mine: &TreeRow, theirs: &TreeRow) -> Vec<usiz
 }
 
 impl PartialEq for Forest {
-    /// Equal hash for hash, whichever groups were met and whichever rows were once filled.
+    /// Compares all hashes of both sets of trees. Empty trees and rows count as equal to ones that were never
+    /// allocated.
     fn eq(&self, other: &Self) -> bool {
         let words = |forest: &Self| -> BTreeMap<OwnerGroup, Vec<u64>> {
             let trees = forest.groups.behind(None).filter_map(|(group, number)| {

@@ -1,38 +1,40 @@
-//! One hash tree: a root over 32 branches over 1,024 leaves.
+//! A single Merkle tree with one root, 32 branches and 1,024 leaves.
 
 use crate::base::hash::{hash64, hash64_with};
 
-/// How many words stand under one word.
+/// The number of children of each inner node of a Merkle tree.
 pub const FANOUT: usize = 32;
-/// Leaves of a tree.
+/// The number of leaves in a Merkle tree.
 pub const LEAVES: usize = FANOUT * FANOUT;
-/// The words under one word: a tree's branches, or a branch's leaves.
+/// The hashes of one Merkle tree node's children: a root's branches or a branch's leaves.
 pub type TreeRow = [u64; FANOUT];
 
-/// Odd, and close to 2^64 divided by the golden ratio (Knuth, volume 3, section 6.4).
+/// The multiplier for Fibonacci hashing: an odd number close to 2^64 divided by the golden ratio (Knuth, volume 3,
+/// section 6.4).
 const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
 
-/// The leaf of a key. Not the top bits of its hash as they are: the ring cuts its segments by those, so a group's
-/// keys would crowd in few leaves. The product brings the low bits up.
+/// Returns the index of the Merkle tree leaf that a key belongs to. The ring partitions keys by the top bits of their
+/// hash, so using those bits directly would crowd a replica group's keys into a few leaves. The multiplication mixes
+/// the low bits into the top bits.
 #[must_use]
 pub fn leaf_of(key: &[u8]) -> u16 {
     let mixed = hash64(key).wrapping_mul(SPREAD);
     (mixed >> (u64::BITS - LEAVES.trailing_zeros())) as u16
 }
 
-/// What a key with this digest adds to its leaf, its branch and the root.
+/// Returns the hash that a key with this cell digest contributes, by XOR, to its leaf, its branch and the root.
 #[must_use]
 pub fn word_of(key: &[u8], digest: u64) -> u64 {
     hash64_with(digest, key)
 }
 
-/// Every word is the XOR of the words of the keys below it, so a change of one key changes three words, whatever
-/// the order in which keys came.
+/// A Merkle tree in which each node's hash is the XOR of the hashes of all keys below it. Changing a key updates three
+/// hashes, and the result doesn't depend on insertion order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Tree {
     root: u64,
     branches: TreeRow,
-    /// A row is there once a key fell into it: a tree of few keys is small.
+    /// The leaf hashes of each branch. A row is allocated when its first key is added, which keeps sparse trees small.
     leaves: [Option<Box<TreeRow>>; FANOUT],
 }
 
@@ -47,7 +49,8 @@ impl Default for Tree {
 }
 
 impl Tree {
-    /// Puts `word` in where it is not, or takes it out where it is.
+    /// XORs `word` into a leaf, its branch and the root. This adds the hash if it is absent and removes it if it is
+    /// present.
     pub(super) fn toggle(&mut self, leaf: u16, word: u64) {
         let (branch, place) = (usize::from(leaf) / FANOUT, usize::from(leaf) % FANOUT);
         self.root ^= word;
@@ -68,39 +71,39 @@ impl Tree {
     }
 }
 
-/// Some of a tree's leaves.
+/// A bit set of the leaves of one Merkle tree.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LeafSet(pub(in crate::node) [u32; FANOUT]);
 
 impl LeafSet {
-    /// Adds a leaf; one past the last is no leaf and adds nothing.
+    /// Adds a leaf to the set. An out-of-range index is ignored.
     pub fn insert(&mut self, leaf: u16) {
         if let Some(row) = self.0.get_mut(usize::from(leaf) / FANOUT) {
             *row |= 1 << (usize::from(leaf) % FANOUT);
         }
     }
 
-    /// Adds the leaves of `other`.
+    /// Adds all leaves of `other` to this set.
     pub fn join(&mut self, other: &Self) {
         for (mine, theirs) in self.0.iter_mut().zip(other.0) {
             *mine |= theirs;
         }
     }
 
-    /// Whether the leaf is in it.
+    /// Returns whether the set contains `leaf`.
     #[must_use]
     pub fn contains(&self, leaf: u16) -> bool {
         let row = self.0.get(usize::from(leaf) / FANOUT);
         row.is_some_and(|row| row & (1 << (usize::from(leaf) % FANOUT)) != 0)
     }
 
-    /// Whether there is none.
+    /// Returns whether the set contains no leaves.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0 == [0; FANOUT]
     }
 
-    /// How many there are.
+    /// Returns the number of leaves in the set.
     #[must_use]
     pub fn len(&self) -> usize {
         self.0.iter().map(|row| row.count_ones() as usize).sum()

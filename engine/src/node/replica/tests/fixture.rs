@@ -1,4 +1,4 @@
-//! Replicas and cells to test with.
+//! Test helpers that build replicas and cells.
 
 use std::sync::Arc;
 
@@ -14,11 +14,11 @@ use crate::storage::{Options, Store};
 use crate::vfs::MemoryDisk;
 use crate::{NodeId, Zone};
 
-/// When the tests' versions are written, milliseconds.
+/// The wall clock time of the versions that tests write, in milliseconds.
 pub(in crate::node) const WALL_MS: u64 = 1_000_000;
 
-/// Above so many nodes keys are placed by rendezvous, not on a ring: any three nodes then are the owners of some
-/// key, and two nodes share nearly as many groups as there are others.
+/// The largest test cluster that uses a ring. Larger clusters use rendezvous hashing, under which any three nodes
+/// replicate some key, so two nodes share almost as many replica groups as there are other nodes.
 const RING_NODES_MAX: u32 = 50;
 
 pub(in crate::node) fn placement(nodes: u32) -> Arc<dyn Placement> {
@@ -34,7 +34,7 @@ pub(in crate::node) fn placement(nodes: u32) -> Arc<dyn Placement> {
     }
 }
 
-/// One table, each key on 3 nodes.
+/// Returns a single table with replication factor 3.
 pub(in crate::node) fn tables() -> Arc<Tables> {
     Arc::new(Tables::new(Table {
         name: String::new(),
@@ -49,7 +49,7 @@ pub(in crate::node) fn keyspace(nodes: u32) -> Keyspace {
     Keyspace::new(placement(nodes), tables(), None)
 }
 
-/// Node `id`, of 5, each key on 3.
+/// Opens the replica of node `id` in a five-node cluster with replication factor 3.
 pub(in crate::node) fn open(disk: &MemoryDisk, id: u32) -> (Replica, Recovered) {
     open_of(disk, id, 5)
 }
@@ -80,7 +80,7 @@ pub(in crate::node) fn writer(node: u32) -> Writer {
     }
 }
 
-/// A version written by `node`; none deletes.
+/// Returns a version written by `node`. A `value` of `None` makes it a tombstone.
 pub(in crate::node) fn version(node: u32, value: Option<&[u8]>) -> Version {
     Version {
         value: value.map(Bytes::copy_from_slice),
@@ -89,7 +89,7 @@ pub(in crate::node) fn version(node: u32, value: Option<&[u8]>) -> Version {
     }
 }
 
-/// A cell that `node` wrote once.
+/// Returns a cell that holds a single version written by `node`.
 pub(in crate::node) fn cell(node: u32, value: Option<&[u8]>) -> Cell {
     let mut cell = Cell::default();
     let nothing = VersionVector::default();
@@ -99,7 +99,7 @@ pub(in crate::node) fn cell(node: u32, value: Option<&[u8]>) -> Cell {
     cell
 }
 
-/// Writes over all that is there.
+/// Writes a version that supersedes all stored versions of `key`.
 pub(in crate::node) fn write(replica: &mut Replica, key: &Bytes, node: u32, value: Option<&[u8]>) {
     let supersedes = replica.cell(key).unwrap().seen().clone();
     let op = StoreOp::Write {
@@ -119,7 +119,7 @@ pub(in crate::node) fn merge(replica: &mut Replica, cells: Vec<(Bytes, Cell)>) -
     }
 }
 
-/// A full key of the default table.
+/// Returns a numbered full key in the default table.
 pub(in crate::node) fn key(number: u64) -> Bytes {
     full_key(0, format!("key-{number:05}").as_bytes())
 }

@@ -1,4 +1,4 @@
-//! Trees: what they tell of two replicas.
+//! Tests that comparing Merkle trees finds the differences between two replicas.
 
 use crate::node::topology::Shape;
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,7 +27,8 @@ fn tree(replica: &mut Replica, op: TreeOp) -> TreeResult {
     }
 }
 
-/// The comparison from the roots down to the leaves, as node 1 and node 2 do it.
+/// Compares the Merkle trees of n1 and n2 from the roots down, as a repair exchange does, and returns the leaves that
+/// differ.
 fn differing_leaves(one: &mut Replica, two: &mut Replica) -> Leaves {
     let (peer, groups_max) = (NodeId(2), 100);
     let ask = TreeOp::Roots {
@@ -146,7 +147,7 @@ fn the_groups_of_five_nodes_are_few_and_their_keys_are_spread_over_the_leaves() 
     let here = leaves.keys().filter(|group| group.contains(NodeId(1)));
     assert_eq!(replica.forest().roots().len(), here.count());
     for (group, leaves) in &leaves {
-        // Thrown at random, n keys miss a leaf with probability (1 - 1/1024)^n.
+        // With n uniformly distributed keys, a given leaf stays empty with probability (1 - 1/1024)^n.
         let thrown = keys[group] as f64 / LEAVES as f64;
         let least = LEAVES as f64 * if thrown > 2.0 { 0.8 } else { thrown * 0.3 };
         assert!(

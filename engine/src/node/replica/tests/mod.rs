@@ -1,4 +1,4 @@
-//! A replica on a disk in memory.
+//! Tests of a replica on an in-memory disk.
 
 pub(in crate::node) mod fixture;
 mod forest;

@@ -1,5 +1,5 @@
-//! Random operations, reopening and crashes: the trees and counts are those of the disk, and an operation is whole
-//! or not there.
+//! A property test with random operations, restarts and crashes. It checks that the Merkle trees and hint counts match
+//! the disk, and that every operation is atomic.
 
 use core::ops::Bound;
 
@@ -50,7 +50,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
     prop::collection::vec(step, 1..60)
 }
 
-/// All that the store holds.
+/// All key-value pairs in the store.
 type Stored = Vec<(Bytes, Bytes)>;
 
 fn content(replica: &Replica) -> Stored {
@@ -106,7 +106,7 @@ fn op(replica: &Replica, step: &Step) -> StoreOp {
     }
 }
 
-/// The trees and counts are those of a boot.
+/// Asserts that the incrementally updated Merkle trees equal the trees built by a full scan.
 fn check(replica: &Replica) {
     let planted = plant(replica.store(), &keyspace(5), NodeId(1)).unwrap();
     assert!(
@@ -133,7 +133,7 @@ proptest! {
     fn trees_and_counts_are_those_of_the_disk_and_an_operation_is_whole(steps in steps()) {
         let disk = MemoryDisk::new();
         let (mut replica, _) = open(&disk, 1);
-        // What the disk may hold after a crash: what was synced, or any later state.
+        // The states that the disk may hold after a crash: the last synced state, or any later one.
         let mut states = vec![content(&replica)];
         for step in &steps {
             match step {
@@ -144,7 +144,7 @@ proptest! {
                 Step::Maintain => drop(replica.maintain().unwrap()),
                 Step::Reopen => {
                     replica.sync().unwrap();
-                    // The folder's lock is given back first.
+                    // Drop the store first to release its directory lock.
                     let Replica { store, keys, forest, diff, hints, metadata, batch, staged, scratch, tail, durable, shape_before } = replica;
                     drop(store);
                     let (again, found) = open(&disk, 1);

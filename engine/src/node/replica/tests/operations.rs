@@ -1,4 +1,4 @@
-//! Operations one by one.
+//! Tests of individual storage operations.
 
 use bytes::Bytes;
 
@@ -263,7 +263,7 @@ fn the_dead_are_found_a_few_keys_at_a_time_and_the_living_are_not() {
         if number % 5 == 0 {
             write(&mut replica, &key(number), 1, None);
         }
-        // A tombstone beside a value is not the end of the key.
+        // A key with both a tombstone and a concurrent live value must not be reported as deleted.
         if number % 10 == 0 {
             merge(&mut replica, vec![(key(number), cell(2, Some(b"eggs")))]);
         }
@@ -307,7 +307,7 @@ fn only_a_cell_that_has_not_changed_since_is_purged() {
     named.push((key(9), 0));
     named.push((key(9), Cell::default().digest()));
     write(&mut replica, &key(1), 2, Some(b"back"));
-    // Just so, and alive: a value is no tombstone.
+    // This digest matches, but the cell has a live value, so it must not be purged.
     named.push((key(1), digest(&replica, &key(1))));
     let (same, _) = replica.execute(StoreOp::Same {
         cells: named.clone(),

@@ -1,4 +1,4 @@
-//! Walks: every key once, whatever the size of a page.
+//! Tests that paginated scans return every key exactly once, for any page size.
 
 use crate::node::replica::{Page, StreamWhy};
 use core::ops::Bound;
@@ -16,7 +16,7 @@ use crate::seeded::cases;
 use crate::vfs::MemoryDisk;
 
 fn keys() -> impl Strategy<Value = Vec<Vec<u8>>> {
-    // Around the edges of tables, and of what is no table.
+    // Pick prefix bytes at the boundaries between tables, and next to the range of internal records.
     let edge = prop_oneof![Just(0_u8), Just(1), Just(0x7f), Just(238), Just(239)];
     let key = (
         edge,

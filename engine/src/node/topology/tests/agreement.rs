@@ -1,4 +1,4 @@
-//! What a node does with what peers say of agreement: ballots, documents, and messages of other epochs.
+//! Tests of how a node handles Paxos ballots, topology documents, and messages from other epochs.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -50,7 +50,7 @@ fn a_promise_is_on_the_disk_before_it_is_told() {
     assert_eq!(
         one.run_disk().sent(),
         ["n3 refused"],
-        "its next life knows it, too"
+        "the promise survives a restart"
     );
 }
 
@@ -179,8 +179,8 @@ fn a_node_that_was_taken_out_removes_what_it_holds_and_serves_nobody() {
     assert_eq!(refused, Some(Err(crate::Code::Unavailable)));
 }
 
-/// What owners promise of all that they have forgotten may be the very ballot that a proposer would use next: of another
-/// register, which it had forgotten itself.
+/// The acceptors' floor for erased registers can equal the proposer's own next ballot, if that proposer erased another
+/// register under the same ballot. The proposer must then retry with a higher ballot.
 #[test]
 fn who_is_refused_for_a_ballot_of_its_own_goes_beyond_it() {
     let registers = Table {

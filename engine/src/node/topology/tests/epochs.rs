@@ -1,4 +1,4 @@
-//! Repair epochs: what was sent before a purge is not taken in after it.
+//! Tests of repair epochs: cells that were sent before a tombstone purge are rejected after it.
 
 use crate::NodeId;
 use crate::base::id::RequestId;
@@ -10,14 +10,14 @@ use crate::node::{HintMessage, Message, ReadMessage, RepairMessage, StoreOp, Wri
 const ASKED: RequestId = RequestId(1);
 const EPOCH: u64 = 512;
 
-/// n1, which has gone on to [`EPOCH`].
+/// Boots n1 with its repair epoch already advanced to [`EPOCH`].
 fn later() -> One {
     One::boot(1, settings(), 1, |replica| {
         drop(replica.execute(StoreOp::SetRepairEpoch(EPOCH)))
     })
 }
 
-/// Every message that carries cells, of one epoch.
+/// Returns one message of each kind that carries cells, all tagged with the repair epoch `epoch`.
 fn with_cells(epoch: u64) -> Vec<Message> {
     let cell = cell(2, Some(b"milk"));
     vec![
@@ -82,7 +82,7 @@ fn who_is_told_adopts_the_epoch_durably_and_sends_the_write_again() {
             .reply(1)
             .is_some()
     );
-    // What the third owner refused meanwhile is sent again at once, the epoch is known.
+    // The new epoch is already durable, so a rejection from the third replica triggers an immediate resend.
     assert_eq!(
         one.peer(3, Message::Stale(EPOCH, Some(ASKED))).sent(),
         ["n3 put"]

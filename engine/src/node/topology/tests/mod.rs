@@ -1,4 +1,4 @@
-//! A node and the topology, called by hand.
+//! Single-node tests of topology epochs, repair epochs and readmission.
 
 mod agreement;
 mod epochs;

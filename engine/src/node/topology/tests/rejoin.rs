@@ -1,4 +1,4 @@
-//! A node that lost its disk: what it does, and leaves, until its peers have filled it.
+//! Tests of what a node that lost its disk may and may not do until its rebuild completes.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ use crate::node::{
 const ASKED: RequestId = RequestId(1);
 const EPOCH: u64 = 512;
 
-/// n1 in its second life, on a blank disk.
+/// Boots n1 in its second incarnation on a blank disk, and readmits it to the cluster.
 fn lost(settings: Settings) -> One {
     let mut one = One::boot(1, settings, 2, |_| {});
     assert!(one.node.is_rebuilding());
@@ -26,7 +26,7 @@ fn lost(settings: Settings) -> One {
     one
 }
 
-/// The others have agreed to take it in again, in this life.
+/// Delivers the topology document that readmits n1 with incarnation `life`.
 fn taken_in(one: &mut One, life: u32) {
     let document = one.node.shape().topology.rejoined(NodeId(1), life);
     let message = TopologyMessage::Document(Arc::new(document));
@@ -63,7 +63,8 @@ fn it_takes_no_cells_in_before_it_knows_the_repair_epoch() {
         matches!(heard.to(3), Message::Stale(0, None)),
         "it cannot say under which epoch to send it again: {heard:?}"
     );
-    // A peer that lost its own disk knows no epoch either; what an earlier life asked for is none of this one's.
+    // The node must not take the repair epoch from a peer that lost its own disk, or from a page requested by an
+    // earlier incarnation.
     one.peer(2, page(2, 3 * EPOCH, false));
     one.run_disk();
     one.peer(3, page(1, 3 * EPOCH, true));
@@ -84,7 +85,7 @@ fn it_takes_no_cells_in_before_it_knows_the_repair_epoch() {
     one.peer(4, written(EPOCH));
     assert_eq!(one.run_disk().sent(), ["n4 ack"]);
     assert!(one.node.is_rebuilding(), "others have not given all yet");
-    // It is durable, too: the next life, which goes on rebuilding, has it from its disk.
+    // After a restart, the node is still rebuilding and keeps rejecting writes.
     let mut one = one.restart();
     assert!(one.node.is_rebuilding());
     assert_eq!(one.peer(4, written(EPOCH)).sent(), ["n4 stale"]);
@@ -202,6 +203,6 @@ fn one_that_is_being_rebuilt_gives_what_it_has_and_says_that_it_knows_no_epoch()
 fn a_blank_disk_in_a_first_life_is_a_new_node_s() {
     let one = One::new(1);
     assert!(!one.node.is_rebuilding());
-    // From then on a blank disk would be a lost one, and this one is not blank.
+    // The first boot formatted the disk, so a restart doesn't mistake it for a lost disk.
     assert!(!one.restart().node.is_rebuilding());
 }

@@ -1,4 +1,4 @@
-//! Passing a write on to an owner, and taking one.
+//! Tests of forwarding a write to a replica, on both the sending and the receiving side.
 
 use core::time::Duration;
 
@@ -36,7 +36,7 @@ fn forwarded(stamp: Stamp) -> Box<StampedWrite> {
     })
 }
 
-/// The number under which `one` is ready to coordinate a write of n4.
+/// Has n4 ask `one` to coordinate a write, and returns the reservation number from the acceptance.
 fn accepted(one: &mut One) -> u64 {
     let heard = one.peer(4, Message::Write(WriteMessage::Ask(ASKED, KEY)));
     match heard.to(4) {
@@ -50,7 +50,7 @@ fn a_forwarded_write_goes_to_one_owner_however_many_were_asked() {
     let mut one = One::new(4);
     assert_eq!(one.ask(1, put("milk")).sent(), ["n1 ask"]);
     assert_eq!(one.pass(patience_ms()).sent(), ["n2 ask"]);
-    // The first owner was only slow; both accept now.
+    // The first replica was slow but not down, so both replicas now accept.
     assert_eq!(
         one.peer(1, Message::Write(WriteMessage::Accept(ASKED, 7)))
             .sent(),
@@ -119,7 +119,7 @@ fn a_forwarded_write_that_arrives_twice_is_carried_out_once() {
             Message::Write(WriteMessage::Forward(ASKED, number, forwarded(stamp(4)))),
         );
         assert!(heard.is_empty());
-        // A copy while the first is at work, and one after it has ended.
+        // Deliver one duplicate while the write is in flight, and another after it has completed.
         one.peer(
             4,
             Message::Write(WriteMessage::Forward(ASKED, number, forwarded(stamp(4)))),
@@ -163,7 +163,7 @@ fn an_acceptance_is_good_for_its_asker_for_a_while_and_in_one_life() {
     assert!(one.held().is_empty(), "it was promised for a second");
     let number = accepted(&mut one);
     let mut one = one.restart();
-    // In its new life the node hands out numbers anew.
+    // After the restart, the node reuses the same reservation slot for a new request.
     accepted(&mut one);
     one.peer(
         4,
@@ -193,7 +193,7 @@ fn a_forwarded_write_keeps_the_stamp_and_the_deadline_of_where_it_was_taken() {
         Duration::from_millis(TIMEOUT_MS - 20),
         "what its client still waits"
     );
-    // The owner's own clock has no say.
+    // The coordinating replica keeps the forwarded timestamp and expiry time instead of using its own clock.
     let mut owner = One::new(1);
     let number = accepted(&mut owner);
     owner.peer(

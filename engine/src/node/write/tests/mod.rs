@@ -1,4 +1,4 @@
-//! Coordinating a write.
+//! Tests of write coordination.
 
 mod forward;
 mod sloppy;
@@ -135,7 +135,7 @@ fn a_write_whose_disk_is_slower_than_its_deadline_reaches_its_owners_or_leaves_h
         "it has happened, so the owners get it"
     );
     let late = one.peer(2, ack(1));
-    assert_eq!(late.reply(1), None, "its client was told already");
+    assert_eq!(late.reply(1), None, "the client already has a response");
     one.pass(TIMEOUT_MS);
     one.run_disk();
     assert_eq!((one.hints_for(2), one.hints_for(3)), (0, 1));
@@ -158,7 +158,7 @@ fn a_write_that_the_disk_refuses_goes_on_at_another_owner() {
         panic!("{heard:?}")
     };
     assert_eq!(write.timeout.as_millis(), u128::from(TIMEOUT_MS) - 20);
-    // Its disk is full, too, and n3's: the client is told at once.
+    // The disks of n2 and n3 are full too, so the client gets the error without waiting for the timeout.
     let declined = || Message::Write(WriteMessage::Declined(RequestId(1), Box::new(full())));
     assert_eq!(one.peer(2, declined()).sent(), ["n3 ask"]);
     assert_eq!(one.peer(2, declined()).sent().len(), 0, "it said so before");
@@ -186,7 +186,8 @@ fn a_write_that_needs_the_disk_that_refuses_it_ends_and_nothing_was_sent() {
     }
 }
 
-/// A sync that fails may leave the write on the disk: a second owner would give it a second dot.
+/// A failed fsync may still leave the write on disk. It must not be forwarded, because a second coordinator would give
+/// it a second dot.
 #[test]
 fn a_write_that_may_be_on_the_disk_is_handed_to_nobody() {
     let mut one = One::new(1);
@@ -208,7 +209,7 @@ fn a_replica_acknowledges_what_is_durable_and_not_before() {
     assert!(one.peer(2, put()).is_empty());
     assert_eq!(one.run_disk().sent(), ["n2 ack"]);
     assert_eq!(one.held(), cell);
-    // What comes again is acknowledged again: the first acknowledgement may be lost.
+    // A duplicate write is acknowledged again, because the first acknowledgment may have been lost.
     one.peer(2, put());
     assert_eq!(one.run_disk().sent(), ["n2 ack"]);
     let early = Settings {

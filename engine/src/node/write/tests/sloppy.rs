@@ -1,4 +1,4 @@
-//! Sloppy quorums and the level ANY: other nodes stand in for owners out of reach.
+//! Tests of sloppy quorums and consistency level ANY, where other nodes store hints for unreachable replicas.
 
 use crate::base::id::RequestId;
 use crate::base::mutant::Mutant;
@@ -63,7 +63,7 @@ fn owners_alone_make_a_strict_promise_even_where_sloppy_ones_are_allowed() {
             .promise,
         Promise::Strict
     );
-    // And late, after somebody was asked to stand in.
+    // The quorum is also strict if the replica acknowledges late, after fallback nodes have been contacted.
     let mut one = sloppy();
     one.put(1, "milk");
     one.pass(patience_ms());
@@ -170,7 +170,7 @@ fn at_level_any_a_node_that_reaches_no_owner_keeps_the_write_itself() {
     assert_eq!(first.promise, Promise::Sloppy);
     assert_eq!([1, 2, 3].map(|owner| one.hints_for(owner)), [1, 1, 1]);
     assert!(one.held().is_empty(), "it owns no copy");
-    // It keeps no cell of the key, and yet gives no dot twice.
+    // The node stores no cell for the key, but it must still assign a different dot to the next write.
     one.ask(2, any());
     one.pass(3 * patience_ms());
     let second = one.run_disk().answer(2);
@@ -183,13 +183,13 @@ fn whoever_cannot_keep_a_hint_has_another_node_keep_it() {
     let full = || crate::Error::DiskFull {
         detail: "no room".to_owned(),
     };
-    // At level ANY, n4 has no room for the first hint.
+    // At level ANY, n4's disk is too full for the first hint, so n4 asks n5 to store it.
     let mut one = One::new(4);
     one.ask(1, any());
     one.pass(3 * patience_ms());
     assert_eq!(one.disk_fails(full()).sent(), ["n5 hint"]);
     assert_eq!(one.peer(5, holding(1)).answer(1).promise, Promise::Sloppy);
-    // A stand-in has none.
+    // With a sloppy quorum, each busy fallback node is replaced by the next one, and finally by the coordinator.
     let mut one = sloppy();
     one.sees(2, Liveness::Dead);
     assert_eq!(one.put(1, "milk").sent(), ["n3 put", "n4 hint"]);
