@@ -1,22 +1,24 @@
-//! # Kvorum, live
+//! # The Kvorum server
 //!
-//! The node that the simulator drives, in a process of its own: a real disk, TCP to its peers, Redis' protocol for clients.
+//! Runs the same node as the simulator, but in its own process: with a real disk, TCP connections to its peers, and the
+//! Redis protocol for clients.
 //!
 //! ```text
 //!  client --RESP--> front --Request--> driver --Input--> Node::handle
-//!                     |                 |  '--- one sync for all that waited ---> its store
-//!                  commands             '------ frames -------------------------> its peers
+//!                     |                 |  '--- one fsync per batch ---> local store
+//!                  commands             '------ frames ----------------> peers
 //! ```
 //!
-//! | floor | module | what it does |
+//! | Layer | Module | Purpose |
 //! |---|---|---|
-//! | 1 | [`limits`], [`resp`] | every bound; requests and replies as bytes |
-//! | 2 | [`cluster`], `keys` | a cluster's folder, settings and faults; Redis' values in a register |
-//! | 3 | [`driver`], [`commands`] | carries out what the node wants; Redis' commands as functions of values |
-//! | 4 | `front` | connections, and how a command becomes a read and a compare-and-set |
-//! | 5 | [`process`], [`supervisor`] | one node's process, and the one that keeps them all running |
+//! | 1 | [`limits`], [`resp`] | all limits; the encoding of requests and replies |
+//! | 2 | [`cluster`], `keys` | the data directory, settings and faults; how registers store Redis values |
+//! | 3 | [`driver`], [`commands`] | performs the node's I/O; Redis commands as functions of values |
+//! | 4 | `front` | client connections; turns a command into a read and a compare-and-set |
+//! | 5 | [`process`], [`supervisor`] | one node's process; the process that keeps all nodes running |
 //!
-//! A node has one thread, beside those of its store's upkeep: a hop between threads costs more than a request computes.
+//! Apart from its store's flush and compaction threads, a node is single-threaded, because handing a request to another
+//! thread costs more than processing it.
 #![expect(
     clippy::disallowed_methods,
     reason = "this is a driver: clocks, files and threads are its job"

@@ -1,56 +1,60 @@
-//! Every limit of a live node, beside those of the engine.
+//! The limits of a live node, in addition to the engine's own limits.
 
 use core::time::Duration;
 
 use kvorum::base::limits::RECORD_BYTES_MAX;
 
-/// Processes of one cluster.
+/// The maximum number of node processes in a cluster.
 pub const PROCESSES_MAX: u32 = 16;
-/// Clients of one node at a time. A low limit on open files reduces this number.
+/// The maximum number of concurrent clients per node. A low limit on open files reduces this number.
 pub const CLIENTS_MAX: usize = 1 << 12;
-/// All its connections: peers find room where clients do not.
+/// The maximum number of incoming connections per node. It exceeds the client limit, so that peers can always connect.
 pub const CONNECTIONS_MAX: usize = CLIENTS_MAX + 256;
-/// SSTables that one node keeps open at a time. A low limit on open files reduces this number.
+/// The maximum number of SSTables that a node keeps open. A low limit on open files reduces this number.
 pub const TABLES_OPEN_MAX: usize = 1 << 10;
-/// File descriptors that a node reserves for its WAL, manifest, compactions and connections to its peers.
+/// The number of file descriptors that a node reserves for its WAL, manifest, compactions and peer connections.
 pub const FILES_RESERVED: usize = 96;
-/// One request, and all that one transaction queues, bytes.
+/// The maximum size of one request, or of all commands queued in one transaction, in bytes.
 pub const REQUEST_BYTES_MAX: usize = 16 << 20;
-/// Words of one request.
+/// The maximum number of arguments in a request, including the command name.
 pub const REQUEST_WORDS_MAX: usize = 1 << 18;
-/// An inline request, bytes.
+/// The maximum length of an inline request, in bytes.
 pub const LINE_BYTES_MAX: usize = 64 << 10;
-/// One reply, and what waits for a client before it is no longer read from, bytes.
+/// The maximum size of a reply, in bytes. The node also stops reading from a client that has more unsent bytes than
+/// this.
 pub const REPLY_BYTES_MAX: usize = 64 << 20;
-/// Unread replies of all clients of one node together, in bytes. Above this limit, the node disconnects clients.
+/// The maximum total size of the unread replies of a node's clients, in bytes. Above this limit, the node disconnects
+/// clients.
 pub const UNREAD_REPLY_BYTES_MAX: usize = 512 << 20;
-/// Arrays within arrays of a reply that is read.
+/// The maximum nesting depth of arrays that the client accepts in a reply.
 pub const REPLY_DEPTH_MAX: usize = 16;
-/// Commands of one connection under way at a time; later ones wait in the socket.
+/// The maximum number of commands in progress per connection. Further commands wait in the socket's buffer.
 pub const PIPELINE_COMMANDS_MAX: usize = 128;
-/// Commands of one transaction.
+/// The maximum number of commands in a transaction.
 pub const TRANSACTION_COMMANDS_MAX: usize = 1 << 10;
-/// Registers that one node works on at a time; others wait.
+/// The maximum number of registers that a node processes concurrently. Commands for other registers wait.
 pub const REGISTERS_AT_WORK_MAX: usize = 1 << 10;
-/// Registers that a command such as `SUNION` reads together.
+/// The maximum number of registers that a multi-key command such as `SUNION` can read.
 pub const REGISTERS_GATHERED_MAX: usize = 128;
 /// How long `WATCH` is sure to keep watching a register that has no keys. After that, `EXEC` may abort.
 pub const EMPTY_WATCH_MAX: Duration = Duration::from_secs(30 * 60);
-/// Members that `SRANDMEMBER` draws with repeats.
+/// The maximum number of members that `SRANDMEMBER` returns for a negative count, which allows repeats.
 pub const DRAWS_MAX: u64 = 1 << 16;
-/// Unfinished scans that a node remembers. It also remembers this many `SCAN` cursors that were already used.
+/// The maximum number of unfinished scans that a node remembers. It also remembers this many `SCAN` cursors that were
+/// already used.
 pub const CURSORS_MAX: usize = 1 << 12;
-/// A pattern of `KEYS` or `MATCH`, bytes: matching costs its length times that of the text.
+/// The maximum length of a `KEYS` or `MATCH` pattern, in bytes. Matching time is proportional to the pattern length
+/// times the key length.
 pub const PATTERN_BYTES_MAX: usize = 1 << 10;
-/// How long a new connection may say nothing.
+/// How long a new connection can stay open without sending anything.
 pub const SILENCE_MAX: Duration = Duration::from_secs(300);
-/// How long a connection may rest within a request, or leave its replies unread.
+/// How long a connection can stall in the middle of a request, or leave its replies unread, before it is closed.
 pub const STALL_MAX: Duration = Duration::from_secs(30);
-/// A request's time limit, and a slow node's delay.
+/// The maximum request timeout, and also the maximum delay that the `slow` fault can inject.
 pub const TIMEOUT_MAX: Duration = Duration::from_secs(60);
-/// One message of a peer, bytes.
+/// The maximum size of a message between peers, in bytes.
 pub const FRAME_BYTES_MAX: usize = RECORD_BYTES_MAX;
-/// What waits for one peer before further messages to it are dropped, bytes.
+/// The maximum size of the send queue for one peer, in bytes. Further messages to that peer are dropped.
 pub const PEER_QUEUE_BYTES_MAX: usize = 32 << 20;
-/// A node's log before it begins anew, bytes.
+/// The size at which a node's log file is rotated, in bytes.
 pub const LOG_BYTES_MAX: u64 = 8 << 20;

@@ -1,4 +1,5 @@
-//! One node's process: one port, on which the first byte tells a peer from a client.
+//! The main loop of a node's process. Peers and clients share one port, and the first byte of a connection tells them
+//! apart.
 
 use core::time::Duration;
 use std::io;
@@ -19,15 +20,16 @@ use crate::driver::{FILES_WANTED, LiveNode, hear_peer, log};
 use crate::front::{FrontEnd, TOO_MANY_CLIENTS, reject_client, serve_client};
 use crate::limits::{CLIENTS_MAX, SILENCE_MAX};
 
-/// After the system has refused a connection, as for want of file descriptors.
+/// How long to wait after `accept` fails, for example because the process is out of file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 /// How long a connection above the client limit has to show that it comes from a peer.
 const PEER_GREETING_WAIT: Duration = Duration::from_secs(1);
 
-/// Serves as a node until standard input ends: so no node outlives its supervisor, however that ends.
+/// Runs a node until its standard input is closed. This ensures that the node exits with its supervisor, even if the
+/// supervisor is killed.
 ///
 /// # Errors
-/// When the node cannot start, or its disk fails.
+/// Fails if the node can't start or its disk fails.
 pub fn run_node(folder: &ClusterFolder, id: NodeId) -> Result<()> {
     let plan = folder.plan()?;
     if !plan.has(id) {
@@ -67,7 +69,8 @@ pub(crate) fn runtime() -> Result<Runtime> {
     built.map_err(|why| Error::io(format!("cannot wait for sockets: {why}")))
 }
 
-/// A cluster bears a node that crashes, and none that goes on behind a broken invariant, as tokio would let it.
+/// Aborts the process on any panic, instead of letting tokio catch it. The cluster tolerates a crash, but not a node
+/// that keeps running with corrupt state.
 fn crash_on_panic() {
     let report = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {

@@ -1,8 +1,8 @@
-//! Starts a process for each node, and again whenever one ends.
+//! Starts one process per node, and restarts any process that exits.
 //!
 //! ```text
-//!  Down --its time has come--> Starting --its pid file is there--> Serving
-//!    ^----------------------------'---------- it has ended -----------'
+//!  Down --restart delay passed--> Starting --PID file appears--> Serving
+//!    ^-------------------------------'------- process exited -------'
 //! ```
 
 use core::time::Duration;
@@ -21,20 +21,21 @@ use crate::limits::LOG_BYTES_MAX;
 use crate::process::runtime;
 
 const LOOK_EVERY: Duration = Duration::from_millis(25);
-/// The first pause after a start that failed; it doubles with each further one.
+/// The delay before retrying a failed start. It doubles after each further failure.
 const RETRY_MIN: Duration = Duration::from_secs(1);
 const RETRY_MAX: Duration = Duration::from_secs(30);
-/// How long nodes have to end by themselves.
+/// How long the nodes get to shut down cleanly before they are killed.
 const END_WITHIN: Duration = Duration::from_secs(5);
 
-/// What a supervisor tells of.
+/// An event that the supervisor reports to its caller.
 #[derive(Debug)]
 pub enum ProcessNews {
     /// The cluster has started: every node serves, except for a minority whose stores can't be opened.
     AllServe,
-    /// A node has ended for this reason, and starts again after this time; none while a fault keeps it down.
+    /// A node exited for the given reason, and restarts after the given delay. The delay is `None` if an injected fault
+    /// keeps the node down.
     Ended(NodeId, String, Option<Duration>),
-    /// It serves again.
+    /// A node has restarted and is serving again.
     Back(NodeId),
 }
 
@@ -52,7 +53,7 @@ struct NodeProcess {
     retry_after: Duration,
 }
 
-/// The processes of a cluster. Dropping it ends them.
+/// Manages the node processes of a cluster. Dropping the supervisor stops them.
 #[derive(Debug)]
 pub struct Supervisor {
     folder: ClusterFolder,
@@ -63,10 +64,11 @@ pub struct Supervisor {
 }
 
 impl Supervisor {
-    /// Takes the folder, and founds a cluster in it where there is none.
+    /// Locks the data directory, and creates a cluster in it if there is none.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for settings that make no sense, [`Error::Io`] for a folder that cannot be had.
+    /// Returns [`Error::InvalidArgument`] for invalid settings, and [`Error::Io`] if the directory can't be accessed or
+    /// locked.
     pub fn claim(
         folder: ClusterFolder,
         settings: BTreeMap<String, String>,
@@ -89,17 +91,18 @@ impl Supervisor {
         })
     }
 
-    /// What the cluster goes by.
+    /// Returns the cluster's configuration.
     #[must_use]
     pub fn plan(&self) -> &LivePlan {
         &self.plan
     }
 
-    /// Keeps the nodes running until Ctrl-C or SIGTERM. `command` is what runs [`run_node`](crate::process::run_node).
+    /// Keeps the nodes running until Ctrl-C or SIGTERM. `command` builds the command that calls
+    /// [`run_node`](crate::process::run_node) in a child process.
     ///
     /// # Errors
-    /// [`Error::Io`] when a node fails its first start. A node that can't open its store is an exception, as long
-    /// as a majority of the nodes can.
+    /// Returns [`Error::Io`] if a node fails its first start. A node that can't open its store is tolerated, as long as
+    /// a majority of the nodes can open theirs.
     pub fn run(
         mut self,
         command: &dyn Fn(NodeId) -> Command,
@@ -238,7 +241,7 @@ fn start(folder: &ClusterFolder, id: NodeId, mut command: Command) -> io::Result
         .create(true)
         .append(true)
         .open(folder.log(id))?;
-    // Ctrl-C is for the supervisor alone, which ends the nodes in good order.
+    // Use a separate process group, so that Ctrl-C reaches only the supervisor, which then stops the nodes cleanly.
     #[cfg(unix)]
     std::os::unix::process::CommandExt::process_group(&mut command, 0);
     command
@@ -248,7 +251,8 @@ fn start(folder: &ClusterFolder, id: NodeId, mut command: Command) -> io::Result
         .spawn()
 }
 
-/// A node that ends by itself says why in the last line of its log.
+/// Returns the reason for a node's exit: the error on the last line of its log if it exited on its own, and otherwise
+/// its exit status.
 fn why_ended(folder: &ClusterFolder, id: NodeId, status: ExitStatus) -> String {
     let log = fs::read_to_string(folder.log(id)).unwrap_or_default();
     let said = log
@@ -264,7 +268,7 @@ fn why_ended(folder: &ClusterFolder, id: NodeId, status: ExitStatus) -> String {
 fn bound_log(folder: &ClusterFolder, id: NodeId) {
     let log = folder.log(id);
     if fs::metadata(&log).is_ok_and(|log| log.len() > LOG_BYTES_MAX) {
-        // What fails is tried at the next look.
+        // Ignore errors, because the next poll tries the rotation again.
         drop(fs::copy(&log, log.with_extension("log.old")));
         drop(File::create(&log));
     }

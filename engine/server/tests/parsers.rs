@@ -1,4 +1,5 @@
-//! Both protocols' parsers, on what is right, damaged, and cut into pieces. `SEED=` replays; `FULL=1` goes further.
+//! Tests the RESP and peer protocol parsers on valid, corrupted and fragmented input. Set `SEED=` to replay a run, or
+//! `FULL=1` to run more cases.
 #![expect(clippy::unwrap_used, reason = "a test may panic")]
 
 use std::collections::BTreeSet;
@@ -22,7 +23,7 @@ fn seeded() -> (Rng, usize) {
     (Rng::from_seed(seed), cases)
 }
 
-/// All that `take` makes of `bytes`, which come in pieces of `piece`, and the error that ends it.
+/// Feeds `bytes` to the parser `take` in chunks of `piece` bytes. Returns the parsed items and the first error, if any.
 fn fed<T, E>(
     bytes: &[u8],
     piece: usize,
@@ -75,7 +76,7 @@ fn requests_are_read_alike_in_whatever_pieces_they_come() {
     }
 }
 
-/// Messages that are found by lengthening random bytes until they decode, so that no kind has to be listed here.
+/// Generates messages by extending random bytes until they decode, so that this test needs no list of message types.
 fn messages(rng: &mut Rng, tries: usize) -> Vec<Message> {
     let document = Topology::founding(&ClusterConfig::default().members()).encode();
     let cell = Cell::default().encode();

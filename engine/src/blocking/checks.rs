@@ -1,4 +1,4 @@
-//! What must hold of a run: the checkers, given what this cluster knows of it.
+//! Runs the correctness checkers against a cluster's request history and disks.
 
 use core::time::Duration;
 use std::collections::BTreeMap;
@@ -19,12 +19,12 @@ use crate::node::{
 };
 use crate::{NodeId, Result};
 
-/// Keys of a page where a scan is checked: few, so that there are many edges.
+/// The number of keys per page when checking a scan. It is small, so that the scan crosses many page boundaries.
 const CHECKED_PAGE: usize = 2;
-/// How long the reads of a check may take.
+/// The timeout for the reads that a check issues.
 const CHECKED_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// One table, and what a run did to it.
+/// The input to a per-table check: the table, its request history and its data on each disk.
 struct CheckedTable<'a> {
     table: &'a Table,
     history: &'a History,
@@ -32,7 +32,7 @@ struct CheckedTable<'a> {
     survivors: &'a Survivors,
 }
 
-/// A read that every owner must answer.
+/// Returns the options for a read that every replica must answer.
 fn of_all_owners() -> GetOptions {
     GetOptions {
         read: Some(Level::All),
@@ -42,11 +42,11 @@ fn of_all_owners() -> GetOptions {
 }
 
 impl Cluster {
-    /// Whether all owners of every key hold the same versions of it, no hint waits, and no node is short of data
-    /// after it lost its disk.
+    /// Checks that all replicas of every key hold the same versions, no hints are pending, and no node is still
+    /// rebuilding a lost disk.
     ///
     /// # Errors
-    /// In words, where they differ.
+    /// Returns a violation that describes how the replicas differ.
     pub fn check_converged(&self) -> Verdict {
         let filling = self.nodes().into_iter().find(|node| {
             self.world
@@ -63,10 +63,10 @@ impl Cluster {
         check::converged(&disks, &*self.placement, &copies, &hints)
     }
 
-    /// How many copies of keys, on all disks, lack something that another owner of the key holds.
+    /// Counts the stale replicas across all keys. A replica is stale if it lacks a version that another replica has.
     ///
     /// # Errors
-    /// [`Corruption`](crate::Error::Corruption) when a disk cannot be read.
+    /// Returns [`Corruption`](crate::Error::Corruption) if a disk can't be read.
     pub fn copies_behind(&self) -> Result<u64> {
         let copies = |key: &Bytes| self.copies_of(key);
         let resolve = |key: &Bytes| self.tables.of(key).resolve();
@@ -78,10 +78,11 @@ impl Cluster {
         ))
     }
 
-    /// Whether every put and delete acknowledged at a majority is still there, or was superseded knowingly.
+    /// Checks that every put and delete acknowledged by a majority is still stored, or was superseded by a write that
+    /// had seen it.
     ///
     /// # Errors
-    /// In words, the first that is not.
+    /// Returns a violation that describes the first lost write.
     pub fn check_no_lost_writes(&self) -> Verdict {
         self.each_table(&self.disks()?, |part| {
             let (table, survivors) = (part.table, part.survivors);
@@ -101,11 +102,12 @@ impl Cluster {
         })
     }
 
-    /// Whether, in tables whose latest stamp wins, no acknowledged write was lost to one that was over before it was
-    /// asked for. Hybrid clocks do not promise that of a writer that has not heard of the other.
+    /// Checks that last-write-wins tables respect real-time order: no acknowledged write lost to a write that had
+    /// finished before it started. Hybrid logical clocks don't guarantee this if the second writer hasn't heard from
+    /// the first.
     ///
     /// # Errors
-    /// In words, the first that was.
+    /// Returns a violation that describes the first write lost this way.
     pub fn check_order_kept(&self) -> Verdict {
         self.each_table(&self.disks()?, |part| {
             if !matches!(part.table.policy, Policy::Latest) {
@@ -120,7 +122,7 @@ impl Cluster {
         })
     }
 
-    /// Of each register the state that was accepted last, over the disks of all members.
+    /// Returns each register's accepted state with the highest ballot, across the disks of all members.
     fn registers(&self) -> Result<BTreeMap<Bytes, RegisterState>> {
         let mut latest: BTreeMap<Bytes, Acceptor> = BTreeMap::new();
         for member in self.topology().everybody() {
@@ -135,46 +137,47 @@ impl Cluster {
         Ok(latest.into_iter().map(state).collect())
     }
 
-    /// Whether each key of plain values behaved as one register.
+    /// Checks that the history of every key with plain values is linearizable.
     ///
     /// # Errors
-    /// In words, the first key that did not, and the request that shows it.
+    /// Returns a violation that names the first key that isn't linearizable and the request that proves it.
     pub fn check_linearizable(&self) -> Verdict {
         check::linearizable(&self.history)
     }
 
-    /// Whether each key of one table behaved as one register. Keys that are compared and set always must.
+    /// Checks that the history of every key in one table is linearizable. A compare-and-set table must always pass.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) where there is no such table; the verdict as
-    /// [`Cluster::check_linearizable`].
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the table doesn't exist. The inner verdict is the
+    /// same as for [`Cluster::check_linearizable`].
     pub fn check_linearizable_table(&self, table: &str) -> Result<Verdict> {
         let (history, places) = self.history.of_table(self.table(Some(table))?);
         Ok(check::linearizable(&history).map_err(|violation| placed(violation, &places)))
     }
 
-    /// Whether one full key behaved as one register.
+    /// Checks that the history of one key is linearizable. `key` includes its table prefix.
     ///
     /// # Errors
-    /// As [`Cluster::check_linearizable`].
+    /// Same as [`Cluster::check_linearizable`].
     pub fn check_linearizable_key(&self, key: &Bytes) -> Verdict {
         check::linearizable_key(&self.history, key)
     }
 
-    /// Whether no session saw its own past undone.
+    /// Checks the session guarantees: no session read a state older than one it had already written or read.
     ///
     /// # Errors
-    /// In words, the first that did.
+    /// Returns a violation that describes the first session that did.
     pub fn check_sessions(&self) -> Verdict {
         self.each_table(&Disks::new(), |part| {
             check::sessions(part.history, part.table.resolve(), part.survivors)
         })
     }
 
-    /// Whether no overwritten value returned, and no strict read missed what was acknowledged before it.
+    /// Checks that no overwritten value reappeared, and that no strict quorum read missed a write acknowledged before
+    /// the read started.
     ///
     /// # Errors
-    /// In words, the first that did.
+    /// Returns a violation that describes the first such value or read.
     pub fn check_causal(&self) -> Verdict {
         self.each_table(&self.disks()?, |part| {
             let copies = part.table.replication;
@@ -182,10 +185,10 @@ impl Cluster {
         })
     }
 
-    /// Whether no deleted value returned.
+    /// Checks that no deleted value reappeared.
     ///
     /// # Errors
-    /// In words, the first that did.
+    /// Returns a violation that describes the first resurrected value.
     pub fn check_no_resurrection(&self) -> Verdict {
         self.each_table(&self.disks()?, |part| {
             let (copies, survivors) = (part.table.replication, part.survivors);
@@ -197,11 +200,11 @@ impl Cluster {
         })
     }
 
-    /// Whether every write was applied once: no value stands twice beside itself, and counters count what was
-    /// added to them. It is for runs in which every put has a value of its own.
+    /// Checks that every write was applied only once: no value appears as its own sibling, and each counter matches its
+    /// increments. This check assumes that every put in the run wrote a unique value.
     ///
     /// # Errors
-    /// In words, the first that was not.
+    /// Returns a violation that describes the first write that was miscounted.
     pub fn check_applied_once(&self) -> Verdict {
         self.each_table(&self.disks()?, |part| match part.table.policy {
             Policy::Crdt(kind) => {
@@ -212,10 +215,11 @@ impl Cluster {
         })
     }
 
-    /// Whether repair sent what differs and little more, and every queue stayed within its limit.
+    /// Checks that repair streamed little more than the data that differed, and that every queue stayed within its
+    /// limit.
     ///
     /// # Errors
-    /// In words, the first that did not.
+    /// Returns a violation that describes the first limit that was exceeded.
     pub fn check_bounded(&self) -> Verdict {
         let mut figures = BTreeMap::new();
         for node in self.nodes() {
@@ -239,12 +243,13 @@ impl Cluster {
         })
     }
 
-    /// Whether every owner of a key answers or, where the table holds registers, a majority in agreement: a read at ALL,
-    /// or a serial one, which is recorded as any other, ends in an answer within 5 s.
+    /// Checks that a key is available: a read at consistency level ALL must succeed within 5 seconds. In a table of
+    /// registers, the check uses a serial read, which needs only a majority. The read is recorded in the history like
+    /// any other request.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) where there is no such table; the verdict has in words what
-    /// the read was told instead.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the table doesn't exist. If the read fails, the
+    /// inner verdict contains its error.
     pub fn check_available(&mut self, table: Option<&str>, key: &[u8]) -> Result<Verdict> {
         let id = self.table(table)?;
         let (read, rule) = match self.tables.get(id).is_some_and(Table::is_of_registers) {
@@ -262,19 +267,20 @@ impl Cluster {
         }))
     }
 
-    /// Whether a scan of the default table, page by page, shows every key that has a value, as it stands, and each
-    /// once.
+    /// Checks that a paged scan of the default table returns every live key exactly once, with its current value.
     ///
     /// # Errors
-    /// What the scan itself reports; the verdict tells which key it missed, or shows wrongly.
+    /// Returns an error if the scan fails. The inner verdict names any key that the scan missed or got wrong.
     pub fn check_scan(&mut self) -> Result<Verdict> {
         self.check_scan_table(None)
     }
 
-    /// The same of another table. Of registers it shows what their owners have agreed on.
+    /// Checks that a paged scan of `table` returns every live key exactly once. For registers, the scan must return the
+    /// values that the replicas agreed on.
     ///
     /// # Errors
-    /// As [`Cluster::check_scan`]; [`InvalidArgument`](crate::Error::InvalidArgument) where there is no such table.
+    /// Same as [`Cluster::check_scan`]. Also returns [`InvalidArgument`](crate::Error::InvalidArgument) if the table
+    /// doesn't exist.
     pub fn check_scan_table(&mut self, table: Option<&str>) -> Result<Verdict> {
         let id = self.table(table)?;
         let of_registers = self.tables.get(id).is_some_and(Table::is_of_registers);
@@ -296,7 +302,8 @@ impl Cluster {
         Ok(check::scanned(&rows, &before, &self.stands(id)?))
     }
 
-    /// What stands of each key of a table, over the disks of all members, by the clock of whoever scans.
+    /// Returns the current state of each key in a table, merged across the disks of all members. TTLs are evaluated
+    /// with the clock of the node that coordinates the scan.
     fn stands(&self, id: TableId) -> Result<Stands> {
         let now = self.world.wall(self.via(None)?)?;
         let table = self.tables.get(id).unwrap_or(self.tables.of(&[0]));
@@ -367,14 +374,14 @@ impl Cluster {
         Ok(held.into_iter().map(standing).collect())
     }
 
-    /// Judges table by table; what a verdict names are places in the whole history.
+    /// Runs `check` on each table. The operation indexes in a violation refer to the cluster's full history.
     fn each_table(&self, disks: &Disks, check: impl Fn(&CheckedTable<'_>) -> Verdict) -> Verdict {
         let survivors = self.survivors();
         for id in 0..self.conflicts.len() as TableId {
             let Some(table) = self.tables.get(id) else {
                 continue;
             };
-            // The one table of most runs needs no history of its own.
+            // Most runs have only one table, so they can use the full history without copying it.
             let own = (self.tables.len() > 1).then(|| self.history.of_table(id));
             let part = CheckedTable {
                 table,
@@ -399,17 +406,17 @@ impl Cluster {
         Ok(())
     }
 
-    /// N of a full key in the newest epoch.
+    /// Returns the replication factor of a table-prefixed key in the newest epoch.
     fn copies_of(&self, key: &Bytes) -> usize {
         let made_with = self.tables.of(key).replication;
         self.world.shape().copies(key, made_with)
     }
 
-    /// What of this run's data may rightly be gone.
+    /// Describes the data loss that the checkers must tolerate in this run, such as wiped disks and purged tombstones.
     fn survivors(&self) -> Survivors {
         Survivors {
             lost: self.lost.clone(),
-            // What a disk that lied or lost a bit still holds cannot be vouched for.
+            // A disk that lied about fsync or flipped a bit can't be trusted to still hold its data.
             rolled_back: self.spoiled.clone(),
             tombstones: match self.config.purge {
                 Purge::Off => Tombstones::Kept,
@@ -433,7 +440,7 @@ impl Cluster {
     }
 
     fn read_disks(&self) -> Result<Disks> {
-        // Who is no member is asked by nobody, and may not know yet that it is none.
+        // Skip non-members: no request reaches them, and they may not know yet that they were removed.
         let members = self.topology().everybody().map(|member| member.node);
         let read = |node: NodeId| Ok((node, self.world.cells(node)?.into_iter().collect()));
         members.map(read).collect()
@@ -444,7 +451,7 @@ fn unreadable(error: crate::Error) -> Violation {
     Violation::new("disks can be read", error.to_string())
 }
 
-/// A verdict on one table, its operations at their places in the whole history.
+/// Maps the operation indexes in a violation from one table's history to the cluster's full history.
 fn placed(mut violation: Violation, places: &[usize]) -> Violation {
     for place in &mut violation.operations {
         *place = places[*place];
@@ -452,7 +459,7 @@ fn placed(mut violation: Violation, places: &[usize]) -> Violation {
     violation
 }
 
-/// What the disks hold of one table.
+/// Returns the contents of each disk, filtered to one table.
 fn table_of(disks: &Disks, id: TableId) -> Disks {
     let of = |cells: &BTreeMap<Bytes, Cell>| {
         let cells = cells.iter().filter(|(key, _)| key.first() == Some(&id));

@@ -1,4 +1,4 @@
-//! The cluster.
+//! The `Cluster` type: creating a simulated cluster, adding tables and advancing virtual time.
 
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,18 +21,18 @@ use crate::sim::{OwnParts, World, WorldConfig};
 use crate::vfs::Vfs;
 use crate::{Error, NodeId, Result};
 
-/// What is left of a cluster that has ended.
+/// The settings, journal and trace of a cluster that has shut down.
 #[derive(Clone, Debug)]
 pub struct EndedRun {
-    /// Its settings.
+    /// The settings that the cluster was created with.
     pub config: ClusterConfig,
-    /// What was asked of it.
+    /// The requests and commands that the cluster received.
     pub journal: Journal,
-    /// What happened.
+    /// The events that occurred during the run.
     pub trace: Trace,
 }
 
-/// A cluster to run, break and look into.
+/// A simulated cluster that you can send requests to, inject faults into and inspect.
 ///
 /// ```
 /// use kvorum::blocking::{Cluster, ClusterConfig, GetOptions, PutOptions};
@@ -48,14 +48,14 @@ pub struct Cluster {
     pub(super) config: ClusterConfig,
     pub(super) placement: Arc<dyn Placement>,
     pub(super) tables: Arc<Tables>,
-    /// How each table joins concurrent writes, by its id.
+    /// Each table's conflict resolution strategy, indexed by table ID.
     pub(super) conflicts: Vec<Conflict>,
     pub(super) world: World,
     pub(super) history: History,
     pub(super) sessions: Sessions,
-    /// The nodes that lost their disk, and when they did last.
+    /// The nodes that lost their disk, each with the time of its most recent loss.
     pub(super) lost: BTreeMap<NodeId, Mono>,
-    /// The nodes whose disk lied, or lost a bit.
+    /// The nodes whose disk lied about fsync or flipped a bit.
     pub(super) spoiled: BTreeSet<NodeId>,
     pub(super) tickets: Tickets,
     pub(super) journal: Journal,
@@ -63,12 +63,12 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// From now on it is kept what is asked of this cluster.
+    /// Starts recording this cluster's requests and commands in the journal.
     pub fn keep_journal(&mut self) {
         self.journal.keep();
     }
 
-    /// What was asked since.
+    /// Returns the journal of requests and commands received since recording was turned on.
     #[must_use]
     pub fn journal(&self) -> &Journal {
         &self.journal
@@ -78,7 +78,7 @@ impl Cluster {
         &mut self.journal
     }
 
-    /// Does several things that stand in the journal as one line.
+    /// Runs `work` and records it in the journal as the single script line `line`, instead of call by call.
     pub fn as_line<T>(
         &mut self,
         line: impl FnOnce() -> String,
@@ -90,19 +90,19 @@ impl Cluster {
         done
     }
 
-    /// A cluster of simulated nodes: virtual time, seeded network, memory disks.
+    /// Creates a cluster of simulated nodes with virtual time, a seeded network and in-memory disks.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for settings that make no sense, like N above the nodes.
+    /// Returns [`Error::InvalidArgument`] for invalid settings, such as a replication factor above the number of nodes.
     pub fn simulated(config: ClusterConfig) -> Result<Self> {
         Self::stoppable(config, Stop::default())
     }
 
-    /// As [`Cluster::simulated`], with its nodes on disks that are given: what they hold outlives the cluster,
-    /// and nodes find it again in the next one. A node without one has a disk in memory.
+    /// Like [`Cluster::simulated`], but stores each node's data on the given disk, so that a later cluster can reopen
+    /// it. A node without an entry in `disks` gets an in-memory disk.
     ///
     /// # Errors
-    /// As [`Cluster::simulated`], and what opening a disk reports.
+    /// Same as [`Cluster::simulated`]. Also fails if a disk can't be opened.
     pub fn on_disks(config: ClusterConfig, disks: BTreeMap<NodeId, Arc<dyn Vfs>>) -> Result<Self> {
         let world = config.world()?;
         let (placement, tables) = parts(&world);
@@ -114,18 +114,18 @@ impl Cluster {
         ))
     }
 
-    /// As [`Cluster::simulated`], with a switch that closes the cluster while it runs.
+    /// Like [`Cluster::simulated`], but takes a `stop` handle that can shut the cluster down while it runs.
     ///
     /// # Errors
-    /// As [`Cluster::simulated`].
+    /// Same as [`Cluster::simulated`].
     pub fn stoppable(config: ClusterConfig, stop: Stop) -> Result<Self> {
         Self::with_parts(config, None, stop)
     }
 
-    /// As [`Cluster::stoppable`], with nodes of which some parts are not built in.
+    /// Like [`Cluster::stoppable`], but replaces some built-in node components with the custom ones in `own`.
     ///
     /// # Errors
-    /// As [`Cluster::simulated`].
+    /// Same as [`Cluster::simulated`].
     pub fn with_parts(
         config: ClusterConfig,
         own: Option<Arc<dyn OwnParts>>,
@@ -182,7 +182,7 @@ impl Cluster {
         }
     }
 
-    /// Ends the cluster, and hands out what is worth a look afterwards.
+    /// Shuts the cluster down and returns its settings, journal and trace.
     #[must_use]
     pub fn into_run(self) -> EndedRun {
         EndedRun {
@@ -192,17 +192,17 @@ impl Cluster {
         }
     }
 
-    /// The settings.
+    /// Returns the cluster's settings.
     #[must_use]
     pub fn config(&self) -> &ClusterConfig {
         &self.config
     }
 
-    /// Adds a table, on every node at once. `replication` and `ttl` are the cluster's where they are not given.
+    /// Adds a table on all nodes at once. `replication` and `ttl` default to the cluster's settings.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for a name that is taken or settings that make no sense,
-    /// [`Error::Overloaded`] for too many tables.
+    /// Returns [`Error::InvalidArgument`] if the name is taken or a setting is invalid, and [`Error::Overloaded`] if
+    /// there are too many tables.
     pub fn add_table(
         &mut self,
         name: &str,
@@ -224,16 +224,16 @@ impl Cluster {
         Ok(())
     }
 
-    /// The table names, in the order in which they were added; the default table has none.
+    /// Returns the table names in creation order. The default table has no name and isn't listed.
     #[must_use]
     pub fn tables(&self) -> Vec<&str> {
         self.tables.names().skip(1).collect()
     }
 
-    /// The number of a table; of the default one without a name.
+    /// Returns the ID of the named table, or of the default table if `name` is `None`.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] where there is none of the name.
+    /// Returns [`Error::InvalidArgument`] if no table has that name.
     pub fn table(&self, name: Option<&str>) -> Result<TableId> {
         let Some(name) = name else {
             return Ok(0);
@@ -247,24 +247,24 @@ impl Cluster {
         })
     }
 
-    /// Lets virtual time pass.
+    /// Runs the simulation for `span` of virtual time.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for more than [`RUN_SECONDS_MAX`], or past
-    /// [`TIME_SECONDS_MAX`](crate::base::limits::TIME_SECONDS_MAX); [`Error::Closed`] when the cluster was
-    /// stopped on the way.
+    /// Returns [`Error::InvalidArgument`] if `span` exceeds [`RUN_SECONDS_MAX`] or the clock would pass
+    /// [`TIME_SECONDS_MAX`](crate::base::limits::TIME_SECONDS_MAX). Returns [`Error::Closed`] if the cluster is stopped
+    /// during the call.
     pub fn run_for(&mut self, span: Duration) -> Result<()> {
         Self::check_run(span)?;
         let from = self.now();
         let ran = planned::run_until(self, from.after(span));
-        // What was broken off has run for a while.
+        // Record the elapsed time before checking for errors, because an interrupted run has still advanced the clock.
         self.journal.note_run(self.now().since(from));
         ran?;
         self.collect();
         Ok(())
     }
 
-    /// Refuses a stretch of time that is past the limit, whatever the cluster.
+    /// Rejects a duration that is too long for a single `run_for` call.
     pub(crate) fn check_run(span: Duration) -> Result<()> {
         if span > Duration::from_secs(RUN_SECONDS_MAX) {
             return Err(Error::invalid(format!(
@@ -274,10 +274,10 @@ impl Cluster {
         Ok(())
     }
 
-    /// Runs until no request is open and nothing of one is in flight.
+    /// Runs the simulation until every request has finished and none of their messages are in flight.
     ///
     /// # Errors
-    /// [`Error::Overloaded`] when that does not come about.
+    /// Returns [`Error::Overloaded`] if the cluster doesn't settle.
     pub fn settle(&mut self) -> Result<()> {
         self.journal.note_line(|| "settle".to_owned());
         planned::settle(self)?;
@@ -285,19 +285,19 @@ impl Cluster {
         Ok(())
     }
 
-    /// Lets one node, or all that are up, compare with every peer now.
+    /// Starts anti-entropy repair between `node` and each of its peers. With `None`, every node that is up does so.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) when there is no such node, or it is down.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the node doesn't exist or is down.
     pub fn repair(&mut self, node: Option<NodeId>) -> Result<()> {
         self.journal.note_line(|| of_one("repair", node));
         self.command(node, &AdminCommand::Repair)
     }
 
-    /// Lets one node, or all that are up, look for tombstones that can go.
+    /// Starts a tombstone purge on `node`, or on every node that is up if `node` is `None`.
     ///
     /// # Errors
-    /// As [`Cluster::repair`].
+    /// Same as [`Cluster::repair`].
     pub fn purge(&mut self, node: Option<NodeId>) -> Result<()> {
         self.journal.note_line(|| of_one("purge", node));
         self.command(node, &AdminCommand::Purge)
@@ -317,25 +317,25 @@ impl Cluster {
             .try_for_each(|node| self.world.command(node, command.clone()))
     }
 
-    /// How long the request took that was waited for last; none before there was one.
+    /// Returns the latency of the most recently awaited request, or `None` if no request has been awaited yet.
     #[must_use]
     pub fn took(&self) -> Option<Duration> {
         self.tickets.took
     }
 
-    /// The virtual time.
+    /// Returns the current virtual time.
     #[must_use]
     pub fn now(&self) -> Mono {
         self.world.now()
     }
 
-    /// The nodes, up or down.
+    /// Returns the IDs of all nodes, including those that are down.
     #[must_use]
     pub fn nodes(&self) -> Vec<NodeId> {
         self.world.nodes()
     }
 
-    /// The node that a request goes to: this one, or the first member that is up.
+    /// Picks the node that receives a request: `via` if it is given, and otherwise the first member that is up.
     pub(super) fn via(&self, via: Option<NodeId>) -> Result<NodeId> {
         let nodes = self.world.nodes();
         match via {
@@ -353,36 +353,36 @@ impl Cluster {
         }
     }
 
-    /// Whether a node is up.
+    /// Returns whether the node is running.
     #[must_use]
     pub fn is_up(&self, node: NodeId) -> bool {
         self.world.is_up(node)
     }
 
-    /// What clients asked and were told.
+    /// Returns the history of client requests and their responses.
     #[must_use]
     pub fn history(&self) -> &History {
         &self.history
     }
 
-    /// What happened, step by step.
+    /// Returns the trace of simulation events.
     #[must_use]
     pub fn trace(&self) -> &Trace {
         self.world.trace()
     }
 
-    /// From now on the trace keeps its events, or only its hash.
+    /// Sets whether the trace stores future events or only updates its hash.
     pub fn keep_trace(&mut self, keep: TraceKeep) {
         self.world.keep_trace(keep);
     }
 
-    /// The hash of what happened: equal for equal runs, on every machine and in every language.
+    /// Returns the hash of the trace. Identical runs have the same hash on every machine and in every language binding.
     #[must_use]
     pub fn trace_hash(&self) -> String {
         self.trace().hash()
     }
 
-    /// Puts a remark into the trace, for the reader of its picture.
+    /// Adds a note to the trace, which appears in diagrams drawn from the trace.
     pub fn note(&mut self, text: &str) {
         self.world.note(text);
     }
@@ -391,19 +391,19 @@ impl Cluster {
         &mut self.world
     }
 
-    /// The world under the cluster, to look into.
+    /// Returns the underlying simulator, for inspection.
     #[must_use]
     pub fn world(&self) -> &World {
         &self.world
     }
 }
 
-/// A command to one node, or to all.
+/// Formats a script command that targets one node, or all nodes if `node` is `None`.
 fn of_one(verb: &str, node: Option<NodeId>) -> String {
     node.map_or_else(|| verb.to_owned(), |node| format!("{verb} {node}"))
 }
 
-/// A table as a script adds it.
+/// Formats the script line that creates a table.
 fn table_text(name: &str, conflict: Conflict, replication: usize, ttl: Option<Duration>) -> String {
     let named = Conflict::NAMED.iter().find(|(_, known)| *known == conflict);
     let conflict = named.map_or("", |(name, _)| name);

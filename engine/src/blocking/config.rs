@@ -1,4 +1,4 @@
-//! A cluster's settings, and what they must satisfy.
+//! The configuration of a cluster and its default values.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -21,13 +21,13 @@ pub enum PlacementKind {
     /// A hash ring with random tokens.
     #[default]
     Ring,
-    /// A hash ring whose tokens are allocated, so that shares are even.
+    /// A hash ring whose tokens are chosen to give every node an equal part of the keys.
     Allocated,
-    /// 1,024 fixed equal partitions.
+    /// A fixed set of 1,024 equally sized partitions.
     Partitions,
     /// 16,384 hash slots, with hash tags.
     Slots,
-    /// Hash modulo the number of nodes.
+    /// Rendezvous hashing, also called highest random weight (HRW) hashing.
     Modulo,
     /// Highest random weight.
     Rendezvous,
@@ -36,7 +36,7 @@ pub enum PlacementKind {
 }
 
 impl PlacementKind {
-    /// Every kind, by the name that scripts use.
+    /// Every placement algorithm, paired with its name in scripts.
     pub const NAMED: &'static [(&'static str, Self)] = &[
         ("ring", Self::Ring),
         ("allocated", Self::Allocated),
@@ -48,78 +48,79 @@ impl PlacementKind {
     ];
 }
 
-/// A cluster's settings. What each is called in scripts, and how it is written there, [`SETTINGS`](super::SETTINGS) tells.
+/// A cluster's settings. [`SETTINGS`](super::SETTINGS) gives each setting's name and syntax in scripts.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ClusterConfig {
-    /// Nodes, `n1` to `nN`.
+    /// The number of nodes, which are named `n1` to `nN`.
     pub nodes: u32,
-    /// Zones, dealt to the nodes in turn.
+    /// The number of zones. Nodes are assigned to zones round-robin.
     pub zones: u32,
-    /// Tokens of a node on the ring.
+    /// The number of virtual nodes (tokens) that each node has on the hash ring.
     pub tokens: u32,
-    /// N: copies of each key.
+    /// The replication factor, N.
     pub replication: usize,
     /// R: replicas that must answer a read.
     pub read: Level,
     /// W: replicas that must acknowledge a write.
     pub write: Level,
-    /// How concurrent writes are kept.
+    /// How concurrent writes to the same key are resolved.
     pub conflict: Conflict,
-    /// How long a value lives when its write does not say; none is for ever.
+    /// The default TTL for writes that don't set one. `None` means that values never expire.
     pub ttl: Option<Duration>,
-    /// How keys are placed.
+    /// The algorithm that assigns keys to nodes.
     pub placement: PlacementKind,
-    /// Whether stand-ins count towards a write's quorum.
+    /// Whether fallback nodes count toward a write quorum (a sloppy quorum).
     pub quorum: Quorum,
-    /// What a read that finds a stale replica does about it.
+    /// How a read repairs the stale replicas that it finds.
     pub readrepair: ReadRepair,
-    /// What the second and later replicas of a read are asked for.
+    /// Whether a read asks the replicas after the first for the full value or only for a digest.
     pub reads: Reads,
-    /// When a read asks one replica more.
+    /// When a slow read sends a hedged request to an extra replica.
     pub hedge: Hedge,
-    /// Whether writes that an owner missed are kept for it.
+    /// Whether hinted handoff stores writes for unreachable replicas.
     pub hints: Hints,
-    /// How long a node may be away and still get hints.
+    /// How long a node can be down before other nodes stop storing hints for it.
     pub hint_window: Duration,
-    /// Bytes of hints that one node replays a second; 0 is no bound.
+    /// The hint replay limit per node, in bytes per second. 0 means no limit.
     pub hint_rate: u64,
-    /// Pause between two repair exchanges of one node; zero switches repair off.
+    /// The interval between a node's anti-entropy repair exchanges. Zero disables repair.
     pub repair: Duration,
-    /// Bytes of cells that one node sends for repair a second; 0 is no bound.
+    /// The limit on the repair data that each node sends, in bytes per second. 0 means no limit.
     pub repair_rate: u64,
-    /// When tombstones go.
+    /// The policy that decides when tombstones are purged.
     pub purge: Purge,
-    /// Pause between two looks for tombstones that may go.
+    /// The interval between scans for tombstones that can be purged.
     pub purge_every: Duration,
-    /// How old a tombstone is before it may go.
+    /// The minimum age of a tombstone before it can be purged.
     pub grace: Duration,
-    /// Who says who is alive.
+    /// The failure detector that the nodes use.
     pub detector: DetectorKind,
-    /// The detector's period.
+    /// The interval between failure detector rounds.
     pub gossip: Duration,
-    /// Whether the detector doubts itself before others (Lifeguard).
+    /// Whether a node that is itself slow waits longer before suspecting others (Lifeguard's local health).
     pub health: Health,
-    /// Bytes that a node's disk keeps in memory before it writes a table, and as many of its tables.
+    /// The size in bytes at which a node flushes its memtable to an SSTable. Its block cache also holds this many
+    /// bytes.
     pub memtable: u64,
-    /// Requests that one node admits a second; 0 is no bound.
+    /// The number of requests that each node admits per second. 0 means no limit.
     pub rate: u64,
-    /// Requests that it admits at once before that bound counts.
+    /// The number of requests that a node admits in a burst before the rate limit applies.
     pub burst: u64,
-    /// A request's time limit.
+    /// The default request timeout.
     pub timeout: Duration,
-    /// Message delay, shortest.
+    /// The minimum network delay of a message.
     pub delay_min: Duration,
-    /// Message delay, longest.
+    /// The maximum network delay of a message.
     pub delay_max: Duration,
-    /// Share of messages lost, 0.0 to 1.0.
+    /// The fraction of messages that are lost, from 0.0 to 1.0.
     pub loss: f64,
-    /// Share of messages that arrive twice, 0.0 to 1.0.
+    /// The fraction of messages that are delivered twice, from 0.0 to 1.0.
     pub duplicate: f64,
-    /// Share of messages that are held up, so that later ones overtake them, 0.0 to 1.0.
+    /// The fraction of messages that are delayed so that later ones overtake them, from 0.0 to 1.0.
     pub reorder: f64,
-    /// Seed of everything left to chance.
+    /// The seed for all random choices in the simulation.
     pub seed: u64,
-    /// A planted bug, for tests only.
+    /// An injected bug to enable, for tests only.
     pub mutant: Option<Mutant>,
 }
 
@@ -166,7 +167,7 @@ impl Default for ClusterConfig {
 }
 
 impl ClusterConfig {
-    /// The members that these settings describe.
+    /// Returns the cluster's initial members, with zones assigned round-robin.
     #[must_use]
     pub fn members(&self) -> Vec<Member> {
         let zones = self.zones.max(1);
@@ -178,10 +179,10 @@ impl ClusterConfig {
         (1..=self.nodes).map(member).collect()
     }
 
-    /// The placement of `members` under these settings, as if they had joined in the order of their ids.
+    /// Builds a key placement for `members` with the algorithm `kind`, as if the members had joined in ID order.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`](crate::Error::InvalidArgument) for members or tokens that make no ring.
+    /// Returns [`Error::InvalidArgument`](crate::Error::InvalidArgument) if the members or the token count are invalid.
     pub fn place(&self, kind: PlacementKind, members: Vec<Member>) -> Result<Arc<dyn Placement>> {
         Ok(match kind {
             PlacementKind::Ring => Arc::new(Ring::new(members, self.tokens, self.seed)?),
@@ -203,7 +204,7 @@ impl ClusterConfig {
         })
     }
 
-    /// What of it each node is told.
+    /// Returns the subset of this configuration that is passed to each node.
     #[must_use]
     pub fn settings(&self) -> Settings {
         Settings {
@@ -250,7 +251,8 @@ impl ClusterConfig {
     }
 }
 
-/// How many owners a level waits for at least, of so many in one zone.
+/// Returns the minimum number of replicas that a consistency level waits for, assuming that all `replication` replicas
+/// are in one zone.
 #[must_use]
 pub fn owners_needed(level: Level, replication: usize) -> usize {
     let owners: Vec<NodeId> = (1..=replication as u32).map(NodeId).collect();

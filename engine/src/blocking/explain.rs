@@ -1,4 +1,4 @@
-//! What a failed check tells beside its words: which keys, values and nodes, and how to see it again.
+//! Details of a failed check: the keys, values and nodes involved, and the seed that reproduces the failure.
 
 use std::collections::BTreeSet;
 
@@ -9,25 +9,25 @@ use crate::NodeId;
 use crate::check::{Asked, Outcome, Violation};
 use crate::node::client_key;
 
-/// Events that are told at the end of a failure.
+/// The number of recent trace events to include in a failure report.
 const EVENTS_TOLD: usize = 10;
 
-/// A check that does not hold, with what shows it.
+/// A report of a failed check, with the evidence for the failure.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FailedCheck {
-    /// The rule, as the field names it.
+    /// The name of the property that was violated.
     pub rule: &'static str,
-    /// What is wrong.
+    /// A human-readable description of the violation.
     pub words: String,
-    /// The keys of the operations that show it.
+    /// The keys of the operations involved in the violation.
     pub keys: Vec<Bytes>,
-    /// The values that they wrote or found.
+    /// The values that the violating operations wrote or read.
     pub values: Vec<Bytes>,
-    /// The nodes that were asked.
+    /// The nodes that received the violating operations.
     pub nodes: Vec<NodeId>,
     /// The cluster's seed.
     pub seed: u64,
-    /// The last things that happened, a line each.
+    /// The most recent trace events, one line per event.
     pub events: Vec<String>,
 }
 
@@ -37,7 +37,7 @@ fn once<T: Ord + Clone>(all: impl Iterator<Item = T>) -> Vec<T> {
 }
 
 impl FailedCheck {
-    /// What a violation that a check of this cluster found says to a person.
+    /// Builds a human-readable report from a violation that a check found in `cluster`.
     #[must_use]
     pub fn of(cluster: &Cluster, violation: &Violation) -> Self {
         let history = cluster.history.operations();

@@ -1,4 +1,4 @@
-//! Faults, and their end: what a scenario does to a cluster.
+//! Methods that inject faults into a cluster and undo them.
 
 use core::time::Duration;
 
@@ -8,10 +8,10 @@ use crate::sim::{ClockFault, DiskFault, FaultCounts, LinkConfig, NetworkConfig};
 use crate::{Error, NodeId, Result};
 
 impl Cluster {
-    /// Stops a node at once; what its disk had not synced may be torn.
+    /// Crashes a node immediately. Writes that it hasn't fsynced may be torn.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) when there is no such node, or it is down.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the node doesn't exist or is already down.
     pub fn kill(&mut self, node: NodeId) -> Result<()> {
         self.journal.note_line(|| format!("kill {node}"));
         self.world.kill(node)?;
@@ -19,30 +19,30 @@ impl Cluster {
         Ok(())
     }
 
-    /// Starts a node from its disk.
+    /// Restarts a node, which recovers its state from its disk.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) when there is no such node, or it is up;
-    /// [`Corruption`](crate::Error::Corruption) when its disk cannot be read.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the node doesn't exist or is already up, and
+    /// [`Corruption`](crate::Error::Corruption) if its disk can't be read.
     pub fn restart(&mut self, node: NodeId) -> Result<()> {
         self.journal.note_line(|| format!("restart {node}"));
         self.world.restart(node)
     }
 
-    /// Stops a node for a while: what reaches it waits, and comes in order when the pause ends.
+    /// Freezes a node for `span`. Its incoming messages are queued and delivered in order when the pause ends.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) when there is no such node, or it is down.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the node doesn't exist or is down.
     pub fn pause(&mut self, node: NodeId, span: Duration) -> Result<()> {
         self.journal
             .note_line(|| format!("pause {node} {}us", span.as_micros()));
         self.world.pause(node, span)
     }
 
-    /// Takes a node's disk away, killing the node if it is up: its next start finds nothing.
+    /// Erases a node's disk, killing the node first if it is up. The node has no data when it restarts.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) when there is no such node.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the node doesn't exist.
     pub fn wipe(&mut self, node: NodeId) -> Result<()> {
         self.journal.note_line(|| format!("wipe {node}"));
         self.world.wipe(node)?;
@@ -51,39 +51,39 @@ impl Cluster {
         Ok(())
     }
 
-    /// Splits the cluster; nodes named in no group form one more.
+    /// Creates a network partition between `groups`. Nodes that aren't listed form one additional group.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) when a node is unknown or named twice, or fewer than
-    /// two groups result.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if a node is unknown or listed twice, or if there
+    /// would be fewer than two groups.
     pub fn partition(&mut self, groups: &[Vec<NodeId>]) -> Result<()> {
         self.journal
             .note_line(|| format!("partition {}", groups_text(groups)));
         self.world.partition(groups)
     }
 
-    /// Lets `from` no longer reach `to`, in this direction only.
+    /// Drops messages from `from` to `to`. The opposite direction isn't affected.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) when there is no such node.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if either node doesn't exist.
     pub fn oneway(&mut self, from: NodeId, to: NodeId) -> Result<()> {
         self.journal.note_line(|| format!("oneway {from} {to}"));
         self.world.oneway(from, to)
     }
 
-    /// Cuts a node off from all others, both ways.
+    /// Drops all messages to and from a node.
     ///
     /// # Errors
-    /// As [`Cluster::oneway`].
+    /// Same as [`Cluster::oneway`].
     pub fn isolate(&mut self, node: NodeId) -> Result<()> {
         self.journal.note_line(|| format!("isolate {node}"));
         self.world.isolate(node)
     }
 
-    /// Lets two groups reach each other only through one node.
+    /// Partitions `left` from `right`, while both groups can still reach `node`.
     ///
     /// # Errors
-    /// As [`Cluster::partition`].
+    /// Same as [`Cluster::partition`].
     pub fn bridge(&mut self, node: NodeId, left: &[NodeId], right: &[NodeId]) -> Result<()> {
         self.journal.note_line(|| {
             format!(
@@ -94,76 +94,78 @@ impl Cluster {
         self.world.bridge(node, left, right)
     }
 
-    /// Keeps messages of one direction back until they are released.
+    /// Holds back messages from `from` to `to` until they are released.
     ///
     /// # Errors
-    /// As [`Cluster::oneway`].
+    /// Same as [`Cluster::oneway`].
     pub fn hold(&mut self, from: NodeId, to: NodeId) -> Result<()> {
         self.journal.note_line(|| format!("hold {from} {to}"));
         self.world.hold(from, to)
     }
 
-    /// Lets held messages go, in their order.
+    /// Delivers the held messages from `from` to `to` in the order they were sent.
     ///
     /// # Errors
-    /// As [`Cluster::oneway`].
+    /// Same as [`Cluster::oneway`].
     pub fn release(&mut self, from: NodeId, to: NodeId) -> Result<()> {
         self.journal.note_line(|| format!("release {from} {to}"));
         self.world.release(from, to)
     }
 
-    /// Lets every node reach every other again.
+    /// Removes all network partitions, so that every node can reach every other node.
     ///
     /// # Errors
-    /// None today.
+    /// This method currently never fails.
     pub fn heal(&mut self) -> Result<()> {
         self.journal.note_line(|| "heal".to_owned());
         self.world.heal();
         Ok(())
     }
 
-    /// Changes how the network behaves, on every link that nothing else is said of.
+    /// Sets the delay, loss and other behavior of every network link that has no settings of its own.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) for shares or delays that cannot be.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if a probability or a delay is out of range.
     pub fn network(&mut self, config: NetworkConfig) -> Result<()> {
         self.world.network(config)
     }
 
-    /// Changes how one link behaves in one direction.
+    /// Sets the behavior of the network link from `from` to `to`, in that direction only.
     ///
     /// # Errors
-    /// As [`Cluster::network`] and [`Cluster::oneway`].
+    /// Same as [`Cluster::network`] and [`Cluster::oneway`].
     pub fn link(&mut self, from: NodeId, to: NodeId, config: LinkConfig) -> Result<()> {
         self.world.link(from, to, config)
     }
 
-    /// Lets something befall a node's wall clock.
+    /// Injects a fault, such as skew or drift, into a node's wall clock.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) for no such node, or a drift that cannot be.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the node doesn't exist or the drift is out of
+    /// range.
     pub fn clock(&mut self, node: NodeId, fault: ClockFault) -> Result<()> {
         self.world.clock(node, fault)
     }
 
-    /// Lets something befall a node's disk.
+    /// Injects a fault into a node's disk.
     ///
     /// # Errors
-    /// [`InvalidArgument`](crate::Error::InvalidArgument) for no such node, or a disk slower than can be.
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the node doesn't exist or the slowdown is out of
+    /// range.
     pub fn disk(&mut self, node: NodeId, fault: DiskFault) -> Result<()> {
         self.world.disk(node, fault)?;
         if matches!(fault, DiskFault::Lie | DiskFault::Flip) {
             self.spoiled.insert(node);
         }
         if fault == DiskFault::Restore {
-            // What came after the copy is lost with the disk that it was on.
+            // Restoring a backup loses every write made after the backup, so treat it as a lost disk.
             self.lost.insert(node, self.world.now());
         }
         Ok(())
     }
 
-    /// Has something done at a time to come, which must let no time pass. Where it fails, so does the call that lets
-    /// time run then.
+    /// Schedules `act` to run at the virtual time `at`. The action must not advance time. If it fails, the call that is
+    /// advancing time at that point returns the error.
     pub(crate) fn plan_at(
         &mut self,
         at: Mono,
@@ -178,14 +180,14 @@ impl Cluster {
         self.planned.add(at, Box::new(act))
     }
 
-    /// How often each kind of fault has struck.
+    /// Returns how many times each kind of fault has occurred.
     #[must_use]
     pub fn fault_counts(&self) -> &FaultCounts {
         self.world.faults()
     }
 }
 
-/// `n1 n2 | n3 n4`.
+/// Formats groups of nodes in script syntax, such as `n1 n2 | n3 n4`.
 fn groups_text(groups: &[Vec<NodeId>]) -> String {
     let names = |group: &Vec<NodeId>| {
         let names: Vec<String> = group.iter().map(ToString::to_string).collect();

@@ -1,4 +1,4 @@
-//! What was asked of a cluster, in order: whoever keeps it can have the run again.
+//! An ordered record of the requests and commands sent to a cluster, from which the run can be replayed.
 
 use core::time::Duration;
 
@@ -8,43 +8,44 @@ use super::options::{Context, PutOptions, Ticket};
 use crate::base::limits::{JOURNAL_BYTES_MAX, JOURNAL_DEEDS_MAX};
 use crate::node::RequestKind;
 
-/// One thing that was asked.
+/// One entry in the journal.
 #[derive(Clone, Debug)]
 pub enum JournalDeed {
-    /// A request for one key, or a scan from it on. The level of a read stands where that of a write does.
+    /// A request for one key, or a scan that starts at that key. A read stores its consistency level in the `write`
+    /// field of the options.
     Asked(Ticket, Bytes, Box<RequestKind>, Box<PutOptions>),
-    /// A change of members was asked for, as a script writes it.
+    /// A requested topology change, in script syntax.
     Reshaped(Ticket, String),
-    /// Its end was told: what the client has seen since.
+    /// The client received a request's result, along with this causal context.
     Told(Ticket, Context),
     /// Virtual time passed.
     Ran(Duration),
-    /// Something else, as a script writes it.
+    /// Any other command, in script syntax.
     Line(String),
 }
 
-/// What was asked of a cluster, from its beginning on.
+/// The requests and commands that a cluster has received, in order.
 #[derive(Clone, Debug, Default)]
 pub struct Journal {
     deeds: Vec<JournalDeed>,
-    /// Keys and values in them.
+    /// The total size of the keys and values in the recorded entries, in bytes.
     bytes: usize,
     missed: u64,
     is_kept: bool,
-    /// Objects of another language took decisions, which no script holds.
+    /// Whether the cluster uses custom Python or Java components, whose decisions a script can't reproduce.
     has_parts: bool,
-    /// Calls under way that stand there as one.
+    /// The nesting depth of calls that are recorded as a single line. Nothing is recorded while this is above zero.
     within: u32,
 }
 
 impl Journal {
-    /// What was asked, the first thing first.
+    /// Returns the recorded entries, oldest first.
     #[must_use]
     pub fn deeds(&self) -> &[JournalDeed] {
         &self.deeds
     }
 
-    /// How much was asked for which there was no room.
+    /// Returns the number of entries that were dropped because the journal was full.
     #[must_use]
     pub fn missed(&self) -> u64 {
         self.missed
@@ -60,7 +61,7 @@ impl Journal {
         self.deeds.push(deed);
     }
 
-    /// Whether objects of another language took part.
+    /// Returns whether the cluster used custom Python or Java components.
     #[must_use]
     pub fn has_parts(&self) -> bool {
         self.has_parts
@@ -70,18 +71,18 @@ impl Journal {
         self.has_parts = true;
     }
 
-    /// From now on what is asked is kept.
+    /// Turns recording on.
     pub(super) fn keep(&mut self) {
         self.is_kept = true;
     }
 
-    /// From now on all stands here as this line, until it [ends](Self::end_line).
+    /// Records `line`, and then suppresses recording until the line [ends](Self::end_line).
     pub(crate) fn begin_line(&mut self, line: impl FnOnce() -> String) {
         self.note_line(line);
         self.begin_unnoted();
     }
 
-    /// The same for what stands here already.
+    /// Suppresses recording until `end_line` is called. Use this for an action that the journal already contains.
     pub(super) fn begin_unnoted(&mut self) {
         self.within += 1;
     }
@@ -116,7 +117,7 @@ impl Journal {
         }
     }
 
-    /// A request as its client asked it; none where nothing is kept.
+    /// Returns a copy of a request and its options for the journal, or `None` if recording is off or suppressed.
     pub(super) fn noted(
         &self,
         kind: &RequestKind,

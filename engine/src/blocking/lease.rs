@@ -1,26 +1,27 @@
-//! Leases: locks that end by themselves, as a small client of compare-and-set.
+//! Leases: locks that expire automatically, built on compare-and-set.
 //!
-//! A lease is a register that holds the name of its holder, for a time:
+//! A lease is a register that stores the holder's name with a TTL:
 //!
-//! | call | change of the register | it takes place where |
+//! | Call | Change to the register | Condition |
 //! |---|---|---|
-//! | [`Cluster::acquire_lease`] | put the holder, `ttl` | there is no value: never was, was released, has expired |
-//! | [`Cluster::renew_lease`] | put the holder, `ttl` | nobody has changed it since, and it has not expired |
-//! | [`Cluster::release_lease`] | delete | nobody has changed it since |
+//! | [`Cluster::acquire_lease`] | put the holder, with `ttl` | no value: never written, released or expired |
+//! | [`Cluster::renew_lease`] | put the holder, with `ttl` | the version is unchanged and the lease hasn't expired |
+//! | [`Cluster::release_lease`] | delete | the version is unchanged |
 //!
-//! Who holds a lease may still be wrong about it, and no lock service can help that (Kleppmann 2016, "How to do
-//! distributed locking"):
+//! A client can wrongly believe that it still holds a lease, and no lock service can prevent that (Kleppmann 2016, "How
+//! to do distributed locking"). There are two causes:
 //!
-//! - **A pause.** The holder stops (garbage collection, a page fault, a slow network) between its look at the clock and
-//!   its write. It comes back when the lease has expired and another holds it, and its write goes out all the same.
-//!   Only the protected resource can refuse it: [`Lease::token`] rises from each acquisition to the next, so a resource
-//!   that remembers the highest token that it has seen refuses every lower one. Chubby calls such a token a sequencer
-//!   (Burrows 2006, section 2.4). It must be kept where the write goes, not where the lock is.
-//! - **A clock.** The deadline is fixed once, by the wall clock of the node that took the request, and judged by that
-//!   of the node that takes the next one. Where that runs ahead, the lease ends before [`Lease::until`], and there are
-//!   two holders. Which write is let in, the token decides again: it is counted by agreement, and no clock has a say.
+//! - **Process pauses.** The holder stalls (garbage collection, a page fault, a slow network) between checking the
+//!   clock and writing. It resumes after another client has acquired the lease, and still sends its write. Only the
+//!   protected resource can reject that write. The fencing token, [`Lease::token`], increases with each acquisition, so
+//!   the resource remembers the highest token it has seen and rejects lower ones. Chubby calls this token a sequencer
+//!   (Burrows 2006, section 2.4). The resource must store that token itself, not the lock service.
+//! - **Clock skew.** The node that receives the request sets the expiration time from its wall clock, and the node that
+//!   receives the next request checks it against its own clock. If the second clock is ahead, the lease expires before
+//!   [`Lease::until`], and two clients believe they hold it. The fencing token again decides which write is accepted,
+//!   because it comes from consensus and doesn't depend on any clock.
 //!
-//! So a lease alone saves work that would be done twice; a lease with a token that is checked keeps data whole.
+//! A lease alone is enough to avoid duplicate work. To protect data, the resource must also check the fencing token.
 
 use core::time::Duration;
 
@@ -30,36 +31,38 @@ use crate::base::time::Mono;
 use crate::node::{Condition, Edit};
 use crate::{Error, Result};
 
-/// How far a deadline may be before the end of the time that was asked for: wall clocks count whole milliseconds.
+/// The resolution of wall clocks. A lease can expire up to this much earlier than its TTL implies.
 const WALL_STEP: Duration = Duration::from_millis(1);
 
-/// A lease as its holder knows it.
+/// A client's view of a lease that it acquired.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lease {
-    /// What is held: the key of the register.
+    /// The name of the lease, which is also the key of its register.
     pub name: String,
-    /// Who holds it.
+    /// The name of the client that holds the lease.
     pub holder: String,
-    /// The fencing token: the register's version at the acquisition. It is greater than that of every acquisition
-    /// before, also over releases and expiries, and stays through renewals. The protected resource checks it.
+    /// The fencing token, which the protected resource must check. It is the register's version at the time of
+    /// acquisition, so it is higher than every earlier token, even after a release or expiration. Renewals don't change
+    /// it.
     pub token: u64,
-    /// The register's version now: what the next renewal or the release builds on.
+    /// The register's current version, which the next renewal or release uses as its compare-and-set condition.
     pub version: u64,
-    /// Until when its holder may count on it, as [`Cluster::now`] counts: from before it was asked for.
+    /// The time until which the holder can rely on the lease, on the clock of [`Cluster::now`]. The TTL is counted from
+    /// before the request was sent.
     pub until: Mono,
 }
 
 impl Cluster {
-    /// Acquires a lease for a time. Of the options `via`, `timeout`, `table` and `client` have a say.
+    /// Acquires a lease for `ttl`. Only the options `via`, `timeout`, `table` and `client` apply.
     ///
-    /// A holder that was paused has an old token, and the resource refuses it:
+    /// In this example, a paused holder resumes with an old fencing token, and the resource rejects its write:
     ///
     /// ```
     /// use core::time::Duration;
     /// use kvorum::Code;
     /// use kvorum::blocking::{Cluster, ClusterConfig, Conflict, PutOptions};
     ///
-    /// /// A file that takes no write under an older token than it has seen.
+    /// /// A file that rejects writes whose fencing token is lower than the highest it has seen.
     /// #[derive(Default)]
     /// struct File { newest: u64, text: String }
     ///
@@ -87,15 +90,16 @@ impl Cluster {
     /// let bob = cluster.acquire_lease("file", "bob", ttl, &usual)?;
     /// assert!(bob.token > ann.token && file.write(bob.token, "by bob"));
     ///
-    /// assert!(!file.write(ann.token, "by ann again")); // She is back, and does not know.
+    /// assert!(!file.write(ann.token, "by ann again")); // Ann resumes, unaware that her lease expired.
     /// assert_eq!(cluster.renew_lease(&ann, ttl, &usual).unwrap_err().code(), Code::Conflict);
     /// assert_eq!(file.text, "by bob");
     /// # Ok::<(), kvorum::Error>(())
     /// ```
     ///
     /// # Errors
-    /// [`Error::Conflict`] that says who holds it. [`Error::Ambiguous`] when time ran out: it may be held in this
-    /// holder's name now, and nobody knows it; it is free again after `ttl`. Others as [`Cluster::cas`].
+    /// Returns [`Error::Conflict`], which names the current holder, if the lease is taken. Returns [`Error::Ambiguous`]
+    /// on a timeout: the lease may have been acquired without the client knowing, and in that case it becomes free
+    /// after `ttl`. Other errors are the same as for [`Cluster::cas`].
     pub fn acquire_lease(
         &mut self,
         name: &str,
@@ -107,10 +111,10 @@ impl Cluster {
         self.wait_lease(asked)
     }
 
-    /// Starts to acquire a lease and returns at once; [`Cluster::wait_lease`] tells how it ends.
+    /// Starts acquiring a lease and returns immediately. Call [`Cluster::wait_lease`] to get the result.
     ///
     /// # Errors
-    /// For what can be refused at once.
+    /// Fails if the request is rejected before it is sent, for example because an option is invalid.
     pub fn start_acquire_lease(
         &mut self,
         name: &str,
@@ -134,11 +138,12 @@ impl Cluster {
         )
     }
 
-    /// Holds a lease for a time that begins now. Its token stays.
+    /// Renews a lease for `ttl`, counted from now. The fencing token doesn't change.
     ///
     /// # Errors
-    /// [`Error::Conflict`] when it has expired, or another holds it. [`Error::Ambiguous`] when time ran out: count on
-    /// no more than the old time, and acquire it anew. Others as [`Cluster::cas`].
+    /// Returns [`Error::Conflict`] if the lease has expired or another client holds it. Returns [`Error::Ambiguous`] on
+    /// a timeout: rely only on the old expiration time, and then acquire the lease again. Other errors are the same as
+    /// for [`Cluster::cas`].
     pub fn renew_lease(
         &mut self,
         lease: &Lease,
@@ -149,10 +154,10 @@ impl Cluster {
         self.wait_lease(asked)
     }
 
-    /// Starts to renew a lease and returns at once.
+    /// Starts renewing a lease and returns immediately.
     ///
     /// # Errors
-    /// For what can be refused at once.
+    /// Fails if the request is rejected before it is sent, for example because an option is invalid.
     pub fn start_renew_lease(
         &mut self,
         lease: &Lease,
@@ -163,19 +168,20 @@ impl Cluster {
         self.start_put_lease(LeaseCall::Renew, lease.clone(), &still, ttl, options)
     }
 
-    /// Gives a lease back, so that it is free at once.
+    /// Releases a lease, so that another client can acquire it immediately.
     ///
     /// # Errors
-    /// [`Error::Conflict`] when another has acquired it since. Others as [`Cluster::cas`]; it ends by itself then.
+    /// Returns [`Error::Conflict`] if another client has acquired the lease in the meantime. Other errors are the same
+    /// as for [`Cluster::cas`], and the lease then expires on its own.
     pub fn release_lease(&mut self, lease: &Lease, options: &PutOptions) -> Result<()> {
         let asked = self.start_release_lease(lease, options)?;
         self.wait_lease(asked).map(drop)
     }
 
-    /// Starts to give a lease back and returns at once.
+    /// Starts releasing a lease and returns immediately.
     ///
     /// # Errors
-    /// For what can be refused at once.
+    /// Fails if the request is rejected before it is sent, for example because an option is invalid.
     pub fn start_release_lease(
         &mut self,
         lease: &Lease,
@@ -191,11 +197,11 @@ impl Cluster {
         })
     }
 
-    /// Lets virtual time run until what was asked of a lease has ended, and returns the lease as its holder knows it
-    /// then; one that was released is over.
+    /// Advances virtual time until a lease request finishes, and returns the updated lease. After a release, the
+    /// returned lease is no longer valid.
     ///
     /// # Errors
-    /// As [`Cluster::acquire_lease`], [`Cluster::renew_lease`] or [`Cluster::release_lease`].
+    /// Same as [`Cluster::acquire_lease`], [`Cluster::renew_lease`] or [`Cluster::release_lease`].
     pub fn wait_lease(&mut self, asked: LeaseAsked) -> Result<Lease> {
         let LeaseAsked {
             ticket,
@@ -239,7 +245,7 @@ impl Cluster {
     }
 }
 
-/// What was asked of a lease, and has not been waited for.
+/// A handle to a lease request that has been started but not yet awaited.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LeaseAsked {
     ticket: Ticket,
@@ -254,7 +260,7 @@ enum LeaseCall {
     Release,
 }
 
-/// The options of a lease's request.
+/// Builds the write options for a lease request, and rejects an idempotency key.
 fn terms(options: &PutOptions, ttl: Option<Duration>) -> Result<PutOptions> {
     if options.token.is_some() {
         return Err(Error::invalid(
@@ -275,7 +281,7 @@ fn lost(lease: &Lease) -> String {
     )
 }
 
-/// A conflict, with what it means for a lease.
+/// Prefixes a conflict error's message with `words`, which explain what it means for the lease.
 fn told(error: Error, words: String) -> Error {
     match error {
         Error::Conflict { detail } => Error::Conflict {

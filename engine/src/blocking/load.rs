@@ -1,4 +1,4 @@
-//! A seeded workload.
+//! A deterministic workload generator for a simulated cluster.
 
 use core::fmt;
 use core::time::Duration;
@@ -13,26 +13,28 @@ use crate::base::rng::Rng;
 use crate::base::time::Pretty;
 use crate::{Error, NodeId, Result};
 
-/// What a load does: one client, each request through the next node in turn.
+/// The parameters of a workload. A single client sends the requests to the nodes round-robin.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LoadPlan {
-    /// Requests.
+    /// The total number of requests to send.
     pub operations: u64,
-    /// Distinct keys.
+    /// The number of distinct keys.
     pub keys: u64,
-    /// What the keys begin with; their number follows.
+    /// The prefix of every key. The key's number is appended to it.
     pub prefix: String,
-    /// A value's length, bytes.
+    /// The size of each value, in bytes.
     pub value_bytes: usize,
-    /// Share of reads, 0.0 to 1.0; the rest are puts with the context of the key's last answer.
+    /// The fraction of requests that are reads, from 0.0 to 1.0. The rest are puts, which use the causal context from
+    /// the key's last response.
     pub reads: f64,
-    /// Share of requests that go to one and the same key, 0.0 to 1.0.
+    /// The fraction of requests that go to a single hot key, from 0.0 to 1.0.
     pub hot: f64,
-    /// Requests a second, however long each takes; 0 sends each when the one before has ended.
+    /// The number of requests to send per second, regardless of latency (open loop). With 0, each request is sent after
+    /// the previous one finishes (closed loop).
     pub rate: u64,
 }
 
-/// As a script writes it.
+/// Formats the plan as a `load` command in script syntax.
 impl fmt::Display for LoadPlan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (mix, hot) = (self.reads * 100.0, self.hot * 100.0);
@@ -58,16 +60,16 @@ impl Default for LoadPlan {
     }
 }
 
-/// What a load did.
+/// The results of a workload.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LoadReport {
-    /// Requests that succeeded.
+    /// The number of requests that succeeded.
     pub ok: u64,
-    /// Requests that failed.
+    /// The number of requests that failed.
     pub errors: u64,
-    /// Each node's share of the storage operations that the load caused.
+    /// The fraction of the workload's storage operations that each node handled.
     pub shares: BTreeMap<NodeId, f64>,
-    /// Of a load with a rate, what half of its requests took at most, and what 99 of 100 did.
+    /// The p50 and p99 latency. This is measured only for a workload with a fixed rate.
     pub latency: Option<(Duration, Duration)>,
 }
 
@@ -85,7 +87,7 @@ impl fmt::Display for LoadReport {
 }
 
 impl LoadReport {
-    /// The node with the largest share, and that share.
+    /// Returns the node that handled the most storage operations, with its fraction of the total.
     #[must_use]
     pub fn busiest(&self) -> Option<(NodeId, f64)> {
         let shares = self.shares.iter().map(|(node, share)| (*node, *share));
@@ -94,7 +96,7 @@ impl LoadReport {
 }
 
 impl LoadPlan {
-    /// See [`Cluster::load`].
+    /// Runs the workload against `cluster` and reports the results. This implements [`Cluster::load`].
     pub(super) fn run(&self, cluster: &mut Cluster) -> Result<LoadReport> {
         self.check()?;
         let nodes = cluster.nodes();
@@ -125,7 +127,7 @@ impl LoadPlan {
         })
     }
 
-    /// Each request is sent when the one before it has ended.
+    /// Runs a closed-loop workload: each request is sent after the previous one finishes.
     fn in_turn(&self, cluster: &mut Cluster) -> Result<LoadCounts> {
         let mut client = LoadClient::new(cluster, self);
         let (mut ok, mut errors) = (0, 0);
@@ -143,7 +145,7 @@ impl LoadPlan {
         Ok((ok, errors, None))
     }
 
-    /// Requests are sent at a steady rate, however long each takes.
+    /// Runs an open-loop workload: requests are sent at a fixed rate, regardless of their latency.
     fn at_rate(&self, cluster: &mut Cluster, rate: u64) -> Result<LoadCounts> {
         let mut client = LoadClient::new(cluster, self);
         let (mut ok, mut errors, mut tickets) = (0, 0, VecDeque::new());
@@ -165,7 +167,7 @@ impl LoadPlan {
                 Err(Error::Closed) => return Err(Error::Closed),
                 Err(_) => refused += 1,
             }
-            // What has ended is not kept until the last was sent: there may be more than can be waited for.
+            // Collect finished requests as the workload runs, because the number of uncollected results is limited.
             while let Some(ended) = tickets.front().and_then(|ticket| cluster.poll(*ticket)) {
                 tickets.pop_front();
                 count(cluster, ended)?;
@@ -183,7 +185,7 @@ impl LoadPlan {
         Ok((ok, errors, at(50).copied().zip(at(99).copied())))
     }
 
-    /// Refuses what is past a limit, whatever the cluster.
+    /// Rejects a plan whose parameters are out of range. These limits don't depend on the cluster.
     pub(crate) fn check(&self) -> Result<()> {
         if !(1..=LOAD_OPERATIONS_MAX).contains(&self.operations) {
             return Err(Error::invalid(format!(
@@ -226,10 +228,10 @@ impl LoadPlan {
     }
 }
 
-/// Successes, failures, and what half and nearly all took.
+/// The number of successes, the number of failures, and the p50 and p99 latency.
 type LoadCounts = (u64, u64, Option<(Duration, Duration)>);
 
-/// What a load leaves to chance, and what it remembers.
+/// The state of a workload's client: its random generator and the latest causal context of each key.
 struct LoadClient {
     rng: Rng,
     turn: usize,
@@ -247,7 +249,7 @@ impl LoadClient {
         }
     }
 
-    /// Starts the next request, through the next node that is up; and says which key's it is.
+    /// Starts the next request on the next node that is up. Returns the request's ticket and the number of its key.
     fn start(&mut self, cluster: &mut Cluster, plan: &LoadPlan) -> (Result<Ticket>, u64) {
         let hot = self.rng.chance(plan.hot);
         let number = if hot { 0 } else { self.rng.below(plan.keys) };

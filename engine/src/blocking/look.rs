@@ -1,4 +1,4 @@
-//! What can be seen of a cluster: what its nodes hold, count and believe, and how keys lie on them.
+//! Methods that inspect a cluster: stored data, statistics, membership views and key placement.
 
 use std::collections::BTreeMap;
 
@@ -13,24 +13,25 @@ use crate::node::{Acceptor, Policy, Stats, Table, full_key};
 use crate::ring::{Balance, Movement, Placement, Reshape, balance, movement};
 use crate::{Error, NodeId, Result};
 
-/// A key is called hot when it has more than this share of a node's requests.
+/// A key is hot if it receives more than this fraction of a node's requests.
 const HOT_SHARE: f64 = 0.1;
-/// ... of at least so many requests.
+/// The minimum number of requests that a node must have served before its hot keys are reported.
 const HOT_REQUESTS_MIN: u64 = 100;
 
-/// What all nodes together have counted since each was started last.
+/// Cluster-wide statistics. Each node counts from its most recent start.
 #[derive(Clone, Debug, Default)]
 pub struct ClusterStats {
-    /// The counters, added up.
+    /// The sum of the counters of all running nodes.
     pub total: Stats,
-    /// Hints that wait on each node's disk.
+    /// The number of pending hints on each node's disk.
     pub hints: BTreeMap<NodeId, u64>,
-    /// Keys with more than a tenth of the requests of some node, and how many they had there at least; hottest first.
+    /// The keys that received more than 10% of some node's requests, hottest first. Each has a lower bound on its
+    /// request count at those nodes.
     pub hot: Vec<(Bytes, u64)>,
 }
 
 impl Cluster {
-    /// What all nodes that are up have counted.
+    /// Returns the combined statistics of all running nodes.
     #[must_use]
     pub fn stats(&self) -> ClusterStats {
         let mut stats = ClusterStats::default();
@@ -53,14 +54,14 @@ impl Cluster {
         stats
     }
 
-    /// How one node sees the others; none while it is down.
+    /// Returns how a node's failure detector sees the other members, or `None` if the node is down.
     #[must_use]
     pub fn view(&self, node: NodeId) -> Option<Vec<MemberView>> {
         let running = self.world.node(node)?;
         Some(running.detector().view(self.now()))
     }
 
-    /// Hints that wait: on which node, for which, how many.
+    /// Returns the pending hints as tuples of (storing node, target node, number of hints).
     #[must_use]
     pub fn hints(&self) -> Vec<(NodeId, NodeId, u64)> {
         let mut hints = Vec::new();
@@ -76,7 +77,7 @@ impl Cluster {
         hints
     }
 
-    /// The nodes that hold a key, the preferred one first.
+    /// Returns the replicas of a key in preference order.
     #[must_use]
     pub fn owners(&self, key: &[u8]) -> Vec<NodeId> {
         let copies = self
@@ -86,25 +87,26 @@ impl Cluster {
         self.placement.owners(key, copies)
     }
 
-    /// How keys are placed.
+    /// Returns the placement that maps keys to nodes.
     #[must_use]
     pub fn placement(&self) -> &dyn Placement {
         &*self.placement
     }
 
-    /// The values that one node's disk holds of a key of the default table, past every quorum.
+    /// Reads a key of the default table directly from one node's disk, bypassing quorums.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such node, [`Error::Corruption`] when its disk cannot be
+    /// Returns [`Error::InvalidArgument`] if the node doesn't exist, and [`Error::Corruption`] if its disk can't be
     /// read.
     pub fn peek(&self, node: NodeId, key: &[u8]) -> Result<Vec<Bytes>> {
         self.peek_in(node, key, None)
     }
 
-    /// The same of a table, as it shows values; of a register what the node has accepted last.
+    /// Reads a key of `table` directly from one node's disk, and formats the values as a get would. For a register,
+    /// this returns the value that the node accepted last.
     ///
     /// # Errors
-    /// As [`Cluster::peek`] and [`Cluster::holds_registers`].
+    /// Same as [`Cluster::peek`] and [`Cluster::holds_registers`].
     pub fn peek_in(&self, node: NodeId, key: &[u8], table: Option<&str>) -> Result<Vec<Bytes>> {
         let full = full_key(self.table(table)?, key);
         let wall = self.world.wall(node)?;
@@ -119,28 +121,28 @@ impl Cluster {
         }
     }
 
-    /// Whether the keys of a table, by default the one without a name, are registers, whose owners agree on each
-    /// change.
+    /// Returns whether a table's keys are registers, whose replicas use consensus for every change. `None` selects the
+    /// default table.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`](crate::Error::InvalidArgument) when there is no such table.
+    /// Returns [`Error::InvalidArgument`](crate::Error::InvalidArgument) if the table doesn't exist.
     pub fn holds_registers(&self, table: Option<&str>) -> Result<bool> {
         let table = self.tables.get(self.table(table)?);
         Ok(table.is_some_and(Table::is_of_registers))
     }
 
-    /// How a table, by default the one without a name, joins concurrent writes.
+    /// Returns how a table resolves concurrent writes. `None` selects the default table.
     ///
     /// # Errors
-    /// As [`Cluster::holds_registers`].
+    /// Same as [`Cluster::holds_registers`].
     pub fn conflict(&self, table: Option<&str>) -> Result<Conflict> {
         Ok(self.conflicts[usize::from(self.table(table)?)])
     }
 
-    /// The nodes that hold a key of a table, the preferred one first.
+    /// Returns the replicas of a key in `table`, in preference order.
     ///
     /// # Errors
-    /// As [`Cluster::holds_registers`].
+    /// Same as [`Cluster::holds_registers`].
     pub fn owners_in(&self, key: &[u8], table: Option<&str>) -> Result<Vec<NodeId>> {
         let full = full_key(self.table(table)?, key);
         let replication = self.tables.of(&full).replication;
@@ -148,10 +150,11 @@ impl Cluster {
         Ok(self.placement.owners(key, copies))
     }
 
-    /// What each owner of a register has promised and accepted, as it stands on its disk.
+    /// Reads a register's Paxos acceptor state (promised and accepted) from the disk of each replica.
     ///
     /// # Errors
-    /// As [`Cluster::holds_registers`]; [`Error::Corruption`](crate::Error::Corruption) when a disk cannot be read.
+    /// Same as [`Cluster::holds_registers`]. Also returns [`Error::Corruption`](crate::Error::Corruption) if a disk
+    /// can't be read.
     pub fn acceptors(&self, key: &[u8], table: Option<&str>) -> Result<Vec<(NodeId, Acceptor)>> {
         let full = full_key(self.table(table)?, key);
         let owners = self.owners_in(key, table)?;
@@ -159,18 +162,20 @@ impl Cluster {
         owners.into_iter().map(of).collect()
     }
 
-    /// The roots of a node's Merkle trees: the owners of each group, and its root.
+    /// Returns the root hash of each of a node's Merkle trees, paired with the replica set that the tree covers.
     ///
     /// # Errors
-    /// [`Unavailable`](crate::Error::Unavailable) when the node is down.
+    /// Returns [`Unavailable`](crate::Error::Unavailable) if the node is down.
     pub fn tree_roots(&self, node: NodeId) -> Result<Vec<(Vec<NodeId>, u64)>> {
         self.world.tree_roots(node)
     }
 
-    /// What a change would move of `keys` sample keys, under this cluster's placement or another one.
+    /// Estimates how much data a join or leave would move under the placement algorithm `kind`, using a sample of
+    /// `keys` keys. The cluster isn't changed.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for a node that is there already, or is not, or too large a sample.
+    /// Returns [`Error::InvalidArgument`] if the joining node is already a member, the leaving node isn't a member, or
+    /// the sample is too large.
     pub fn weigh(&self, reshape: &Reshape, kind: PlacementKind, keys: u64) -> Result<Movement> {
         let keys = sample(keys)?;
         let before = self
@@ -184,16 +189,16 @@ impl Cluster {
         Ok(movement(&*before, &*after, self.config().replication, keys))
     }
 
-    /// How evenly `keys` sample keys lie on the nodes, first owners only.
+    /// Measures how evenly a sample of `keys` keys is spread across the nodes. Only primary replicas are counted.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for too large a sample.
+    /// Returns [`Error::InvalidArgument`] if the sample is too large.
     pub fn balance(&self, keys: u64) -> Result<Balance> {
         Ok(balance(self.placement(), sample(keys)?))
     }
 }
 
-/// The sample that figures are computed over: `key-0`, `key-1`, …
+/// Returns the sample keys used for placement statistics: `key-0`, `key-1`, and so on.
 pub fn sample_keys(count: u64) -> impl Iterator<Item = Vec<u8>> {
     (0..count).map(|number| format!("key-{number}").into_bytes())
 }

@@ -1,5 +1,5 @@
-//! The plain synchronous face of a cluster: what the bindings, the command line and the script runner
-//! call, and nothing deeper.
+//! The synchronous API of a simulated cluster. The language bindings, the command line and the script runner call this
+//! API instead of the layers below it.
 
 mod checks;
 mod cluster;

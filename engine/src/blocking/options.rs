@@ -1,4 +1,4 @@
-//! What requests take and give.
+//! The options and result types of client requests.
 
 use core::time::Duration;
 
@@ -8,33 +8,33 @@ use crate::NodeId;
 use crate::base::id::RequestId;
 use crate::node::Level;
 
-/// Options of a put, delete or change.
+/// Options for a put, delete or update.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PutOptions {
-    /// The node that takes the request; the first live node when not given.
+    /// The node that receives the request. Defaults to the first node that is up.
     pub via: Option<NodeId>,
-    /// W of this request.
+    /// The write consistency level (W) for this request.
     pub write: Option<Level>,
-    /// The context of the read that this write builds on.
+    /// The causal context from an earlier read. The write supersedes the versions that the read returned.
     pub context: Option<Context>,
-    /// Time limit of this request.
+    /// The timeout for this request.
     pub timeout: Option<Duration>,
-    /// The table; the default one when not given.
+    /// The name of the table. `None` selects the default table.
     pub table: Option<String>,
-    /// How long the value lives; the table's time when not given.
+    /// The value's time to live (TTL). Defaults to the table's TTL.
     pub ttl: Option<Duration>,
-    /// The idempotency key: a retry under the same one is applied once.
+    /// The idempotency key. Retries with the same key are applied only once.
     pub token: Option<u64>,
-    /// The only owners that take part; all when empty.
+    /// Restricts the write to these replicas. An empty list means all replicas.
     pub to: Vec<NodeId>,
     /// The session whose later reads must see this write.
     pub session: Option<String>,
-    /// Who asks, for the history; 0 where nobody says.
+    /// The client ID to record in the history. Defaults to 0.
     pub client: u32,
 }
 
 impl PutOptions {
-    /// The same terms for a read: R is what W was.
+    /// Converts these options to read options, using the write consistency level for the read.
     pub(crate) fn for_read(&self) -> GetOptions {
         GetOptions {
             via: self.via,
@@ -48,27 +48,27 @@ impl PutOptions {
     }
 }
 
-/// Options of a get or scan.
+/// Options for a get or scan.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GetOptions {
-    /// The node that takes the request; the first live node when not given.
+    /// The node that receives the request. Defaults to the first node that is up.
     pub via: Option<NodeId>,
-    /// R of this request.
+    /// The read consistency level (R) for this request.
     pub read: Option<Level>,
-    /// Time limit of this request.
+    /// The timeout for this request.
     pub timeout: Option<Duration>,
-    /// The table; the default one when not given.
+    /// The name of the table. `None` selects the default table.
     pub table: Option<String>,
-    /// The only owners that are asked; any when empty.
+    /// Restricts the read to these replicas. An empty list allows any replica.
     pub to: Vec<NodeId>,
-    /// The session that must not read less than it wrote or read before.
+    /// The session that this read belongs to. Its reads never return data older than it has already written or read.
     pub session: Option<String>,
-    /// Who asks, for the history; 0 where nobody says.
+    /// The client ID to record in the history. Defaults to 0.
     pub client: u32,
 }
 
 impl GetOptions {
-    /// The same terms for a write: W is what R was.
+    /// Converts these options to write options, using the read consistency level for the write.
     pub(super) fn for_write(&self) -> PutOptions {
         PutOptions {
             via: self.via,
@@ -83,41 +83,42 @@ impl GetOptions {
     }
 }
 
-/// What a client has seen of a key: opaque bytes that it hands back with its next write of that key.
+/// An opaque causal context that records which versions of a key a client has seen. The client passes it back with its
+/// next write to that key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Context(pub Bytes);
 
-/// What a get found.
+/// The result of a get.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Read {
-    /// The value, or concurrent siblings, sorted by bytes; empty when there is none.
+    /// The key's value, or its concurrent siblings in byte order. Empty if the key has no value.
     pub values: Vec<Bytes>,
-    /// Hand it back with the next write of the key.
+    /// The causal context to pass to the next write of this key.
     pub context: Context,
-    /// Of a register: how often it was changed. 0 elsewhere, and for a key that never was.
+    /// The number of times the register has changed. This is 0 for a key that was never written or isn't a register.
     pub version: u64,
 }
 
-/// What a page of a scan found.
+/// One page of scan results.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Scan {
     /// Keys with their values, in key order.
     pub rows: Vec<(Bytes, Vec<Bytes>)>,
-    /// Hand it to the next call to go on; none at the end of the range.
+    /// The cursor for fetching the next page, or `None` at the end of the range.
     pub cursor: Option<Cursor>,
 }
 
-/// Where a scan goes on. It stays good for as long as the cluster: what is written meanwhile is met or not, and
-/// no key comes twice.
+/// The position at which a scan resumes. A cursor stays valid for the lifetime of the cluster. Keys written during the
+/// scan may or may not be returned, but no key is returned twice.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cursor(pub(super) Bytes);
 
-/// A request under way, see [`Cluster::start_put`](super::Cluster::start_put).
+/// A handle to a request in progress, returned by methods such as [`Cluster::start_put`](super::Cluster::start_put).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ticket(pub(super) RequestId);
 
 impl Ticket {
-    /// What a script may call it.
+    /// Returns a name by which a script can refer to this request.
     #[must_use]
     pub fn name(self) -> String {
         self.0.to_string()

@@ -1,6 +1,6 @@
-//! What is to befall a cluster at a set time, whatever is under way then.
+//! Actions, such as faults, that are scheduled for a fixed virtual time, even if requests are in progress then.
 //!
-//! It strikes when the clock is about to move past that time: after all else that happens at it.
+//! An action runs just before the clock moves past its time, after every other event at that instant.
 
 use core::fmt;
 use std::collections::VecDeque;
@@ -12,7 +12,7 @@ use crate::{Error, Result};
 
 type PlannedAct = Box<dyn FnOnce(&mut Cluster) -> Result<()> + Send + Sync>;
 
-/// What is planned, the next thing first.
+/// The scheduled actions, earliest first.
 #[derive(Default)]
 pub(super) struct PlannedActs(VecDeque<(Mono, PlannedAct)>);
 
@@ -43,7 +43,7 @@ impl PlannedActs {
 
 fn strike(cluster: &mut Cluster, (at, act): (Mono, PlannedAct)) -> Result<()> {
     cluster.world.run_until(at)?;
-    // The line that planned it stands in the journal.
+    // Don't record the action: the journal already has the line that scheduled it.
     cluster.journal.begin_unnoted();
     let struck = act(cluster);
     cluster.journal.end_line();
@@ -55,7 +55,7 @@ fn strike(cluster: &mut Cluster, (at, act): (Mono, PlannedAct)) -> Result<()> {
     })
 }
 
-/// Lets everything happen up to `until`.
+/// Runs all scheduled actions and simulation events up to the time `until`.
 pub(super) fn run_until(cluster: &mut Cluster, until: Mono) -> Result<()> {
     while let Some(due) = cluster.planned.take_before(until) {
         strike(cluster, due)?;
@@ -63,7 +63,7 @@ pub(super) fn run_until(cluster: &mut Cluster, until: Mono) -> Result<()> {
     cluster.world.run_until(until)
 }
 
-/// Lets the next thing happen; false when nothing will.
+/// Runs the next scheduled action or simulation event. Returns `false` if there is nothing left to run.
 pub(super) fn step(cluster: &mut Cluster) -> Result<bool> {
     if !cluster.planned.0.is_empty()
         && let Some(next) = cluster.world.next_at()

@@ -1,4 +1,4 @@
-//! How a table joins concurrent writes, by name.
+//! The conflict resolution strategies that a table can use, and their names in scripts.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -8,26 +8,26 @@ use bytes::Bytes;
 use crate::crdt;
 use crate::node::{MergeValues, Policy, StampedBy, Table};
 
-/// How concurrent writes of one key are kept.
+/// How a table resolves concurrent writes to the same key.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Conflict {
-    /// Concurrent versions live beside each other until a write with their context joins them.
+    /// Concurrent versions are kept as siblings until a write whose context covers them replaces them.
     #[default]
     Siblings,
-    /// The version with the highest hybrid logical clock wins.
+    /// Last write wins, ordered by hybrid logical clock timestamps.
     Lww,
-    /// The version with the highest raw wall clock wins: what goes wrong with it is a lesson.
+    /// Last write wins, ordered by raw wall clock timestamps. This exists to teach how clock skew loses writes.
     LwwWall,
-    /// Concurrent versions are shown as one: the union of their comma-separated items, as a shop joins carts.
+    /// Reads merge concurrent versions into the union of their comma-separated items, like a shopping cart.
     Merge,
-    /// A replicated data type.
+    /// Each value is a conflict-free replicated data type (CRDT).
     Crdt(crdt::Kind),
-    /// There is none: the owners of a key agree on each change of it.
+    /// Compare-and-set. There are no conflicts, because a key's replicas use consensus for every change.
     Cas,
 }
 
 impl Conflict {
-    /// Every kind, by the name that scripts use.
+    /// Every strategy, paired with its name in scripts.
     pub const NAMED: &'static [(&'static str, Self)] = &[
         ("siblings", Self::Siblings),
         ("lww", Self::Lww),
@@ -41,7 +41,7 @@ impl Conflict {
         ("cas", Self::Cas),
     ];
 
-    /// A table that joins concurrent writes in this way.
+    /// Builds a table definition that uses this conflict resolution strategy.
     pub(super) fn table(self, name: &str, replication: usize, ttl: Option<Duration>) -> Table {
         Table {
             name: name.to_owned(),
@@ -66,8 +66,8 @@ impl Conflict {
     }
 }
 
-/// The union of comma-separated items, each once, sorted: the cart of Dynamo 2007, section 4.4, and its flaw, that
-/// an item taken out on one side comes back from the other.
+/// Merges values into the sorted, deduplicated union of their comma-separated items. This is the shopping cart from
+/// Dynamo 2007, section 4.4, and it has the same flaw: an item removed in one version can reappear from another.
 #[derive(Clone, Copy, Debug)]
 struct UnionOfItems;
 

@@ -1,11 +1,11 @@
-//! Requests and their answers as a trace shows them.
+//! Formats requests and responses for the trace.
 
 use crate::check::cas_told;
 use crate::node::contents::shown;
 use crate::node::{Answer, Request, RequestKind};
 use crate::ring::{Member, Reshape};
 
-/// What is asked.
+/// Formats a request for the trace, such as `put cart milk`.
 pub(super) fn asked_text(request: &Request) -> String {
     let key = shown(request.key.get(1..).unwrap_or_default());
     match &request.kind {
@@ -22,12 +22,12 @@ pub(super) fn asked_text(request: &Request) -> String {
     }
 }
 
-/// What is told of a write.
+/// Formats the response to a successful write for the trace.
 pub(super) fn ok_text(_: &Answer) -> String {
     "ok".to_owned()
 }
 
-/// What is told of a read.
+/// Formats the response to a read or scan for the trace.
 pub(super) fn values_text(answer: &Answer) -> String {
     if let Some(page) = &answer.page {
         return format!("{} keys", page.rows.len());
@@ -42,7 +42,7 @@ pub(super) fn values_text(answer: &Answer) -> String {
     }
 }
 
-/// As a script writes it.
+/// Formats a topology change in script syntax.
 pub(super) fn reshape_text(reshape: &Reshape) -> String {
     let of = |member: &Member| {
         let Member { node, zone, weight } = member;

@@ -1,4 +1,4 @@
-//! A client's requests: each can be started without waiting, or carried out whole.
+//! Client requests. Most have a blocking method and a `start_` method that returns without waiting.
 
 use bytes::Bytes;
 
@@ -14,55 +14,61 @@ use crate::node::{Condition, Edit, Level, RequestKind, Table, client_key, full_k
 use crate::{Error, Result};
 
 impl Cluster {
-    /// Writes a value and lets virtual time run until W replicas have it. Returns the context of the write:
-    /// hand it to the next write of the key, unless a get comes between.
+    /// Writes a value and advances virtual time until W replicas have stored it. Returns the write's causal context.
+    /// Pass that context to the next write of the key, unless you read the key in between.
     ///
     /// # Errors
-    /// [`Error::Ambiguous`] when time ran out: the write may live on. [`Error::Unavailable`] when the node
-    /// asked is down, [`Error::TooLarge`] and [`Error::InvalidArgument`] for bad arguments,
-    /// [`Error::Conflict`] when too many siblings stand there, [`Error::Overloaded`] when the node has too much
-    /// to do: nothing was written then.
+    /// Returns [`Error::Ambiguous`] on a timeout, in which case the write may still take effect. The following errors
+    /// mean that nothing was written:
+    ///
+    /// - [`Error::Unavailable`] if the node that receives the request is down.
+    /// - [`Error::TooLarge`] or [`Error::InvalidArgument`] for invalid arguments.
+    /// - [`Error::Conflict`] if the key has too many siblings.
+    /// - [`Error::Overloaded`] if the node is overloaded.
     pub fn put(&mut self, key: &[u8], value: &[u8], options: &PutOptions) -> Result<Context> {
         let ticket = self.start_put(key, value, options)?;
         Ok(self.wait(ticket)?.context)
     }
 
-    /// Reads the value, or siblings, that R replicas hold, and lets virtual time run until they answered.
+    /// Reads a key's value or siblings, advancing virtual time until R replicas have responded.
     ///
     /// # Errors
-    /// [`Error::Unavailable`] when too few answered in time, or the node asked is down.
+    /// Returns [`Error::Unavailable`] if too few replicas respond in time, or if the node that receives the request is
+    /// down.
     pub fn get(&mut self, key: &[u8], options: &GetOptions) -> Result<Read> {
         let ticket = self.start_get(key, options)?;
         self.wait(ticket)
     }
 
-    /// Deletes what the context has seen or, without one, what the replicas hold now: it reads them first, as many as a
-    /// read or a write asks for, whichever is more.
+    /// Deletes the versions of a key that the causal context covers. Without a context, this first reads from R or W
+    /// replicas, whichever is larger, and deletes the versions it finds.
     ///
     /// # Errors
-    /// As [`Cluster::put`].
+    /// Same as [`Cluster::put`].
     pub fn delete(&mut self, key: &[u8], options: &PutOptions) -> Result<Context> {
         let ticket = self.start_delete(key, options)?;
         Ok(self.wait(ticket)?.context)
     }
 
-    /// Changes a replicated data type: adds to a counter, puts into a set, sets a field of a map. A change that removes
-    /// takes away what its context has seen; without one it reads first, as a delete does.
+    /// Updates a CRDT, for example by incrementing a counter, adding to a set or setting a map field. A removal affects
+    /// only the versions that its causal context covers. Without a context, it reads first, as a delete does.
     ///
     /// # Errors
-    /// As [`Cluster::put`]; [`Error::InvalidArgument`] for a change that the table's kind does not know.
+    /// Same as [`Cluster::put`]. Also returns [`Error::InvalidArgument`] if the table's CRDT doesn't support the
+    /// change.
     pub fn update(&mut self, key: &[u8], change: &Change, options: &PutOptions) -> Result<Context> {
         let ticket = self.start_update(key, change, options)?;
         Ok(self.wait(ticket)?.context)
     }
 
-    /// Changes a register where all conditions hold: the key's owners agree on it. Returns the register's new version
-    /// and, of an [`Edit::Add`], the sum.
+    /// Runs a compare-and-set: applies `edit` to a register through consensus if all `conditions` hold. Returns the
+    /// register's new version and, for [`Edit::Add`], the new sum.
     ///
     /// # Errors
-    /// [`Error::Conflict`] when a condition does not hold, [`Error::Unavailable`] when no majority of the owners was
-    /// reached: nothing was changed then. [`Error::Ambiguous`] when time ran out with the change proposed: it may
-    /// live on. [`Error::InvalidArgument`] for a table that is not of registers.
+    /// Returns [`Error::Conflict`] if a condition fails and [`Error::Unavailable`] if a majority of the replicas is
+    /// unreachable. In both cases, nothing changed. Returns [`Error::Ambiguous`] on a timeout after the change was
+    /// proposed, in which case it may still take effect. Returns [`Error::InvalidArgument`] if the table doesn't hold
+    /// registers.
     pub fn cas(
         &mut self,
         key: &[u8],
@@ -74,11 +80,11 @@ impl Cluster {
         self.wait(ticket)
     }
 
-    /// Adds to a counter, or to the number in a register, there where all conditions hold. Returns, of a register, the
-    /// sum that it made and its version, and of a retry those of the first try.
+    /// Adds `by` to a CRDT counter, or to the number in a register if all `conditions` hold. For a register, this
+    /// returns the new sum and version. A retry returns the sum and version of the first attempt.
     ///
     /// # Errors
-    /// As [`Cluster::update`], or [`Cluster::cas`].
+    /// Same as [`Cluster::update`] for a counter, and [`Cluster::cas`] for a register.
     pub fn increment(
         &mut self,
         key: &[u8],
@@ -90,10 +96,10 @@ impl Cluster {
         self.wait(ticket)
     }
 
-    /// Starts such an addition and returns at once.
+    /// Starts incrementing a counter or register and returns immediately.
     ///
     /// # Errors
-    /// As [`Cluster::start_put`].
+    /// Same as [`Cluster::start_put`].
     pub fn start_increment(
         &mut self,
         key: &[u8],
@@ -107,19 +113,20 @@ impl Cluster {
         }
     }
 
-    /// Runs a load.
+    /// Runs the workload described by `plan` and returns its results.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for a plan past its limits, [`Error::Closed`] when the cluster was stopped
-    /// on the way; failed requests are counted, not returned.
+    /// Returns [`Error::InvalidArgument`] if the plan exceeds a limit, and [`Error::Closed`] if the cluster is stopped
+    /// during the call. Failed requests are counted in the report instead of being returned as errors.
     pub fn load(&mut self, plan: &LoadPlan) -> Result<LoadReport> {
         self.as_line(|| plan.to_string(), |cluster| plan.run(cluster))
     }
 
-    /// Reads several keys at once; one may fail where another does not.
+    /// Reads several keys concurrently. Each read succeeds or fails independently.
     ///
     /// # Errors
-    /// [`Error::TooLarge`] for more than [`BATCH_KEYS_MAX`] keys, [`Error::Closed`] when the cluster was stopped.
+    /// Returns [`Error::TooLarge`] for more than [`BATCH_KEYS_MAX`] keys, and [`Error::Closed`] if the cluster was
+    /// stopped.
     pub fn get_many(&mut self, keys: &[&[u8]], options: &GetOptions) -> Result<Vec<Result<Read>>> {
         check_batch(keys.len())?;
         let tickets: Vec<_> = keys
@@ -132,10 +139,10 @@ impl Cluster {
             .collect())
     }
 
-    /// Writes several keys at once. Each is a write of its own: there is no promise across keys.
+    /// Writes several keys concurrently. The writes are independent, so the batch isn't atomic.
     ///
     /// # Errors
-    /// As [`Cluster::get_many`].
+    /// Same as [`Cluster::get_many`].
     pub fn put_many(
         &mut self,
         pairs: &[(&[u8], &[u8])],
@@ -152,12 +159,12 @@ impl Cluster {
         Ok(waited.collect())
     }
 
-    /// One page of a range scan in key order, from `from` on and up to `to` (left out; none reads to the end):
-    /// at most `limit` keys. Hand the cursor back to go on.
+    /// Returns one page of up to `limit` keys in key order, from `from` (inclusive) to `to` (exclusive, or unbounded if
+    /// `None`). Pass the returned cursor to get the next page.
     ///
     /// # Errors
-    /// [`Error::Unavailable`] when too few nodes answered in time for every key to have R replicas,
-    /// [`Error::InvalidArgument`] for a level that has zones.
+    /// Returns [`Error::Unavailable`] if some key in the range doesn't get responses from R replicas in time, and
+    /// [`Error::InvalidArgument`] for a zone-aware consistency level.
     pub fn scan(
         &mut self,
         from: &[u8],
@@ -173,10 +180,10 @@ impl Cluster {
         }
     }
 
-    /// Starts a put and returns at once, with no virtual time passed.
+    /// Starts a put and returns immediately, without advancing virtual time.
     ///
     /// # Errors
-    /// For what can be refused at once; how the put ends, [`Cluster::wait`] tells.
+    /// Fails only if the request is rejected before it is sent. Call [`Cluster::wait`] to get the result of the put.
     pub fn start_put(&mut self, key: &[u8], value: &[u8], options: &PutOptions) -> Result<Ticket> {
         let context = read_context(key, options.context.as_ref())?.unwrap_or_default();
         let value = Bytes::copy_from_slice(value);
@@ -184,19 +191,19 @@ impl Cluster {
         self.start_write(key, kind, options)
     }
 
-    /// Starts a delete and returns at once.
+    /// Starts a delete and returns immediately.
     ///
     /// # Errors
-    /// As [`Cluster::start_put`].
+    /// Same as [`Cluster::start_put`].
     pub fn start_delete(&mut self, key: &[u8], options: &PutOptions) -> Result<Ticket> {
         let context = read_context(key, options.context.as_ref())?;
         self.start_write(key, RequestKind::Delete { context }, options)
     }
 
-    /// Starts a change of a replicated data type and returns at once.
+    /// Starts a CRDT update and returns immediately.
     ///
     /// # Errors
-    /// As [`Cluster::start_put`].
+    /// Same as [`Cluster::start_put`].
     pub fn start_update(
         &mut self,
         key: &[u8],
@@ -214,10 +221,10 @@ impl Cluster {
         self.start_write(key, kind, options)
     }
 
-    /// Starts a change of a register and returns at once.
+    /// Starts a compare-and-set on a register and returns immediately.
     ///
     /// # Errors
-    /// As [`Cluster::start_put`].
+    /// Same as [`Cluster::start_put`].
     pub fn start_cas(
         &mut self,
         key: &[u8],
@@ -254,10 +261,10 @@ impl Cluster {
         Ok(ticket)
     }
 
-    /// Starts a get and returns at once.
+    /// Starts a get and returns immediately.
     ///
     /// # Errors
-    /// As [`Cluster::start_put`].
+    /// Same as [`Cluster::start_put`].
     pub fn start_get(&mut self, key: &[u8], options: &GetOptions) -> Result<Ticket> {
         let terms = self.terms_of(options)?;
         let noted = self
@@ -268,7 +275,8 @@ impl Cluster {
         Ok(ticket)
     }
 
-    /// The terms of a read, which is at `serial` where the table holds registers and nobody says.
+    /// Converts read options into request parameters. In a table of registers, the consistency level defaults to
+    /// `serial`.
     fn terms_of<'a>(&self, options: &'a GetOptions) -> Result<RequestTerms<'a>> {
         let table = self.table(options.table.as_deref())?;
         let usual = match self.tables.get(table).is_some_and(Table::is_of_registers) {
@@ -297,14 +305,14 @@ impl Cluster {
         let terms = self.terms_of(options)?;
         let table = terms.table;
         let from = match cursor {
-            // The first key after the cursor's is it and one zero byte more.
+            // Appending a zero byte gives the smallest key that sorts after the cursor's key.
             Some(Cursor(last)) if last.first() == Some(&table) => [last, &[0][..]].concat().into(),
             Some(_) => return Err(Error::invalid("this cursor belongs to another table")),
             None => full_key(table, from),
         };
         let to = to.map(|to| full_key(table, to));
         let kind = RequestKind::Scan { to, limit };
-        // A script reads all pages by one line.
+        // Record only the first page in the journal, because a script's `scan` command reads all pages.
         let first = cursor
             .is_none()
             .then(|| self.journal.noted(&kind, || options.for_write()));

@@ -1,4 +1,4 @@
-//! Who belongs to the cluster, and how that changes while it runs.
+//! Cluster membership and online topology changes.
 
 use core::time::Duration;
 use std::collections::BTreeSet;
@@ -14,48 +14,48 @@ use crate::node::{Answer, Level, Request, RequestKind, full_key};
 use crate::ring::{Member, Reshape, Topology};
 use crate::{Error, NodeId, Result, Zone};
 
-/// How long the members may take to agree, where nobody says.
+/// The default timeout for the members to reach consensus on a topology change.
 const AGREED_WITHIN: Duration = Duration::from_secs(5);
-/// Keys whose owners are counted.
+/// The number of sample keys per table whose replica count `check_topology` verifies.
 const PLACES_LOOKED_AT: u32 = 64;
-/// The step in which a cluster is looked at while a move is waited for.
+/// The polling interval while waiting for a topology change to finish.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
 impl Cluster {
-    /// The newest epoch that a node has entered: 1 is what the cluster was founded with.
+    /// Returns the newest topology epoch that any node has entered. A new cluster starts in epoch 1.
     #[must_use]
     pub fn epoch(&self) -> u64 {
         self.world.shape().epoch()
     }
 
-    /// The document of the newest epoch: members, zones, weights, and what is to come.
+    /// Returns the topology of the newest epoch: its members, zones, weights and any pending change.
     #[must_use]
     pub fn topology(&self) -> &Topology {
         &self.world.shape().topology
     }
 
-    /// Whether ranges move.
+    /// Returns whether a topology change is still moving key ranges between nodes.
     #[must_use]
     pub fn is_moving(&self) -> bool {
         self.topology().coming.is_some()
     }
 
-    /// Moves that have ended: those whose members then own their keys, and those that were cancelled.
+    /// Returns the number of completed topology changes and the number of canceled ones.
     #[must_use]
     pub fn moves(&self) -> (u64, u64) {
         self.world.moves()
     }
 
-    /// Starts a machine for a node that shall join, with an empty disk. It belongs to the cluster once
-    /// [`Cluster::reshape`] has let it in.
+    /// Starts a new node with an empty disk. The node isn't a member until [`Cluster::reshape`] adds it.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is such a node already, or too many.
+    /// Returns [`Error::InvalidArgument`] if the node already exists or there are too many nodes.
     pub fn add_machine(&mut self, node: NodeId) -> Result<()> {
         self.world.add_machine(node)
     }
 
-    /// A member as it joins: in this zone, or in the one that has fewest members, and of this weight, or 1.
+    /// Builds the membership entry for a joining node. `zone` defaults to the zone with the fewest members, and
+    /// `weight` defaults to 1.
     #[must_use]
     pub fn newcomer(&self, node: NodeId, zone: Option<Zone>, weight: Option<u32>) -> Member {
         let members = &self.topology().members;
@@ -69,10 +69,11 @@ impl Cluster {
         }
     }
 
-    /// The change by which a node joins, as [`Cluster::newcomer`] says. A node that has no machine yet gets one.
+    /// Builds the topology change that adds `node`, with the defaults of [`Cluster::newcomer`]. Starts the node first
+    /// if it doesn't exist yet.
     ///
     /// # Errors
-    /// As [`Cluster::add_machine`].
+    /// Same as [`Cluster::add_machine`].
     pub fn joining(
         &mut self,
         node: NodeId,
@@ -83,19 +84,20 @@ impl Cluster {
         Ok(Reshape::Join(self.newcomer(node, zone, weight)))
     }
 
-    /// The change by which a node takes the place of a dead one. A node that has no machine yet gets one.
+    /// Builds the topology change that replaces the dead node `old` with `new`. Starts `new` first if it doesn't exist
+    /// yet.
     ///
     /// # Errors
-    /// As [`Cluster::add_machine`].
+    /// Same as [`Cluster::add_machine`].
     pub fn replacing(&mut self, old: NodeId, new: NodeId) -> Result<Reshape> {
         self.have_machine(new)?;
         Ok(Reshape::Replace(old, new))
     }
 
-    /// The change by which a member gets another zone or weight; what is not given stays.
+    /// Builds the topology change that sets a member's zone or weight. `None` keeps the current value.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when the node is no member.
+    /// Returns [`Error::InvalidArgument`] if the node isn't a member.
     pub fn changing(
         &self,
         node: NodeId,
@@ -119,22 +121,23 @@ impl Cluster {
         }
     }
 
-    /// Lets the members agree on a change of who owns what, and returns the epoch in which its ranges begin to move.
-    /// Reads and writes go on; [`Cluster::run_until_moved`] waits for the end.
+    /// Commits a topology change through consensus, and returns the epoch in which its key ranges start to move. Reads
+    /// and writes continue during the move. Call [`Cluster::run_until_moved`] to wait for it to finish.
     ///
     /// # Errors
-    /// [`Error::Conflict`] while another move is under way, or when the members agreed on another change;
-    /// [`Error::InvalidArgument`] for a change that makes no sense; [`Error::Unavailable`] when no majority of the
-    /// members answers; [`Error::Ambiguous`] when time ran out with the change proposed: look at the topology.
+    /// - [`Error::Conflict`] if another change is in progress, or the members committed a different change.
+    /// - [`Error::InvalidArgument`] if the change is invalid.
+    /// - [`Error::Unavailable`] if a majority of the members doesn't respond.
+    /// - [`Error::Ambiguous`] on a timeout after the change was proposed. Check the topology to see if it took effect.
     pub fn reshape(&mut self, reshape: &Reshape, via: Option<NodeId>) -> Result<u64> {
         let ticket = self.start_reshape(reshape, via, None)?;
         Ok(self.wait(ticket)?.version)
     }
 
-    /// Starts such a change and returns at once.
+    /// Starts a topology change and returns immediately.
     ///
     /// # Errors
-    /// For what can be refused at once.
+    /// Fails if the request is rejected before it is sent, for example because every member is down.
     pub fn start_reshape(
         &mut self,
         reshape: &Reshape,
@@ -142,7 +145,7 @@ impl Cluster {
         timeout: Option<Duration>,
     ) -> Result<Ticket> {
         if let Reshape::Remove(dead) | Reshape::Replace(dead, _) = reshape {
-            // What it held is not copied from it.
+            // No data is streamed from a dead node, so treat its disk as lost.
             self.lost.insert(*dead, self.world.now());
         }
         let via = match via {
@@ -175,7 +178,7 @@ impl Cluster {
         Ok(ticket)
     }
 
-    /// The first member that is up.
+    /// Returns the first member that is up.
     fn any_member(&self) -> Result<NodeId> {
         let mut members = self.topology().members.iter().map(|member| member.node);
         let up = members.find(|node| self.world.is_up(*node));
@@ -184,10 +187,10 @@ impl Cluster {
         })
     }
 
-    /// Lets time pass until no range moves and every member that is up is in the newest epoch.
+    /// Advances virtual time until no key ranges are moving and every running member is in the newest epoch.
     ///
     /// # Errors
-    /// In words, what is still to come after `within`.
+    /// If the change hasn't finished after `within`, the inner verdict describes what is still pending.
     pub fn run_until_moved(&mut self, within: Duration) -> Result<Verdict> {
         let until = self.now().after(within);
         loop {
@@ -199,10 +202,10 @@ impl Cluster {
         }
     }
 
-    /// Whether no range moves, and every member that is up is in the newest epoch.
+    /// Checks that no key ranges are moving and that every running member is in the newest epoch.
     ///
     /// # Errors
-    /// In words, what is still to come.
+    /// Returns a violation that describes what is still pending.
     pub fn check_moved(&self) -> Verdict {
         const RULE: &str = "moves end";
         let topology = self.topology();
@@ -238,7 +241,8 @@ impl Cluster {
         Ok(())
     }
 
-    /// The members, also those to come, that are down and that the move under way waits for; none where none does.
+    /// Returns the current or joining members that block the pending topology change because they are down. The list is
+    /// empty if no change is pending.
     #[must_use]
     pub fn move_waits_for(&self) -> Vec<NodeId> {
         let topology = self.topology();
@@ -250,10 +254,11 @@ impl Cluster {
         down.collect()
     }
 
-    /// Whether no two nodes ever believed in different owners for one epoch, and every key has its N owners in each.
+    /// Checks that no two nodes ever had different topologies for the same epoch, and that sample keys have N distinct
+    /// replicas in the newest epoch.
     ///
     /// # Errors
-    /// In words, the first epoch in which it was otherwise.
+    /// Returns a violation that describes the first disagreement or wrong replica count.
     pub fn check_topology(&self) -> Verdict {
         if let Some(words) = self.world.split_epoch() {
             return Err(Violation::new("one topology an epoch", words));

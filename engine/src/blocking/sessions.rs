@@ -1,4 +1,5 @@
-//! Sessions: what a client has seen of each key, so that it never reads less (Terry et al. 1994).
+//! Session guarantees (Terry et al. 1994). A session tracks the versions that a client has seen of each key, so that
+//! the client never reads older data.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +9,7 @@ use crate::base::limits::{SESSION_KEYS_MAX, SESSIONS_MAX};
 use crate::causal::Context;
 use crate::{Error, Result};
 
-/// The sessions of one cluster's clients, by number.
+/// The client sessions of one cluster, indexed by session number.
 #[derive(Debug, Default)]
 pub(super) struct Sessions {
     names: BTreeMap<String, u32>,
@@ -16,10 +17,10 @@ pub(super) struct Sessions {
 }
 
 impl Sessions {
-    /// The number of a session; a new name begins one.
+    /// Returns the number of the named session, creating the session if it is new.
     ///
     /// # Errors
-    /// [`Error::Overloaded`] past [`SESSIONS_MAX`].
+    /// Returns [`Error::Overloaded`] if there are already [`SESSIONS_MAX`] sessions.
     pub(super) fn number(&mut self, name: &str) -> Result<u32> {
         if let Some(number) = self.names.get(name) {
             return Ok(*number);
@@ -37,11 +38,11 @@ impl Sessions {
         Ok(number)
     }
 
-    /// What a session has seen of a full key.
+    /// Returns the causal context of everything that a session has seen of a table-prefixed key.
     ///
     /// # Errors
-    /// [`Error::Overloaded`] for one key more than [`SESSION_KEYS_MAX`]: what is not remembered cannot be
-    /// promised.
+    /// Returns [`Error::Overloaded`] for a new key if the session already tracks [`SESSION_KEYS_MAX`] keys, because the
+    /// guarantees can't hold for an untracked key.
     pub(super) fn floor(&self, session: u32, key: &Bytes) -> Result<Context> {
         let Some(floors) = self.floors.get(session as usize) else {
             return Ok(Context::default());
@@ -57,7 +58,7 @@ impl Sessions {
         }
     }
 
-    /// Takes note of what an answer showed.
+    /// Merges the causal context of a response into the session's context for `key`.
     pub(super) fn saw(&mut self, session: u32, key: &Bytes, seen: &Context) {
         if let Some(floors) = self.floors.get_mut(session as usize) {
             floors.entry(key.clone()).or_default().join(seen);

@@ -1,5 +1,5 @@
-//! The settings of a cluster, each told once: the scenario language with its help and its completion, Python's
-//! `Cluster(...)` and the checks of a [`ClusterConfig`] go by this table.
+//! The single table of cluster settings. The scenario language, its help and completion, Python's `Cluster(...)` and
+//! the validation of [`ClusterConfig`] are all driven by this table.
 
 use core::fmt;
 use core::time::Duration;
@@ -16,61 +16,61 @@ use crate::node::{Hedge, Hints, Level, Purge, Quorum, ReadRepair, Reads};
 use crate::sim::DetectorKind;
 use crate::{Error, Result};
 
-/// The shortest time that a setting can be, where it cannot be none.
+/// The minimum value of a duration setting that must be nonzero.
 const SPAN_MIN: Duration = Duration::from_millis(1);
 
-/// One setting of a cluster.
+/// The description of one cluster setting.
 #[derive(Clone, Copy, Debug)]
 pub struct Setting {
-    /// Its name, as scripts write it before the `=`.
+    /// The setting's name, as written before the `=` in scripts.
     pub name: &'static str,
-    /// What it is, in a few words.
+    /// A short description of the setting, for help text.
     pub about: &'static str,
-    /// Where its value lies, to be read and set.
+    /// Returns a mutable reference to this setting's field in a configuration.
     pub value: fn(&mut ClusterConfig) -> SettingValue<'_>,
 }
 
-/// A setting's value where it lies, by the kind that says how it is written and what it may be.
+/// A mutable reference to a setting's value. The variant determines the value's syntax and valid range.
 pub enum SettingValue<'a> {
-    /// A whole number.
+    /// An integer stored as a `u32`.
     Small(&'a mut u32),
-    /// A whole number.
+    /// An integer stored as a `usize`.
     Count(&'a mut usize),
-    /// A whole number.
+    /// An integer stored as a `u64`.
     Large(&'a mut u64),
     /// A number of bytes.
     Bytes(&'a mut u64),
-    /// A number of replicas, or a level's name.
+    /// A consistency level, given by name or as a number of replicas.
     Level(&'a mut Level),
-    /// A time, from nothing on.
+    /// A duration that can be zero.
     Span(&'a mut Duration),
-    /// A time of 1 ms or more.
+    /// A duration of at least 1 ms.
     Period(&'a mut Duration),
-    /// A time between two turns of something; zero switches it off.
+    /// The interval of a periodic task. Zero disables the task.
     Pause(&'a mut Duration),
-    /// How long something lives; none is for ever.
+    /// A TTL. `None` means that values never expire.
     Lifetime(&'a mut Option<Duration>),
-    /// The shortest and the longest delay.
+    /// The minimum and maximum network delay.
     Delay(&'a mut Duration, &'a mut Duration),
-    /// 0.0 to 1.0.
+    /// A fraction from 0.0 to 1.0.
     Share(&'a mut f64),
-    /// `on` or `off`.
+    /// A switch that is either `on` or `off`.
     Switch(Box<dyn SettingChoice + 'a>),
-    /// One of several words.
+    /// One keyword from a fixed list.
     Word(Box<dyn SettingChoice + 'a>),
-    /// When a read asks one replica more: a word, or a time.
+    /// When a read sends a hedged request to an extra replica, given as a keyword or a delay.
     Hedge(&'a mut Hedge),
-    /// A planted bug, or none.
+    /// An injected bug, or `None` for no bug.
     Mutant(&'a mut Option<Mutant>),
 }
 
-/// A value that has a word for each of its states.
+/// A setting whose possible values are named by keywords.
 pub trait SettingChoice {
-    /// The words; of several for one state the first is the usual one.
+    /// Returns all accepted keywords. If several name the same value, the canonical one comes first.
     fn words(&self) -> Vec<&'static str>;
-    /// The word of the state that holds.
+    /// Returns the keyword for the current value.
     fn word(&self) -> &'static str;
-    /// Takes the state that a word names; false where it names none.
+    /// Sets the value that `word` names. Returns `false` if the keyword is unknown.
     fn choose(&mut self, word: &str) -> bool;
 }
 
@@ -117,7 +117,7 @@ const fn setting(
     Setting { name, about, value }
 }
 
-/// Every setting, in the order of the manual. Of a rate 0 is no bound.
+/// Every cluster setting, in the order that the manual lists them. For rate limits, 0 means no limit.
 #[rustfmt::skip]
 pub const SETTINGS: &[Setting] = &[
     setting("nodes", "number of nodes, named n1 to nN", |c| SettingValue::Small(&mut c.nodes)),
@@ -179,10 +179,10 @@ pub const SETTINGS: &[Setting] = &[
 ];
 
 impl ClusterConfig {
-    /// Checks that the settings make sense together.
+    /// Validates each setting and checks that the settings are consistent with each other.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] that names the setting and what it may be.
+    /// Returns [`Error::InvalidArgument`] with the name of the invalid setting and its allowed values.
     pub fn check(&self) -> Result<()> {
         within("nodes", u64::from(self.nodes), 1, u64::from(NODES_MAX))?;
         within("zones", u64::from(self.zones), 1, u64::from(self.nodes))?;
@@ -213,7 +213,7 @@ impl ClusterConfig {
 }
 
 impl SettingValue<'_> {
-    /// Refuses what no value of its kind may be.
+    /// Rejects a value that is out of range for its kind of setting.
     fn check(&self, name: &str) -> Result<()> {
         let (shortest, span) = match self {
             Self::Share(share) if !(0.0..=1.0).contains(&**share) => {
@@ -255,7 +255,7 @@ pub(super) fn within_copies(what: &str, value: usize, limit: usize, name: &str) 
     )))
 }
 
-/// Whether a level can be met by `replication` owners, wherever they are.
+/// Checks that a consistency level doesn't require more replicas than the replication factor.
 pub(super) fn check_level(what: &str, level: Level, replication: usize) -> Result<()> {
     match level {
         Level::Count(count) => within_copies(what, count, replication, "replication"),
@@ -282,7 +282,7 @@ fn within(what: &str, value: u64, low: u64, high: u64) -> Result<()> {
     )))
 }
 
-/// As a script writes it after the `=`.
+/// Formats the value as it appears after the `=` in a script.
 impl fmt::Display for SettingValue<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -320,7 +320,7 @@ impl fmt::Display for SettingValue<'_> {
     }
 }
 
-/// In the largest unit that it is a whole number of.
+/// Formats a duration in the largest unit that divides it evenly.
 fn span_text(span: Duration, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     const UNITS: [(u64, &str); 6] = [
         (86_400_000_000_000, "d"),

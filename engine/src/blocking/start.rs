@@ -1,4 +1,4 @@
-//! How a request gets under way, and how its end is told, once.
+//! Submits requests to the simulator and collects their results. Each result is returned only once.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use crate::check::{Asked, Operation, Outcome, Promise};
 use crate::node::{Answer, Level, Request, RequestKind, TableId, client_key, full_key};
 use crate::{Error, NodeId, Result};
 
-/// What all requests have in common.
+/// The parameters that all kinds of request have in common.
 #[derive(Debug)]
 pub(super) struct RequestTerms<'a> {
     pub(super) table: TableId,
@@ -80,7 +80,7 @@ impl Cluster {
         let kind = after_session(kind, session.is_some(), &floor);
         let asked = asked(&kind);
         let expires = kind.writes() && (ttl.is_some() || self.tables.of(&key).ttl.is_some());
-        // What of it the context has seen, the history does not hold.
+        // The history doesn't record a removal's context, so the checkers can't tell which versions it removed.
         let by_context = matches!(kind, RequestKind::Remove { .. });
         let called = self.world.now();
         let request = Request {
@@ -111,7 +111,7 @@ impl Cluster {
                 level: terms.level,
                 quorum: owners_needed(terms.level, replication),
                 expires,
-                // What expires is promised to be gone some day.
+                // An expiring value is supposed to disappear, so the checkers must not report it as lost.
                 promise: match expires || by_context {
                     true => Promise::None,
                     false => Promise::Strict,
@@ -133,11 +133,11 @@ impl Cluster {
         Ok(ticket)
     }
 
-    /// Lets virtual time run until a started request has ended. A write returns no values.
+    /// Advances virtual time until a started request finishes, and returns its result. A write returns no values.
     ///
     /// # Errors
-    /// How the request failed; [`Error::InvalidArgument`] when it was waited for already;
-    /// [`Error::Closed`] when the cluster was stopped on the way.
+    /// Returns the request's error if it failed, [`Error::InvalidArgument`] if the ticket was already awaited, and
+    /// [`Error::Closed`] if the cluster is stopped during the call.
     pub fn wait(&mut self, ticket: Ticket) -> Result<Read> {
         match self.finish(ticket)? {
             TicketEnd::Read(read) => read,
@@ -145,7 +145,8 @@ impl Cluster {
         }
     }
 
-    /// How a request for one key has ended, if it has; no time passes. It is told once, as by [`Cluster::wait`].
+    /// Returns the result of a single-key request if it has finished, without advancing time. As with
+    /// [`Cluster::wait`], the result is returned only once.
     pub fn poll(&mut self, ticket: Ticket) -> Option<Result<Read>> {
         self.collect();
         if !matches!(
@@ -196,14 +197,14 @@ impl Cluster {
         }
     }
 
-    /// Nobody will wait for this request.
+    /// Marks a request as abandoned, so that its result is discarded when it finishes.
     pub(crate) fn give_up(&mut self, ticket: Ticket) {
         if let Some(open) = self.tickets.open.get_mut(&ticket) {
             open.given_up = true;
         }
     }
 
-    /// Takes note of requests that have ended since the last look.
+    /// Records the results of the requests that have finished since the last call.
     pub(super) fn collect(&mut self) {
         let shape = self.world.shape();
         if !Arc::ptr_eq(&self.placement, &shape.owners) {
@@ -237,7 +238,7 @@ impl Cluster {
     }
 }
 
-/// A page, its keys without their table.
+/// Converts a scan response into a page, removing the table prefix from each key.
 fn scan_of(answer: Answer) -> Scan {
     let page = answer.page.unwrap_or_default();
     let rows = page.rows.into_iter();
@@ -247,7 +248,8 @@ fn scan_of(answer: Answer) -> Scan {
     }
 }
 
-/// A write of a session supersedes what the session has seen of the key, beside what its context says.
+/// Merges the session's causal context into a write, so that the write also supersedes every version that the session
+/// has seen.
 fn after_session(mut kind: RequestKind, in_session: bool, floor: &causal::Context) -> RequestKind {
     match &mut kind {
         RequestKind::Put { context, .. }
@@ -264,7 +266,7 @@ fn after_session(mut kind: RequestKind, in_session: bool, floor: &causal::Contex
     kind
 }
 
-/// What the history records of a request; scans are not recorded.
+/// Converts a request to its history entry. Returns `None` for scans and topology changes, which aren't recorded.
 fn asked(kind: &RequestKind) -> Option<Asked> {
     Some(match kind {
         RequestKind::Get => Asked::Get,

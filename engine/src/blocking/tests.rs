@@ -1,5 +1,5 @@
-//! What the scenario language cannot say of a cluster: limits, what nodes hold, what a trace shows. What it can stands in
-//! `tests/promises`.
+//! Tests of cluster behavior that the scenario language can't express: limits, the data on each node and trace
+//! contents. The scenario tests are in `tests/promises`.
 
 mod deadlines;
 mod levels;
@@ -52,7 +52,7 @@ fn knowing(context: Context) -> PutOptions {
     }
 }
 
-/// Every owner answers.
+/// Returns the options for a read at consistency level ALL.
 fn all() -> GetOptions {
     GetOptions {
         read: Some(Level::All),
@@ -71,7 +71,7 @@ fn read(cluster: &mut Cluster, key: &[u8], options: &GetOptions) -> Vec<Bytes> {
     cluster.get(key, options).unwrap().values
 }
 
-/// An error's code, and part of what it says.
+/// Asserts that `result` is an error with this code and a message that contains `said`.
 fn refuses<T: core::fmt::Debug>(result: Result<T, Error>, code: Code, said: &str) {
     let error = result.unwrap_err();
     assert_eq!(error.code(), code, "{error}");

@@ -1,4 +1,4 @@
-//! The requests of a cluster that are under way, or have ended and nobody was told.
+//! Tracks the requests that are in progress, and the finished ones whose results haven't been collected.
 
 use core::time::Duration;
 use std::collections::BTreeMap;
@@ -9,35 +9,35 @@ use super::options::{Read, Scan, Ticket};
 use crate::Result;
 use crate::base::time::Mono;
 
-/// What is known of a request that was started.
+/// The state of a request in progress.
 #[derive(Debug)]
 pub(super) struct OpenRequest {
-    /// Its place in the history; scans and changes of members have none.
+    /// The request's index in the history. Scans and topology changes aren't recorded there.
     pub(super) place: Option<usize>,
     pub(super) scans: bool,
-    /// Its full key.
+    /// The request's key, including the table prefix.
     pub(super) key: Bytes,
     pub(super) session: Option<u32>,
-    /// When it was asked.
+    /// The virtual time at which the request started.
     pub(super) called: Mono,
-    /// Nobody waits for its end any more.
+    /// Whether the caller has abandoned the request, so that its result can be discarded.
     pub(super) given_up: bool,
 }
 
-/// How a request ended.
+/// The result of a finished request.
 #[derive(Debug)]
 pub(super) enum TicketEnd {
     Read(Result<Read>),
     Scan(Result<Scan>),
 }
 
-/// The requests of a cluster that nobody has been told the end of.
+/// The requests whose results haven't been returned to the caller yet.
 #[derive(Debug, Default)]
 pub(super) struct Tickets {
     pub(super) open: BTreeMap<Ticket, OpenRequest>,
-    /// With how long each took.
+    /// The result and latency of each finished request.
     pub(super) ended: BTreeMap<Ticket, (TicketEnd, Duration)>,
-    /// How long the request took that was waited for last.
+    /// The latency of the most recently awaited request.
     pub(super) took: Option<Duration>,
 }
 

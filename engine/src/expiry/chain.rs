@@ -1,10 +1,10 @@
-//! Doubly linked lists over slots: the links live in one vector, beside what its user keeps for the slot.
+//! Doubly linked lists of slots. One vector stores each slot's links together with the caller's state for that slot.
 
 use super::{SLOTS_MAX, Slot};
 
-/// The end of a list.
+/// The link value that marks the end of a list.
 const NONE: Slot = Slot::MAX;
-/// A slot that stands in no list.
+/// The link value of a slot that isn't in any list.
 const UNLINKED: Slot = SLOTS_MAX;
 
 #[derive(Clone, Copy, Debug)]
@@ -14,13 +14,13 @@ struct ChainNode<T> {
     state: T,
 }
 
-/// The links and states of all slots of a policy or a wheel. A slot stands in at most one [`List`].
+/// The links and per-slot state for an eviction policy or timing wheel. A slot is in at most one [`List`].
 #[derive(Clone, Debug, Default)]
 pub(super) struct Chain<T> {
     nodes: Vec<ChainNode<T>>,
 }
 
-/// One list: its two ends. The newest is where entries are pushed, the oldest where victims are found.
+/// The two ends and the length of one list. Entries are pushed at the newest end and evicted from the oldest end.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct List {
     newest: Slot,
@@ -43,19 +43,19 @@ impl List {
         self.len
     }
 
-    /// The slot that was pushed first.
+    /// Returns the slot at the oldest end, or `None` if the list is empty.
     pub(super) fn oldest(&self) -> Option<Slot> {
         (self.oldest != NONE).then_some(self.oldest)
     }
 }
 
 impl<T: Copy + Default> Chain<T> {
-    /// Slots with memory of their own.
+    /// Returns the number of slots that have memory allocated, whether or not they are in use.
     pub(super) fn slots(&self) -> usize {
         self.nodes.len()
     }
 
-    /// Gives `slot` a state; it stands in no list yet.
+    /// Initializes the state of `slot` without adding it to a list.
     pub(super) fn occupy(&mut self, slot: Slot, state: T) {
         assert!(slot < SLOTS_MAX, "slot {slot} is past the last one");
         let index = slot as usize;
@@ -75,7 +75,7 @@ impl<T: Copy + Default> Chain<T> {
         self.nodes[index] = node;
     }
 
-    /// True when `slot` stands in a list.
+    /// Returns whether `slot` is in a list.
     #[inline]
     pub(super) fn is_linked(&self, slot: Slot) -> bool {
         let node = self.nodes.get(slot as usize);
@@ -107,7 +107,7 @@ impl<T: Copy + Default> Chain<T> {
         list.len += 1;
     }
 
-    /// Takes `slot` out of `list`, in which it stands.
+    /// Removes `slot` from `list`, which must contain it.
     #[inline]
     pub(super) fn unlink(&mut self, list: &mut List, slot: Slot) {
         let node = &mut self.nodes[slot as usize];
@@ -126,7 +126,7 @@ impl<T: Copy + Default> Chain<T> {
         list.len -= 1;
     }
 
-    /// Moves `slot` to the newest end of `list`, in which it stands.
+    /// Moves `slot` to the newest end of `list`, which must contain it.
     #[inline]
     pub(super) fn renew(&mut self, list: &mut List, slot: Slot) {
         if list.newest != slot {

@@ -1,12 +1,13 @@
-//! A set of slots from which one can be drawn at random in constant time.
+//! A set of slots that supports picking a random member in constant time.
 
 use super::Slot;
 use crate::base::rng::Rng;
 
-/// The place of a slot that is no member.
+/// The index stored for a slot that isn't in the set.
 const ABSENT: u32 = u32::MAX;
 
-/// Members stand close together in one vector; a second one says where each slot stands. 8 bytes a slot.
+/// A set of slots, stored densely in one vector. A second vector maps each slot to its index in the first. This uses 8
+/// bytes per slot.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SlotSet {
     slots: Vec<Slot>,
@@ -23,7 +24,7 @@ impl SlotSet {
         place.is_some_and(|place| *place != ABSENT)
     }
 
-    /// Adds `slot`. False when it was a member before.
+    /// Adds `slot`. Returns `false` if it was already in the set.
     pub(super) fn insert(&mut self, slot: Slot) -> bool {
         let index = slot as usize;
         if index >= self.places.len() {
@@ -37,7 +38,7 @@ impl SlotSet {
         true
     }
 
-    /// Removes `slot`; the last member takes its place. False when it was none.
+    /// Removes `slot` by moving the last member into its position. Returns `false` if it wasn't in the set.
     pub(super) fn remove(&mut self, slot: Slot) -> bool {
         if !self.contains(slot) {
             return false;
@@ -50,7 +51,7 @@ impl SlotSet {
         true
     }
 
-    /// A member, each with the same probability.
+    /// Returns a uniformly random member, or `None` if the set is empty.
     pub(super) fn draw(&self, rng: &mut Rng) -> Option<Slot> {
         match self.slots.len() {
             0 => None,
@@ -58,7 +59,7 @@ impl SlotSet {
         }
     }
 
-    /// The members, in no order that means anything.
+    /// Returns the members in arbitrary order.
     pub(super) fn as_slice(&self) -> &[Slot] {
         &self.slots
     }

@@ -1,24 +1,24 @@
-//! Floor 2: what leaves a cache, and when (lesson 9).
+//! Layer 2: cache expiration and eviction (lesson 9).
 //!
-//! Expiry is about meaning: past its deadline a value is no longer an answer. Eviction is about space: some
-//! value has to go, and a policy says which. The two meet in a cache, and stay apart here:
+//! Expiration is about validity: a value must not be returned after its TTL. Eviction is about memory: when the cache
+//! is full, a policy chooses a value to remove. A cache needs both, but they are implemented separately:
 //!
 //! ```text
-//!   put, get, now_ms --> cache --what happens to which slot--> policy --> victim
-//!                          |                                     '--> sketch (how often, of late)
-//!                          '-----deadline of a slot-----------> wheel --> due slots
+//!   put, get, now_ms --> cache --inserts, hits and removals----> policy --> victim
+//!                          |                                     '--> sketch (recent access frequency)
+//!                          '-----expiration time of a slot-----> wheel --> expired slots
 //! ```
 //!
-//! | module | what it is |
+//! | Module | Purpose |
 //! |---|---|
-//! | [`policy`] | which entry goes: LRU, LFU, CLOCK, S3-FIFO, W-TinyLFU and others behind one trait |
-//! | [`sketch`] | how often a key was used of late, in 8 bytes an entry |
-//! | [`wheel`] | which deadlines have passed, in constant time |
-//! | [`cache`] | a byte-bounded map with both |
-//! | [`trace`] | Zipf traces, and the hit ratio that a policy makes of one |
+//! | [`policy`] | eviction policies behind one trait: LRU, LFU, CLOCK, S3-FIFO, W-TinyLFU and others |
+//! | [`sketch`] | estimates a key's recent access frequency, using 8 bytes per entry |
+//! | [`wheel`] | a timing wheel that finds expired entries in constant time |
+//! | [`cache`] | a key-value map with a memory budget, expiration and eviction |
+//! | [`trace`] | generates Zipf traces and measures a policy's hit ratio on them |
 //!
-//! No clock is read and nothing is left to chance: time is an argument in milliseconds, randomness comes from a
-//! seed. `cargo run --release -p kvorum --example eviction` prints the figures of lesson 9.
+//! All of this code is deterministic: time is passed in as milliseconds, and randomness comes from a seed. `cargo run
+//! --release -p kvorum --example eviction` prints the numbers in lesson 9.
 
 pub mod cache;
 mod chain;
@@ -30,12 +30,12 @@ pub(crate) mod slots;
 pub mod trace;
 pub mod wheel;
 
-/// The deadline of an entry that does not expire, ms.
+/// The expiration time, in milliseconds, of an entry that never expires.
 pub const NEVER_MS: u64 = u64::MAX;
 
-/// Where an entry is kept: an index into its owner's slab. Policies and wheels keep a few bytes for each slot up to
-/// the highest they have seen, so numbers should be reused.
+/// The index of an entry in its cache's slab. Eviction policies and timing wheels allocate a few bytes for every slot
+/// up to the highest they have seen, so callers should reuse slot numbers.
 pub type Slot = u32;
 
-/// Slots are below this number.
+/// The exclusive upper bound on slot numbers.
 pub const SLOTS_MAX: u32 = u32::MAX - 1;

@@ -1,55 +1,56 @@
-//! How often was this key used of late? A count-min sketch of 4-bit counters that ages by halving (Einziger,
-//! Friedman and Manes 2017, "TinyLFU: a highly efficient cache admission policy", section 3).
+//! A count-min sketch that estimates how often each key was accessed recently. It uses 4-bit counters that are
+//! periodically halved (Einziger, Friedman and Manes 2017, "TinyLFU: a highly efficient cache admission policy",
+//! section 3).
 //!
 //! ```text
 //!   key hash -- mixed --> block: 64 bytes, one cache line
 //!                         row 0: 32 counters of 4 bits | row 1: 32 | row 2: 32 | row 3: 32
-//!                            ^ one of each row: the estimate is the least of the four
+//!                            ^ one counter per row: the estimate is the minimum of the four
 //! ```
 //!
-//! - A collision can only raise a counter, so the estimate is never below the truth (up to 15, since the last
-//!   halving). Only the counters that hold the least are raised (conservative update), which keeps the error small.
-//! - After `10 x capacity` records all counters are halved, and so is the number of records: what was hot last week
-//!   gives way to what is hot now.
-//! - 8 bytes for each entry of capacity. Growing copies the table behind itself: a key's block is found by the
-//!   low bits of its hash, so every estimate stays what it was.
+//! - Collisions only increase counters, so an estimate is never below the true count since the last halving (capped at
+//!   15). Only the counters that equal the minimum are incremented (conservative update), which keeps the error small.
+//! - After `10 x capacity` accesses, all counters and the access count are halved, so that old popularity fades.
+//! - The sketch uses 8 bytes per entry of capacity. It grows by appending a copy of its table. The low bits of a key's
+//!   hash select its block, so growing preserves every estimate.
 
 #[cfg(test)]
 mod tests;
 
-/// A counter's highest value: 4 bits.
+/// The maximum value of a 4-bit counter.
 pub const COUNT_MAX: u8 = 15;
-/// Records before the counters are halved, for each entry of capacity.
+/// The number of accesses, per entry of capacity, after which all counters are halved.
 pub const RECORDS_PER_ENTRY: u64 = 10;
 
 const ROWS: usize = 4;
 const WORDS: usize = 8;
-/// Entries of capacity that share a block of 128 counters.
+/// The number of cache entries that one block of 128 counters is sized for.
 const ENTRIES_PER_BLOCK: u64 = 8;
-/// Every counter's three low bits: what a shift by one leaves of it.
+/// A mask of the three low bits of each 4-bit counter. Shifting a word right by one and applying it halves every
+/// counter.
 const HALF: u64 = 0x7777_7777_7777_7777;
 
 #[derive(Clone, Copy, Debug)]
 #[repr(align(64))]
 struct CounterBlock([u64; WORDS]);
 
-/// See the [module](self).
+/// A count-min sketch that estimates each key's recent access frequency. The [module docs](self) describe its layout.
 #[derive(Clone, Debug)]
 pub struct FrequencySketch {
-    /// A power of two of blocks.
+    /// The counter blocks. Their number is always a power of two.
     blocks: Vec<CounterBlock>,
-    /// Records since the last halving, and half of those before.
+    /// The number of recorded accesses. It is halved together with the counters.
     records: u64,
 }
 
-/// Where a key is counted: a block, and a counter in each row.
+/// The location of a key's counters: one block, and one counter in each of the block's rows.
 struct CounterPlace {
     block: usize,
     counters: u32,
 }
 
 impl CounterPlace {
-    /// The word of a row's counter, and the bits to shift it by.
+    /// Returns the word index and the bit offset of the key's counter in `row`.
     #[inline]
     fn counter(&self, row: usize) -> (usize, u32) {
         let index = self.counters >> (8 * row);
@@ -58,7 +59,7 @@ impl CounterPlace {
 }
 
 impl FrequencySketch {
-    /// A sketch for a cache of so many entries; it grows with [`FrequencySketch::reserve`].
+    /// Creates a sketch sized for a cache of `entries` entries. [`FrequencySketch::reserve`] can grow it later.
     #[must_use]
     pub fn new(entries: u64) -> Self {
         let mut sketch = Self {
@@ -69,7 +70,7 @@ impl FrequencySketch {
         sketch
     }
 
-    /// Makes room for a cache of so many entries. Estimates stay.
+    /// Grows the sketch for a cache of `entries` entries. Existing estimates are preserved.
     pub fn reserve(&mut self, entries: u64) {
         while (self.blocks.len() as u64) * ENTRIES_PER_BLOCK < entries {
             self.blocks.extend_from_within(..);
@@ -78,7 +79,8 @@ impl FrequencySketch {
 
     #[inline]
     fn place(&self, key_hash: u64) -> CounterPlace {
-        // The owner's hash may be a poor one, so it is mixed; block and counters come from different halves.
+        // Remix the hash, because the caller's hash may be weak. The low half selects the block and the high half
+        // selects the counters.
         let mixed = u128::from(key_hash ^ 0x9E37_79B9_7F4A_7C15) * 0xD6E8_FEB8_6659_FD93;
         let mixed = (mixed >> 64) as u64 ^ mixed as u64;
         CounterPlace {
@@ -87,7 +89,8 @@ impl FrequencySketch {
         }
     }
 
-    /// How often the key with this hash was recorded, at most [`COUNT_MAX`]; now and then more than the truth.
+    /// Returns the estimated access count of the key with this hash, up to [`COUNT_MAX`]. Collisions can make it too
+    /// high.
     #[inline]
     #[must_use]
     pub fn estimate(&self, key_hash: u64) -> u8 {
@@ -100,7 +103,7 @@ impl FrequencySketch {
         counts.min().unwrap_or(0)
     }
 
-    /// Counts one use of the key with this hash.
+    /// Records one access to the key with this hash.
     #[inline]
     pub fn record(&mut self, key_hash: u64) {
         let least = self.estimate(key_hash);
@@ -120,7 +123,7 @@ impl FrequencySketch {
         }
     }
 
-    /// Records after which the counters are halved.
+    /// Returns the number of recorded accesses at which all counters are halved.
     #[must_use]
     pub fn sample(&self) -> u64 {
         self.blocks.len() as u64 * ENTRIES_PER_BLOCK * RECORDS_PER_ENTRY

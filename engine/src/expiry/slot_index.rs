@@ -1,17 +1,17 @@
-//! From the hash of a key to the slot of its value, for caches.
+//! A hash table for caches that maps a key's hash to the slot of its entry.
 //!
-//! Open addressing with linear probing; a removal shifts what follows back, so that there are no graves
-//! (Knuth, TAOCP volume 3, section 6.4, algorithm R). A place is one word: the hash's upper half and the
-//! slot. A wrong slot shows once in 2^32 and the slot's own key decides. At most half of the places are taken: 16 to 32
-//! bytes a slot, and a search mostly ends where it begins.
+//! The table uses open addressing with linear probing. A removal shifts later entries back, so there are no tombstones
+//! (Knuth, TAOCP volume 3, section 6.4, algorithm R). Each bucket is one word that holds the upper half of the hash and
+//! the slot number. A false match occurs once in 2^32 comparisons, and the caller resolves it by comparing keys. The
+//! load factor is at most 50%, so the table uses 16 to 32 bytes per slot and most lookups need one probe.
 //!
-//! The standard map hashes with random keys and iterates in random order; this one has neither.
+//! Unlike the standard `HashMap`, this table is deterministic: it has no random hash seed or random iteration order.
 
-/// A place that holds nothing. No slot has this number.
+/// The value of an empty bucket. It can't match an entry, because no slot is numbered `u32::MAX`.
 const EMPTY: u64 = u64::MAX;
 const PLACES_MIN: usize = 16;
 
-/// From hashes to slots. The caller says whether a slot is the right one.
+/// A hash table from key hashes to slots. It stores no keys, so the caller confirms each match.
 #[derive(Debug)]
 pub(super) struct SlotIndex {
     places: Vec<u64>,
@@ -31,7 +31,7 @@ impl SlotIndex {
         }
     }
 
-    /// Where a hash with this upper half would like to stand.
+    /// Returns the bucket at which probing starts for a hash with this upper half.
     #[inline]
     fn home(&self, fragment: u64) -> usize {
         fragment as usize & (self.places.len() - 1)
@@ -58,14 +58,14 @@ impl SlotIndex {
         }
     }
 
-    /// The slot under `hash` that `is_it` accepts.
+    /// Returns the slot stored under `hash` for which `is_it` returns `true`.
     #[inline]
     pub(super) fn find(&self, hash: u64, is_it: impl FnMut(u32) -> bool) -> Option<u32> {
         let place = self.place_of(hash, is_it)?;
         Some(self.places[place] as u32)
     }
 
-    /// Adds a slot, which must not be here yet.
+    /// Adds a slot under `hash`. The slot must not be in the index yet.
     pub(super) fn add(&mut self, hash: u64, slot: u32) {
         if (self.used + 1) * 2 > self.places.len() {
             self.grow();
@@ -91,7 +91,7 @@ impl SlotIndex {
         }
     }
 
-    /// Takes `slot` out; does nothing where it is not here.
+    /// Removes `slot` from the index, if it is present.
     pub(super) fn remove(&mut self, hash: u64, slot: u32) {
         let Some(mut hole) = self.place_of(hash, |other| other == slot) else {
             return;
@@ -104,7 +104,7 @@ impl SlotIndex {
             if word == EMPTY {
                 break;
             }
-            // It may move into the hole where the hole lies between its home and where it stands.
+            // An entry can move into the hole only if the hole is between its home bucket and its current bucket.
             let mask = self.places.len() - 1;
             let from_home = place.wrapping_sub(self.home(word >> 32)) & mask;
             let from_hole = place.wrapping_sub(hole) & mask;

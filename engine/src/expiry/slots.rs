@@ -1,11 +1,11 @@
-//! What a cache keeps its entries in: numbered slots that are used again, found by the hash of an entry's key.
+//! A slab for cache entries, with reusable numbered slots and lookup by key hash.
 
 use core::ops::{Index, IndexMut};
 
 use super::Slot;
 use super::slot_index::SlotIndex;
 
-/// Values in slots. An empty slot holds the default.
+/// A slab of values that are indexed by key hash. A free slot holds `T::default()`.
 #[derive(Debug)]
 pub(crate) struct SlotMap<T> {
     values: Vec<T>,
@@ -22,19 +22,19 @@ impl<T: Default> SlotMap<T> {
         }
     }
 
-    /// Slots that are taken.
+    /// Returns the number of occupied slots.
     pub(crate) fn len(&self) -> usize {
         self.values.len() - self.free.len()
     }
 
-    /// The slot under `hash` whose value `is_it` accepts.
+    /// Returns the slot stored under `hash` whose value satisfies `is_it`.
     #[inline]
     pub(crate) fn find(&self, hash: u64, is_it: impl Fn(&T) -> bool) -> Option<Slot> {
         let values = &self.values;
         self.index.find(hash, |slot| is_it(&values[slot as usize]))
     }
 
-    /// Keeps `value`, which is not there yet, under `hash`.
+    /// Stores `value` under `hash` and returns its slot. The value must not be in the map yet.
     pub(crate) fn insert(&mut self, hash: u64, value: T) -> Slot {
         let slot = match self.free.pop() {
             Some(slot) => {
@@ -50,7 +50,7 @@ impl<T: Default> SlotMap<T> {
         slot
     }
 
-    /// Empties `slot`, whose value was kept under `hash`.
+    /// Frees `slot` and returns its value. `hash` must be the hash that the value was inserted with.
     pub(crate) fn remove(&mut self, hash: u64, slot: Slot) -> T {
         self.index.remove(hash, slot);
         self.free.push(slot);

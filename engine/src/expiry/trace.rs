@@ -1,4 +1,4 @@
-//! Traces, and what a policy makes of them: how policies are compared without a store.
+//! Generates and replays access traces, to compare eviction policies without a real store.
 
 use super::policy::{EvictionPolicy, Item};
 use super::slots::SlotMap;
@@ -6,16 +6,16 @@ use super::{NEVER_MS, Slot};
 use crate::base::hash::hash64;
 use crate::base::rng::Rng;
 
-/// Draws of the numbers `0..keys`, where number `i` has a share proportional to `1 / (i + 1)^exponent` (Zipf): a
-/// few are hot, most are rare. Web and storage traces lie around an exponent of 0.6 to 1.1.
+/// A Zipf distribution over `0..keys`, in which `i` has a probability proportional to `1 / (i + 1)^exponent`. A few
+/// keys are hot and most are rare. Web and storage traces typically have an exponent from 0.6 to 1.1.
 #[derive(Clone, Debug)]
 pub struct Zipf {
-    /// The shares of all numbers up to each one.
+    /// The cumulative probability of each key.
     up_to: Vec<f64>,
 }
 
 impl Zipf {
-    /// At least one key; 8 bytes for each.
+    /// Creates a distribution over `keys` keys, with a minimum of one. It uses 8 bytes per key.
     #[must_use]
     pub fn new(keys: u32, exponent: f64) -> Self {
         let mut total = 0.0;
@@ -30,7 +30,7 @@ impl Zipf {
         Self { up_to }
     }
 
-    /// A number; 0 is the most frequent.
+    /// Samples a key from the distribution. Key 0 is the most frequent.
     pub fn draw(&self, rng: &mut Rng) -> u64 {
         let at = rng.unit();
         self.up_to.partition_point(|up_to| *up_to <= at) as u64
@@ -41,8 +41,8 @@ fn hash(key: u64) -> u64 {
     hash64(&key.to_le_bytes())
 }
 
-/// A cache of keys without values, all of weight 1, run by a policy: each access of a key that is not there brings
-/// it in.
+/// A simulated cache for measuring a policy's hit ratio. It stores only keys, each with weight 1, and every miss tries
+/// to insert the key.
 #[derive(Debug)]
 pub struct Replay {
     policy: Box<dyn EvictionPolicy>,
@@ -51,7 +51,7 @@ pub struct Replay {
 }
 
 impl Replay {
-    /// An empty cache of `capacity` keys, at least one.
+    /// Creates an empty cache that holds `capacity` keys, with a minimum of one.
     #[must_use]
     pub fn new(capacity: u32, policy: Box<dyn EvictionPolicy>) -> Self {
         Self {
@@ -61,7 +61,7 @@ impl Replay {
         }
     }
 
-    /// True when `key` was there. It is now, unless the policy refused it.
+    /// Accesses `key` and returns `true` on a hit. On a miss, the key is inserted unless the policy rejects it.
     pub fn access(&mut self, key: u64, now_ms: u64) -> bool {
         let item = Item {
             key_hash: hash(key),
@@ -76,7 +76,7 @@ impl Replay {
         found.is_some()
     }
 
-    /// The share of `keys` that were there, each accessed in turn, one a millisecond from `start_ms`.
+    /// Accesses `keys` in order, one per millisecond starting at `start_ms`, and returns the hit ratio.
     pub fn hit_ratio(&mut self, keys: impl IntoIterator<Item = u64>, start_ms: u64) -> f64 {
         let (mut hits, mut accesses) = (0_u64, 0_u64);
         for key in keys {
@@ -86,7 +86,7 @@ impl Replay {
         hits as f64 / accesses.max(1) as f64
     }
 
-    /// True when `key` is there. Not an access.
+    /// Returns whether `key` is cached. This doesn't count as an access.
     #[must_use]
     pub fn holds(&self, key: u64) -> bool {
         self.find(key).is_some()
@@ -96,13 +96,13 @@ impl Replay {
         self.keys.find(hash(key), |other| *other == key)
     }
 
-    /// Keys that are there.
+    /// Returns the number of cached keys.
     #[must_use]
     pub fn len(&self) -> usize {
         self.policy.len()
     }
 
-    /// True when no key is there.
+    /// Returns whether the cache is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0

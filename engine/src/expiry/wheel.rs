@@ -1,27 +1,27 @@
-//! A hierarchical timing wheel: which deadlines have passed, exact to the millisecond, in constant time for each
+//! A hierarchical timing wheel, which finds expired timers with millisecond precision in constant time per timer
 //! (Varghese and Lauck, SOSP 1987, "Hashed and hierarchical timing wheels", scheme 7).
 //!
-//! A deadline is a number of 64 bits, read in digits of 6 bits. The wheel has a level for each digit and a list for each
-//! value that the digit can take:
+//! A deadline is a 64-bit number, split into 6-bit digits. The wheel has one level per digit, and each level has one
+//! list per digit value:
 //!
 //! ```text
 //!   level 10 .. level 2          level 1                 level 0
 //!   [64 lists]  [64 lists]       [64 lists of 64 ms]     [64 lists of 1 ms]
-//!                                     | when the wheel gets there, the list is dealt out to level 0
+//!                                     | when the wheel reaches a list, its timers cascade to level 0
 //!                                     +--------------------------> ...
 //! ```
 //!
-//! An entry stands at the level of the highest digit in which its deadline differs from the wheel's time, in the
-//! list of its deadline's digit there. One bit a list says which are taken, so that the wheel jumps to the next
-//! taken list over any stretch of time. An entry moves down a level at most ten times in its life.
+//! A timer is stored at the level of the highest digit in which its deadline differs from the wheel's time, in the list
+//! for that digit's value. A bitmap marks the non-empty lists, so the wheel can skip any amount of idle time in one
+//! step. A timer cascades to a lower level at most ten times.
 //!
-//! Invariants: at each level, taken lists lie ahead of the wheel's own digit (level 0: at or ahead), and the
-//! lowest taken level holds the next deadline. Entries come out by deadline, and those of one deadline in the order
-//! in which they were inserted: for two that share a deadline, the list of the older has been dealt out before
-//! the younger can be put below it.
+//! Invariants: at each level, the non-empty lists are ahead of the wheel's current digit (at level 0, they can also be
+//! at that digit), and the lowest non-empty level holds the next deadline. Timers fire in deadline order. Timers with
+//! the same deadline fire in insertion order, because the older timer's list cascades before a newer timer can be
+//! placed at a lower level.
 //!
-//! Memory: 24 bytes for each id up to the highest, and 11 KiB of lists. A million deadlines spread at random over an
-//! hour cost 58 ns each to insert, 50 to cancel and 0.55 us to come out (three moves down, each a cache miss).
+//! The wheel uses 24 bytes for each ID up to the highest one, plus 11 KiB for the lists. Firing a timer costs more than
+//! inserting or canceling one, because each cascade can cause a CPU cache miss.
 
 #[cfg(test)]
 mod tests;
@@ -31,15 +31,15 @@ use super::chain::{Chain, List};
 
 const DIGIT_BITS: u32 = 6;
 const LISTS: usize = 1 << DIGIT_BITS;
-/// Enough for every deadline of 64 bits.
+/// The number of levels needed to cover every 64-bit deadline.
 const LEVELS: usize = 64_usize.div_ceil(DIGIT_BITS as usize);
 
-/// An entry whose deadline has passed.
+/// A timer whose deadline has passed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DueTimer {
-    /// The entry.
+    /// The ID that the timer was inserted with.
     pub id: Slot,
-    /// Its deadline as it was inserted, ms.
+    /// The deadline that the timer was inserted with, in milliseconds.
     pub deadline_ms: u64,
 }
 
@@ -57,7 +57,7 @@ struct WheelLevel {
     taken: u64,
 }
 
-/// See the [module](self).
+/// A hierarchical timing wheel that returns timers in deadline order. The [module docs](self) describe its design.
 ///
 /// ```
 /// use kvorum::expiry::wheel::Wheel;
@@ -75,7 +75,7 @@ struct WheelLevel {
 pub struct Wheel {
     chain: Chain<Timer>,
     levels: Box<[WheelLevel; LEVELS]>,
-    /// Everything before this has come out.
+    /// The wheel's current time, in milliseconds. All timers with an earlier deadline have fired.
     now_ms: u64,
     len: usize,
 }
@@ -85,7 +85,7 @@ fn digit(time_ms: u64, level: usize) -> usize {
 }
 
 impl Wheel {
-    /// An empty wheel that stands at `now_ms`.
+    /// Creates an empty wheel whose current time is `now_ms`.
     #[must_use]
     pub fn new(now_ms: u64) -> Self {
         let level = WheelLevel {
@@ -100,20 +100,20 @@ impl Wheel {
         }
     }
 
-    /// Entries that wait.
+    /// Returns the number of pending timers.
     #[must_use]
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// True when no entry waits.
+    /// Returns whether there are no pending timers.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// Lets `id`, which must not be waiting, wait for `deadline_ms`. A deadline that has passed is due at
-    /// once. Ids index a vector: reuse small ones.
+    /// Schedules a timer for `id` at `deadline_ms`. The ID must not have a pending timer. A deadline in the past is due
+    /// immediately. IDs index a vector, so reuse small ones.
     pub fn insert(&mut self, deadline_ms: u64, id: Slot) {
         let timer = Timer {
             deadline_ms,
@@ -125,7 +125,7 @@ impl Wheel {
         self.len += 1;
     }
 
-    /// Takes `id` out. False when it was not waiting.
+    /// Cancels the timer for `id`. Returns `false` if it had no pending timer.
     pub fn cancel(&mut self, id: Slot) -> bool {
         let waits = self.chain.is_linked(id);
         if waits {
@@ -135,8 +135,8 @@ impl Wheel {
         waits
     }
 
-    /// The next entry, by deadline and then by insertion, whose deadline is at or before `now_ms`; it waits no
-    /// longer. The wheel's time moves on, at most to `now_ms`; an earlier `now_ms` than before finds nothing new.
+    /// Removes and returns the earliest timer whose deadline is at or before `now_ms`, breaking ties by insertion
+    /// order. This advances the wheel's time up to `now_ms`. If `now_ms` is before the wheel's time, it returns `None`.
     pub fn pop_due(&mut self, now_ms: u64) -> Option<DueTimer> {
         if now_ms < self.now_ms {
             return None;
@@ -161,19 +161,19 @@ impl Wheel {
         None
     }
 
-    /// All entries whose deadline is at or before `now_ms`, in order.
+    /// Removes all timers whose deadline is at or before `now_ms`, and returns their IDs in deadline order.
     pub fn advance(&mut self, now_ms: u64) -> Vec<Slot> {
         core::iter::from_fn(|| self.pop_due(now_ms).map(|due| due.id)).collect()
     }
 
-    /// The taken list with the earliest start.
+    /// Returns the level and digit of the non-empty list that starts earliest.
     fn next_list(&self) -> Option<(usize, usize)> {
         let taken = |(_, level): &(usize, &WheelLevel)| level.taken != 0;
         let (level, found) = self.levels.iter().enumerate().find(taken)?;
         Some((level, found.taken.trailing_zeros() as usize))
     }
 
-    /// The first millisecond of a list that lies ahead.
+    /// Returns the first millisecond covered by an upcoming list.
     fn start(&self, level: usize, digit: usize) -> u64 {
         let shift = level as u32 * DIGIT_BITS;
         let above = shift + DIGIT_BITS;
@@ -181,7 +181,7 @@ impl Wheel {
         prefix.checked_shl(above).unwrap_or(0) | (digit as u64) << shift
     }
 
-    /// Deals the list that the wheel has reached out to the levels below, oldest first.
+    /// Cascades the timers of a list that the wheel has reached into the lower levels, oldest first.
     fn deal(&mut self, level: usize, digit: usize) {
         while let Some(id) = self.levels[level].lists[digit].oldest() {
             self.unlink(id);

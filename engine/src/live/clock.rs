@@ -10,7 +10,8 @@ use crate::storage::Clock;
 pub struct SystemClock;
 
 impl SystemClock {
-    /// When a value ends that lives for `ttl` from now on, in milliseconds: what a batch's `put_until` takes.
+    /// Returns the Unix time in milliseconds at which a value with this TTL expires, for use with a batch's
+    /// `put_until`.
     #[must_use]
     pub fn deadline_ms(ttl: Duration) -> u64 {
         let ttl_ms = u64::try_from(ttl.as_millis()).unwrap_or(u64::MAX);

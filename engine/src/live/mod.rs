@@ -1,5 +1,5 @@
-//! The drivers of real life: real disk, real clock, real threads. The core below starts no thread and reads
-//! no clock; what does, stands here, behind the feature `live`.
+//! Runs a store with a real disk, clock and threads. The core engine never starts a thread or reads a clock. The code
+//! that does is in this module, behind the `live` feature.
 //!
 //! ```
 //! use kvorum::storage::{Durability, Options, WriteBatch};
@@ -7,10 +7,10 @@
 //! # let folder = tempfile::tempdir()?;
 //! # let path = folder.path().join("cart.store");
 //! let store = kvorum::live::open(&path, Options::default())?;
-//! store.put(b"cart", b"milk")?; // on the disk, synced, when it returns
+//! store.put(b"cart", b"milk")?; // The write is fsynced before this returns.
 //! let mut batch = WriteBatch::new();
 //! batch.put("cart", "eggs").delete("wishlist");
-//! store.write(&batch, Durability::Os)?; // whole or not at all; survives a kill, not a power cut
+//! store.write(&batch, Durability::Os)?; // Atomic. Survives a process crash, but not a power failure.
 //! assert_eq!(store.get(b"cart")?.as_deref(), Some(&b"eggs"[..]));
 //! store.close()?;
 //! # Ok::<(), Box<dyn std::error::Error>>(())
@@ -32,33 +32,33 @@ pub use clock::SystemClock;
 pub use pool::{POOL_THREADS_MAX, Pool, PoolOptions};
 pub use text::read_text;
 
-/// From this much on, what the log gave back goes to a table at once, bytes: else it would stay in memory as long as the
-/// store is only read, and be replayed again by the next open. After a kill that is 57 MiB less in memory.
+/// If WAL replay leaves at least this many bytes in the memtable, the store flushes it on open. Otherwise, a read-only
+/// workload would keep that data in memory, and the next open would replay it again.
 const FLUSH_AT_OPEN_BYTES: u64 = 4 << 20;
 
-/// A store on a real disk with a pool that does its upkeep. It derefs to the [`Store`]. Dropping it closes it;
-/// [`close`](Self::close) also says whether that went well.
+/// A [`Store`] on a real disk, with a thread pool for flushes and compactions. It derefs to the store. Dropping it
+/// closes the store but ignores errors. Call [`close`](Self::close) to see them.
 #[derive(Debug)]
 pub struct LiveStore {
-    /// Ends before the store does.
+    /// The background threads, which are stopped before the store is closed.
     pool: Option<Pool>,
     store: Arc<Store>,
 }
 
-/// Opens the store in the folder `path`, creating both where there is none. Deadlines follow the system's
-/// clock, whatever clock `options` name. Where the log held 4 MiB or more, the pool flushes that at once.
+/// Opens the store in the directory `path`, creating the directory and the store if needed. TTLs use the system clock,
+/// regardless of the clock in `options`. If the WAL holds 4 MiB or more, that data is flushed immediately.
 ///
 /// # Errors
-/// As [`Store::open`]; [`Error::InvalidArgument`](crate::Error::InvalidArgument) when another process has it
-/// open.
+/// Same as [`Store::open`]. Also returns [`Error::InvalidArgument`](crate::Error::InvalidArgument) if another process
+/// has the store open.
 pub fn open(path: &Path, options: Options) -> Result<LiveStore> {
     open_with(path, options, PoolOptions::default())
 }
 
-/// As [`open`], with a pool of one's own choice.
+/// Like [`open`], but with custom options for the background thread pool.
 ///
 /// # Errors
-/// As [`open`].
+/// Same as [`open`].
 pub fn open_with(path: &Path, options: Options, pool: PoolOptions) -> Result<LiveStore> {
     let disk = OsDisk::open(path)?;
     let options = Options {
@@ -67,7 +67,7 @@ pub fn open_with(path: &Path, options: Options, pool: PoolOptions) -> Result<Liv
     };
     let store = Arc::new(Store::open(Arc::new(disk), options)?);
     if store.stats().memtable_bytes >= FLUSH_AT_OPEN_BYTES {
-        // A disk that is full or fails still gives reads, and the next write is told.
+        // Ignore errors: a full or failing disk can still serve reads, and the next write reports the problem.
         let _ = match pool.threads {
             0 => store.flush(),
             _ => store.seal(),
@@ -81,16 +81,16 @@ pub fn open_with(path: &Path, options: Options, pool: PoolOptions) -> Result<Liv
 }
 
 impl LiveStore {
-    /// The store itself, to share with threads that outlive this handle.
+    /// Returns the underlying store, which can be shared with threads that outlive this handle.
     #[must_use]
     pub fn store(&self) -> &Arc<Store> {
         &self.store
     }
 
-    /// Ends the pool, makes every write durable, and says how the log ends.
+    /// Stops the background threads, makes every write durable, and records where the WAL ends.
     ///
     /// # Errors
-    /// As [`Store::close`].
+    /// Same as [`Store::close`].
     pub fn close(mut self) -> Result<()> {
         self.pool.take();
         self.store.close()
@@ -100,7 +100,7 @@ impl LiveStore {
 impl Drop for LiveStore {
     fn drop(&mut self) {
         self.pool.take();
-        // Whoever wants to know closes it.
+        // Errors are ignored here. Callers that need them must call `close`.
         let _ = self.store.close();
     }
 }

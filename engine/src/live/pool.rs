@@ -1,7 +1,6 @@
-//! Threads that step a store's upkeep, at a bounded rate.
+//! Background threads that run a store's flushes and compactions, with an optional rate limit.
 //!
-//! By default one flushes and one merges, so that no memtable waits for a merge. A fill of 20 million entries is 1.1
-//! times as fast as with two threads that each do both; one of a million is no faster.
+//! By default, one thread flushes and another compacts, so that a memtable flush never waits for a compaction.
 
 use core::sync::atomic::{AtomicBool, Ordering};
 use core::time::Duration;
@@ -12,22 +11,24 @@ use std::time::Instant;
 use crate::storage::{Duty, Step, Store};
 use crate::{Error, Result};
 
-/// Input bytes of one step: small enough that closing a store takes no time, large enough that taking up a
-/// job costs nothing beside it.
+/// The number of input bytes that a thread processes per step. This is small enough that closing a store is quick, and
+/// large enough that the overhead of resuming a job is negligible.
 const STEP_BYTES: u64 = 4 << 20;
-/// How often an idle thread looks for work that nobody announced, such as values that expired.
+/// How often an idle thread polls for work that doesn't trigger a notification, such as expired values.
 const LOOK_AGAIN: Duration = Duration::from_millis(250);
-/// How long a thread rests after a step that failed, for a full disk to be emptied.
+/// How long a thread waits after a failed step before retrying, for example until a full disk has space again.
 const AFTER_FAILURE: Duration = Duration::from_millis(500);
-/// Threads of one pool.
+/// The maximum number of threads in a pool.
 pub const POOL_THREADS_MAX: usize = 64;
 
-/// How a pool works.
+/// Options for the background thread pool.
 #[derive(Clone, Copy, Debug)]
 pub struct PoolOptions {
-    /// Threads; 0 leaves all upkeep to the writers. Of several, one only flushes.
+    /// The number of background threads. With 0, writers run flushes and compactions themselves. With two or more, one
+    /// thread is dedicated to flushes.
     pub threads: usize,
-    /// Bytes merged in a second, all threads together; flushes count too, but a thread of their own never waits.
+    /// The compaction rate limit for all threads combined, in bytes per second. Flushes count toward the limit, but a
+    /// dedicated flush thread is never throttled.
     pub bytes_per_second_max: Option<u64>,
 }
 
@@ -40,7 +41,7 @@ impl Default for PoolOptions {
     }
 }
 
-/// The threads. Dropping the pool ends them after the step they are in.
+/// A pool of flush and compaction threads. Dropping it stops each thread after its current step.
 #[derive(Debug)]
 pub struct Pool {
     shared: Arc<PoolState>,
@@ -54,11 +55,11 @@ struct PoolState {
     rate: Option<Mutex<ByteBudget>>,
 }
 
-/// Wakes threads that rest. The store holds it too, and tells when work may be due.
+/// Wakes sleeping threads. The store also holds a reference, and signals when there may be new work.
 #[derive(Debug, Default)]
 struct Signal {
     ended: AtomicBool,
-    /// How often work was announced.
+    /// The number of times that new work has been signaled.
     announced: Mutex<u64>,
     wake: Condvar,
 }
@@ -79,7 +80,8 @@ impl Signal {
         self.ended.load(Ordering::Acquire)
     }
 
-    /// Rests for `span`, but not past the end, nor past an announcement after the one numbered `seen`.
+    /// Sleeps for up to `span`. Wakes early if the pool shuts down or, if `seen` is given, when the signal count
+    /// differs from `seen`.
     fn rest(&self, span: Duration, seen: Option<u64>) {
         let announced = self.announced();
         if span.is_zero() || self.has_ended() || seen.is_some_and(|seen| seen != *announced) {
@@ -95,16 +97,16 @@ impl Signal {
     }
 }
 
-/// A token bucket that may be overdrawn by one step, and is then refilled before the next.
+/// A token bucket for the rate limit. One step may overdraw it, and the next step waits until the debt is repaid.
 #[derive(Debug)]
 struct ByteBudget {
     per_second: u64,
-    /// From when on the bucket is not overdrawn.
+    /// The time at which the bucket is no longer overdrawn.
     ready_at: Instant,
 }
 
 impl ByteBudget {
-    /// Pays for `bytes`.
+    /// Charges `bytes` against the rate limit.
     fn spend(&mut self, bytes: u64, now: Instant) {
         let takes = Duration::from_secs_f64(bytes as f64 / self.per_second as f64);
         self.ready_at = self.ready_at.max(now) + takes;
@@ -120,11 +122,11 @@ fn now() -> Instant {
 }
 
 impl Pool {
-    /// Starts threads that step `store`.
+    /// Starts the threads that run flushes and compactions for `store`.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for more than [`POOL_THREADS_MAX`] threads or a rate of nothing, and where the
-    /// system gives no thread.
+    /// Returns [`Error::InvalidArgument`] for more than [`POOL_THREADS_MAX`] threads, for a rate limit of zero, or if
+    /// the operating system can't start a thread.
     pub fn start(store: &Arc<Store>, options: PoolOptions) -> Result<Self> {
         if options.threads > POOL_THREADS_MAX || options.bytes_per_second_max == Some(0) {
             return Err(Error::invalid(format!(
@@ -197,7 +199,7 @@ impl Drop for Pool {
         self.shared.signal.ended.store(true, Ordering::Release);
         self.shared.signal.announce();
         for thread in self.threads.drain(..) {
-            // A thread that panicked has nothing to say that the panic did not.
+            // Ignore the result: if the thread panicked, the panic has already been reported.
             let _ = thread.join();
         }
     }

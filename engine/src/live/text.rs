@@ -1,5 +1,5 @@
-//! Text as people's files hold it: in UTF-8 or UTF-16, with a byte-order mark or without, its lines ended by
-//! LF, CRLF or CR. Bytes go in, the same lines come out.
+//! Reads text files in UTF-8 or UTF-16, with or without a byte-order mark (BOM), and with LF, CRLF or CR line endings.
+//! Every combination yields the same lines.
 
 use core::mem;
 use std::fs::OpenOptions;
@@ -11,38 +11,38 @@ use crate::base::text::MARK;
 const LF: u16 = 0x0A;
 const CR: u16 = 0x0D;
 
-/// Why a text cannot be read. Lines and columns count from 1, columns in characters.
+/// An error while reading text. Line and column numbers start at 1, and columns count characters.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum TextError {
-    /// The source refused.
+    /// Reading from the underlying source failed.
     #[error("{0}")]
     Source(#[from] io::Error),
     /// A line, or the whole text, is too long. The next line can still be read.
     #[error("longer than {bytes_max} bytes")]
     TooLong {
-        /// The limit.
+        /// The limit that was exceeded, in bytes.
         bytes_max: usize,
     },
-    /// A byte that is no UTF-8, as every text has it that is saved in an older encoding.
+    /// The text contains a byte that isn't valid UTF-8, usually because it was saved in a legacy encoding.
     #[error(
         "line {line}, column {column}: not UTF-8 text (byte 0x{byte:02X}); the file may use an older encoding such \
          as Windows-1252: save it again as UTF-8"
     )]
     NotUtf8 {
-        /// The line.
+        /// The number of the line with the invalid data.
         line: usize,
-        /// The column.
+        /// The column of the invalid byte.
         column: usize,
-        /// What stands there.
+        /// The invalid byte.
         byte: u8,
     },
-    /// A text that begins as UTF-16 and does not go on as such.
+    /// The text starts as UTF-16 but contains invalid UTF-16 later.
     #[error(
         "line {line}: the file starts as UTF-16 but is not valid UTF-16 here: save it again as UTF-8"
     )]
     NotUtf16 {
-        /// The line.
+        /// The number of the line with the invalid data.
         line: usize,
     },
 }
@@ -54,32 +54,32 @@ enum Encoding {
     Utf16Be,
 }
 
-/// What comes next in a text.
+/// The next element of the input: a code unit, a line ending or the end of the text.
 enum TextUnit {
     Unit(u16),
     LineEnd,
     TextEnd,
 }
 
-/// The lines of a text, one at a time: a pipe's are there as soon as they are ended.
+/// Reads text one line at a time. When reading from a pipe, it returns each line as soon as the line is complete.
 #[derive(Debug)]
 pub struct TextLines<R> {
     input: R,
-    /// Known from the first bytes on.
+    /// The encoding, which is detected from the first bytes of the input.
     encoding: Option<Encoding>,
-    /// The first bytes, where they turned out to be no mark; the next one last.
+    /// Bytes that were read during encoding detection and weren't a byte-order mark, in reverse order.
     ahead: Vec<u8>,
-    /// The latest line ended with CR: an LF that follows belongs to it.
+    /// Whether the last line ended with CR. If an LF follows, it is part of the same line ending.
     after_return: bool,
-    /// The latest line had an end.
+    /// Whether the last line had a line ending.
     ended: bool,
-    /// The latest line was too long, and its rest comes next.
+    /// Whether the last line was too long, so that its remainder must be skipped.
     overlong: bool,
     line: usize,
 }
 
 impl<R: BufRead> TextLines<R> {
-    /// The lines that `input` has from here on.
+    /// Creates a line reader that starts at the current position of `input`.
     pub fn new(input: R) -> Self {
         Self {
             input,
@@ -92,10 +92,10 @@ impl<R: BufRead> TextLines<R> {
         }
     }
 
-    /// The next line without its end; none at the end of the text.
+    /// Returns the next line without its line ending, or `None` at the end of the text.
     ///
     /// # Errors
-    /// Any [`TextError`]; after each but [`TextError::Source`] the next call reads the next line.
+    /// Can return any [`TextError`]. After any error except [`TextError::Source`], the next call reads the next line.
     pub fn next_line(&mut self, bytes_max: usize) -> Result<Option<String>, TextError> {
         let encoding = match self.encoding {
             Some(encoding) => encoding,
@@ -103,7 +103,7 @@ impl<R: BufRead> TextLines<R> {
                 .encoding
                 .insert(begin(&mut self.input, &mut self.ahead)?),
         };
-        // The rest of a line that has no end is read only when somebody asks for what follows.
+        // Skip the rest of an overlong line only now that the next line is needed, because the line may never end.
         while self.overlong {
             self.overlong = matches!(self.step(encoding)?, TextUnit::Unit(_));
         }
@@ -149,7 +149,7 @@ impl<R: BufRead> TextLines<R> {
         }
     }
 
-    /// A byte of UTF-8, or two of UTF-16.
+    /// Reads one code unit: one byte of UTF-8 or two bytes of UTF-16.
     fn unit(&mut self, encoding: Encoding) -> Result<Option<u16>, TextError> {
         let Some(first) = byte(&mut self.input, &mut self.ahead)? else {
             return Ok(None);
@@ -168,12 +168,13 @@ impl<R: BufRead> TextLines<R> {
     }
 }
 
-/// Reads the mark, if there is one. Without one a text is UTF-8, unless every other byte is zero from the
-/// start: no UTF-8 text is like that, and every UTF-16 text that begins with a Latin letter.
+/// Detects the encoding and consumes the byte-order mark, if there is one. Without a mark, the text is UTF-8 unless
+/// exactly one of its first two bytes is zero. That is true of all UTF-16 text that starts with a Latin letter, and of
+/// no ordinary UTF-8 text.
 fn begin(input: &mut impl BufRead, ahead: &mut Vec<u8>) -> Result<Encoding, TextError> {
     let mut next = || byte(input, &mut Vec::new());
     let mut seen = Vec::from_iter(next()?);
-    // A pipe's first line may have one byte and its end: more is read only where it decides something.
+    // Read a second byte only if needed. If a pipe's first line is empty, reading further would block.
     if !matches!(seen[..], [] | [b'\n' | b'\r']) {
         seen.extend(next()?);
     }
@@ -215,7 +216,7 @@ fn decoded(units: &[u16], encoding: Encoding, line: usize) -> Result<String, Tex
     if encoding != Encoding::Utf8 {
         return String::from_utf16(units).map_err(|_| TextError::NotUtf16 { line });
     }
-    // Units of UTF-8 are bytes.
+    // For UTF-8, each code unit holds a single byte.
     let bytes = units.iter().map(|unit| unit.to_le_bytes()[0]).collect();
     String::from_utf8(bytes).map_err(|error| {
         let (bytes, at) = (error.as_bytes(), error.utf8_error().valid_up_to());
@@ -227,10 +228,11 @@ fn decoded(units: &[u16], encoding: Encoding, line: usize) -> Result<String, Tex
     })
 }
 
-/// A whole text, its lines ended by LF.
+/// Reads the whole input as text, converting line endings to LF.
 ///
 /// # Errors
-/// Any [`TextError`]; [`TextError::TooLong`] as soon as it is known, however long the source is.
+/// Can return any [`TextError`]. Returns [`TextError::TooLong`] as soon as the limit is exceeded, without reading the
+/// rest of the input.
 pub fn read(input: impl BufRead, bytes_max: usize) -> Result<String, TextError> {
     let mut lines = TextLines::new(input);
     let mut text = String::new();
@@ -248,10 +250,10 @@ pub fn read(input: impl BufRead, bytes_max: usize) -> Result<String, TextError> 
     Err(TextError::TooLong { bytes_max })
 }
 
-/// The text of a file as [`read`] gives it, however it was saved.
+/// Reads a text file in any supported encoding, in the same way as [`read`].
 ///
 /// # Errors
-/// Any [`TextError`].
+/// Can return any [`TextError`].
 pub fn read_text(path: &Path, bytes_max: usize) -> Result<String, TextError> {
     let file = OpenOptions::new().read(true).open(path)?;
     read(BufReader::new(file), bytes_max)
@@ -271,7 +273,7 @@ mod tests {
         text.encode_utf16().flat_map(order).collect()
     }
 
-    /// A text as editors save it.
+    /// Returns `text` encoded in UTF-8, UTF-16LE and UTF-16BE, each with and without a byte-order mark.
     fn saved(text: &str) -> Vec<Vec<u8>> {
         let marked = format!("{MARK}{text}");
         let (le, be) = (u16::to_le_bytes, u16::to_be_bytes);

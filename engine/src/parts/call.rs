@@ -1,4 +1,4 @@
-//! Calling a learner's object, and what becomes of it when that fails.
+//! Calls methods on a learner's Python or Java object, and handles failures in those calls.
 
 use core::fmt;
 use std::sync::Arc;
@@ -7,29 +7,29 @@ use super::value::{PartValue, shown};
 use crate::Error;
 use crate::base::stop::Stop;
 
-/// An object of another language.
+/// A handle to a Python or Java object or class.
 pub trait PartObject: fmt::Debug + Send + Sync {
-    /// Whether it has this method; a class, whether its objects have.
+    /// Returns whether the object has this method. For a class, returns whether its instances have it.
     fn has(&self, method: &str) -> bool;
 
-    /// Calls a method, by its name in Python.
+    /// Calls a method. `method` is the method's name as spelled in Python.
     ///
     /// # Errors
-    /// What the method raised.
+    /// Returns the exception that the method raised.
     fn call(&self, method: &'static str, arguments: &[PartValue]) -> Result<PartValue, Raised>;
 
-    /// Makes an object of a class.
+    /// Creates an instance of this class.
     ///
     /// # Errors
-    /// What its constructor raised.
+    /// Returns the exception that the constructor raised.
     fn make(&self, arguments: &[PartValue]) -> Result<Arc<dyn PartObject>, Raised>;
 }
 
-/// An exception, as its language prints it in a line.
+/// A Python or Java exception, formatted as one line of text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Raised(pub String);
 
-/// A part's object, and the way to say that it failed.
+/// Calls a learner's object, and interrupts the simulation with an error if a call fails.
 #[derive(Clone, Debug)]
 pub(super) struct Caller {
     part: &'static str,
@@ -42,8 +42,9 @@ impl Caller {
         Self { part, object, stop }
     }
 
-    /// Asks the object, and has `read` make sense of the answer, which should be as `wanted` says. None where that failed,
-    /// and while a run that was broken off has not ended yet: whatever makes sense will do then.
+    /// Calls `method` and converts its result with `read`. `wanted` describes a valid result, for the error message.
+    /// Returns `None` if the call fails or the simulation is already stopping. The caller can then use any valid
+    /// fallback.
     pub(super) fn ask<T>(
         &self,
         method: &'static str,
@@ -63,12 +64,13 @@ impl Caller {
         }
     }
 
-    /// The same of a method that tells nothing.
+    /// Calls `method` and ignores its return value.
     pub(super) fn tell(&self, method: &'static str, arguments: &[PartValue]) {
         self.ask(method, arguments, "nothing", |_| Some(()));
     }
 
-    /// An object of the class; none where its constructor failed.
+    /// Creates an instance of the learner's class. Returns `None` if the constructor fails or the simulation is
+    /// stopping.
     pub(super) fn make(&self, arguments: &[PartValue]) -> Option<Self> {
         if self.stop.is_stopped() {
             return None;

@@ -1,4 +1,4 @@
-//! The stamps of writes, as an object of each life of a node gives them.
+//! Adapts a learner's clock, which assigns timestamps to writes. Each incarnation of a node gets its own instance.
 
 use super::call::Caller;
 use super::value::PartValue;
@@ -9,11 +9,11 @@ use crate::{NodeId, Result};
 #[derive(Debug)]
 pub(super) struct Clock {
     object: Option<Caller>,
-    /// Stamps where the object gives none.
+    /// The built-in hybrid logical clock, which is used if the learner's object fails to return a timestamp.
     spare: Hlc,
 }
 
-/// A stamp, as parts see it.
+/// Converts a timestamp to the `Stamp` record that the learner's code receives.
 pub(super) fn stamp(stamp: Stamp) -> PartValue {
     let fields = vec![
         PartValue::ms(stamp.wall_ms),

@@ -1,4 +1,4 @@
-//! Which runs of a store are merged next, as an object says.
+//! Adapts a learner's compaction picker, which chooses the sorted runs to compact next.
 
 use super::call::Caller;
 use super::value::PartValue;
@@ -11,7 +11,7 @@ use crate::storage::levels::{Describe, LEVELS_MAX};
 #[derive(Debug)]
 pub(super) struct Picks(pub(super) Caller);
 
-/// The runs of one level, newest first, as parts see them.
+/// Converts the sorted runs of one level, newest first, to the records that the learner's code receives.
 fn level(levels: &TableLevels, level: u8) -> PartValue {
     let runs = levels.level(level).iter().map(|run| {
         let deletes = run.tables().iter().map(|table| table.meta().deletes).sum();
@@ -21,14 +21,15 @@ fn level(levels: &TableLevels, level: u8) -> PartValue {
     PartValue::List(runs.collect())
 }
 
-/// The plan that merges these runs, by their numbers, into one run of a level.
+/// Builds a plan that compacts the sorted runs with these IDs into one run at `target_level`.
 fn merge(levels: &TableLevels, runs: &[u64], target_level: u8) -> Option<CompactionPlan> {
     let all = levels.runs().iter();
     let chosen: Vec<_> = all.filter(|run| runs.contains(&run.id())).collect();
     if chosen.len() != runs.len() {
         return None;
     }
-    // In the place of the newest of them that is there already; else above what stays.
+    // The output replaces the newest input run in the target level. If there is none, it becomes that level's newest
+    // run.
     let there = chosen.iter().find(|run| run.level() == target_level);
     let tables = || chosen.iter().flat_map(|run| run.tables());
     Some(CompactionPlan::Merge {

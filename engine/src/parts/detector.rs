@@ -1,5 +1,5 @@
-//! How suspicious the silence of a peer is, as an object for each peer says. Heartbeats are brought round by
-//! [`PhiAccrual`].
+//! Adapts a learner's failure detector, which has one object per peer that computes the peer's suspicion level.
+//! [`PhiAccrual`] still distributes the heartbeats.
 
 use core::time::Duration;
 
@@ -21,7 +21,7 @@ pub(super) fn detector(class: Caller, start: &DetectorStart<'_>) -> Box<dyn Dete
     ))
 }
 
-/// The suspicion of one peer. Its time stands still while its node was frozen.
+/// The learner's suspicion tracker for one peer. Its clock excludes any time during which the local node was paused.
 #[derive(Clone, Debug)]
 struct OwnSuspicion {
     object: Option<Caller>,

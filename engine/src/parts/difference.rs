@@ -1,4 +1,4 @@
-//! In which places two rows of a hash tree differ, as an object says.
+//! Adapts a learner's Merkle tree comparison, which finds the positions at which two rows of hashes differ.
 
 use super::call::Caller;
 use super::value::PartValue;

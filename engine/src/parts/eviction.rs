@@ -1,4 +1,4 @@
-//! Which block leaves a cache that is full, as an object of each shard says.
+//! Adapts a learner's eviction policy for the block cache. Each cache shard gets its own instance.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +22,7 @@ impl MakeEviction for Evictions {
 #[derive(Debug)]
 struct Eviction {
     object: Option<Caller>,
-    /// The entries that there are.
+    /// The slots that are currently cached, which are used to validate the learner's choice of victim.
     slots: BTreeSet<Slot>,
 }
 

@@ -1,4 +1,4 @@
-//! Which tables on a disk may hold a key, as an object says.
+//! Adapts a learner's filter, such as a Bloom filter, which tells whether an SSTable may contain a key.
 
 use super::call::Caller;
 use super::value::PartValue;
@@ -23,7 +23,7 @@ impl FilterPolicy for Filters {
 
     fn may_contain(&self, filter: &[u8], hash: u64) -> bool {
         if filter.is_empty() {
-            // It could not be built.
+            // An empty filter means that building it failed, so the SSTable may contain any key.
             return true;
         }
         let filter = bytes::Bytes::copy_from_slice(filter);
@@ -31,7 +31,7 @@ impl FilterPolicy for Filters {
         let may = self
             .0
             .ask("may_contain", &asked, "true or false", PartValue::truth);
-        // Where there is no answer, the table is searched.
+        // If the learner's filter fails, search the SSTable.
         may.unwrap_or(true)
     }
 }

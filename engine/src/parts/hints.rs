@@ -1,4 +1,5 @@
-//! Which writes are kept for a node that is away, as an object of each life of a node says.
+//! Adapts a learner's hinted handoff policy, which chooses the hints to store and replay for a node that is down. Each
+//! incarnation of a node gets its own instance.
 
 use core::time::Duration;
 

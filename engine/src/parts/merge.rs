@@ -1,4 +1,4 @@
-//! The one value that concurrent ones are shown as, as an object says.
+//! Adapts a learner's merge function, which combines concurrent values into one.
 
 use bytes::Bytes;
 

@@ -1,13 +1,14 @@
-//! Parts of a node that are written in another language: a learner's object decides inside a running cluster.
+//! Pluggable node components ("parts") that a learner writes in Python or Java and runs inside a cluster.
 //!
 //! ```text
-//!   node --a call of one of its traits--> here --a method, plain values--> PartObject --> the learner's object
-//!        <-------a typed answer----------      <--checked: what was wanted--
+//!   node --trait call--> adapter --method name, plain values--> PartObject --> the learner's object
+//!        <--typed result--       <--result, to be validated----
 //! ```
 //!
-//! Python and Java each have one [`PartObject`], which calls a method of an object; all that is particular to a part stands
-//! here, once. An exception, or an answer that makes no sense, [breaks off](Stop::break_off) what runs with
-//! [`Error::PartFailed`]. The built-in decision takes the place of the one that is missing, and the cluster goes on.
+//! The Python and Java bindings each implement [`PartObject`], which only calls methods on an object. All logic that is
+//! specific to a part is in this module, so both languages share it. An exception or an invalid result
+//! [interrupts](Stop::break_off) the current operation with [`Error::PartFailed`]. The built-in component then supplies
+//! the missing result, so the cluster stays usable.
 
 mod call;
 mod clock;
@@ -43,27 +44,27 @@ use crate::storage::{Compaction, Options};
 use crate::{Error, NodeId, Result};
 use call::Caller;
 
-/// What is given for a part.
+/// Whether the learner supplies a part as an object or as a class.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Given {
-    /// One object, which every node asks.
+    /// A single object that all nodes share.
     Object,
-    /// A class, or whatever makes objects: each life of each node has one of its own.
+    /// A class or factory function. Each incarnation of each node creates its own instance.
     Class,
 }
 
-/// A decision that can be taken by another's object.
+/// Describes a node component that a learner can replace with their own object.
 #[derive(Clone, Copy, Debug)]
 pub struct PartKind {
-    /// The setting that takes it.
+    /// The name of the cluster setting that accepts the learner's object.
     pub name: &'static str,
-    /// What it decides.
+    /// A short description of the decision that this part makes.
     pub about: &'static str,
-    /// What is given.
+    /// Whether the learner supplies an object or a class.
     pub given: Given,
-    /// Its methods, as Python writes them.
+    /// The names of the required methods, as spelled in Python.
     pub methods: &'static [&'static str],
-    /// The lesson that teaches it.
+    /// The number of the lesson that teaches this part.
     pub lesson: u8,
 }
 
@@ -83,7 +84,7 @@ const fn part(
     }
 }
 
-/// Every part, in the order of the lessons.
+/// Every replaceable part, in lesson order.
 #[rustfmt::skip]
 pub const PARTS: &[PartKind] = &[
     part("placement", "which nodes store a key", Given::Object, &["owners"], 2),
@@ -100,7 +101,7 @@ pub const PARTS: &[PartKind] = &[
     part("node", "the entire behavior of a node", Given::Class, &["on_request", "on_message", "on_timer"], 10),
 ];
 
-/// A cluster's parts, by the settings that took them.
+/// The learner's objects for one cluster, keyed by part name.
 #[derive(Clone, Debug)]
 pub struct ObjectParts {
     objects: BTreeMap<&'static str, Arc<dyn PartObject>>,
@@ -108,7 +109,7 @@ pub struct ObjectParts {
 }
 
 impl ObjectParts {
-    /// The parts of a cluster that goes by `stop`, which they break off when they fail.
+    /// Creates an empty set of parts. A failing part interrupts the cluster through `stop`.
     #[must_use]
     pub fn new(stop: Stop) -> Self {
         Self {
@@ -117,10 +118,10 @@ impl ObjectParts {
         }
     }
 
-    /// With one more.
+    /// Adds `object` as the implementation of the part `name`.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such part, or the object lacks a method of it.
+    /// Returns [`Error::InvalidArgument`] if the part doesn't exist or the object lacks a required method.
     pub fn with(mut self, name: &str, object: Arc<dyn PartObject>) -> Result<Self> {
         let known = PARTS.iter().find(|kind| kind.name == name);
         let kind = known.ok_or_else(|| {
@@ -143,7 +144,7 @@ impl ObjectParts {
         Ok(self)
     }
 
-    /// Whether there is none.
+    /// Returns whether no parts have been added.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.objects.is_empty()

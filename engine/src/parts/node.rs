@@ -1,4 +1,4 @@
-//! A whole node, as an object of each of its lives does it.
+//! Adapts a learner's implementation of an entire node. Each incarnation of a node gets its own instance.
 
 use std::sync::Arc;
 
@@ -58,7 +58,7 @@ fn deed(told: &PartValue) -> Option<Deed> {
     })
 }
 
-/// What a client asks, in a word, and the value or element that it gives.
+/// Returns the operation name and the value or set element that the learner's node receives for a request.
 fn asked(kind: &RequestKind) -> (&'static str, PartValue) {
     let bytes = |bytes: &Bytes| PartValue::Bytes(bytes.clone());
     let changed = |change: &Change| match change {

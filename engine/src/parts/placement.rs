@@ -1,4 +1,4 @@
-//! Which nodes own a key, as an object says.
+//! Adapts a learner's partitioner, which chooses the replicas of each key.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -9,24 +9,25 @@ use crate::base::limits::OWNER_LISTS_MAX;
 use crate::ring::{Member, Placement, Rendezvous};
 use crate::{NodeId, Result};
 
-/// The lists that were given, by key and length. An answer depends on its arguments alone, so each is asked for once.
+/// A cache of replica lists, keyed by key and replication factor. The learner's function must be deterministic, so its
+/// results can be reused.
 type Known = Mutex<BTreeMap<(Box<[u8]>, usize), Vec<NodeId>>>;
 
 #[derive(Debug)]
 struct OwnPlacement {
     caller: Caller,
-    /// The members, and a list that makes sense where the object gave none.
+    /// The cluster's members. This also serves as the fallback placement if the learner's object fails.
     members: Rendezvous,
     known: Known,
 }
 
-/// The placement of `members`; none where they make none.
+/// Builds a placement of `members` that calls the learner's object. Returns `None` if the member list is invalid.
 pub(super) fn place(caller: &Caller, members: &[Member]) -> Option<Arc<dyn Placement>> {
     let members = Rendezvous::new(members.to_vec()).ok()?;
     Some(Arc::new(OwnPlacement::of(caller.clone(), members)))
 }
 
-/// A member, as parts see it.
+/// Converts a member to the `Member` record that the learner's code receives.
 fn member(member: &Member) -> PartValue {
     let zone = PartValue::Text(member.zone.to_string());
     let weight = PartValue::Int(member.weight.into());
@@ -78,7 +79,7 @@ impl Placement for OwnPlacement {
         if let Some(list) = known().get(&asked) {
             return list.clone();
         }
-        // The object is asked with nothing locked: it may take long.
+        // Don't hold the lock while calling the learner's object, because the call may be slow.
         let Some(list) = self.ask(key, copies) else {
             return self.members.owners(key, copies);
         };
@@ -100,7 +101,7 @@ impl Placement for OwnPlacement {
     }
 
     fn without(&self, node: NodeId) -> Result<Box<dyn Placement>> {
-        // Says so where it cannot leave.
+        // The built-in placement returns an error if the node can't be removed.
         let rest = self.members.without(node)?;
         let members = Rendezvous::new(rest.members().to_vec())?;
         Ok(Box::new(Self::of(self.caller.clone(), members)))

@@ -1,4 +1,4 @@
-//! What the answers to a read come to, as an object says.
+//! Adapts a learner's read resolver, which picks the reply that a read returns and the replicas to repair.
 
 use super::call::Caller;
 use super::clock::stamp;
@@ -11,7 +11,7 @@ use crate::node::ResolveRead;
 #[derive(Debug)]
 pub(super) struct Resolver(pub(super) Caller);
 
-/// What one replica holds, as parts see it.
+/// Converts one replica's response to the `Reply` record that the learner's code receives.
 fn reply((node, cell): &(NodeId, &Cell)) -> PartValue {
     let values = cell.shown_values().into_iter().map(PartValue::Bytes);
     let fields = vec![

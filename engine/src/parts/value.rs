@@ -1,4 +1,4 @@
-//! What goes to a part and comes back, in no language's own types.
+//! Language-neutral values that are passed to and from a learner's object.
 
 use core::fmt;
 use std::sync::Arc;
@@ -8,40 +8,40 @@ use bytes::Bytes;
 use crate::NodeId;
 use crate::causal::VersionVector;
 
-/// An argument, or an answer.
+/// An argument to, or a return value from, a method of a learner's object.
 #[derive(Clone, Debug, PartialEq)]
 pub enum PartValue {
-    /// `None`, `null`.
+    /// Python's `None` or Java's `null`.
     Nothing,
-    /// A truth value.
+    /// A boolean.
     Bool(bool),
     /// An integer.
     Int(i64),
-    /// 64 bits, such as a hash: from 0 on in Python, a `long` of these bits in Java.
+    /// A 64-bit pattern, such as a hash. Python sees a non-negative integer, and Java sees a `long` with the same bits.
     Bits(u64),
-    /// A number with a fraction.
+    /// A floating-point number.
     Float(f64),
-    /// Text.
+    /// A string.
     Text(String),
-    /// Bytes.
+    /// A byte string.
     Bytes(Bytes),
-    /// A list or tuple; of a record that came back its fields.
+    /// A list or tuple. A record that the learner's code returns also arrives as a list of its fields.
     List(Vec<PartValue>),
-    /// Which writes were seen.
+    /// A version vector, which records the writes that have been seen.
     Vector(VersionVector),
-    /// A function from a key to the nodes that own it.
+    /// A callback that returns the replicas of a key.
     Owners(OwnersOf),
-    /// A record of this name that goes in, with its fields.
+    /// A record to pass to the learner's code, given as its type name and its fields.
     Record(&'static str, Vec<PartValue>),
-    /// Something else that came back, as its language prints it.
+    /// A returned value of an unsupported type, as formatted by Python or Java.
     Other(String),
 }
 
-/// See [`PartValue::Owners`].
+/// A shared callback that returns the replicas of a key. [`PartValue::Owners`] passes it to the learner's code.
 #[derive(Clone)]
 pub struct OwnersOf(pub Arc<OwnersFn>);
 
-/// From a key to its owners.
+/// A function that returns the replicas of a key.
 pub type OwnersFn = dyn Fn(&[u8]) -> Vec<NodeId> + Send + Sync;
 
 impl fmt::Debug for OwnersOf {
@@ -57,19 +57,19 @@ impl PartialEq for OwnersOf {
 }
 
 impl PartValue {
-    /// A node, by its name.
+    /// Converts a node ID to its name, such as `n1`.
     #[must_use]
     pub fn node(node: NodeId) -> Self {
         Self::Text(node.to_string())
     }
 
-    /// A number from 0 on.
+    /// Converts an unsigned number, such as a time in milliseconds, to an integer value. It saturates at `i64::MAX`.
     #[must_use]
     pub fn ms(ms: u64) -> Self {
         Self::Int(i64::try_from(ms).unwrap_or(i64::MAX))
     }
 
-    /// The integer from 0 on, where it is one.
+    /// Returns the value as a `u64` if it is a non-negative integer.
     #[must_use]
     pub fn whole(&self) -> Option<u64> {
         match self {
@@ -79,7 +79,7 @@ impl PartValue {
         }
     }
 
-    /// The number, where it is one.
+    /// Returns the value as an `f64` if it is any kind of number.
     #[must_use]
     pub fn number(&self) -> Option<f64> {
         match self {
@@ -90,7 +90,7 @@ impl PartValue {
         }
     }
 
-    /// The truth value, where it is one.
+    /// Returns the value as a `bool` if it is a boolean.
     #[must_use]
     pub fn truth(&self) -> Option<bool> {
         match self {
@@ -99,7 +99,7 @@ impl PartValue {
         }
     }
 
-    /// The bytes, where it is bytes or text.
+    /// Returns the value as bytes if it is a byte string or text.
     #[must_use]
     pub fn bytes(&self) -> Option<Bytes> {
         match self {
@@ -109,7 +109,7 @@ impl PartValue {
         }
     }
 
-    /// The items of a list, or the fields of a record.
+    /// Returns the items of a list or the fields of a record, and `None` for any other value.
     #[must_use]
     pub fn items(&self) -> Option<&[Self]> {
         match self {
@@ -118,13 +118,13 @@ impl PartValue {
         }
     }
 
-    /// Each item as `read` has it, where it has all of them.
+    /// Converts every item of a list or record with `read`. Returns `None` if any item fails to convert.
     #[must_use]
     pub fn each<T>(&self, read: impl FnMut(&Self) -> Option<T>) -> Option<Vec<T>> {
         self.items()?.iter().map(read).collect()
     }
 
-    /// The node, where it is the name of one.
+    /// Parses the value as a node name, such as `n1`.
     #[must_use]
     pub fn as_node(&self) -> Option<NodeId> {
         match self {
@@ -134,10 +134,10 @@ impl PartValue {
     }
 }
 
-/// Characters of one value that a message shows.
+/// The maximum number of characters of a value to include in an error message.
 const SHOWN_CHARS_MAX: usize = 200;
 
-/// For a message, cut where it is long.
+/// Formats a value for an error message, truncating it if it is long.
 pub(super) fn shown(value: &PartValue) -> String {
     let text = value.to_string();
     match text.char_indices().nth(SHOWN_CHARS_MAX) {

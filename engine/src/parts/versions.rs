@@ -1,4 +1,5 @@
-//! Which versions of a key stand beside each other, as an object says.
+//! Adapts a learner's causality tracking, which decides which versions of a key are concurrent and which are
+//! overwritten.
 
 use super::call::Caller;
 use super::value::PartValue;
@@ -10,7 +11,7 @@ pub(super) struct Versions(pub(super) Caller);
 const WANTED: &str =
     "the current versions as Versions(seen, live), using only the dots that were passed in";
 
-/// A write's name, as parts see it.
+/// Converts a dot, the unique ID of a write, to the `Dot` record that the learner's code receives.
 fn dot(dot: Dot) -> PartValue {
     let counter = PartValue::ms(dot.counter);
     PartValue::Record("Dot", vec![PartValue::Text(dot.actor.to_string()), counter])
@@ -22,7 +23,8 @@ fn versions(cell: &Cell) -> PartValue {
     PartValue::Record("Versions", vec![seen, PartValue::List(live)])
 }
 
-/// What an answer lets stand of the dots that there are.
+/// Parses the learner's result into a version vector and the surviving dots. Returns `None` if the result is malformed
+/// or names a dot that isn't in `known`.
 fn standing(answer: &PartValue, known: &[Dot]) -> Option<Standing> {
     let [PartValue::Vector(seen), live] = answer.items()? else {
         return None;

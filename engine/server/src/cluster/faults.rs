@@ -1,4 +1,5 @@
-//! The faults that hold in a live cluster. The supervisor sees to who is down, and each node to the rest.
+//! Fault injection for a live cluster. The supervisor keeps killed nodes down, and each node applies its own network
+//! and clock faults.
 
 use core::fmt;
 use core::time::Duration;
@@ -11,7 +12,7 @@ use kvorum::{Error, NodeId, Result};
 use super::LivePlan;
 use crate::limits::TIMEOUT_MAX;
 
-/// What [`LiveFaults::strike`] takes.
+/// Help text that lists the commands that [`LiveFaults::strike`] accepts.
 pub const FAULT_WORDS: &str = "Faults:
   kill n2                  kill -9 the node and keep it down
   restart n2               start the node again
@@ -23,22 +24,22 @@ pub const FAULT_WORDS: &str = "Faults:
   heal                     remove all network faults and delays
   clock n2 +30s            skew the node's wall clock; also -30s, or fine";
 
-/// See the module.
+/// The faults that are currently injected into a live cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LiveFaults {
-    /// Nodes that are kept down.
+    /// The nodes that the supervisor must keep down.
     pub down: BTreeSet<NodeId>,
-    /// From whom to whom nothing passes.
+    /// The (sender, receiver) pairs whose messages are dropped.
     pub(crate) cut: BTreeSet<(NodeId, NodeId)>,
     pub(crate) slow: BTreeMap<NodeId, Duration>,
     pub(crate) clock_ms: BTreeMap<NodeId, i64>,
 }
 
 impl LiveFaults {
-    /// Takes a line of [`FAULT_WORDS`] in.
+    /// Applies one of the fault commands listed in [`FAULT_WORDS`].
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for any other; nothing has changed.
+    /// Returns [`Error::InvalidArgument`] for an invalid command, and leaves the faults unchanged.
     pub fn strike(&mut self, line: &str, plan: &LivePlan) -> Result<()> {
         let node = |word: &&str| match name(word).map_err(Error::invalid)? {
             node if plan.has(node) => Ok(node),
@@ -105,7 +106,7 @@ fn jump_ms(text: &str) -> Result<i64> {
     Ok(sign * duration(span).map_err(Error::invalid)?.as_millis() as i64)
 }
 
-/// The lines that bring them about.
+/// Formats the faults as the commands that would recreate them, one per line.
 impl fmt::Display for LiveFaults {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for node in &self.down {

@@ -1,10 +1,13 @@
-//! A cluster's folder.
+//! The layout of a cluster's data directory.
 //!
 //! ```text
-//! cluster     its settings                 n1/        a node's store
-//! faults      what `kvorum fault` has done n1.log     what the node has to say
-//! lock        held by the supervisor       n1.pid     there while the node serves
-//! lives/n1    how often the node has started: apart from its store, so that the loss of that is noticed
+//! cluster     the cluster's settings
+//! faults      the faults injected by `kvorum fault`
+//! lock        held by the supervisor
+//! lives/n1    the node's incarnation number, kept outside its store so that a lost store is detected
+//! n1/         the node's store
+//! n1.log      the node's log output
+//! n1.pid      the node's process ID, present while the node is serving
 //! ```
 
 use std::collections::BTreeMap;
@@ -17,15 +20,16 @@ use kvorum::{Error, NodeId, Result};
 
 use super::{LiveFaults, LivePlan};
 
-/// What a first start that was cut short may have left.
+/// The files that may exist in a directory without a cluster, for example after an interrupted first start.
 const LEFT_BY_FOUNDING: [&str; 4] = ["lock", "lives", "cluster.new", "lost+found"];
 
-/// See the module.
+/// The path of a cluster's data directory, with methods to access the files in it.
 #[derive(Clone, Debug)]
 pub struct ClusterFolder(pub PathBuf);
 
 impl ClusterFolder {
-    /// Founds a cluster here, or takes up the one that is here. The folder is the caller's until it drops the file.
+    /// Creates a cluster in this directory, or opens the existing one. The caller has exclusive use of the directory
+    /// until it drops the returned lock file.
     pub(crate) fn claim(&self, asked: BTreeMap<String, String>) -> Result<(LivePlan, File)> {
         let settings = self.0.join("cluster");
         let is_new = !settings.exists();
@@ -69,25 +73,25 @@ impl ClusterFolder {
         sync_folder(&self.0.join("..")).map_err(failed(&self.0))
     }
 
-    /// Whether a supervisor holds it.
+    /// Returns whether a running supervisor holds the directory's lock.
     #[must_use]
     pub fn is_served(&self) -> bool {
         File::open(self.0.join("lock")).is_ok_and(|lock| lock.try_lock_shared().is_err())
     }
 
-    /// The settings of its last start.
+    /// Reads the settings that the cluster was last started with.
     ///
     /// # Errors
-    /// [`Error::Io`] where they cannot be read, or make no sense.
+    /// Returns [`Error::Io`] if the settings can't be read or are invalid.
     pub fn plan(&self) -> Result<LivePlan> {
         let path = self.0.join("cluster");
         LivePlan::parse(&read(&path)?).map_err(failed(&path))
     }
 
-    /// The faults that hold now.
+    /// Reads the currently injected faults.
     ///
     /// # Errors
-    /// As [`plan`](Self::plan).
+    /// Same as [`plan`](Self::plan).
     pub fn faults(&self, plan: &LivePlan) -> Result<LiveFaults> {
         let (path, mut faults) = (self.0.join("faults"), LiveFaults::default());
         if plan.takes_faults {
@@ -98,10 +102,10 @@ impl ClusterFolder {
         Ok(faults)
     }
 
-    /// From now on these hold, for whoever reads them.
+    /// Replaces the faults file. Each process applies the new faults when it next reads the file.
     ///
     /// # Errors
-    /// [`Error::Io`] where they cannot be written.
+    /// Returns [`Error::Io`] if the file can't be written.
     pub fn set_faults(&self, faults: &LiveFaults) -> Result<()> {
         replace(&self.0.join("faults"), &faults.to_string())
     }
@@ -115,37 +119,37 @@ impl ClusterFolder {
         replace(&self.0.join(format!("lives/{node}")), &format!("{lives}\n"))
     }
 
-    /// A node's store.
+    /// Returns the path of a node's store.
     #[must_use]
     pub fn store(&self, node: NodeId) -> PathBuf {
         self.0.join(node.to_string())
     }
 
-    /// What a node has had to say.
+    /// Returns the path of a node's log file.
     #[must_use]
     pub fn log(&self, node: NodeId) -> PathBuf {
         self.store(node).with_extension("log")
     }
 
-    /// The file with a node's process id.
+    /// Returns the path of a node's PID file.
     #[must_use]
     pub fn pid_file(&self, node: NodeId) -> PathBuf {
         self.store(node).with_extension("pid")
     }
 
-    /// The process of a node that serves.
+    /// Returns a node's process ID, or `None` if the node isn't serving.
     #[must_use]
     pub fn pid(&self, node: NodeId) -> Option<u32> {
         read(&self.pid_file(node)).ok()?.trim().parse().ok()
     }
 
-    /// Says that this process serves as the node.
+    /// Writes this process's ID to the node's PID file, which signals that the node is serving.
     pub(crate) fn set_pid(&self, node: NodeId) -> Result<()> {
         replace(&self.pid_file(node), &format!("{}\n", std::process::id()))
     }
 
     pub(crate) fn forget_pid(&self, node: NodeId) {
-        // A node that never came up has none.
+        // Ignore errors: a node that never started has no PID file.
         drop(fs::remove_file(self.pid_file(node)));
     }
 }
@@ -158,7 +162,7 @@ fn read(path: &Path) -> Result<String> {
     fs::read_to_string(path).map_err(failed(path))
 }
 
-/// Whole or not at all, also across a power cut.
+/// Replaces a file's contents atomically and durably, even across a power failure.
 fn replace(path: &Path, text: &str) -> Result<()> {
     let write = || {
         let draft = path.with_extension("new");
@@ -172,7 +176,7 @@ fn replace(path: &Path, text: &str) -> Result<()> {
 }
 
 fn sync_folder(folder: &Path) -> io::Result<()> {
-    // Windows opens no folder as a file.
+    // Windows can't open a directory as a file, so the fsync is skipped there.
     if cfg!(unix) {
         File::open(folder)?.sync_all()?;
     }

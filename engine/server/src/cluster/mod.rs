@@ -1,4 +1,4 @@
-//! What the processes of one cluster share: a folder, and in it their settings and their faults.
+//! The state that all processes of a cluster share: the data directory, and the settings and faults stored in it.
 
 mod faults;
 mod folder;

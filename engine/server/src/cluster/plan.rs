@@ -1,4 +1,4 @@
-//! A live cluster's settings, from words such as `nodes=3`.
+//! Parses and validates a live cluster's settings, which are given as pairs such as `nodes=3`.
 
 use core::fmt;
 use core::time::Duration;
@@ -13,15 +13,15 @@ use kvorum::{Error, NodeId, Result};
 
 use crate::limits::{PROCESSES_MAX, TIMEOUT_MAX};
 
-/// The settings of the scenario language that a live cluster takes.
+/// The settings of the scenario language that a live cluster also accepts.
 #[rustfmt::skip]
 pub const LIVE_SETTINGS: [&str; 15] = [
     "replication", "read", "write", "timeout", "sloppy", "readrepair", "hedge", "hints", "hintwindow", "hintrate",
     "repair", "repairrate", "purgeevery", "grace", "gossip",
 ];
-/// What stored keys depend on: it stays as it was at the first start.
+/// The settings that can't change after the first start, because the stored data depends on them.
 const FOUNDING: [&str; 5] = ["format", "id", "nodes", "replication", "table"];
-/// Of the folder.
+/// The format version of the cluster's data directory.
 const FORMAT: &str = "1";
 const TABLES: [(&str, Conflict); 3] = [
     ("cas", Conflict::Cas),
@@ -29,33 +29,33 @@ const TABLES: [(&str, Conflict); 3] = [
     ("siblings", Conflict::Siblings),
 ];
 
-/// When a node syncs its log.
+/// When a node fsyncs its WAL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SyncWhen {
-    /// Before it tells anybody of a change.
+    /// Fsyncs before acknowledging any write.
     Always,
-    /// Once a second: that survives a killed process, and no power cut.
+    /// Fsyncs once per second. Recent writes survive a process crash, but not a power failure.
     EverySecond,
 }
 
-/// What every process of a cluster goes by.
+/// The configuration that all processes of a live cluster share.
 #[derive(Clone, Debug)]
 pub struct LivePlan {
-    /// Drawn at the first start: nodes of two clusters do not speak with each other.
+    /// A random cluster ID, chosen at the first start. Nodes reject peers from a cluster with a different ID.
     pub id: u64,
-    /// What the nodes are told.
+    /// The settings that are passed to each node.
     pub config: ClusterConfig,
-    /// When they sync.
+    /// When the nodes fsync their WALs.
     pub sync: SyncWhen,
-    /// Whether `kvorum fault` may strike.
+    /// Whether `kvorum fault` is allowed to inject faults.
     pub takes_faults: bool,
-    /// Where `n1` listens; each next node has the next port.
+    /// The address of `n1`. The other nodes listen on the consecutive ports after it.
     first: SocketAddr,
     words: BTreeMap<String, String>,
 }
 
 impl LivePlan {
-    /// That of a new cluster.
+    /// Builds the configuration of a new cluster, filling in defaults for missing settings.
     pub(super) fn founded(mut words: BTreeMap<String, String>, id: u64) -> Result<Self> {
         words.insert("format".into(), FORMAT.into());
         words.insert("id".into(), id.to_string());
@@ -68,7 +68,7 @@ impl LivePlan {
         Self::of(words)
     }
 
-    /// That of this cluster's next start.
+    /// Builds the configuration for restarting this cluster with `words`. Fails if they change an immutable setting.
     pub(super) fn resumed(&self, mut words: BTreeMap<String, String>) -> Result<Self> {
         for name in FOUNDING {
             let founded = &self.words[name];
@@ -84,7 +84,7 @@ impl LivePlan {
         Self::of(words)
     }
 
-    /// From what [`Display`](fmt::Display) wrote.
+    /// Parses the text that the [`Display`](fmt::Display) implementation writes.
     pub(super) fn parse(text: &str) -> Result<Self> {
         let words = text.lines().filter_map(|line| line.split_once('='));
         Self::of(
@@ -105,7 +105,7 @@ impl LivePlan {
                 write: Level::Quorum,
                 timeout: Duration::from_secs(1),
                 purge_every: Duration::from_secs(10),
-                // Where stored keys lie must not follow the simulator's defaults.
+                // Pin these values, so that a change to the simulator's defaults can't relocate stored keys.
                 tokens: 16,
                 seed: 0,
                 ..ClusterConfig::default()
@@ -186,30 +186,30 @@ impl LivePlan {
         Err(Error::invalid(problem))
     }
 
-    /// Whether the owners of a key agree on each of its changes.
+    /// Returns whether the cluster uses a `cas` table, in which a key's replicas use consensus for every change.
     #[must_use]
     pub fn has_registers(&self) -> bool {
         self.config.conflict == Conflict::Cas
     }
 
-    /// The word of `--table`.
+    /// Returns the table type as given to `--table`: `cas`, `lww` or `siblings`.
     #[must_use]
     pub fn table(&self) -> &str {
         &self.words["table"]
     }
 
-    /// The members.
+    /// Returns the IDs of all nodes in the cluster.
     pub fn nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
         (1..=self.config.nodes).map(NodeId)
     }
 
-    /// Whether there is such a node.
+    /// Returns whether the cluster has a node with this ID.
     #[must_use]
     pub fn has(&self, node: NodeId) -> bool {
         (1..=self.config.nodes).contains(&node.0)
     }
 
-    /// Where a member listens: for clients, for peers and for Prometheus.
+    /// Returns the address on which a node serves clients, peers and Prometheus.
     #[must_use]
     pub fn address(&self, node: NodeId) -> SocketAddr {
         SocketAddr::new(self.first.ip(), self.first.port() + (node.0 - 1) as u16)

@@ -1,4 +1,4 @@
-//! When keys expire.
+//! The Redis commands that get and set key expiration, such as `EXPIRE` and `TTL`.
 
 use bytes::Bytes;
 
@@ -21,7 +21,7 @@ pub(super) const COMMANDS: &[RedisCommand] = &[
     writes("persist", 2, "Removes a key's TTL", persist),
 ];
 
-/// How a deadline is told.
+/// How a command expresses an expiration time: relative or as a Unix time, in seconds or milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TimeUnit {
     Seconds,
@@ -41,7 +41,7 @@ impl TimeUnit {
         }
     }
 
-    /// From when it counts, and how long one of it is.
+    /// Returns the Unix time that this unit counts from and the length of one unit, both in milliseconds.
     fn scale_ms(self, keys: &KeyGroup) -> (i64, i64) {
         match self {
             Seconds => (keys.now_ms, 1000),

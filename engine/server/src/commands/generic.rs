@@ -1,4 +1,4 @@
-//! Keys of any type.
+//! The Redis commands that work on keys of any type, such as `DEL` and `RENAME`.
 
 use bytes::Bytes;
 

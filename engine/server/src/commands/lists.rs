@@ -1,4 +1,4 @@
-//! Lists.
+//! The Redis list commands.
 
 use bytes::Bytes;
 

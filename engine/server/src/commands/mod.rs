@@ -1,6 +1,7 @@
-//! Redis' commands. Those on keys are plain functions of a `KeyGroup`, and know nothing of nodes.
+//! The Redis commands. Commands that operate on keys are plain functions of a `KeyGroup`, with no knowledge of the
+//! cluster.
 //!
-//! Each file begins with its part of the table, which dispatch, `COMMAND` and `kvorum serve --commands` all go by.
+//! Each file starts with its part of the command table, which drives dispatch, `COMMAND` and `kvorum serve --commands`.
 
 mod expiry;
 mod generic;
@@ -21,12 +22,13 @@ use bytes::Bytes;
 use crate::keys::KeyGroup;
 use crate::resp::Resp;
 
-/// A reply, or an error before which nothing was changed.
+/// A command's reply. A command that runs on a `KeyGroup` must not change anything before it returns `Err`.
 pub(crate) type Replied = Result<Resp, Resp>;
-/// It is given as many words as its arity says, its own name first.
+/// The implementation of a command on keys. The slice holds the command name and then its arguments, and its length has
+/// been checked against the command's arity.
 type OnKeys = fn(&mut KeyGroup, &[Bytes]) -> Replied;
 
-/// All commands, by the names that Redis has for their groups.
+/// The command table, organized by Redis command group.
 pub const GROUPS: [(&str, &[&[RedisCommand]]); 9] = [
     ("string", &[strings::COMMANDS]),
     (
@@ -42,34 +44,35 @@ pub const GROUPS: [(&str, &[&[RedisCommand]]); 9] = [
     ("server", &[of_node::SERVER]),
 ];
 
-/// What a command does whose keys lie in several registers.
+/// How a command runs when its keys are stored in different registers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum AcrossRegisters {
-    /// It runs once for each key, and the replies are joined.
+    /// The command runs once per key, and the replies are combined.
     KeyByKey,
-    /// All are read, it runs, and those that it has changed are written.
+    /// The server reads all of the registers, runs the command, and writes back the registers that changed.
     Gathered,
-    /// It moves data from its first key to its second key. A `cas` table uses two-phase commit, and the other tables
-    /// treat it as `Gathered`.
+    /// The command moves data from its first key to its second key. A `cas` table uses two-phase commit, and the other
+    /// tables treat it as `Gathered`.
     Moved,
-    /// It would be of no use unless it were atomic.
+    /// The command is rejected, because it is useful only if it is atomic.
     Refused,
 }
 
-/// A row of the table.
+/// One entry in the command table.
 #[derive(Debug)]
 pub struct RedisCommand {
-    /// In small letters.
+    /// The command's name, in lowercase.
     pub name: &'static str,
     pub(crate) summary: &'static str,
-    /// Its words, the name among them; below 0, so many at least.
+    /// The number of arguments, including the command name. A negative value `-n` means at least `n`.
     pub(crate) arity: i64,
     pub(crate) writes: bool,
-    /// The place of its last key, -1 for the last word, 0 without a key. The first one follows the name.
+    /// The index of the last key argument: -1 means the final argument, and 0 means that the command has no keys. The
+    /// first key is always at index 1.
     pub(crate) last_key: i64,
     pub(crate) key_step: usize,
     pub(crate) across: AcrossRegisters,
-    /// None for what the front end does itself.
+    /// The command's implementation, or `None` if the front end handles the command itself.
     pub(crate) on_keys: Option<OnKeys>,
 }
 
@@ -120,7 +123,7 @@ impl RedisCommand {
         }
     }
 
-    /// Each, with its group.
+    /// Returns every command, paired with the name of its group.
     pub(crate) fn all() -> impl Iterator<Item = (&'static str, &'static Self)> {
         GROUPS
             .into_iter()
@@ -143,7 +146,7 @@ impl RedisCommand {
     }
 }
 
-/// A command with words that fit its arity.
+/// A command and its arguments, whose count has been checked against the command's arity.
 #[derive(Clone, Debug)]
 pub(crate) struct CommandCall {
     pub(crate) command: &'static RedisCommand,
@@ -175,7 +178,7 @@ impl CommandCall {
             .step_by(self.command.key_step)
     }
 
-    /// Whether neither its reply nor what it leaves depends on what its key had.
+    /// Returns whether this is a blind write: neither its reply nor its effect depends on the key's previous value.
     pub(crate) fn is_blind(&self) -> bool {
         match (self.command.name, &self.words[..]) {
             ("set" | "mset", [_, _, _]) | ("setex" | "psetex", _) => true,

@@ -1,4 +1,4 @@
-//! The commands that the front end carries out itself: they are about a connection, the node or all keys.
+//! The commands that the front end handles itself, because they concern a connection, the node or the whole keyspace.
 
 use super::AcrossRegisters::Refused;
 use super::{RedisCommand, of_front};

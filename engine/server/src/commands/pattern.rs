@@ -1,4 +1,4 @@
-//! What `KEYS` and the scans choose by: patterns with `*`, `?`, `[a-z]`, `[^a]` and `\`.
+//! Glob patterns for `KEYS` and the scan commands, with support for `*`, `?`, `[a-z]`, `[^a]` and `\`.
 
 use bytes::Bytes;
 
@@ -21,7 +21,7 @@ impl KeyPattern {
 
     pub(crate) fn matches(&self, mut text: &[u8]) -> bool {
         let mut pattern = &self.0[..];
-        // Only the last star ever needs to take more, so no pattern takes exponential time.
+        // Backtrack only to the most recent `*`. That is sufficient, and it avoids exponential matching time.
         let mut star: Option<(&[u8], &[u8])> = None;
         while let [byte, behind @ ..] = text {
             if let [b'*', rest @ ..] = pattern {
@@ -38,7 +38,7 @@ impl KeyPattern {
     }
 }
 
-/// The rest of a pattern whose first part takes `byte`.
+/// If the pattern's first element matches `byte`, returns the rest of the pattern.
 fn behind_match(pattern: &[u8], byte: u8) -> Option<&[u8]> {
     let (mut rest, wanted) = match pattern {
         [] => return None,
@@ -60,7 +60,7 @@ fn behind_match(pattern: &[u8], byte: u8) -> Option<&[u8]> {
     }
 }
 
-/// `cursor [MATCH pattern] [COUNT count] [TYPE type]`
+/// The parsed arguments of a scan command: `cursor [MATCH pattern] [COUNT count] [TYPE type]`.
 #[derive(Debug)]
 pub(crate) struct ScanWords {
     pub(crate) cursor: u64,
@@ -99,7 +99,7 @@ impl ScanWords {
             .is_none_or(|pattern| pattern.matches(name))
     }
 
-    /// A collection is read whole anyway, so its scan has one page.
+    /// Builds a scan reply with all matching elements in one page, because a collection is always read in full.
     pub(super) fn only_page<'a>(
         &self,
         all: impl Iterator<Item = (&'a Bytes, Option<Resp>)>,

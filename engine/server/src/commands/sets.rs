@@ -1,4 +1,4 @@
-//! Sets.
+//! The Redis set commands.
 
 use bytes::Bytes;
 
@@ -62,7 +62,7 @@ fn has_each(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
     })
 }
 
-/// So many different members, as far as there are.
+/// Returns `count` distinct random members of a set, or all members if the set is smaller.
 fn draw(keys: &mut KeyGroup, key: &Bytes, count: usize) -> Result<Vec<Bytes>, Resp> {
     let mut rng = keys.rng.fork();
     let mut left: Vec<&Bytes> = keys.get::<SetMembers>(key)?.into_iter().flatten().collect();

@@ -1,4 +1,4 @@
-//! Sorted sets, member by member.
+//! The Redis sorted set commands that work on individual members.
 
 use core::cmp::Ordering;
 
@@ -27,7 +27,7 @@ pub(super) const COMMANDS: &[RedisCommand] = &[
     reads("zscan", -3, "Returns the matching members in a single page", scan),
 ];
 
-/// The options of `ZADD`, by their names there.
+/// The flags of `ZADD`, named as in Redis.
 #[derive(Clone, Copy, Default)]
 struct ScoreOptions {
     nx: bool,
@@ -39,7 +39,7 @@ struct ScoreOptions {
 }
 
 impl ScoreOptions {
-    /// Takes the options in, and returns the scores and members behind them.
+    /// Parses the leading flags into `self`, and returns the (score, member) pairs that follow them.
     fn read<'a>(&mut self, mut words: &'a [Bytes]) -> Result<Vec<(f64, &'a Bytes)>, Resp> {
         while let [word, rest @ ..] = words {
             match &*option(word) {
@@ -70,7 +70,7 @@ impl ScoreOptions {
         }))
     }
 
-    /// A member's next score; none where it stays as it is.
+    /// Returns a member's new score, or `None` if the flags prevent the update.
     fn next(self, old: Option<f64>, given: f64) -> Result<Option<f64>, Resp> {
         let Some(old) = old else {
             return Ok((!self.xx).then_some(given));

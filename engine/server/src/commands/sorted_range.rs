@@ -1,4 +1,4 @@
-//! Sorted sets, by ranges of ranks, scores or names.
+//! The Redis sorted set commands that work on a range of ranks, scores or member names.
 
 use core::ops::{Bound, RangeBounds as _};
 
@@ -39,7 +39,7 @@ enum ScoreOrder {
     Falling,
 }
 
-/// An end of a range of names.
+/// One endpoint of a lexicographic range of members.
 #[derive(PartialEq, PartialOrd)]
 enum NameEdge<'a> {
     BeforeAll,
@@ -54,7 +54,7 @@ fn ranked(keys: &KeyGroup, key: &Bytes, order: ScoreOrder) -> Result<RankedMembe
     let mut all: RankedMembers = all
         .map(|(member, score)| (member.clone(), *score))
         .collect();
-    // It is stable: members of one score stay in the order of their names.
+    // The sort is stable, so members with equal scores stay in lexicographic order.
     all.sort_by(|one, other| one.1.total_cmp(&other.1));
     if order == Falling {
         all.reverse();
@@ -80,7 +80,7 @@ fn name_bound(word: &[u8]) -> Result<Bound<NameEdge<'_>>, Resp> {
     }
 }
 
-/// The members from the third word to the fourth.
+/// Returns the members within the range whose bounds are `words[2]` and `words[3]`.
 fn between(
     keys: &KeyGroup,
     words: &[Bytes],
@@ -91,7 +91,7 @@ fn between(
         Rising => (&words[2], &words[3]),
         Falling => (&words[3], &words[2]),
     };
-    // A wrong bound is told before a wrong type.
+    // Defer any type error, so that an invalid bound is reported first.
     let all = ranked(keys, &words[1], order).map(Vec::into_iter);
     Ok(match by {
         Rank => {
@@ -115,7 +115,7 @@ fn with_score((member, score): (Bytes, f64)) -> [Resp; 2] {
     [Resp::Bulk(member), Resp::Double(score)]
 }
 
-/// `named` is what the command's name says already.
+/// Implements `ZRANGE` and its variants. `named` is the range type and order that the command's name implies, if any.
 fn show(keys: &KeyGroup, words: &[Bytes], named: Option<(RangeBy, ScoreOrder)>) -> Replied {
     let (mut by, mut order) = named.unzip();
     let (mut has_scores, mut skipped, mut most) = (false, 0, -1);

@@ -1,4 +1,4 @@
-//! Strings, and the numbers in them.
+//! The Redis string commands, including counters such as `INCR`.
 
 use bytes::Bytes;
 use kvorum::base::limits::VALUE_BYTES_MAX;
@@ -45,7 +45,8 @@ struct StringOptions<'a> {
     must_exist: Option<bool>,
     gets: bool,
     expires: Option<(TimeUnit, &'a Bytes)>,
-    /// `KEEPTTL` or `PERSIST`: the opposite of what the command does to a deadline unasked.
+    /// Whether `KEEPTTL` or `PERSIST` was given. Each reverses its command's default: `SET` clears the TTL and `GETEX`
+    /// keeps it.
     is_opposite: bool,
 }
 
@@ -154,7 +155,7 @@ fn set_all_if_absent(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
     Ok(are_absent.into())
 }
 
-/// A new string under the old deadline.
+/// Replaces a key's string value and keeps its TTL.
 fn replace(keys: &mut KeyGroup, key: &Bytes, value: impl Into<Bytes>) {
     keys.set(key, RedisValue::String(value.into()), keys.deadline_ms(key));
 }
@@ -193,7 +194,7 @@ fn set_range(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
 fn get_range(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
     let (first, last) = (integer(&words[2])?, integer(&words[3])?);
     keys.view(&words[1], |value: &Bytes| {
-        // Unlike that of a list, an end before the beginning means the first byte.
+        // Unlike `LRANGE`, `GETRANGE` clamps an end offset before the start of the string to the first byte.
         let is_backwards = first < 0 && last < first;
         let last = if is_backwards {
             last

@@ -1,4 +1,4 @@
-//! The words of a request as numbers, options and ranges, with the errors that Redis' clients know.
+//! Parses command arguments as numbers, options and ranges, with the error messages that Redis clients expect.
 
 use core::ops::Range;
 
@@ -6,14 +6,14 @@ use bytes::Bytes;
 
 use crate::resp::{Resp, whole_number};
 
-/// As much of a word as an option has, or an error quotes, bytes.
+/// The maximum number of bytes of an argument that are matched as an option or quoted in an error.
 const SHOWN_BYTES_MAX: usize = 128;
 
 pub(crate) fn shown(word: &[u8]) -> String {
     String::from_utf8_lossy(&word[..word.len().min(SHOWN_BYTES_MAX)]).into_owned()
 }
 
-/// In small letters, to match it.
+/// Converts an argument to lowercase for case-insensitive matching.
 pub(crate) fn option(word: &[u8]) -> String {
     shown(word).to_ascii_lowercase()
 }
@@ -42,18 +42,18 @@ pub(super) fn float(word: &[u8]) -> Result<f64, Resp> {
     let number = str::from_utf8(word)
         .ok()
         .and_then(|text| text.parse::<f64>().ok());
-    // Infinity counts where it is spelt out, and not where digits overflow.
+    // Accept infinity only if it is spelled out, not if a numeric literal overflows.
     let is_meant = |number: &f64| {
         number.is_finite() || number.is_infinite() && !word.iter().any(u8::is_ascii_digit)
     };
-    // Adding zero takes the sign from a zero.
+    // Adding 0.0 turns -0.0 into 0.0.
     number
         .filter(is_meant)
         .map(|number| number + 0.0)
         .ok_or_else(|| Resp::err("value is not a valid float"))
 }
 
-/// The words from the place `from` on, two by two.
+/// Returns the arguments starting at index `from` as pairs. Fails if their count is odd.
 pub(crate) fn pairs(words: &[Bytes], from: usize) -> Result<&[[Bytes; 2]], Resp> {
     match words[from..].as_chunks() {
         (pairs, []) => Ok(pairs),
@@ -61,14 +61,15 @@ pub(crate) fn pairs(words: &[Bytes], from: usize) -> Result<&[[Bytes; 2]], Resp>
     }
 }
 
-/// The last word, at `place`, which may be left out.
+/// Returns the optional final argument at index `place`. Fails if more arguments follow it.
 pub(super) fn optional(words: &[Bytes], place: usize) -> Result<Option<&Bytes>, Resp> {
     (words.len() <= place + 1)
         .then(|| words.get(place))
         .ok_or_else(syntax)
 }
 
-/// The places from `first` to `last` among `length`; those below 0 count from the end.
+/// Converts the inclusive indexes `first` and `last` to a range within `0..length`. Negative indexes count from the
+/// end.
 pub(super) fn places(first: i64, last: i64, length: usize) -> Range<usize> {
     let length = length as i64;
     let from_start = |place: i64| if place < 0 { place + length } else { place };

@@ -1,10 +1,10 @@
-//! Bytes that wait for a socket.
+//! A buffer of bytes waiting to be written to a socket.
 
 use std::io;
 
 use tokio::net::TcpStream;
 
-/// Memory that an empty one keeps, bytes.
+/// The capacity that an empty buffer retains, in bytes.
 const KEPT_BYTES: usize = 256 << 10;
 
 #[derive(Debug, Default)]
@@ -18,12 +18,12 @@ impl SendBacklog {
         self.bytes.len() - self.sent
     }
 
-    /// Where more is appended.
+    /// Returns the underlying buffer, so that the caller can append bytes to send.
     pub(crate) fn end(&mut self) -> &mut Vec<u8> {
         &mut self.bytes
     }
 
-    /// Sends as much as the socket takes without waiting.
+    /// Writes as many bytes as the socket accepts without blocking.
     pub(crate) fn send(&mut self, stream: &TcpStream) -> io::Result<()> {
         while self.len() > 0 {
             match stream.try_write(&self.bytes[self.sent..]) {
@@ -32,7 +32,7 @@ impl SendBacklog {
                 Err(why) => return Err(why),
             }
         }
-        // No more is moved than was sent.
+        // Compact the buffer only once more than half of it has been sent, which amortizes the cost of copying.
         if self.sent > self.len() {
             self.bytes.drain(..core::mem::take(&mut self.sent));
             self.bytes.shrink_to(KEPT_BYTES.max(2 * self.bytes.len()));

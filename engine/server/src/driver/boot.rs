@@ -1,4 +1,4 @@
-//! From a folder to a node's next life.
+//! Node startup: opens the node's store, recovers its state and starts a new incarnation.
 
 use std::sync::Arc;
 
@@ -16,14 +16,16 @@ use kvorum::{Error, NodeId, Result};
 use super::FileBudget;
 use crate::cluster::{ClusterFolder, LivePlan};
 
-/// Less than a store alone takes: several share the machine, and a restart reads as much of its log.
+/// The memtable size. It is smaller than for a standalone store, because several nodes share the machine and a restart
+/// replays up to this much of the WAL.
 const MEMTABLE_BYTES: usize = 32 << 20;
 const CACHE_BYTES: usize = 64 << 20;
 
-/// Starts the error of a node whose store is damaged or unreadable. The supervisor then starts the others without it.
+/// The prefix of the error for a damaged or unreadable store. When the supervisor sees it, it starts the cluster
+/// without that node.
 pub(crate) const CANNOT_OPEN_STORE: &str = "cannot open the store";
 
-/// Opens a node's disk, and counts one more life.
+/// Opens a node's store, recovers its state and increments its incarnation number.
 pub(super) fn open(
     folder: &ClusterFolder,
     plan: &LivePlan,
@@ -125,7 +127,8 @@ fn next_life(
     if lived == 0 && recovered.content.is_none() {
         recovered.content = Some(replica.format()?);
     }
-    // The store first: a crash in between must not make it look like an old copy.
+    // Write the new incarnation to the store before the `lives` file. In the other order, a crash between the writes
+    // would make the store look like an old backup.
     let life = lived.max(recovered.life.unwrap_or(0)).checked_add(1);
     let life = life.ok_or_else(|| {
         Error::corruption(format!("{id} has reached the maximum number of restarts"))

@@ -1,4 +1,4 @@
-//! A node's disk: all that waits is done together, with one sync.
+//! Runs a node's queued storage operations in batches, with one fsync per batch (group commit).
 
 use core::time::Duration;
 use std::time::Instant;
@@ -20,9 +20,9 @@ pub(super) struct LiveDisk {
     pool: Option<Pool>,
     replica: Replica,
     when: SyncWhen,
-    /// By when what is written has to be synced.
+    /// The deadline for the next fsync, if there are unsynced writes.
     pub(super) sync_due: Option<Instant>,
-    /// The node keeps it within its limit of operations under way.
+    /// The pending storage operations. The node's limit on operations in progress bounds this queue.
     pub(super) queue: Vec<(OpId, StoreOp)>,
     pub(super) syncs: u64,
     /// When the store last rejected a write because the disk was full.
@@ -42,10 +42,11 @@ impl LiveDisk {
         }
     }
 
-    /// Runs what waits, and puts into `done` what the node may now be told.
+    /// Runs the queued operations, fsyncs if needed, and appends their results to `done`.
     ///
     /// # Errors
-    /// When the disk has failed. Nobody may be told anything then: only the next life finds out what it holds.
+    /// Fails if the disk has failed. The caller must not deliver any results in that case, because only recovery after
+    /// a restart can tell which writes are durable.
     pub(super) fn work(&mut self, done: &mut Vec<(OpId, StoreResult)>) -> Result<()> {
         let mut has_changed = false;
         for (id, op) in self.queue.drain(..) {

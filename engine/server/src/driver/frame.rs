@@ -1,12 +1,14 @@
-//! What passes between two nodes. Each connects to the other, greets, and from then on only sends.
+//! The wire format between nodes. Each node opens its own connection to each peer, completes a handshake, and then uses
+//! that connection only for sending.
 //!
 //! ```text
 //! greeting = cb 'K' 'V' 'P'  oldest version:4  newest version:4  cluster:8  from:4  to:4
-//! answer   = the version that both speak:4,  or 0:4 and the reason
+//! answer   = negotiated version:4,  or 0:4 followed by the reason for rejection
 //! frame    = length:4  crc32:4  sender's epoch:varint  message
 //! ```
 //!
-//! Numbers are little-endian. The greeting never changes, so that nodes of two releases find a version that both know.
+//! Field sizes are in bytes, and integers are little-endian. The greeting's format never changes, so that nodes from
+//! different releases can negotiate a protocol version.
 
 use bytes::{Buf as _, BufMut as _, BytesMut};
 use kvorum::base::codec::{Reader, put_varint};
@@ -15,13 +17,13 @@ use kvorum::{Error, NodeId, Result};
 
 use crate::limits::FRAME_BYTES_MAX;
 
-/// No request of a client begins with its first byte.
+/// The bytes that start a peer's handshake. No client request starts with the same first byte.
 pub const MAGIC: [u8; 4] = *b"\xcbKVP";
-/// Of a greeting.
+/// The size of the handshake message, in bytes.
 pub const GREETING_BYTES: usize = 28;
 const HEADER_BYTES: usize = 8;
 
-/// What a node says first.
+/// Builds the handshake message that a node sends when it connects to a peer.
 #[must_use]
 pub fn greeting(cluster: u64, from: NodeId, to: NodeId) -> Vec<u8> {
     let mut out = MAGIC.to_vec();
@@ -33,10 +35,10 @@ pub fn greeting(cluster: u64, from: NodeId, to: NodeId) -> Vec<u8> {
     out
 }
 
-/// Who greets the node `here`.
+/// Validates a handshake that the node `here` received, and returns the sender's ID.
 ///
 /// # Errors
-/// [`Error::InvalidArgument`] with why the two cannot speak.
+/// Returns [`Error::InvalidArgument`] if the magic bytes, protocol version, cluster ID or target node don't match.
 pub fn greeted_by(bytes: &[u8; GREETING_BYTES], cluster: u64, here: NodeId) -> Result<NodeId> {
     let Some(mut rest) = bytes.strip_prefix(&MAGIC) else {
         return Err(Error::invalid("this is not a Kvorum node handshake"));
@@ -57,7 +59,7 @@ pub fn greeted_by(bytes: &[u8; GREETING_BYTES], cluster: u64, here: NodeId) -> R
     Err(Error::invalid(problem))
 }
 
-/// Appends a message's frame.
+/// Encodes a message as a frame and appends it to `out`.
 pub fn put_frame(epoch: u64, message: &Message, out: &mut Vec<u8>) {
     let start = out.len();
     out.put_bytes(0, HEADER_BYTES);
@@ -68,10 +70,11 @@ pub fn put_frame(epoch: u64, message: &Message, out: &mut Vec<u8>) {
     header.put_u32_le(crc32fast::hash(body));
 }
 
-/// Takes the next message out of `input`, with its sender's epoch; none where more must come first.
+/// Removes the next frame from `input`, and returns the sender's epoch and the message. Returns `None` if the frame is
+/// incomplete.
 ///
 /// # Errors
-/// [`Error::Corruption`] for a frame that is too long, or damaged.
+/// Returns [`Error::Corruption`] if the frame is too long or damaged.
 pub fn take_frame(input: &mut BytesMut) -> Result<Option<(u64, Message)>> {
     let Some((mut header, rest)) = input.split_at_checked(HEADER_BYTES) else {
         return Ok(None);

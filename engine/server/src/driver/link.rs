@@ -1,5 +1,5 @@
-//! The way to one peer: a bounded queue, and a connection that is made again whenever it breaks. What finds no room
-//! or no peer is lost, as the node expects of a network.
+//! The outgoing connection to one peer, with a bounded send queue and automatic reconnection. Messages are dropped if
+//! the queue is full or the peer is unreachable, because the node already tolerates message loss.
 
 use core::cell::{Cell, RefCell};
 use core::time::Duration;
@@ -21,7 +21,7 @@ use crate::limits::{LINE_BYTES_MAX, PEER_QUEUE_BYTES_MAX, STALL_MAX};
 
 const RECONNECT_EVERY: Duration = Duration::from_millis(100);
 
-/// What a fault does to a link.
+/// The fault that is injected into a link, if any.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) enum LinkFault {
     #[default]
@@ -34,14 +34,14 @@ pub(super) enum LinkFault {
 pub(super) struct PeerLink {
     stream: RefCell<Option<Rc<TcpStream>>>,
     queue: RefCell<SendBacklog>,
-    /// Frames that a slow link holds back, each until its time.
+    /// The frames that an injected delay is holding back, each with its release time.
     delayed: RefCell<VecDeque<(Instant, Vec<u8>)>>,
     delayed_bytes: Cell<usize>,
     has_work: Notify,
-    /// The peer was heard of: no need to wait before the next try.
+    /// Notified when the peer connects to this node, so that the link reconnects without waiting.
     pub(super) is_back: Notify,
     pub(super) fault: Cell<LinkFault>,
-    /// Messages that found the queue full.
+    /// The number of messages that were dropped because the queue was full.
     pub(super) dropped: Cell<u64>,
 }
 
@@ -73,7 +73,8 @@ impl PeerLink {
         }
     }
 
-    /// Sends what the socket takes now; the rest, and a failure, are for [`keep`](Self::keep).
+    /// Writes as much as the socket accepts without blocking. The [`keep`](Self::keep) task handles the remaining bytes
+    /// and any error.
     pub(super) fn flush(&self) {
         let mut queue = self.queue.borrow_mut();
         if let Some(stream) = &*self.stream.borrow()
@@ -83,7 +84,7 @@ impl PeerLink {
         }
     }
 
-    /// Keeps it connected, for ever.
+    /// Maintains the connection to the peer, reconnecting after every failure. This never returns.
     pub(super) async fn keep(&self, address: SocketAddr, greeting: &[u8]) {
         let mut told = String::new();
         loop {
@@ -92,7 +93,7 @@ impl PeerLink {
                 told = why.to_string();
                 log(format_args!("cannot connect to {address}: {why}"));
             }
-            // It may begin within a frame.
+            // Discard the queue, because it may start in the middle of a partially sent frame.
             self.queue.take();
             self.delayed.take();
             self.delayed_bytes.take();
@@ -117,7 +118,7 @@ impl PeerLink {
             let mut byte = [0];
             tokio::select! {
                 ready = stream.writable(), if is_behind => ready?,
-                // A peer says nothing on this connection but that it ends.
+                // The peer never sends on this connection, so a readable socket means that it has disconnected.
                 _ = stream.peek(&mut byte) => return Err(io::ErrorKind::ConnectionReset.into()),
                 () = sleep_until(due.unwrap_or_else(Instant::now)), if due.is_some() => {}
                 () = self.has_work.notified() => {}
@@ -125,7 +126,7 @@ impl PeerLink {
         }
     }
 
-    /// Queues the frames whose time has come, and tells that of the next.
+    /// Moves the delayed frames that are due into the send queue, and returns the release time of the next one.
     fn release_delayed(&self) -> Option<Instant> {
         let (mut delayed, now) = (self.delayed.borrow_mut(), Instant::now());
         while let Some((_, frame)) = delayed.pop_front_if(|(due, _)| *due <= now) {

@@ -1,8 +1,9 @@
-//! Drives one [`Node`] in real time.
+//! The event loop that runs one [`Node`] in real time.
 //!
-//! Tasks hand it inputs as they come, and its outputs gather. Then comes a turn: messages go, the disk does all that
-//! waits with one sync, and the node is told. It acknowledges only what it was told is stored, so nothing precedes
-//! its sync; and since messages go first, the owners of a key sync at the same time.
+//! Tasks pass inputs to the node as they arrive, and the node's outputs are queued. Each iteration of the loop sends
+//! the queued messages, runs all queued storage operations with one fsync, and reports the results to the node. The
+//! node acknowledges a write only after that report, so an acknowledgment never precedes its fsync. Messages are sent
+//! first so that a key's replicas fsync in parallel.
 
 mod backlog;
 mod boot;
@@ -37,14 +38,15 @@ pub(crate) use peer::hear_peer;
 pub(crate) use resources::{FILES_WANTED, FileBudget};
 use timers::TimerQueue;
 
-/// A request's number has its node's life above these bits: a peer's late answer to an earlier life finds nothing.
+/// The number of low bits of a request ID that hold a counter. The bits above hold the node's incarnation, so a late
+/// reply to an earlier incarnation matches no request.
 const REQUEST_BITS: u32 = 44;
-/// What a sum of two times in whole milliseconds may lack.
+/// The maximum rounding error, in milliseconds, when adding two times that were truncated to whole milliseconds.
 const ROUNDING_MS: u64 = 2;
 /// With less free space than this, a replica may be unable to log one large write.
 const LOW_DISK_BYTES: u64 = 2 << 20;
 
-/// A node, and all that it is driven with. No borrow lasts across an `await`.
+/// A node together with its disk, timers and peer connections. No `RefCell` borrow may be held across an `await`.
 #[derive(Debug)]
 pub(crate) struct LiveNode {
     pub(crate) id: NodeId,
@@ -67,7 +69,7 @@ pub(crate) struct LiveNode {
 }
 
 impl LiveNode {
-    /// Begins the node's next life.
+    /// Opens the node's store and starts a new incarnation of the node.
     pub(crate) fn boot(folder: &ClusterFolder, plan: LivePlan, id: NodeId) -> Result<Self> {
         let files = FileBudget::claim();
         let (boot, replica, pool) = boot::open(folder, &plan, id, files)?;
@@ -100,7 +102,7 @@ impl LiveNode {
         Ok(live)
     }
 
-    /// Takes turns until the disk fails.
+    /// Runs the event loop. This returns only if the disk fails.
     pub(crate) async fn drive(&self) -> Error {
         for (&peer, link) in &self.links {
             let (link, address) = (Rc::clone(link), self.plan.address(peer));
@@ -132,7 +134,7 @@ impl LiveNode {
                     () = &mut alarm => self.wants_turn.set(true),
                 }
             }
-            // What waits in the sockets comes first, and shares the sync.
+            // Let other tasks read their sockets first, so that their writes share the next fsync.
             yield_now().await;
         }
     }
@@ -155,7 +157,7 @@ impl LiveNode {
         }
     }
 
-    /// Looks at the clocks, once for many inputs.
+    /// Reads the system clocks and caches the result, so that many inputs can share one reading.
     pub(crate) fn read_clock(&self) -> Now {
         let off_us = self.clock_off_ms.get().saturating_mul(1000);
         let wall_us = (since_1970().as_micros() as u64).saturating_add_signed(off_us);
@@ -164,7 +166,8 @@ impl LiveNode {
             mono,
             wall: Wall(wall_us / 1000),
         });
-        // A clock that the node does not go by would put all ballots ahead of the time, where that orders them no more.
+        // Cap the Paxos round at the time that the node trusts. A jump in the system clock would otherwise push all
+        // ballots into the future, where the clock could no longer order them.
         let last = self.now();
         let trusted_ms = last.wall.0 + mono.since(last.mono).as_millis() as u64;
         let round = wall_us.min((trusted_ms + ROUNDING_MS) * 1000);
@@ -172,7 +175,7 @@ impl LiveNode {
         self.now()
     }
 
-    /// The time that the node goes by, as of the last look.
+    /// Returns the node's current time, as of the last clock reading.
     pub(crate) fn now(&self) -> Now {
         self.node.borrow().now()
     }
@@ -189,7 +192,7 @@ impl LiveNode {
         match output {
             Output::Reply(id, result) => {
                 if let Some(asker) = self.asked.borrow_mut().remove(&id) {
-                    // It may have gone.
+                    // The requester may no longer be waiting for the result.
                     drop(asker.send(result.map_err(|error| self.name_full_disk(error))));
                 }
                 return;
@@ -209,8 +212,8 @@ impl LiveNode {
         }
     }
 
-    /// Adds a full disk to the text of a timeout, because an acceptor that can't write doesn't answer. The kind of
-    /// error stays the same, since another replica may have stored the write.
+    /// Mentions a full disk in the message of a timeout error, because an acceptor that can't write doesn't respond.
+    /// The kind of error stays the same, since another replica may have stored the write.
     fn name_full_disk(&self, mut error: Error) -> Error {
         if let Error::Ambiguous { detail } | Error::Unavailable { detail } = &mut error {
             let was_full = self.disk.borrow().last_full;
@@ -231,7 +234,8 @@ impl LiveNode {
         error
     }
 
-    /// Begins a client's request at once; the node answers within the request's timeout.
+    /// Submits a client request immediately, without waiting for the future to be polled. The future resolves within
+    /// the request's timeout.
     pub(crate) fn ask(&self, request: Request) -> impl Future<Output = Result<Answer>> + use<> {
         self.last_request.update(|last| last + 1);
         let (id, (asker, answer)) = (RequestId(self.last_request.get()), oneshot::channel());
@@ -240,7 +244,7 @@ impl LiveNode {
         async { answer.await.unwrap_or(Err(Error::Closed)) }
     }
 
-    /// Goes by what `kvorum fault` has written into the folder.
+    /// Reloads the faults file that `kvorum fault` writes, and applies this node's network and clock faults.
     pub(crate) fn read_faults(&self) -> Result<()> {
         let faults = self.folder.faults(&self.plan)?;
         for (&peer, link) in &self.links {
@@ -255,17 +259,17 @@ impl LiveNode {
         Ok(())
     }
 
-    /// The node itself, to look at.
+    /// Borrows the node's state machine for inspection.
     pub(crate) fn core(&self) -> Ref<'_, Node> {
         self.node.borrow()
     }
 
-    /// Whether there is a connection to a member, or it is this one.
+    /// Returns whether `node` is this node or a peer with an open connection.
     pub(crate) fn reaches(&self, node: NodeId) -> bool {
         self.links.get(&node).is_none_or(|link| link.is_connected())
     }
 
-    /// What the driver has counted.
+    /// Returns the driver's metrics: the number of fsyncs and of dropped messages.
     pub(crate) fn counters(&self) -> [(&'static str, u64); 2] {
         let dropped = self.links.values().map(|link| link.dropped.get()).sum();
         [
@@ -274,12 +278,12 @@ impl LiveNode {
         ]
     }
 
-    /// What waits for all peers.
+    /// Returns the total number of bytes queued for all peers.
     pub(crate) fn queued_bytes(&self) -> usize {
         self.links.values().map(|link| link.queued_bytes()).sum()
     }
 
-    /// Makes every write durable, and ends the log.
+    /// Makes every write durable and closes the WAL.
     pub(crate) fn close(&self) -> Result<()> {
         self.disk.borrow_mut().close()
     }
@@ -289,9 +293,9 @@ fn since_1970() -> Duration {
     SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default()
 }
 
-/// A line for the node's log, behind the Unix time.
+/// Writes a line to the node's log, prefixed with the Unix time.
 pub(crate) fn log(text: impl core::fmt::Display) {
     let line = format!("{:.3} {text}\n", since_1970().as_secs_f64());
-    // A log without room must not end the node.
+    // Ignore write errors, so that a full disk for the log doesn't crash the node.
     drop(std::io::stderr().write_all(line.as_bytes()));
 }

@@ -1,4 +1,5 @@
-//! What comes from one peer. Nothing is queued here: a node that is behind reads later, and TCP holds the sender back.
+//! Receives messages from one peer. There is no queue here: a busy node reads more slowly, and TCP applies backpressure
+//! to the sender.
 
 use std::io;
 
@@ -14,10 +15,11 @@ use super::frame::{GREETING_BYTES, greeted_by, take_frame};
 use crate::limits::STALL_MAX;
 
 const READ_BYTES: usize = 64 << 10;
-/// Messages before the disk gets its turn: with too many operations under way the node refuses more.
+/// The number of messages to handle before yielding, so that storage operations can run. A node rejects new operations
+/// when too many are pending.
 const MESSAGES_AT_ONCE: u64 = 512;
 
-/// Hands a peer's messages to the node, until the connection ends.
+/// Completes a peer's handshake, and then passes its messages to the node until the connection closes.
 pub(crate) async fn hear_peer(node: &LiveNode, mut stream: TcpStream) -> io::Result<()> {
     let mut greeting = [0; GREETING_BYTES];
     timeout(STALL_MAX, stream.read_exact(&mut greeting)).await??;

@@ -1,4 +1,4 @@
-//! What the operating system gives a node: file descriptors and disk space.
+//! The operating system resources that a node needs: file descriptors and disk space.
 
 use std::path::Path;
 
@@ -10,9 +10,9 @@ pub(crate) const FILES_WANTED: usize = FILES_RESERVED + TABLES_OPEN_MAX + CONNEC
 /// Divides the process's file descriptors, so that clients can't take the ones that the store needs.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FileBudget {
-    /// Open SSTables.
+    /// The maximum number of open SSTables.
     pub(super) tables: usize,
-    /// Incoming connections of clients and peers together.
+    /// The maximum number of incoming connections, from clients and peers combined.
     pub(crate) connections: usize,
     /// The part of `connections` that clients may use.
     pub(crate) clients: usize,

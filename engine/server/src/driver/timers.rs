@@ -1,4 +1,4 @@
-//! A node's timers, by the millisecond.
+//! A node's timer queue, with millisecond resolution.
 
 use core::time::Duration;
 use std::collections::BTreeMap;
@@ -8,7 +8,8 @@ use kvorum::base::time::Mono;
 
 const NANOS_PER_MS: u64 = 1_000_000;
 
-/// None is ever taken out early: the node knows a cancelled timer when it rings, which costs less than to find it here.
+/// Pending timers, grouped by the millisecond in which they fire. Canceled timers stay in the queue, because it is
+/// cheaper for the node to ignore them when they fire than to search for them here.
 #[derive(Debug, Default)]
 pub(super) struct TimerQueue(BTreeMap<u64, Vec<TimerId>>);
 
@@ -20,7 +21,7 @@ impl TimerQueue {
             .push(timer);
     }
 
-    /// When the next ones ring, from the start of the clock.
+    /// Returns when the next timer fires, measured from the start of the node's monotonic clock.
     pub(super) fn next_due(&self) -> Option<Duration> {
         self.0.keys().next().copied().map(Duration::from_millis)
     }

@@ -1,4 +1,4 @@
-//! What a node tells of its commands and settings.
+//! The commands that report on the server itself, such as `COMMAND`, `CONFIG` and `TIME`.
 
 use bytes::Bytes;
 use kvorum::blocking::owners_needed;
@@ -13,7 +13,7 @@ use crate::driver::LiveNode;
 use crate::limits::REQUEST_BYTES_MAX;
 use crate::resp::Resp;
 
-/// The Redis whose replies are followed: libraries choose their commands by it.
+/// The Redis version that this server emulates and reports. Client libraries use it to decide which commands to send.
 pub(super) const REDIS_VERSION: &str = "7.0.0";
 
 pub(super) fn unknown_subcommand(words: &[Bytes]) -> Resp {
@@ -23,7 +23,8 @@ pub(super) fn unknown_subcommand(words: &[Bytes]) -> Resp {
     ))
 }
 
-/// `WAIT` never waits: a write has its quorum when it is acknowledged, and further copies are not followed.
+/// Implements `WAIT`, which returns the write quorum minus one without blocking. An acknowledged write already has its
+/// quorum, and the other replicas aren't tracked.
 pub(super) fn further_copies(node: &LiveNode, words: &[Bytes]) -> Replied {
     integer(&words[1])?;
     if integer(&words[2])? < 0 {
@@ -118,7 +119,7 @@ pub(super) fn command(words: &[Bytes]) -> Replied {
     })
 }
 
-/// Clients of a cluster find a command's keys by this.
+/// Builds the `COMMAND INFO` entry for a command. Redis Cluster clients use it to find the command's key arguments.
 fn described(command: &RedisCommand) -> Resp {
     let has_keys = command.last_key != 0;
     let flag = match command.writes {
@@ -133,7 +134,7 @@ fn described(command: &RedisCommand) -> Resp {
         Resp::Integer(command.last_key),
         (usize::from(has_keys) * command.key_step).into(),
     ];
-    // Categories of access, tips, specifications of keys, subcommands.
+    // Append empty lists for the ACL categories, tips, key specifications and subcommands.
     Resp::array(told.into_iter().chain(vec![Resp::Array(Vec::new()); 4]))
 }
 

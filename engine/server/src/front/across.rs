@@ -1,4 +1,5 @@
-//! Commands whose keys lie in several registers. Each register changes in one step; all together do not.
+//! Commands whose keys are in several registers. Each register changes atomically, but the command as a whole isn't
+//! atomic.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -86,7 +87,8 @@ async fn gathered(node: &LiveNode, call: &CommandCall) -> Replied {
     }
 }
 
-/// None where another writer was faster, and nothing was changed.
+/// Reads the registers, runs the command and writes back the changes. Returns `None` if a concurrent write caused a
+/// conflict before anything was written, so the caller can retry.
 async fn try_gathered(
     node: &LiveNode,
     call: &CommandCall,

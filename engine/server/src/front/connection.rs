@@ -1,5 +1,5 @@
-//! One client's connection. Commands of a pipeline that are for different registers run at the same time, as those
-//! for different slots of a Redis Cluster do; replies keep the order of the requests.
+//! Serves one client connection. Pipelined commands for different registers run concurrently, like commands for
+//! different slots in Redis Cluster. Replies are always sent in request order.
 
 use core::time::Duration;
 use std::collections::VecDeque;
@@ -24,7 +24,8 @@ pub(crate) const TOO_MANY_CLIENTS: &[u8] = b"-ERR max number of clients reached\
 const READ_BYTES: usize = 16 << 10;
 /// Replies to a pipeline are collected up to this size before they are sent.
 const SEND_BYTES: usize = 64 << 10;
-/// How long a connection that is closed is still read: unread bytes would reset it, and take the last reply along.
+/// How long to keep reading from a connection that is closing. Closing with unread input would reset the connection,
+/// and the client could lose the last reply.
 const LINGER: Duration = Duration::from_secs(1);
 
 struct ClientConnection<'a> {
@@ -34,13 +35,13 @@ struct ClientConnection<'a> {
     input: BytesMut,
     parser: RequestParser,
     session: RedisSession,
-    /// With the time at which each began.
+    /// The pending replies in request order, each with the time at which its command started.
     under_way: VecDeque<(Mono, LaterReply)>,
     output: Rc<ClientOutput>,
     has_spoken: bool,
 }
 
-/// Serves a client until it goes, or has to.
+/// Serves a client until it disconnects or the server closes the connection.
 pub(crate) async fn serve_client(front: &Rc<FrontEnd>, stream: TcpStream) -> io::Result<()> {
     let id = front.counts.borrow_mut().connect();
     let mut connection = ClientConnection {
@@ -56,7 +57,7 @@ pub(crate) async fn serve_client(front: &Rc<FrontEnd>, stream: TcpStream) -> io:
     };
     let served = connection.serve().await;
     front.counts.borrow_mut().clients -= 1;
-    // Whoever has gone already needs no farewell.
+    // Ignore errors, because the client may already have disconnected.
     drop(connection.close().await);
     front.unread.borrow_mut().forget(id);
     served
@@ -106,7 +107,8 @@ impl ClientConnection<'_> {
 
     async fn begin(&mut self, words: Vec<Bytes>) -> io::Result<()> {
         let (node, began) = (&self.front.node, self.front.node.now().mono);
-        // It ends here, or any web page could send commands as the body of a request.
+        // Answer an HTTP request and then close the connection. Otherwise, any web page could send Redis commands in a
+        // request body.
         if !core::mem::replace(&mut self.has_spoken, true)
             && let [method, path, version] = &words[..]
             && path.starts_with(b"/")
@@ -195,7 +197,7 @@ impl ClientConnection<'_> {
         Ok(())
     }
 
-    /// Reads more, and sends meanwhile: a client may write all of a long pipeline before it reads.
+    /// Reads more input while sending pending replies, because a client may write a long pipeline before it reads any.
     async fn read(&mut self) -> io::Result<usize> {
         self.input.reserve(READ_BYTES);
         loop {

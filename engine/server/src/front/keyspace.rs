@@ -1,4 +1,4 @@
-//! Commands on all keys: range scans of the cluster, page by page.
+//! Commands on the whole keyspace, such as `SCAN` and `KEYS`. They are implemented as paged range scans of the cluster.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -17,7 +17,7 @@ use crate::keys::KeyGroup;
 use crate::limits::{CURSORS_MAX, REPLY_BYTES_MAX};
 use crate::resp::Resp;
 
-/// Clients take a cursor for a number, and a scan goes on from a key: so the node remembers which is which.
+/// Maps `SCAN` cursors to keys. Clients expect a cursor to be a number, but a range scan resumes from a key.
 #[derive(Debug)]
 pub(super) struct ScanCursors {
     last: u64,
@@ -29,7 +29,8 @@ pub(super) struct ScanCursors {
 }
 
 impl ScanCursors {
-    /// Those of another node, or another life, mean nothing here. All fit into JavaScript's 53 bits.
+    /// Creates an empty cursor table. Cursors include the node's ID and incarnation, so that a cursor from another node
+    /// or from before a restart is rejected. They fit in JavaScript's 53-bit integers.
     pub(super) fn of(node: &LiveNode) -> Self {
         Self {
             last: u64::from(node.id.0) << 47 | u64::from(node.life % (1 << 11)) << 36,
@@ -63,13 +64,13 @@ impl ScanCursors {
     }
 }
 
-/// A way through all registers; where it goes on, unless it is at their end.
+/// A paged scan over all registers. It holds the key to resume from, or `None` when the scan is finished.
 struct RegisterWalk(Option<Vec<u8>>);
 
 impl RegisterWalk {
     const FROM_START: Self = Self(Some(Vec::new()));
 
-    /// The keys of the next `limit` registers, with their types.
+    /// Returns the keys in the next `limit` registers with their type names, or `None` if the scan is finished.
     async fn page(
         &mut self,
         node: &LiveNode,
@@ -99,7 +100,7 @@ impl RegisterWalk {
                 false => values,
             };
             let keys = KeyGroup::decode(&name, values, node.now())?;
-            // A copy, so that a key does not keep its register's value in memory.
+            // Copy the key, so that it doesn't keep the register's whole value in memory.
             found.extend(
                 keys.entries
                     .iter()
@@ -150,7 +151,7 @@ pub(super) async fn keys(node: &LiveNode, pattern: &Bytes) -> Replied {
     Ok(Resp::Array(found))
 }
 
-/// How many keys there are, and one of them, each as likely.
+/// Scans the keyspace, and returns the number of keys and one uniformly random key.
 pub(super) async fn count_and_draw(node: &LiveNode) -> Result<(usize, Resp), Resp> {
     let (mut rng, mut walk) = (Rng::from_seed(node.now().mono.0), RegisterWalk::FROM_START);
     let (mut count, mut drawn) = (0, Resp::Nil);

@@ -1,4 +1,4 @@
-//! What a node has counted, for `INFO` and for Prometheus.
+//! A node's metrics, formatted for `INFO` and for Prometheus.
 
 use core::fmt::Display;
 use core::time::Duration;
@@ -11,7 +11,7 @@ use super::shard::{master, members_up};
 use crate::commands::words::option;
 use crate::resp::Resp;
 
-/// Where the buckets of latency end, microseconds; one more takes the rest.
+/// The upper bounds of the latency histogram's buckets, in microseconds. An extra bucket counts all slower commands.
 const BUCKETS_US: [u64; 18] = [
     20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000,
     1_000_000, 2_000_000, 10_000_000, 60_000_000,
@@ -27,7 +27,7 @@ pub(super) struct ClientCounts {
 }
 
 impl ClientCounts {
-    /// Counts a client, and gives it its number.
+    /// Counts a new client connection and returns its client ID.
     pub(super) fn connect(&mut self) -> u64 {
         self.clients += 1;
         self.connections += 1;
@@ -44,7 +44,8 @@ impl ClientCounts {
         self.buckets.iter().sum()
     }
 
-    /// Each bucket's end, and the commands that took no longer.
+    /// Returns the cumulative histogram: each bucket's upper bound, and the number of commands that took at most that
+    /// long.
     fn within(&self) -> impl Iterator<Item = (u64, u64)> {
         BUCKETS_US
             .into_iter()
@@ -148,7 +149,7 @@ pub(super) fn info(front: &FrontEnd, asked: &[Bytes]) -> Resp {
     Resp::text(shown.join("\r\n"))
 }
 
-/// The whole response to a request in HTTP.
+/// Builds the complete HTTP response to a request. Only `GET /metrics` is supported.
 pub(super) fn http(front: &FrontEnd, method: &[u8], path: &[u8]) -> String {
     let (status, body) = match (method, path) {
         (b"GET", b"/metrics") => ("200 OK", prometheus(front)),

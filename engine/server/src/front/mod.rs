@@ -1,16 +1,16 @@
-//! Where Redis' clients meet the node.
+//! The Redis front end, which turns client commands into requests to the node.
 //!
-//! | file | what it does |
+//! | File | Purpose |
 //! |---|---|
-//! | `connection` | bytes in, bytes out, replies in the order of their requests |
+//! | `connection` | reads requests and writes replies in request order |
 //! | `output` | unread replies, and the limit on their total size |
-//! | `session`, `transaction` | what a connection remembers; who carries out which command |
-//! | `queue` | commands on one register: one read and one compare-and-set for all that wait |
-//! | `across`, `keyspace` | commands on several registers, and on all |
+//! | `session`, `transaction` | per-connection state and command dispatch |
+//! | `queue` | batches the commands for one register into one read and one compare-and-set |
+//! | `across`, `keyspace` | commands on several registers, and on the whole keyspace |
 //! | `moves` | two-phase commit for commands that move data between two registers |
 //! | `watch` | how `EXEC` detects a change to a watched key |
-//! | `table` | the node's requests behind them |
-//! | `about`, `shard`, `metrics` | what the node tells of itself |
+//! | `table` | builds the read and write requests that are sent to the node |
+//! | `about`, `shard`, `metrics` | server information, cluster topology and metrics |
 
 mod about;
 mod across;
@@ -31,7 +31,7 @@ use core::cell::RefCell;
 use crate::driver::LiveNode;
 pub(crate) use connection::{TOO_MANY_CLIENTS, reject_client, serve_client};
 
-/// What all connections of a node share.
+/// The state that all client connections of a node share.
 #[derive(Debug)]
 pub(crate) struct FrontEnd {
     pub(crate) node: LiveNode,

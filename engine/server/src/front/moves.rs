@@ -239,7 +239,8 @@ pub(super) fn read_unlocked<'a>(
         let mut seen = first.await?;
         while is_locked(&seen.values) {
             let (lock, now) = (MoveLock::decode(&seen.values[0])?, node.now().mono);
-            // The other half of the time is for the command itself, in case the coordinator has crashed.
+            // Wait for the move for only half of the remaining time. If its coordinator has crashed, this command still
+            // has time to run.
             let abort_at = now.after(until.since(now) / 2);
             let outcome = lock.record.outcome(node, abort_at, until).await?;
             lock.release(node, name, seen.version, outcome.as_ref(), until)
@@ -351,7 +352,7 @@ async fn read_both(
     Ok((versions, keys))
 }
 
-/// Locks both registers and returns what [`run`] makes of their keys, or `None` if a lock was lost.
+/// Locks both registers and returns the result of calling [`run`] on their keys, or `None` if a lock was lost.
 async fn prepare<'a>(
     node: &LiveNode,
     call: &CommandCall,

@@ -1,12 +1,13 @@
-//! Commands on one register, in the order in which they came.
+//! Queues the commands for each register and runs them in batches, in arrival order.
 //!
 //! ```text
-//!  all that wait --> read --> run them, one after the other --> set, if the version is the one read --> replies
-//!                     ^---------------------- another node was faster ---------------'
+//!  queued commands --> read --> run the commands in order --> compare-and-set on the version read --> replies
+//!                       ^------------------- retry if another node wrote first -------'
 //! ```
 //!
-//! They take effect together, at the compare-and-set or, where they change nothing, at the read: each had come before
-//! that and is answered after it, so they are linearizable. And a hot key costs one round for all its clients.
+//! A batch takes effect at the compare-and-set, or at the read if it changes nothing. Every command in the batch
+//! arrived before that point and is answered after it, so the commands are linearizable. Batching also lets all clients
+//! of a hot key share one consensus round.
 
 use core::cell::RefCell;
 use std::collections::BTreeMap;
@@ -26,7 +27,7 @@ use crate::keys::{KeyGroup, braced_tag, without_placeholder};
 use crate::limits::{REGISTERS_AT_WORK_MAX, REPLY_BYTES_MAX};
 use crate::resp::Resp;
 
-/// What takes effect in one step.
+/// A single command or a transaction, which is applied atomically.
 #[derive(Debug)]
 pub(super) enum AtomicStep {
     One(CommandCall),
@@ -42,7 +43,8 @@ impl AtomicStep {
         }
     }
 
-    /// `stamp` is the register's stamp, or `None` if an earlier step may have changed the register.
+    /// Runs the command or transaction on `keys`. `stamp` is the register's version for checking `WATCH`, or `None` if
+    /// an earlier step in the batch may have changed the register.
     fn run(&self, keys: &mut KeyGroup, stamp: Option<WatchedVersion>, is_last: bool) -> Resp {
         match self {
             Self::One(call) if is_last => call.run(keys),
@@ -88,10 +90,11 @@ struct WaitingStep {
     client: oneshot::Sender<Resp>,
 }
 
-/// What waits is bounded by the clients, and by what each may have under way.
+/// The queues of pending commands, one per register. Their size is bounded by the client limit and by each client's
+/// pipeline limit.
 #[derive(Debug)]
 pub(super) struct RegisterQueues {
-    /// A register stands here for as long as a task works on it.
+    /// The pending commands by register name. A register has an entry for as long as a task is processing its queue.
     waiting: RefCell<BTreeMap<Bytes, Vec<WaitingStep>>>,
     room: Semaphore,
 }
@@ -104,7 +107,8 @@ impl RegisterQueues {
         }
     }
 
-    /// What waits for a register; where nothing does, the work on it is over.
+    /// Takes all pending commands for a register. If there are none, this removes the queue and returns `None`, which
+    /// ends the register's task.
     fn take(&self, name: &Bytes) -> Option<Vec<WaitingStep>> {
         match self.waiting.borrow_mut().entry(name.clone()) {
             Entry::Occupied(queue) if !queue.get().is_empty() => {
@@ -117,7 +121,7 @@ impl RegisterQueues {
     }
 }
 
-/// A reply to come.
+/// A handle to the future reply of a queued command.
 #[derive(Debug)]
 pub(super) struct LaterReply(oneshot::Receiver<Resp>);
 
@@ -127,7 +131,7 @@ impl LaterReply {
     }
 }
 
-/// Puts a step behind those that wait for its register.
+/// Adds a command or transaction to its register's queue, and starts a task for the queue if there is none.
 pub(super) fn submit(front: &Rc<FrontEnd>, name: Bytes, step: AtomicStep) -> LaterReply {
     let ((client, reply), until) = (oneshot::channel(), table::deadline(&front.node));
     let step = WaitingStep {
@@ -149,7 +153,7 @@ async fn work(front: Rc<FrontEnd>, name: Bytes) {
     while let Some(batch) = front.queues.take(&name) {
         let _place = front.queues.room.acquire().await;
         match carry_out(&front, &name, &batch).await {
-            // Only the one that fills the register is refused.
+            // Retry the commands one at a time, so that only those that exceed the register's size limit are rejected.
             Err(Error::TooLarge { .. }) if batch.len() > 1 => {
                 for step in batch {
                     let alone = vec![step];
@@ -165,7 +169,7 @@ async fn work(front: Rc<FrontEnd>, name: Bytes) {
 fn answer(batch: Vec<WaitingStep>, result: Result<Vec<Resp>>) {
     let replies = result.unwrap_or_else(|error| vec![error.into(); batch.len()]);
     for (step, reply) in batch.into_iter().zip(replies) {
-        // The client may have gone.
+        // The client may have disconnected.
         drop(step.client.send(reply));
     }
 }
@@ -175,7 +179,7 @@ async fn carry_out(front: &FrontEnd, name: &Bytes, batch: &[WaitingStep]) -> Res
     let is_blind =
         |waiting: &WaitingStep| matches!(&waiting.step, AtomicStep::One(call) if call.is_blind());
     let must_read = match node.plan.config.conflict {
-        // A write without a context would become one more sibling.
+        // Always read first, because a write without a causal context would create another sibling.
         Conflict::Siblings => true,
         Conflict::Cas if braced_tag(name).is_some() => true,
         // A write that skips the read would overwrite a move's lock and force the move to start again.

@@ -1,4 +1,4 @@
-//! What one connection remembers, and who carries out which of its commands.
+//! The state of one client connection, and the dispatch of its commands.
 
 use std::rc::Rc;
 
@@ -28,7 +28,8 @@ impl RedisSession {
         }
     }
 
-    /// Carries out a command that is not simply queued at one register. All before it have been answered.
+    /// Runs a command that can't go directly into one register's queue. All earlier commands on this connection have
+    /// finished.
     pub(super) async fn carry_out(&mut self, front: &Rc<FrontEnd>, call: CommandCall) -> Replied {
         let (node, words) = (&front.node, &call.words[..]);
         let is_queueing = self.transaction.is_open();
@@ -147,7 +148,7 @@ impl RedisSession {
             ("id", []) => Ok(Resp::Integer(self.id as i64)),
             ("getname", []) => Ok(self.name.as_ref().into()),
             ("setname", [name]) => self.set_name(name),
-            // Libraries tell their name and version, which nothing here goes by.
+            // Client libraries report their name and version. The server accepts and ignores them.
             ("setinfo", [_, _]) => Ok(Resp::OK),
             ("info", []) => {
                 let name = shown(self.name.as_deref().unwrap_or_default());
@@ -162,7 +163,7 @@ impl RedisSession {
     }
 }
 
-/// As a Redis whose default user has no password.
+/// Implements `AUTH` like a Redis server whose default user has no password.
 fn authenticate(words: &[Bytes]) -> Replied {
     match words {
         [_] => Err(Resp::err(

@@ -1,7 +1,8 @@
-//! The cluster as a client of Redis Cluster is told it: one shard with all slots.
+//! The `CLUSTER` command, which presents the cluster to Redis Cluster clients as one shard that owns all slots.
 //!
-//! Any node takes any request and sees all keys. Were each called a master, such a client would ask each for `SCAN` or
-//! `DBSIZE`, and count every key several times. So the first node that is up is called master, and the others replicas.
+//! Every node accepts any request and sees all keys. If every node were reported as a master, a client would send
+//! `SCAN` or `DBSIZE` to each one and count every key several times. The first node that is up is therefore reported as
+//! the master, and the others as replicas.
 
 use bytes::Bytes;
 use kvorum::NodeId;
@@ -14,7 +15,7 @@ use crate::commands::words::option;
 use crate::driver::LiveNode;
 use crate::resp::Resp;
 
-/// The members that this node takes for up, itself among them.
+/// Returns the members that this node considers to be up, including itself.
 pub(super) fn members_up(node: &LiveNode) -> Vec<NodeId> {
     let is_up = |other: NodeId| {
         node.reaches(other) && node.core().detector().liveness(other) != Liveness::Dead
@@ -25,7 +26,7 @@ pub(super) fn members_up(node: &LiveNode) -> Vec<NodeId> {
         .collect()
 }
 
-/// The node that this node reports as the master of the shard.
+/// Returns the member that this node reports as the master of the shard.
 pub(super) fn master(node: &LiveNode) -> NodeId {
     members_up(node)[0]
 }

@@ -1,5 +1,5 @@
-//! The requests that the node is asked, as the cluster's table wants them. With `lww` and `siblings` a "register" is
-//! a plain key, and nothing is compared before it is set.
+//! Builds the node's read and write requests for the cluster's table type. In `lww` and `siblings` tables, a "register"
+//! is just a plain key, and writes are unconditional.
 
 use core::time::Duration;
 
@@ -14,14 +14,15 @@ use crate::driver::LiveNode;
 use crate::keys::braced_tag;
 use crate::resp::Resp;
 
-/// The register that holds a key. Where the last write wins, keys share none: a write of one would undo another's.
+/// Returns the name of the register that stores `key`. Keys with the same hash tag share a register only in a `cas`
+/// table, because without compare-and-set, a write to one key could undo a write to another.
 pub(super) fn register_of<'a>(node: &LiveNode, key: &'a [u8]) -> &'a [u8] {
     braced_tag(key)
         .filter(|_| node.plan.has_registers())
         .unwrap_or(key)
 }
 
-/// The register that holds all keys of a call, if one does.
+/// Returns the register that stores all of a command's keys, or `None` if there is no single such register.
 pub(super) fn only_register(node: &LiveNode, call: &CommandCall) -> Option<Bytes> {
     let mut keys = call.keys();
     let first = keys.next()?;
@@ -48,12 +49,13 @@ pub(super) fn cross_slot() -> Resp {
     Resp::Error(why.to_owned())
 }
 
-/// By when a command that begins now is answered.
+/// Returns the deadline for a command that starts now.
 pub(super) fn deadline(node: &LiveNode) -> Mono {
     node.now().mono.after(node.plan.config.timeout)
 }
 
-/// Begins a request at once, unless its time is up.
+/// Submits a request to the node immediately. If the deadline `until` has already passed, the future returns an error
+/// instead.
 pub(super) fn ask(
     node: &LiveNode,
     name: &[u8],
@@ -96,7 +98,8 @@ pub(super) fn read(
     ask(node, name, RequestKind::Get, None, until)
 }
 
-/// The write that puts `value` in the place of what was `seen`, or of whatever is there.
+/// Builds a write that replaces the version in `seen` with `value`, or deletes it if `value` is `None`. Without `seen`,
+/// the write is unconditional.
 pub(super) fn change(node: &LiveNode, seen: Option<&Answer>, value: Option<Bytes>) -> RequestKind {
     if node.plan.has_registers() {
         return RequestKind::Cas {

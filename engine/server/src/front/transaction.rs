@@ -1,4 +1,4 @@
-//! `MULTI` to `EXEC`: commands on one register, as one change of it.
+//! `MULTI` and `EXEC` transactions. All commands must use the same register, and they are applied as one atomic change.
 
 use std::rc::Rc;
 
@@ -14,10 +14,10 @@ use crate::resp::Resp;
 
 #[derive(Debug, Default)]
 pub(super) struct RedisTransaction {
-    /// That of the first key that was watched or queued.
+    /// The register of the first key that was watched or queued. All other keys must be in the same register.
     register: Option<Bytes>,
     watch: Option<Watch>,
-    /// From `MULTI` on.
+    /// The commands queued since `MULTI`, or `None` if no transaction is open.
     queued: Option<Vec<CommandCall>>,
     queued_bytes: usize,
     is_spoilt: bool,
@@ -28,7 +28,7 @@ impl RedisTransaction {
         self.queued.is_some()
     }
 
-    /// A command was refused: without it the others must not run.
+    /// Marks an open transaction as failed after one of its commands was rejected, so that `EXEC` runs none of them.
     pub(super) fn spoil(&mut self) {
         self.is_spoilt |= self.is_open();
     }

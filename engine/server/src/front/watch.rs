@@ -32,7 +32,8 @@ impl WatchedVersion {
 }
 
 struct Placeholder {
-    /// This is stored as 0 until the first renewal, because the register's own version says the same.
+    /// The register version at which the placeholder was first stored. It is encoded as 0 until the first renewal,
+    /// because until then it equals the register's own version.
     first_version: u64,
     renew_at_ms: u64,
 }
@@ -65,7 +66,7 @@ impl Placeholder {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Watch {
     stamp: WatchedVersion,
-    /// When the first watched key expires. Expiration isn't a write, so it doesn't change the stamp.
+    /// The earliest expiration time of the watched keys. Expiration isn't a write, so it doesn't change `stamp`.
     expires_ms: Option<i64>,
 }
 

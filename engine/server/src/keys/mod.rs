@@ -1,7 +1,7 @@
-//! Redis' keys as the value of a register: one key, or all that have one hash tag.
+//! Encodes Redis keys in the value of a register. A register holds one key, or all keys that share a hash tag.
 //!
 //! ```text
-//! register = { key, empty where it is the register's name   deadline in Unix ms, or 0   type   count   elements }
+//! register = { key (empty if it equals the register's name)   expiration in Unix ms, or 0   type   count   elements }
 //! ```
 
 mod value;
@@ -19,7 +19,7 @@ use kvorum::base::time::Now;
 use crate::resp::Resp;
 pub(crate) use value::{HashFields, ListItems, MemberScores, RedisValue, SetMembers, ValueType};
 
-/// Room that most registers fit into, bytes.
+/// The initial capacity of the encoding buffer, in bytes. Most registers fit in it.
 const ENCODED_BYTES_USUAL: usize = 128;
 
 /// The start of a register that a move has locked. It can't be the start of a key, because no value has type 255.
@@ -35,7 +35,7 @@ pub(crate) fn without_placeholder(values: &[Bytes]) -> &[Bytes] {
     }
 }
 
-/// A key's hash tag with its braces, by the rule of Redis Cluster.
+/// Returns a key's Redis Cluster hash tag, including the braces, or `None` if the key has no tag.
 pub(crate) fn braced_tag(key: &[u8]) -> Option<&[u8]> {
     let from = &key[key.iter().position(|byte| *byte == b'{')?..];
     let close = from.iter().position(|byte| *byte == b'}')?;
@@ -48,13 +48,13 @@ pub(crate) struct KeyEntry {
     pub(crate) deadline_ms: Option<i64>,
 }
 
-/// The keys that a command can see, at one instant. None of them has expired, and none is empty.
+/// A snapshot of the keys that a command can access. It contains no expired keys and no empty collections.
 #[derive(Debug)]
 pub(crate) struct KeyGroup {
     pub(crate) entries: BTreeMap<Bytes, KeyEntry>,
     pub(crate) now_ms: i64,
     pub(crate) rng: Rng,
-    /// Whether a key was set. That is a write also where it has the value that it had.
+    /// Whether a command has set a key. This counts as a write even if the value didn't change.
     pub(crate) was_set: bool,
 }
 
@@ -68,7 +68,8 @@ impl KeyGroup {
         }
     }
 
-    /// What the register `name` holds: one value, or its siblings.
+    /// Decodes the keys stored in the register `name`, skipping expired ones. If `values` holds several siblings, they
+    /// are merged.
     pub(crate) fn decode(name: &Bytes, values: &[Bytes], now: Now) -> kvorum::Result<Self> {
         let mut group = Self::empty(now);
         for stored in without_placeholder(values) {
@@ -110,7 +111,7 @@ impl KeyGroup {
         }
     }
 
-    /// The value of the register `name`; none without a key.
+    /// Encodes the keys as the value of the register `name`. Returns `None` if there are no keys.
     pub(crate) fn encode(&self, name: &[u8]) -> Option<Bytes> {
         let mut out = Vec::with_capacity(ENCODED_BYTES_USUAL);
         for (key, entry) in &self.entries {
@@ -121,7 +122,8 @@ impl KeyGroup {
         (!out.is_empty()).then(|| out.into())
     }
 
-    /// When the last key will have expired, so that the engine can free the register.
+    /// Returns the time until the last key expires, which the engine uses as the register's TTL. Returns `None` if any
+    /// key never expires.
     pub(crate) fn ttl(&self) -> Option<Duration> {
         let later = |last: i64, entry: &KeyEntry| Some(last.max(entry.deadline_ms?));
         let left_ms = (self.entries.values().try_fold(self.now_ms, later)? - self.now_ms) as u64;
@@ -145,7 +147,7 @@ impl KeyGroup {
             .transpose()
     }
 
-    /// Looks at a value; a key that is not there has an empty one.
+    /// Calls `look` on a key's value and converts the result to a reply. A missing key is treated as an empty value.
     pub(crate) fn view<T: ValueType, R: Into<Resp>>(
         &self,
         key: &Bytes,
@@ -154,7 +156,8 @@ impl KeyGroup {
         Ok(look(self.get(key)?.unwrap_or(&T::default())).into())
     }
 
-    /// Changes a collection, which is there for as long as it has an element.
+    /// Applies `change` to a collection. The key is created if it is missing, and deleted if the collection ends up
+    /// empty.
     pub(crate) fn edit<T: ValueType, R>(
         &mut self,
         key: &Bytes,
@@ -174,7 +177,7 @@ impl KeyGroup {
         done
     }
 
-    /// Replaces whatever the key has.
+    /// Replaces a key's value and expiration time. An empty collection or a time in the past deletes the key.
     pub(crate) fn set(&mut self, key: &Bytes, value: RedisValue, deadline_ms: Option<i64>) {
         self.was_set = true;
         match value.elements() > 0 && deadline_ms.is_none_or(|ms| ms > self.now_ms) {

@@ -1,4 +1,4 @@
-//! Redis' types of value, and their stored form.
+//! The Redis value types and their storage encoding.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -21,11 +21,11 @@ pub(crate) enum RedisValue {
     Set(SetMembers),
     Hash(HashFields),
     Sorted(MemberScores),
-    /// Two strings or more, of writers that had not seen each other's.
+    /// Two or more string values from concurrent writes.
     Siblings(SetMembers),
 }
 
-/// What one variant of [`RedisValue`] holds.
+/// A type that is stored in one variant of [`RedisValue`].
 pub(crate) trait ValueType: Default {
     fn within(value: &RedisValue) -> Option<&Self>;
     fn within_mut(value: &mut RedisValue) -> Option<&mut Self>;
@@ -63,7 +63,7 @@ impl RedisValue {
         }
     }
 
-    /// Its elements; a key without any is no key.
+    /// Returns the number of elements in the value. A key with no elements is deleted.
     pub(crate) fn elements(&self) -> usize {
         match self {
             Self::String(_) => 1,
@@ -74,7 +74,7 @@ impl RedisValue {
         }
     }
 
-    /// What a command for another type is told.
+    /// Returns the error for a command that expects a different type than this value has.
     pub(crate) fn refusal(&self) -> Resp {
         Resp::Error(match self {
             Self::Siblings(all) => format!(
@@ -85,7 +85,8 @@ impl RedisValue {
         })
     }
 
-    /// With a concurrent value. Collections are united as Dynamo's carts are, so what one side removed comes back.
+    /// Merges a concurrent value into this one. Collections are merged by union, like Dynamo's shopping carts, so an
+    /// element that only one side removed reappears.
     pub(super) fn join(&mut self, other: Self) {
         match (&mut *self, other) {
             (Self::String(own), Self::String(other)) if *own == other => {}
@@ -103,7 +104,7 @@ impl RedisValue {
                 let known: SetMembers = all.iter().cloned().collect();
                 all.extend(other.into_iter().filter(|item| !known.contains(item)));
             }
-            // Siblings come sorted, so of two types every reader keeps the same.
+            // The types differ, so keep the first value. Siblings are sorted, so every reader keeps the same one.
             _ => {}
         }
     }
@@ -131,14 +132,15 @@ impl RedisValue {
             Self::Sorted(scores) => {
                 for (member, score) in scores {
                     put_slice(out, member);
-                    // A round number ends in zeros: turned about, its varint is short.
+                    // The low bytes of a round number's `f64` are zero, so swapping the bytes gives a short varint.
                     put_varint(out, score.to_bits().swap_bytes());
                 }
             }
         }
     }
 
-    /// `input` reads within `stored`, whose memory the value shares.
+    /// Decodes a value from `input`, which must be reading from `stored`. The value shares that buffer instead of
+    /// copying it.
     pub(super) fn decode(input: &mut Reader<'_>, stored: &Bytes) -> Result<Self> {
         let (kind, each) = (input.byte()?, 0..input.varint()?);
         let bytes = |input: &mut Reader<'_>| Ok(stored.slice_ref(input.slice(VALUE_BYTES_MAX)?));

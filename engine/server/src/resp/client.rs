@@ -1,4 +1,4 @@
-//! A client that waits for each reply: for `kvorum top`, `kvorum fault` and tests.
+//! A blocking Redis client for `kvorum top`, `kvorum fault` and tests.
 
 use core::time::Duration;
 use std::collections::BTreeMap;
@@ -8,15 +8,15 @@ use std::net::{SocketAddr, TcpStream};
 use super::{Protocol, Resp};
 use crate::limits::{LINE_BYTES_MAX, REPLY_BYTES_MAX, REPLY_DEPTH_MAX};
 
-/// One connection, in RESP2.
+/// A blocking connection to a node that uses RESP2.
 #[derive(Debug)]
 pub struct RespClient(BufReader<TcpStream>);
 
 impl RespClient {
-    /// Connects; this and each later call waits for `patience` at most.
+    /// Connects to a node. `patience` is the timeout for connecting and for each later read and write.
     ///
     /// # Errors
-    /// What the system reports.
+    /// Returns the I/O error if the connection fails.
     pub fn connect(address: SocketAddr, patience: Duration) -> io::Result<Self> {
         let stream = TcpStream::connect_timeout(&address, patience)?;
         stream.set_nodelay(true)?;
@@ -25,10 +25,10 @@ impl RespClient {
         Ok(Self(BufReader::new(stream)))
     }
 
-    /// Sends a command, and returns its reply.
+    /// Sends a command and returns its reply.
     ///
     /// # Errors
-    /// When no reply comes. The command may have run, and the connection is of no more use.
+    /// Fails if no valid reply arrives. The command may still have run, and the connection must not be reused.
     pub fn call(&mut self, words: &[&str]) -> io::Result<Resp> {
         let mut request = Vec::new();
         Resp::array(words.iter().map(Resp::text)).encode(Protocol::Resp2, &mut request);
@@ -36,10 +36,10 @@ impl RespClient {
         self.reply(REPLY_DEPTH_MAX)
     }
 
-    /// The fields of `INFO`.
+    /// Runs `INFO` and returns its fields by name.
     ///
     /// # Errors
-    /// As [`call`](Self::call).
+    /// Same as [`call`](Self::call).
     pub fn info(&mut self) -> io::Result<BTreeMap<String, String>> {
         let Resp::Bulk(text) = self.call(&["info"])? else {
             return Err(no_reply());

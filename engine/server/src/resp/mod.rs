@@ -1,4 +1,4 @@
-//! Redis' serialization protocol, versions 2 and 3.
+//! The Redis serialization protocol (RESP), versions 2 and 3.
 
 mod client;
 mod reply;
@@ -8,7 +8,7 @@ pub use client::RespClient;
 pub use reply::{Protocol, Resp};
 pub use request::RequestParser;
 
-/// A whole number as Redis writes it: no plus, no blank, no zero in front.
+/// Parses an integer as strictly as Redis does: without a plus sign, whitespace or leading zeros.
 pub(crate) fn whole_number(text: &[u8]) -> Option<i64> {
     match text {
         b"0" => Some(0),

@@ -1,4 +1,4 @@
-//! Replies, and their bytes in either version of the protocol.
+//! Reply values and their encoding in RESP2 and RESP3.
 
 use core::fmt::Display;
 use std::borrow::Cow;
@@ -9,52 +9,52 @@ use kvorum::Error;
 
 use crate::limits::REPLY_BYTES_MAX;
 
-/// The version that a connection speaks.
+/// The RESP version that a connection uses.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Protocol {
-    /// Until `HELLO 3`.
+    /// RESP2, which a connection uses until the client sends `HELLO 3`.
     #[default]
     Resp2,
-    /// With maps, sets, doubles and one null.
+    /// RESP3, which adds maps, sets, doubles and a single null type.
     Resp3,
 }
 
-/// A value of the protocol.
+/// A RESP value.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Resp {
-    /// A word such as `OK`.
+    /// A simple string, such as `OK`.
     Status(Cow<'static, str>),
-    /// A code in capitals, and a sentence.
+    /// An error: an uppercase code followed by a message.
     Error(String),
-    /// A whole number.
+    /// A signed 64-bit integer.
     Integer(i64),
-    /// Any bytes.
+    /// A bulk string, which can hold arbitrary bytes.
     Bulk(Bytes),
-    /// A score.
+    /// A floating-point number, such as a sorted set score.
     Double(f64),
-    /// No string.
+    /// A null bulk string.
     Nil,
-    /// No array.
+    /// A null array.
     NilArray,
-    /// Values in order.
+    /// An ordered list of values.
     Array(Vec<Resp>),
-    /// Values in no order.
+    /// An unordered set of values. RESP2 encodes it as an array.
     Set(Vec<Resp>),
-    /// Names and their values.
+    /// A map of key-value pairs. RESP2 encodes it as a flat array.
     Map(Vec<[Resp; 2]>),
-    /// An array of pairs, which RESP2 has flat.
+    /// An array of pairs. RESP2 encodes it as a flat array.
     Pairs(Vec<[Resp; 2]>),
 }
 
 impl Resp {
-    /// It is done.
+    /// The standard `OK` reply.
     pub const OK: Self = Self::status("OK");
 
     pub(crate) const fn status(word: &'static str) -> Self {
         Self::Status(Cow::Borrowed(word))
     }
 
-    /// An error with the code `ERR`.
+    /// Creates an error reply with the generic code `ERR`.
     pub(crate) fn err(why: impl Display) -> Self {
         Self::Error(format!("ERR {why}"))
     }
@@ -78,7 +78,7 @@ impl Resp {
         Self::Map(fields.into_iter().map(pair).collect())
     }
 
-    /// What it takes in memory, which is no less than on the wire.
+    /// Returns the value's size in memory, in bytes. This is an upper bound on its encoded size.
     pub(crate) fn bytes(&self) -> usize {
         let held = match self {
             Self::Bulk(bytes) => bytes.len(),
@@ -90,7 +90,7 @@ impl Resp {
         size_of::<Self>() + held
     }
 
-    /// Appends its bytes.
+    /// Encodes the value in the given protocol version and appends it to `out`.
     pub fn encode(&self, protocol: Protocol, out: &mut Vec<u8>) {
         let list = |mark, count: usize, items: &[Self], out: &mut Vec<u8>| {
             number(mark, count as i64, out);
@@ -98,7 +98,7 @@ impl Resp {
         };
         match (self, protocol) {
             (Self::Status(word), _) => line(b'+', word, out),
-            // It may quote what a client sent.
+            // An error may quote client input, so remove line breaks that would corrupt the reply.
             (Self::Error(text), _) => line(b'-', &text.replace(['\r', '\n'], " "), out),
             (Self::Integer(value), _) => number(b':', *value, out),
             (Self::Bulk(bytes), _) => bulk(bytes, out),
@@ -140,7 +140,7 @@ fn bulk(bytes: &[u8], out: &mut Vec<u8>) {
     out.extend_from_slice(b"\r\n");
 }
 
-/// The fewest digits that read back as the same number.
+/// Formats a number with the fewest digits that parse back to the same value.
 fn double(value: f64) -> String {
     match value == 0.0 || (1e-5..1e17).contains(&value.abs()) {
         true => value.to_string(),
@@ -172,7 +172,8 @@ impl<T: Into<Resp>> From<Option<T>> for Resp {
     }
 }
 
-/// Clients send a command again after `CLUSTERDOWN` and `TRYAGAIN`, so these are for what has changed nothing.
+/// Converts an engine error to an error reply. Clients retry after `CLUSTERDOWN` and `TRYAGAIN`, so those codes are
+/// used only if nothing was changed.
 impl From<Error> for Resp {
     fn from(error: Error) -> Self {
         Self::Error(match error {

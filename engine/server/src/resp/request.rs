@@ -1,11 +1,11 @@
-//! Requests out of a stream of bytes, in whatever pieces it comes.
+//! Parses RESP requests from a byte stream that can be split at any point.
 
 use bytes::{Buf as _, Bytes, BytesMut};
 
 use super::whole_number;
 use crate::limits::{LINE_BYTES_MAX, REQUEST_BYTES_MAX, REQUEST_WORDS_MAX};
 
-/// It keeps the words of a request that is not whole yet, so that none is read twice.
+/// An incremental request parser. It keeps the arguments of an incomplete request, so that none is parsed twice.
 #[derive(Debug, Default)]
 pub struct RequestParser {
     words: Vec<Bytes>,
@@ -14,16 +14,17 @@ pub struct RequestParser {
 }
 
 impl RequestParser {
-    /// Whether a request has begun and not ended.
+    /// Returns whether the parser is in the middle of a request.
     #[must_use]
     pub fn is_within_request(&self) -> bool {
         self.missing > 0
     }
 
-    /// Takes the next request, of one word at least, out of `input`; none where more must come first.
+    /// Removes the next request from `input` and returns its arguments, starting with the command name. Returns `None`
+    /// if the request is incomplete.
     ///
     /// # Errors
-    /// What is wrong with the bytes. Nothing behind them can be understood.
+    /// Returns a description of the protocol error. The rest of the stream can't be parsed after an error.
     pub fn parse(&mut self, input: &mut BytesMut) -> Result<Option<Vec<Bytes>>, String> {
         while self.missing == 0 {
             let Some((text, length)) = line(input)? else {
@@ -86,7 +87,7 @@ impl RequestParser {
     }
 }
 
-/// The first line without its end, and its length with it.
+/// Returns the first line without its line ending, and the line's length including the ending.
 fn line(input: &[u8]) -> Result<Option<(&[u8], usize)>, String> {
     let mut bytes = input.iter().take(LINE_BYTES_MAX);
     match bytes.position(|byte| *byte == b'\n') {
@@ -101,7 +102,8 @@ fn line(input: &[u8]) -> Result<Option<(&[u8], usize)>, String> {
     }
 }
 
-/// The words of a typed line; none where a quote does not close at the end of its word.
+/// Splits an inline command into arguments. Returns `None` if a quote is unclosed or closes in the middle of an
+/// argument.
 fn inline(mut rest: &[u8]) -> Option<Vec<Bytes>> {
     let mut words = Vec::new();
     loop {
@@ -119,7 +121,7 @@ fn inline(mut rest: &[u8]) -> Option<Vec<Bytes>> {
     }
 }
 
-/// Reads up to the closing quote, and returns what is behind it.
+/// Unescapes a quoted string into `word`, and returns the input after the closing quote.
 fn quoted<'a>(mut rest: &'a [u8], quote: u8, word: &mut Vec<u8>) -> Option<&'a [u8]> {
     let digit = |byte: &u8| char::from(*byte).to_digit(16);
     loop {

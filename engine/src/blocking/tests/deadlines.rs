@@ -1,4 +1,4 @@
-//! When values and leases end, and when a run does.
+//! Tests of value and lease expiration, and of the limit on virtual time.
 
 use super::*;
 use crate::base::limits::{RUN_SECONDS_MAX, TIME_SECONDS_MAX};
@@ -37,7 +37,7 @@ fn a_deadline_is_fixed_once_and_every_replica_hides_the_value_when_its_clock_sho
     let fixed = deadline(&owners[0]);
     assert_eq!(fixed.0, start.0 + 10_000, "by the coordinator's clock");
     assert!(owners.iter().all(|owner| deadline(owner) == fixed));
-    // All the way, and beyond: what a node shows, as replica and as coordinator, is a matter of its own clock.
+    // Run past the expiration time. Each node, as replica or coordinator, must hide the value based on its own clock.
     let (mut shown, mut hidden) = (0, 0);
     for _ in 0..36 {
         cluster.run_for(Duration::from_millis(500)).unwrap();
@@ -45,7 +45,7 @@ fn a_deadline_is_fixed_once_and_every_replica_hides_the_value_when_its_clock_sho
             let ticket = cluster.start_get(b"cart", &read_via(node)).unwrap();
             let before = cluster.world().wall(node).unwrap() < fixed;
             let found = cluster.wait(ticket).unwrap().values;
-            // The answer comes some milliseconds later, and the deadline may lie between.
+            // The read takes a few milliseconds, so the value may have expired while it ran.
             let after = cluster.world().wall(node).unwrap() < fixed;
             if before == after {
                 let expected: &[&str] = if before { &["milk"] } else { &[] };
@@ -96,11 +96,11 @@ fn a_run_ends_before_its_clock_does() {
     let longest = Duration::from_secs(RUN_SECONDS_MAX);
     let mut cluster = cluster(|config| {
         (config.repair, config.timeout) = (longest, longest);
-        // Who is alive is nothing to ask every second for a hundred years.
+        // Disable the failure detector, because simulating 100 years of probes every second would take too long.
         config.detector = DetectorKind::Off;
         (config.purge, config.purge_every) = (Purge::Off, longest);
     });
-    // At the end of the clock every timer is due at once, for ever.
+    // Run up to the time limit. If the clock could saturate, every timer would be due immediately, forever.
     for _ in 0..TIME_SECONDS_MAX / RUN_SECONDS_MAX {
         cluster.run_for(longest).unwrap();
     }

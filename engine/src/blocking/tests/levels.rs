@@ -1,10 +1,10 @@
-//! Consistency levels: which owners a request waits for, with which of them down.
+//! Tests of which replicas each consistency level waits for when some replicas are down.
 
 use super::*;
 use crate::Zone;
 use crate::node::level::Need;
 
-/// Every level, as far as four owners can meet it.
+/// Every consistency level that four replicas can satisfy.
 const LEVELS: [Level; 9] = [
     Level::Count(1),
     Level::Count(2),
@@ -17,7 +17,8 @@ const LEVELS: [Level; 9] = [
     Level::Any,
 ];
 
-/// Eight nodes in two zones, four copies; no repair, and nobody finds out who is dead.
+/// Creates a cluster of eight nodes in two zones with a replication factor of 4, and with repair and failure detection
+/// disabled.
 fn two_zones(change: impl FnOnce(&mut ClusterConfig)) -> Cluster {
     cluster(|config| {
         (config.nodes, config.zones, config.replication) = (8, 2, 4);
@@ -28,7 +29,7 @@ fn two_zones(change: impl FnOnce(&mut ClusterConfig)) -> Cluster {
     })
 }
 
-/// A key with two owners in each zone, and those owners.
+/// Finds a key with two replicas in each zone, and returns the key and its replicas.
 fn key_of_both(cluster: &Cluster) -> (Vec<u8>, Vec<NodeId>) {
     let keys = (0..).map(|number| format!("cart-{number}").into_bytes());
     let mut keys = keys.map(|key| (cluster.owners(&key), key));
@@ -42,12 +43,12 @@ fn key_of_both(cluster: &Cluster) -> (Vec<u8>, Vec<NodeId>) {
     (key, owners)
 }
 
-/// Zones are dealt in turn.
+/// Returns a node's zone. Nodes are assigned to the two zones round-robin.
 fn zone_of(node: NodeId) -> Zone {
     Zone((node.0 - 1) % 2 + 1)
 }
 
-/// A node of this zone that owns nothing of the key.
+/// Returns a node in `zone` that isn't one of the key's replicas.
 fn stranger(owners: &[NodeId], zone: u32) -> NodeId {
     let found = (1..=8)
         .map(NodeId)
@@ -125,7 +126,8 @@ fn a_request_succeeds_when_the_owners_that_its_level_names_are_up_and_not_before
 
 #[test]
 fn a_local_write_through_any_node_is_read_at_once_in_its_zone() {
-    // No partition: whoever coordinates, the answer waits for owners of the zone that was asked.
+    // There is no network partition here. Whichever node coordinates, the write must wait for the replicas in the zone
+    // that received the request.
     for seed in 0..20 {
         for zone in [1, 2] {
             let mut cluster = two_zones(|config| config.seed = seed);

@@ -1,4 +1,4 @@
-//! Too much of something is refused, in words, and shows in the figures.
+//! Tests that requests over a limit are rejected with a clear error and counted in the statistics.
 
 use super::*;
 use crate::base::limits::{
@@ -9,7 +9,7 @@ use crate::node::{client_key, full_key};
 
 const N1: NodeId = NodeId(1);
 
-/// How many of so many gets at once are refused.
+/// Sends `count` concurrent gets to `n1` and returns how many were rejected.
 fn refused(cluster: &mut Cluster, count: usize) -> usize {
     let get = |_| cluster.start_get(b"cart", &read_via(N1)).unwrap();
     let tickets: Vec<_> = (0..count).map(get).collect();
@@ -87,7 +87,7 @@ fn what_has_ended_holds_no_place_and_leaves_no_timer() {
     assert_eq!(cluster.load(&plan).unwrap().errors, 0);
     let pending = cluster.world.pending();
     assert!(pending < 5_000, "{pending}");
-    // One owner never answers, so that no read hears from all.
+    // Kill one replica, so that no read gets a response from all replicas.
     let owners = cluster.owners(b"cart");
     cluster.kill(owners[2]).unwrap();
     for _ in 0..=REQUESTS_PENDING_MAX {

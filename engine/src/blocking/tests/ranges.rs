@@ -1,4 +1,4 @@
-//! Several keys at once: batches and range scans.
+//! Tests of multi-key requests: batches and range scans.
 
 use std::collections::BTreeMap;
 
@@ -72,7 +72,7 @@ fn the_keys_of_a_batch_do_not_wait_for_each_other() {
     assert!(took < Duration::from_millis(500), "{took:?} for 200 puts");
 }
 
-/// The keys of pages of `limit`, and how many pages there were.
+/// Scans a range in pages of `limit` keys. Returns all rows and the number of pages.
 fn pages(
     cluster: &mut Cluster,
     range: (&str, Option<&str>),
@@ -95,7 +95,8 @@ fn pages(
     }
 }
 
-/// Keys whose neighbours differ by a byte, by a zero byte, and by nothing but their table.
+/// Keys that test scan boundaries: adjacent keys differ by one byte or a trailing zero byte, and every table has the
+/// same keys.
 const KEYS: [&str; 12] = [
     "\0",
     "a",
@@ -111,7 +112,8 @@ const KEYS: [&str; 12] = [
     "\u{10ffff}",
 ];
 
-/// Three tables with the same keys, of which the middle one lacks some; and what the middle one holds.
+/// Creates three tables with the same keys, except that the middle table omits some. Returns the cluster and the
+/// expected contents of the middle table.
 fn neighbours() -> (Cluster, BTreeMap<String, Vec<Bytes>>) {
     let mut cluster = cluster(|_| {});
     cluster
@@ -134,7 +136,7 @@ fn neighbours() -> (Cluster, BTreeMap<String, Vec<Bytes>>) {
             expected.insert((*key).to_owned(), values(&[&format!("value {number}")]));
         }
     }
-    // One is deleted, and its tombstone stands between the others.
+    // Delete one key, so that scans have to skip a tombstone between live keys.
     cluster.delete(b"aa", &in_table("middle")).unwrap();
     expected.remove("aa");
     (cluster, expected)
@@ -163,7 +165,7 @@ fn pages_of_any_size_leave_no_gap_and_repeat_nothing() {
         for limit in [1, 2, 3, 100] {
             let (rows, count) = pages(&mut cluster, range, limit, &in_table("middle").for_read());
             assert_eq!(rows, wanted, "{range:?} by {limit}");
-            // Tombstones have their places on a page, and the last one may be empty.
+            // Allow a few extra pages: tombstones count toward the page limit, and the last page may be empty.
             assert!(
                 count <= wanted.len().div_ceil(limit) + 4,
                 "{count} pages of {limit} for {}",

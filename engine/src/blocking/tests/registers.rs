@@ -1,4 +1,4 @@
-//! Compare-and-set: the owners of a key agree on each of its states.
+//! Tests of compare-and-set, in which a key's replicas use consensus for every change.
 
 use super::*;
 use crate::node::Edit;

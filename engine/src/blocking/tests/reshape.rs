@@ -1,4 +1,4 @@
-//! Members come and go while clients read and write.
+//! Tests of topology changes while clients read and write.
 
 use super::*;
 use crate::node::{Condition, Edit};
@@ -32,7 +32,7 @@ fn filled(change: impl FnOnce(&mut ClusterConfig)) -> Cluster {
     cluster
 }
 
-/// How many copies of keys there are on all disks.
+/// Returns the total number of keys stored across all disks, counting each replica separately.
 fn held(cluster: &Cluster) -> usize {
     let cells = |node: NodeId| cluster.world().cells(node).unwrap().len();
     cluster.nodes().into_iter().map(cells).sum()
@@ -61,7 +61,7 @@ fn a_node_that_joins_is_given_its_part_and_owns_it_then() {
     cluster.settle().unwrap();
     cluster.run_for(Duration::from_secs(5)).unwrap();
     all_there(&mut cluster);
-    // Whoever gave keys away does not keep them.
+    // The previous replicas must delete the keys that they handed over.
     assert_eq!(held(&cluster), 300);
 }
 
@@ -94,7 +94,7 @@ fn a_dead_node_is_replaced_or_removed_without_a_word_from_it() {
         moved(&mut cluster);
         cluster.run_for(Duration::from_secs(5)).unwrap();
         all_there(&mut cluster);
-        // It comes back with what it had, and does no harm.
+        // The removed node restarts with its old data, and must not affect the cluster.
         cluster.restart(NodeId(5)).unwrap();
         cluster.run_for(Duration::from_secs(5)).unwrap();
         let refused = cluster.put(b"k1", b"old", &via(NodeId(5))).unwrap_err();
@@ -325,7 +325,7 @@ fn a_copy_of_the_life_that_has_just_ended_is_known_for_one() {
     cluster.isolate(owners[0]).unwrap();
     let read = read_via(owners[2]);
     let answer = cluster.get(b"k", &read);
-    assert!(answer.is_err(), "the one that knows is away: {answer:?}");
+    assert!(answer.is_err(), "the current replica is down: {answer:?}");
     cluster.heal().unwrap();
     cluster.run_for(Duration::from_secs(10)).unwrap();
     assert_eq!(

@@ -1,13 +1,13 @@
-//! Active expiry: how expired entries are found that nobody asks for.
+//! Active expiration: removing expired entries that no client accesses.
 //!
-//! | way | finds | costs |
+//! | Strategy | Finds | Cost |
 //! |---|---|---|
-//! | timing wheel | every due entry, in order | 24 bytes an entry with a deadline, constant time each |
-//! | sampling | some, until few of a sample are stale | 8 bytes an entry with a deadline, a draw each |
+//! | timing wheel | every expired entry, in order | 24 bytes and constant time per entry with a TTL |
+//! | sampling | some expired entries, until a sample has few | 8 bytes per entry with a TTL, one draw per check |
 //!
-//! Sampling is Redis' way: draw 20 keys that have a deadline, remove the stale ones, and go on while more than 10% of
-//! the sample were. It says nothing of which keys are left: a sample of 20 is noisy, so that a cycle often ends long
-//! before 10% is reached (`cargo run --release -p kvorum --example eviction`).
+//! Sampling follows Redis: pick 20 random keys that have a TTL, remove the expired ones, and repeat while more than 10%
+//! of the sample had expired. This gives no guarantee about the remaining keys. A sample of 20 is noisy, so a cycle
+//! often stops while far more than 10% of the keys are expired (`cargo run --release -p kvorum --example eviction`).
 
 use super::{ByteCache, RemovalCause};
 use crate::base::rng::Rng;
@@ -15,38 +15,39 @@ use crate::expiry::Slot;
 use crate::expiry::members::SlotSet;
 use crate::expiry::wheel::Wheel;
 
-/// Keys of one sample (Redis' `ACTIVE_EXPIRE_CYCLE_KEYS_PER_LOOP`).
+/// The number of keys in one sample (`ACTIVE_EXPIRE_CYCLE_KEYS_PER_LOOP` in Redis).
 pub const CYCLE_SAMPLE_KEYS: usize = 20;
-/// A cycle goes on while more of a sample than this was stale, percent (Redis'
-/// `ACTIVE_EXPIRE_CYCLE_ACCEPTABLE_STALE`).
+/// An expiration cycle continues while more than this percentage of a sample has expired
+/// (`ACTIVE_EXPIRE_CYCLE_ACCEPTABLE_STALE` in Redis).
 pub const CYCLE_STALE_PERCENT_MAX: usize = 10;
-/// Entries that one call examines unless said otherwise: a millisecond's work or so. Redis bounds its cycle by time,
-/// 25% of a core; a core without a clock bounds it by work.
+/// The default number of entries that one expiration call examines, which is about 1 ms of work. Redis limits its cycle
+/// to 25% of a CPU core, but this code reads no clock, so it limits the amount of work instead.
 pub const EXPIRE_ENTRIES_USUAL: usize = 10_000;
 
-/// How expired entries are found that nobody asks for.
+/// The strategy for finding expired entries that no client accesses.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ActiveExpiry {
-    /// A timing wheel of all deadlines.
+    /// Tracks every expiration time in a timing wheel.
     #[default]
     Wheel,
-    /// Samples of [`CYCLE_SAMPLE_KEYS`], repeated while more than [`CYCLE_STALE_PERCENT_MAX`] percent are stale.
+    /// Samples [`CYCLE_SAMPLE_KEYS`] keys, and repeats while more than [`CYCLE_STALE_PERCENT_MAX`] percent have
+    /// expired.
     Sampling,
 }
 
-/// What one call of active expiry did.
+/// The result of one active expiration pass.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Sweep {
-    /// Entries looked at.
+    /// The number of entries examined.
     pub examined: usize,
-    /// Entries removed.
+    /// The number of expired entries removed.
     pub expired: usize,
-    /// True when it stopped for want of work: the wheel holds nothing due, or the last sample was fresh enough. False
-    /// when it stopped at its bound.
+    /// `true` if the pass ran out of work: the wheel has no expired entries, or the last sample had few enough. `false`
+    /// if it stopped at its work limit.
     pub is_idle: bool,
 }
 
-/// The entries that have a deadline.
+/// An index of the entries that have a TTL.
 #[derive(Debug)]
 pub(super) enum Tracker {
     Wheel(Wheel),
@@ -80,7 +81,7 @@ impl Tracker {
         };
     }
 
-    /// An entry that is due, when the way can name one without a search.
+    /// Removes and returns an expired entry from the timing wheel. With sampling, this always returns `None`.
     pub(super) fn pop_due(&mut self, now_ms: u64) -> Option<Slot> {
         match self {
             Self::Wheel(wheel) => wheel.pop_due(now_ms).map(|due| due.id),
@@ -88,7 +89,7 @@ impl Tracker {
         }
     }
 
-    /// At most `entries_max` entries at random: all of them when they are few.
+    /// Returns up to `entries_max` random entries, or all entries if there are no more than that.
     fn sample(&mut self, entries_max: usize) -> Vec<Slot> {
         match self {
             Self::Sampling { members, .. } if members.len() <= entries_max => {
@@ -103,8 +104,8 @@ impl Tracker {
 }
 
 impl ByteCache {
-    /// Reclaims expired entries that nobody asks for, looking at no more than `entries_max` of them
-    /// ([`EXPIRE_ENTRIES_USUAL`] suits a call ten times a second).
+    /// Removes expired entries without waiting for an access, examining at most `entries_max` entries.
+    /// [`EXPIRE_ENTRIES_USUAL`] is a good limit for ten calls per second.
     pub fn expire_due(&mut self, now_ms: u64, entries_max: usize) -> Sweep {
         match self.tracker {
             Tracker::Wheel(_) => self.expire_from_wheel(now_ms, entries_max),

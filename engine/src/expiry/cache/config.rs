@@ -1,4 +1,4 @@
-//! How a cache is set up, under the names that Redis gave its policies.
+//! Cache configuration. The eviction policies use the same names as in Redis.
 
 use core::fmt;
 use core::str::FromStr;
@@ -11,42 +11,42 @@ use crate::expiry::policy::{
 };
 use crate::{Error, Result};
 
-/// What happens when the budget is spent (Redis' `maxmemory-policy`). `allkeys-` may evict every entry, `volatile-`
-/// those with a deadline.
+/// The eviction policy for a full cache (`maxmemory-policy` in Redis). The `allkeys-` policies can evict any entry, and
+/// the `volatile-` policies only entries with a TTL.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum MaxmemoryPolicy {
-    /// Writes that need room fail.
+    /// Never evicts. Writes that don't fit in the cache fail.
     #[default]
     NoEviction,
-    /// The least recently used of a few.
+    /// Evicts the least recently used entry of a random sample.
     AllKeysLru,
-    /// The least frequently used of a few.
+    /// Evicts the least frequently used entry of a random sample.
     AllKeysLfu,
-    /// Any entry.
+    /// Evicts a random entry.
     AllKeysRandom,
-    /// The least recently used of a few with a deadline.
+    /// Evicts the least recently used entry from a sample of the entries with a TTL.
     VolatileLru,
-    /// The least frequently used of a few with a deadline.
+    /// Evicts the least frequently used entry from a sample of the entries with a TTL.
     VolatileLfu,
-    /// Any entry with a deadline.
+    /// Evicts a random entry that has a TTL.
     VolatileRandom,
-    /// The nearest deadline of a few.
+    /// Evicts the entry of a random sample that expires soonest.
     VolatileTtl,
-    /// The least recently used of all.
+    /// Evicts the least recently used entry of the whole cache, without sampling.
     AllKeysExactLru,
-    /// A window, a segmented LRU and an admission contest.
+    /// W-TinyLFU: a small LRU window in front of a segmented LRU, with frequency-based admission.
     AllKeysWTinyLfu,
-    /// Three queues.
+    /// S3-FIFO: a small, a main and a ghost FIFO queue.
     AllKeysS3Fifo,
-    /// A queue with a second chance.
+    /// CLOCK: a FIFO queue that gives recently used entries a second chance.
     AllKeysClock,
-    /// In the order of arrival.
+    /// Evicts entries in insertion order.
     AllKeysFifo,
 }
 
 impl MaxmemoryPolicy {
-    /// Every policy: Redis' own first, in the order of its documentation.
+    /// Every policy. The Redis policies come first, in the order of the Redis documentation.
     pub const ALL: [Self; 13] = [
         Self::NoEviction,
         Self::AllKeysLru,
@@ -63,7 +63,7 @@ impl MaxmemoryPolicy {
         Self::AllKeysFifo,
     ];
 
-    /// The name in a config: `allkeys-lru`.
+    /// Returns the policy's name in configuration, such as `allkeys-lru`.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -83,7 +83,7 @@ impl MaxmemoryPolicy {
         }
     }
 
-    /// Which entries may be evicted; `None` for none.
+    /// Returns which entries this policy can evict, or `None` if it never evicts.
     #[must_use]
     pub fn scope(self) -> Option<Scope> {
         match self {
@@ -123,7 +123,7 @@ impl FromStr for MaxmemoryPolicy {
     type Err = Error;
 
     /// # Errors
-    /// [`Error::InvalidArgument`] with the names that exist.
+    /// Returns [`Error::InvalidArgument`], which lists the valid names, if the policy is unknown.
     fn from_str(text: &str) -> Result<Self> {
         let found = Self::ALL.into_iter().find(|policy| policy.name() == text);
         found.ok_or_else(|| {
@@ -135,26 +135,26 @@ impl FromStr for MaxmemoryPolicy {
     }
 }
 
-/// The largest budget, bytes (256 GiB): its entries are fewer than slots.
+/// The maximum memory budget, in bytes (256 GiB). This keeps the number of entries below the number of slots.
 pub const BUDGET_BYTES_MAX: u64 = 1 << 38;
 
-/// How a cache is set up.
+/// The configuration of a cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CacheConfig {
-    /// What keys, values and [`ENTRY_OVERHEAD_BYTES`] an entry may take together.
+    /// The memory budget, in bytes. Each entry counts its key, its value and [`ENTRY_OVERHEAD_BYTES`].
     pub budget_bytes: u64,
-    /// What happens when it is spent.
+    /// The eviction policy that applies when the budget is used up.
     pub policy: MaxmemoryPolicy,
-    /// Entries drawn for each victim of a sampled policy, 1 to [`SAMPLES_MAX`].
+    /// The number of entries that a sampling policy examines per eviction, from 1 to [`SAMPLES_MAX`].
     pub samples: usize,
-    /// How expired entries are found that nobody asks for.
+    /// The strategy for finding expired entries that no client accesses.
     pub active_expiry: ActiveExpiry,
-    /// What the cache leaves to chance comes from this.
+    /// The seed for all of the cache's random choices.
     pub seed: u64,
 }
 
 impl Default for CacheConfig {
-    /// 64 MiB, `allkeys-lru` with 5 samples, a timing wheel.
+    /// Returns a 64 MiB cache that uses `allkeys-lru` with 5 samples, and a timing wheel for expiration.
     fn default() -> Self {
         Self {
             budget_bytes: 64 << 20,

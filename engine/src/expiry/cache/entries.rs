@@ -1,20 +1,19 @@
-//! The entries of a cache: a slab, and an index from key to slot.
+//! Storage for cache entries: a slab, and a hash index from keys to slots.
 
 use crate::base::hash::hash64_with;
 use crate::expiry::Slot;
 use crate::expiry::policy::Item;
 use crate::expiry::slots::SlotMap;
 
-/// What an entry takes beside its key and value, bytes: 40 in its slot, 16 to 32 in the index, 8 to 44 in the policy, 24
-/// in the wheel when it has a deadline, 16 of the allocator, and vectors that have just doubled take twice their
-/// share. With a million entries of 116 bytes the process grew by 120 (`noeviction`) to 162 (`allkeys-s3-fifo`)
-/// bytes an entry beside them.
+/// The estimated memory overhead of an entry in addition to its key and value, in bytes. It covers 40 bytes for the
+/// slot, 16 to 32 for the index, 8 to 44 for the eviction policy, 24 for the timing wheel if the entry has a TTL, and
+/// 16 for the allocator. It also allows for spare capacity in vectors that have just doubled.
 pub const ENTRY_OVERHEAD_BYTES: usize = 160;
 
 /// One key and its value.
 #[derive(Debug)]
 pub(super) struct CacheEntry {
-    /// The key, then the value: one allocation.
+    /// The key followed by the value, so that an entry needs only one allocation.
     bytes: Box<[u8]>,
     key_bytes: u32,
     key_hash: u64,
@@ -42,7 +41,7 @@ impl CacheEntry {
 #[derive(Debug)]
 pub(super) struct Entries {
     slots: SlotMap<Option<CacheEntry>>,
-    /// Keys are hashed under it, so that nobody can choose keys that meet in one place.
+    /// The seed for hashing keys, which prevents clients from choosing keys that collide.
     hash_seed: u64,
 }
 
@@ -70,7 +69,7 @@ impl Entries {
         self.slots.find(key_hash, is_it)
     }
 
-    /// True when `slot` holds an entry.
+    /// Returns whether `slot` holds an entry.
     pub(super) fn holds(&self, slot: Slot) -> bool {
         self.slots[slot].is_some()
     }
@@ -80,7 +79,7 @@ impl Entries {
         self.slots[slot].as_ref().expect("a taken slot")
     }
 
-    /// Adds an entry whose key is new.
+    /// Adds an entry and returns its slot. The key must not be present yet.
     pub(super) fn insert(&mut self, item: Item, key: &[u8], value: &[u8]) -> Slot {
         let entry = CacheEntry {
             bytes: joined(key, value),
@@ -91,7 +90,7 @@ impl Entries {
         self.slots.insert(item.key_hash, Some(entry))
     }
 
-    /// Gives the entry in `slot` another value and deadline.
+    /// Replaces the value and expiration time of the entry in `slot`.
     pub(super) fn replace(&mut self, slot: Slot, key: &[u8], value: &[u8], deadline_ms: u64) {
         let entry = self.slots[slot].as_mut().expect("a taken slot");
         entry.bytes = joined(key, value);

@@ -1,16 +1,17 @@
-//! A key-value map in memory that keeps to a byte budget: the store of cache use (lesson 9).
+//! An in-memory key-value cache with a memory budget, TTLs and eviction (lesson 9).
 //!
 //! ```text
-//!   put --> room? --no--> [ due entries go ] --> [ policy names victims ] --> stored, or Overloaded
-//!   get --> index --> entry --> deadline passed? --yes--> removed (lazy expiry), a miss
-//!   expire_due --> timing wheel, or samples of 20 --> removed (active expiry)
+//!   put --> fits? --no--> [ remove expired entries ] --> [ evict by policy ] --> stored, or Overloaded
+//!   get --> index --> entry --> expired? --yes--> removed (lazy expiration), a miss
+//!   expire_due --> timing wheel, or samples of 20 --> removed (active expiration)
 //! ```
 //!
-//! - The budget counts keys, values and [`ENTRY_OVERHEAD_BYTES`] an entry, and is never exceeded once an operation has
-//!   returned.
-//! - A value whose deadline has passed is never returned, whether its memory has been reclaimed or not.
-//! - A plain `put` clears the deadline that the key had, as Redis' `SET` does.
-//! - Expiry and eviction are counted apart: the one is meaning, the other is space.
+//! - The budget counts each entry's key, its value and [`ENTRY_OVERHEAD_BYTES`]. It is never exceeded after an
+//!   operation returns.
+//! - An expired value is never returned, even if its memory hasn't been reclaimed yet.
+//! - A plain `put` clears the key's previous TTL, like `SET` in Redis.
+//! - Expirations and evictions are counted separately: an expired value is no longer valid, while an evicted value was
+//!   removed only to free memory.
 //!
 //! ```
 //! use kvorum::expiry::NEVER_MS;
@@ -44,49 +45,49 @@ use super::policy::{EvictionPolicy, Item, Scope};
 use crate::Result;
 use crate::base::rng::Rng;
 
-/// What a put did.
+/// The outcome of a put.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stored {
     /// The key was new.
     New,
-    /// The key had a value, which is replaced.
+    /// The key already had a value, which was replaced.
     Replaced,
-    /// The policy held the entries in its way to be worth more. The key has no value now.
+    /// The admission policy rejected the entry in favor of existing ones. The key now has no value.
     Refused,
-    /// The deadline had passed already. The key has no value now.
+    /// The given expiration time had already passed. The key now has no value.
     Expired,
 }
 
-/// What a cache did so far, and what it holds.
+/// A cache's cumulative counters and current size.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CacheStats {
-    /// Gets that found a value.
+    /// The number of gets that found a value.
     pub hits: u64,
-    /// Gets that found none, or an expired one.
+    /// The number of gets that found no value or an expired one.
     pub misses: u64,
-    /// Entries that went for want of space.
+    /// The number of entries evicted to free memory.
     pub evictions: u64,
-    /// Puts that the policy refused.
+    /// The number of puts that the admission policy rejected.
     pub refused: u64,
-    /// Entries removed when an access found them past their deadline.
+    /// The number of expired entries that were removed when they were accessed.
     pub expired_lazily: u64,
-    /// Entries removed past their deadline without an access.
+    /// The number of expired entries that were removed without being accessed.
     pub expired_actively: u64,
-    /// Entries held, expired ones that have not been reclaimed among them.
+    /// The number of entries in the cache, including expired ones that haven't been removed yet.
     pub entries: u64,
-    /// What they count against the budget, bytes.
+    /// The number of bytes that the current entries count against the budget.
     pub bytes: u64,
 }
 
 impl CacheStats {
-    /// The share of gets that found a value; 0 before the first.
+    /// Returns the fraction of gets that found a value, or 0 if there have been no gets.
     #[must_use]
     pub fn hit_ratio(&self) -> f64 {
         self.hits as f64 / (self.hits + self.misses).max(1) as f64
     }
 }
 
-/// Why an entry goes.
+/// The reason for removing an entry.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum RemovalCause {
     Deleted,
@@ -95,27 +96,27 @@ enum RemovalCause {
     ExpiredActively,
 }
 
-/// See the [module](self).
+/// An in-memory key-value cache with a memory budget and per-key TTLs. The [module docs](self) list its guarantees.
 #[derive(Debug)]
 pub struct ByteCache {
     budget_bytes: u64,
-    /// `None` evicts nothing.
+    /// Which entries can be evicted. `None` disables eviction.
     scope: Option<Scope>,
-    /// There when `scope` is, and hears of every entry.
+    /// The eviction policy, which is notified about every entry. It is `Some` exactly when `scope` is.
     policy: Option<Box<dyn EvictionPolicy>>,
     entries: Entries,
     tracker: Tracker,
     bytes: u64,
-    /// The part of `bytes` that has a deadline.
+    /// The part of `bytes` that is used by entries with a TTL.
     volatile_bytes: u64,
     counters: CacheStats,
 }
 
 impl ByteCache {
-    /// An empty cache.
+    /// Creates an empty cache.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`](crate::Error::InvalidArgument) for a config out of its limits.
+    /// Returns [`Error::InvalidArgument`](crate::Error::InvalidArgument) if a setting is out of range.
     pub fn new(config: CacheConfig) -> Result<Self> {
         config.check()?;
         let mut rng = Rng::from_seed(config.seed);
@@ -132,7 +133,7 @@ impl ByteCache {
         })
     }
 
-    /// The value of `key`, unless its deadline is at or before `now_ms`; an expired entry is removed.
+    /// Returns the value of `key`. If the entry expired at or before `now_ms`, this removes it and returns `None`.
     pub fn get(&mut self, key: &[u8], now_ms: u64) -> Option<&[u8]> {
         let Some(slot) = self.live(key, now_ms) else {
             self.counters.misses += 1;
@@ -145,8 +146,8 @@ impl ByteCache {
         Some(self.entries.get(slot).value())
     }
 
-    /// The deadline of `key`, [`NEVER_MS`](super::NEVER_MS) when it has none; `None` when there is no such key, or it has
-    /// expired. Not a use of the entry.
+    /// Returns the expiration time of `key`, or [`NEVER_MS`](super::NEVER_MS) if it has no TTL. Returns `None` if the
+    /// key is missing or has expired. This doesn't count as an access for eviction.
     #[must_use]
     pub fn deadline_ms(&self, key: &[u8], now_ms: u64) -> Option<u64> {
         let slot = self.entries.find(self.entries.hash(key), key)?;
@@ -154,12 +155,13 @@ impl ByteCache {
         (deadline_ms > now_ms).then_some(deadline_ms)
     }
 
-    /// Gives `key` a value that lives until `deadline_ms` ([`NEVER_MS`](super::NEVER_MS): until it is evicted), in the place of the value
-    /// and the deadline that it had.
+    /// Stores a value that expires at `deadline_ms`, replacing the key's previous value and expiration time. With
+    /// [`NEVER_MS`](super::NEVER_MS), the value stays until it is evicted.
     ///
     /// # Errors
-    /// [`Error::TooLarge`](crate::Error::TooLarge) for a key, a value or an entry past its limit and [`Error::Overloaded`](crate::Error::Overloaded) when the budget is
-    /// spent and the policy may evict too little: the cache is unchanged.
+    /// Returns [`Error::TooLarge`](crate::Error::TooLarge) if the key, the value or the whole entry exceeds its limit.
+    /// Returns [`Error::Overloaded`](crate::Error::Overloaded) if the cache is full and the policy can't evict enough.
+    /// In both cases, the cache is unchanged.
     pub fn put(
         &mut self,
         key: &[u8],
@@ -205,7 +207,7 @@ impl ByteCache {
         })
     }
 
-    /// Removes `key`. False when there is no such key, or it has expired.
+    /// Removes `key`. Returns `false` if the key is missing or has expired.
     pub fn delete(&mut self, key: &[u8], now_ms: u64) -> bool {
         let found = self.live(key, now_ms);
         if let Some(slot) = found {
@@ -214,7 +216,7 @@ impl ByteCache {
         found.is_some()
     }
 
-    /// What the cache did and holds.
+    /// Returns the cache's counters and current size.
     #[must_use]
     pub fn stats(&self) -> CacheStats {
         CacheStats {
@@ -224,7 +226,7 @@ impl ByteCache {
         }
     }
 
-    /// The most that its entries may count, bytes.
+    /// Returns the cache's memory budget, in bytes.
     #[must_use]
     pub fn budget_bytes(&self) -> u64 {
         self.budget_bytes

@@ -1,4 +1,4 @@
-//! Making room within the budget, and the books of what is held.
+//! Memory accounting for the cache, and freeing space to stay within the budget.
 
 use super::{ByteCache, ENTRY_OVERHEAD_BYTES, RemovalCause};
 use crate::base::limits::{KEY_BYTES_MAX, VALUE_BYTES_MAX};
@@ -25,7 +25,7 @@ impl ByteCache {
         })
     }
 
-    /// The slot of `key`, unless it has expired: then it is removed.
+    /// Returns the slot of `key`. If the entry has expired, this removes it and returns `None`.
     pub(super) fn live(&mut self, key: &[u8], now_ms: u64) -> Option<Slot> {
         let slot = self.entries.find(self.entries.hash(key), key)?;
         if self.entries.get(slot).deadline_ms > now_ms {
@@ -35,8 +35,8 @@ impl ByteCache {
         None
     }
 
-    /// Makes room for `item` under `key`: what is due goes first, then the policy's victims. False when the policy
-    /// refuses the newcomer.
+    /// Frees enough memory for `item`, first by removing expired entries and then by evicting. Returns `false` if the
+    /// admission policy rejects the new entry.
     pub(super) fn make_room(&mut self, key: &[u8], item: Item, now_ms: u64) -> Result<bool> {
         let incoming = u64::from(item.weight_bytes);
         loop {
@@ -69,7 +69,7 @@ impl ByteCache {
         slot.map_or(0, |slot| u64::from(self.entries.get(slot).weight_bytes()))
     }
 
-    /// What the policy could free, without the entry that is to be replaced.
+    /// Returns the number of bytes that the policy could evict, excluding `own`, the entry being replaced.
     fn evictable_beside(&self, own: Option<Slot>) -> u64 {
         match self.scope {
             None => 0,
@@ -99,7 +99,7 @@ impl ByteCache {
         }
     }
 
-    /// Takes the entry in `slot` out of the books.
+    /// Removes the entry in `slot` from the byte counts and the expiration tracker.
     pub(super) fn detach(&mut self, slot: Slot) {
         let entry = self.entries.get(slot);
         let bytes = u64::from(entry.weight_bytes());
@@ -110,7 +110,7 @@ impl ByteCache {
         }
     }
 
-    /// Enters it into the books.
+    /// Adds the entry in `slot` to the byte counts and, if it has a TTL, to the expiration tracker.
     pub(super) fn attach(&mut self, slot: Slot) {
         let entry = self.entries.get(slot);
         let bytes = u64::from(entry.weight_bytes());

@@ -1,4 +1,4 @@
-//! The cache against a map with a clock, and its books against a recount.
+//! Tests the cache against a reference map with expiration times, and its byte counts against a full recount.
 
 use std::collections::BTreeMap;
 
@@ -46,7 +46,8 @@ fn way() -> impl Strategy<Value = ActiveExpiry> {
     prop_oneof![Just(ActiveExpiry::Wheel), Just(ActiveExpiry::Sampling)]
 }
 
-/// What each key was last given: a cache may lose it, but never shows anything else.
+/// The last value and expiration time written to each key. The cache may drop a value, but must never return a
+/// different one.
 type Model = BTreeMap<u8, (Vec<u8>, u64)>;
 
 fn live(model: &Model, key: u8, now_ms: u64) -> Option<&[u8]> {
@@ -54,7 +55,7 @@ fn live(model: &Model, key: u8, now_ms: u64) -> Option<&[u8]> {
     (*deadline_ms > now_ms).then_some(value.as_slice())
 }
 
-/// Every book agrees with a recount of the entries.
+/// Asserts that the cache's byte and entry counts match a recount of its entries.
 fn recount(cache: &ByteCache) {
     let mut bytes = 0;
     let mut volatile_bytes = 0;
@@ -315,7 +316,7 @@ fn policy_names_are_parsed_as_they_are_printed() {
     assert!(error.to_string().contains("volatile-ttl"), "{error}");
 }
 
-/// 50,000 keys that live a second beside 50,000 that live an hour; nobody reads.
+/// Creates a cache with 50,000 keys that expire after one second and 50,000 that expire after one hour.
 fn half_stale(way: ActiveExpiry, seed: u64) -> ByteCache {
     let mut cache = ByteCache::new(CacheConfig {
         policy: MaxmemoryPolicy::NoEviction,
@@ -331,7 +332,8 @@ fn half_stale(way: ActiveExpiry, seed: u64) -> ByteCache {
     cache
 }
 
-/// Lesson 9's figures: about 39k left at the first pause, 27k after 10 cycles, 19k after 50.
+/// Checks the numbers in lesson 9: about 39,000 expired keys remain after one cycle, 27,000 after 10 cycles and 19,000
+/// after 50 cycles.
 #[test]
 fn sampling_pauses_long_before_a_tenth_is_stale() {
     let mut sums = [0.0; 3];

@@ -1,11 +1,11 @@
-//! CLOCK, or second chance: LRU's judgement at FIFO's price (Corbato 1968, "A paging experiment with the Multics
-//! system").
+//! The CLOCK (second chance) eviction policy, which approximates LRU at the cost of FIFO (Corbato 1968, "A paging
+//! experiment with the Multics system").
 
 use super::{EvictionPolicy, Item, Slot};
 use crate::expiry::chain::{Chain, List};
 
-/// A queue in the order of arrival with one bit of use for each entry. The hand clears a set bit and sends the
-/// entry round again; it evicts the first one whose bit is clear. A hit sets a bit and moves nothing.
+/// A FIFO queue with one reference bit per entry. A hit only sets the bit. To find a victim, the clock hand clears the
+/// bit of each referenced entry and requeues it, until it reaches an entry whose bit is clear.
 #[derive(Clone, Debug, Default)]
 pub struct SecondChance {
     chain: Chain<bool>,
@@ -36,7 +36,7 @@ impl EvictionPolicy for SecondChance {
     }
 
     fn victim(&mut self, _incoming: Item, _now_ms: u64) -> Option<Slot> {
-        // Each turn clears a bit, so the second round finds one that is clear at the latest.
+        // Each iteration clears one bit, so the loop finds a victim by the second pass over the queue.
         loop {
             let slot = self.queue.oldest()?;
             let used = core::mem::take(self.chain.state_mut(slot));

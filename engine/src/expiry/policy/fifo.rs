@@ -3,7 +3,7 @@
 use super::{EvictionPolicy, Item, Slot};
 use crate::expiry::chain::{Chain, List};
 
-/// Evicts in the order of arrival; use changes nothing.
+/// Evicts entries in insertion order, regardless of how they are accessed.
 #[derive(Clone, Debug, Default)]
 pub struct Fifo {
     chain: Chain<()>,

@@ -1,25 +1,26 @@
-//! A ghost queue: which keys were evicted of late, without the keys.
+//! A ghost queue, which remembers recently evicted keys by storing only their fingerprints.
 //!
 //! ```text
 //!   key hash ----low bits----> bucket of 4 cells, each (fingerprint: 32 bits | eviction number: 32 bits)
 //!            ----high bits---> fingerprint
 //! ```
 //!
-//! A cell counts while its number is among the last `limit`; nothing has to be dequeued (the paper of S3-FIFO,
-//! section 4.2, does the same). A full bucket loses its oldest cell, so a key may be forgotten early; a
-//! fingerprint may stand for another key once in a billion lookups. Both cost a wrong queue, not a wrong answer.
+//! A cell is valid while its eviction number is among the last `limit` evictions, so nothing has to be dequeued (as in
+//! the S3-FIFO paper, section 4.2). A full bucket overwrites its oldest cell, so a key may be forgotten early. A
+//! fingerprint matches the wrong key about once in a billion lookups. Either error only puts an entry in the wrong
+//! queue, and never makes the cache return a wrong value.
 
 const CELLS: usize = 4;
-/// An empty cell. A stored number is never 0.
+/// The value of an empty cell. An occupied cell is never 0, because eviction numbers skip 0.
 const EMPTY: u64 = 0;
 
 #[derive(Clone, Debug)]
 pub(super) struct Ghost {
-    /// A power of two of buckets.
+    /// The hash buckets. Their number is always a power of two.
     buckets: Vec<[u64; CELLS]>,
     /// How many evictions are remembered.
     limit: u32,
-    /// The number of the latest eviction.
+    /// The sequence number of the most recent eviction.
     number: u32,
 }
 
@@ -38,12 +39,13 @@ fn fingerprint(hash: u64) -> u64 {
 }
 
 impl Ghost {
-    /// Remembers at least the last `entries` evictions from now on, within reason: cells are twice that.
+    /// Grows the table to remember at least the last `entries` evictions, up to a maximum size. The table has two cells
+    /// per remembered eviction.
     pub(super) fn reserve(&mut self, entries: usize) {
         let wanted = u32::try_from(entries).unwrap_or(u32::MAX >> 1);
         while self.limit < wanted {
-            // A bucket's cells go to both buckets that share its low bits: each key finds its own in one of them, and
-            // the copy in the other ages away.
+            // Doubling copies each bucket into both buckets that share its low hash bits. Every key still finds its
+            // cell in one of them, and the other copy ages out.
             self.buckets.extend_from_within(..);
             self.limit = self.limit.saturating_mul(2);
         }
@@ -58,7 +60,7 @@ impl Ghost {
         self.number.wrapping_sub(cell as u32)
     }
 
-    /// Notes that the key with this hash was evicted.
+    /// Records that the key with this hash was evicted.
     pub(super) fn push(&mut self, hash: u64) {
         self.number = match self.number.wrapping_add(1) {
             0 => 1,
@@ -81,7 +83,7 @@ impl Ghost {
         }
     }
 
-    /// True when the key with this hash was evicted of late; it is forgotten.
+    /// Returns whether the key with this hash was evicted recently, and removes it from the ghost queue.
     pub(super) fn take(&mut self, hash: u64) -> bool {
         let same = |cell: &u64| *cell != EMPTY && *cell >> 32 == fingerprint(hash);
         let Some(at) = self.cells(hash).iter().position(same) else {

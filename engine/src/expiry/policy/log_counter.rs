@@ -1,14 +1,15 @@
-//! A million uses in 8 bits: Redis' logarithmic counter for sampled LFU (Redis documentation, "Key eviction").
+//! The logarithmic counter that Redis uses for sampled LFU. It counts up to about a million accesses in 8 bits (Redis
+//! documentation, "Key eviction").
 //!
 //! ```text
 //!   mark: minute of the last decay, 16 bits | counter, 8 bits
 //! ```
 //!
-//! A use raises the counter with probability `1 / ((counter - 5) x factor + 1)`: the higher it stands, the rarer it
-//! moves. A new entry starts at 5, so that it is not the victim before it had a chance; for each minute without
-//! use one is taken off.
+//! An access increments the counter with probability `1 / ((counter - 5) x factor + 1)`, so a higher counter grows more
+//! slowly. A new entry starts at 5, so that it isn't evicted immediately. The counter decreases by 1 for each minute
+//! without an access. This table shows the counter's value after a given number of accesses:
 //!
-//! | factor | 100 uses | 1,000 | 100,000 | 1,000,000 |
+//! | factor | 100 accesses | 1,000 | 100,000 | 1,000,000 |
 //! |---|---|---|---|---|
 //! | 1 | 18 | 49 | 255 | 255 |
 //! | 10 | 10 | 18 | 142 | 255 |
@@ -18,26 +19,27 @@ use super::sampled::VictimRank;
 use super::{Item, Sampled, Scope};
 use crate::base::rng::Rng;
 
-/// The counter of a new entry.
+/// The initial counter value of a new entry.
 pub const COUNTER_START: u8 = 5;
-/// How much rarer each step is than the one before, unless said otherwise (`lfu-log-factor`).
+/// The default log factor (`lfu-log-factor` in Redis). A higher factor makes the counter grow more slowly.
 pub const LOG_FACTOR_USUAL: u32 = 10;
-/// Minutes for which one is taken off, unless said otherwise (`lfu-decay-time`).
+/// The default number of idle minutes per counter decrement (`lfu-decay-time` in Redis).
 pub const DECAY_MINUTES_USUAL: u16 = 1;
 
 const MINUTE_MS: u64 = 60_000;
 
-/// By frequency: the lowest decayed counter goes. See the [module](self).
+/// Ranks entries by access frequency, so that the lowest counter after decay is evicted first. The [module docs](self)
+/// describe the counter.
 #[derive(Clone, Debug)]
 pub struct LogCounter {
     log_factor: u32,
-    /// 0 for never.
+    /// The number of idle minutes per counter decrement. 0 disables decay.
     decay_minutes: u16,
     rng: Rng,
 }
 
 impl LogCounter {
-    /// Other constants than Redis' own. `decay_minutes` 0 never decays.
+    /// Creates a counter with a custom log factor and decay time. A `decay_minutes` of 0 disables decay.
     #[must_use]
     pub fn new(log_factor: u32, decay_minutes: u16, rng: Rng) -> Self {
         Self {
@@ -47,7 +49,7 @@ impl LogCounter {
         }
     }
 
-    /// The counter after one more use.
+    /// Returns the counter's value after one more access. The increment is probabilistic.
     #[must_use]
     pub fn raise(&mut self, counter: u8) -> u8 {
         let above = u32::from(counter.saturating_sub(COUNTER_START));
@@ -56,7 +58,7 @@ impl LogCounter {
         counter + u8::from(rises)
     }
 
-    /// The counter once `minutes` without use have passed.
+    /// Returns the counter's value after `minutes` without an access.
     #[must_use]
     pub fn decay(&self, counter: u8, minutes: u16) -> u8 {
         match minutes.checked_div(self.decay_minutes) {
@@ -66,10 +68,10 @@ impl LogCounter {
     }
 }
 
-/// A mark's two parts.
+/// An entry's LFU state: its access counter and the time at which the counter last decayed.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Uses {
-    /// The minute of the last decay, 16 bits of it.
+    /// The time of the last decay in minutes, truncated to 16 bits.
     minute: u16,
     counter: u8,
 }
@@ -113,7 +115,7 @@ impl VictimRank for LogCounter {
 }
 
 impl Sampled<LogCounter> {
-    /// Sampled LFU with Redis' constants.
+    /// Creates a sampled LFU policy with the default log factor and decay time of Redis.
     #[must_use]
     pub fn lfu(scope: Scope, samples: usize, mut rng: Rng) -> Self {
         let counter = LogCounter::new(LOG_FACTOR_USUAL, DECAY_MINUTES_USUAL, rng.fork());

@@ -1,10 +1,10 @@
-//! Least recently used, exactly: what the sampled policies approximate.
+//! Exact least recently used (LRU) eviction, which the sampled LRU policy approximates.
 
 use super::{EvictionPolicy, Item, Slot};
 use crate::expiry::chain::{Chain, List};
 
-/// Evicts the entry whose last use is the longest ago. A use moves the entry to the front of one linked list: 8
-/// bytes an entry, and writes to up to four cache lines a hit.
+/// Evicts the least recently used entry. Each access moves the entry to the front of a linked list. This costs 8 bytes
+/// per entry and writes to up to four cache lines per hit.
 #[derive(Clone, Debug, Default)]
 pub struct Lru {
     chain: Chain<()>,

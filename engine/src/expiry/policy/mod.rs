@@ -1,19 +1,18 @@
-//! Which entry goes when the budget is spent.
+//! Eviction policies, which choose the entry to remove when a cache is full.
 //!
-//! The owner (a block cache's shard, a [`ByteCache`](super::cache::ByteCache)) keeps its entries in a slab and
-//! tells the policy, by slot number, what happens to them; the policy keeps the order and names the victim. It
-//! sees no key and no value: state is a few bytes a slot in vectors, so that a hit costs no allocation, no hash and
-//! no search.
+//! The cache (a block cache shard or a [`ByteCache`](super::cache::ByteCache)) stores its entries in a slab and reports
+//! each event to the policy by slot number. The policy orders the slots and picks the victim. It never sees keys or
+//! values. Its state is a few bytes per slot in vectors, so a hit needs no allocation, hashing or search.
 //!
 //! ```text
 //!             insert, hit, update, remove
-//!   owner  ------------------------------->  policy
+//!   cache  ------------------------------->  policy
 //!   slab   <-------------------------------  order of slots
 //!             victim (a slot), admit (yes or no)
 //! ```
 //!
-//! To make room, the owner asks for a victim, asks whether the newcomer may take its place, evicts it, and
-//! repeats until the newcomer fits:
+//! To free space, the cache asks for a victim, asks whether the new entry may replace it, and evicts the victim. It
+//! repeats this until the new entry fits:
 //!
 //! ```
 //! use kvorum::expiry::NEVER_MS;
@@ -31,25 +30,22 @@
 //! policy.on_insert(victim, item(12), 0);
 //! ```
 //!
-//! | policy | keeps | a scan | a hit costs |
+//! | Policy | Tracks | Effect of a scan | Cost of a hit |
 //! |---|---|---|---|
-//! | [`Fifo`] | the order of arrival | flushes it | nothing |
-//! | [`Lru`] | the exact order of use | flushes it | six link writes |
-//! | [`SecondChance`] | arrival, and one bit of use | flushes most | one bit |
-//! | [`S3Fifo`] | three queues, two bits of use | stays in the small queue | one byte |
-//! | [`Random`] | nothing | flushes it slowly | nothing |
-//! | [`Sampled`] by [`IdleTime`] | the second of the last use | flushes it | one mark |
-//! | [`Sampled`] by [`LogCounter`] | a logarithmic count of uses | flushes what is as rare | one mark, one draw |
-//! | [`Sampled`] by [`NearestDeadline`] | the deadline | depends on deadlines | nothing |
-//! | [`WTinyLfu`] | a window, a segmented LRU, counts of keys in and out | loses its contests | a sketch and six links |
-//! | [`TinyLfu`] | admission before any of these | is turned away | a sketch, and the inner policy's |
+//! | [`Fifo`] | insertion order | flushes the cache | none |
+//! | [`Lru`] | exact access order | flushes the cache | six link writes |
+//! | [`SecondChance`] | insertion order and a reference bit | flushes most of the cache | one bit |
+//! | [`S3Fifo`] | three queues and a 2-bit counter | stays in the small queue | one byte |
+//! | [`Random`] | nothing | flushes the cache slowly | none |
+//! | [`Sampled`] by [`IdleTime`] | last access time, in seconds | flushes the cache | one field write |
+//! | [`Sampled`] by [`LogCounter`] | a logarithmic counter | flushes rarely used entries | one write, one random draw |
+//! | [`Sampled`] by [`NearestDeadline`] | expiration time | depends on the TTLs | none |
+//! | [`WTinyLfu`] | a window, a segmented LRU, key frequencies | isn't admitted to main | a sketch update, six links |
+//! | [`TinyLfu`] | key frequencies, on top of any policy | isn't admitted | a sketch update, plus the inner policy |
 //!
-//! What each is worth stands in `engine/benches/README.md`: W-TinyLFU and S3-FIFO find most, and keep it through a scan.
-//!
-//! What each costs, behind a trait object and an uncontended mutex (18 ns of each figure), 32,768 slots hit at
-//! random: a hit takes 26 ns with CLOCK, 31 with S3-FIFO, 35 with LRU, 26 with sampled LRU and 60 with W-TinyLFU; an
-//! eviction with its insert 54, 75, 49, 286 and 95 ns. S3-FIFO is the choice for a block cache: nearly W-TinyLFU's
-//! hits at CLOCK's price.
+//! `engine/benches/README.md` compares the policies. W-TinyLFU and S3-FIFO have the best hit ratios and resist scans.
+//! S3-FIFO is the choice for the block cache, because it has almost the hit ratio of W-TinyLFU, and its hits are almost
+//! as cheap as those of CLOCK.
 
 mod clock;
 mod fifo;
@@ -80,23 +76,23 @@ pub use w_tiny_lfu::WTinyLfu;
 
 pub use super::{SLOTS_MAX, Slot};
 
-/// What a policy knows of an entry.
+/// The information about a cache entry that an eviction policy receives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Item {
-    /// A hash of the key: how a policy recognises an entry that was there before.
+    /// A hash of the key, which lets a policy recognize a key that was cached before.
     pub key_hash: u64,
-    /// What the entry takes of the budget, bytes.
+    /// The number of bytes that the entry counts against the cache's budget.
     pub weight_bytes: u32,
-    /// When it expires, ms; [`NEVER_MS`](super::NEVER_MS) when it does not.
+    /// The entry's expiration time in milliseconds, or [`NEVER_MS`](super::NEVER_MS) if it has no TTL.
     pub deadline_ms: u64,
 }
 
-/// Which entries a policy may choose.
+/// Which entries a policy is allowed to evict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scope {
     /// Every entry (`allkeys-`).
     All,
-    /// Entries with a deadline (`volatile-`).
+    /// Only entries with a TTL (`volatile-`).
     Volatile,
 }
 
@@ -106,46 +102,47 @@ impl Scope {
     }
 }
 
-/// The choice of victims, for one owner. It is used under the owner's lock.
+/// Chooses which entries one cache evicts. The cache holds its lock while it calls these methods.
 ///
-/// The owner promises that a slot is inserted once before it is hit, updated, removed or evicted, and is not
-/// used after; a policy may panic where that is broken, but never touches memory outside its own.
+/// The cache must insert a slot exactly once before it reports a hit, update, removal or eviction, and must not use the
+/// slot after it is removed or evicted. If the cache breaks this rule, a policy may panic but stays memory safe.
 pub trait EvictionPolicy: Debug + Send {
-    /// The name in reports: `lru`, `s3-fifo`.
+    /// Returns the policy's name for reports, such as `lru` or `s3-fifo`.
     fn name(&self) -> &'static str;
 
-    /// A new entry stands in `slot`.
+    /// Called when a new entry is inserted into `slot`.
     fn on_insert(&mut self, slot: Slot, item: Item, now_ms: u64);
 
-    /// The entry in `slot` was read.
+    /// Called when the entry in `slot` is read.
     fn on_hit(&mut self, slot: Slot, now_ms: u64);
 
-    /// The entry in `slot` was overwritten: it has the same key, and perhaps another weight and deadline.
+    /// Called when the entry in `slot` is overwritten. The key is the same, but the weight and expiration time may
+    /// differ.
     fn on_update(&mut self, slot: Slot, item: Item, now_ms: u64);
 
-    /// The entry in `slot` is gone for another reason than the want of space: deleted, or expired.
+    /// Called when the entry in `slot` is deleted or expires, as opposed to being evicted.
     fn on_remove(&mut self, slot: Slot);
 
-    /// The entry in `slot`, which [`EvictionPolicy::victim`] named, is gone.
+    /// Called when the cache evicts the entry in `slot`, which [`EvictionPolicy::victim`] chose.
     fn on_evict(&mut self, slot: Slot) {
         self.on_remove(slot);
     }
 
-    /// The entry to evict so that `incoming`, which is not inserted yet, finds room. `None` when there is none that
-    /// the policy may choose. A victim that is not evicted stays in its place.
+    /// Chooses an entry to evict to make room for `incoming`, which hasn't been inserted yet. Returns `None` if no
+    /// entry is eligible. The policy keeps tracking the victim until the cache actually evicts it.
     fn victim(&mut self, incoming: Item, now_ms: u64) -> Option<Slot>;
 
-    /// Whether `newcomer` is worth more than `victim`. On `false` the owner drops the newcomer and keeps the
-    /// victim; no insert follows.
+    /// Returns whether `newcomer` should replace `victim`. On `false`, the cache keeps the victim and doesn't insert
+    /// the new entry.
     fn admit(&mut self, newcomer: Item, victim: Slot) -> bool {
         let _ = (newcomer, victim);
         true
     }
 
-    /// Entries that can be chosen.
+    /// Returns the number of entries that are eligible for eviction.
     fn len(&self) -> usize;
 
-    /// True when no entry can be chosen.
+    /// Returns whether no entry is eligible for eviction.
     fn is_empty(&self) -> bool {
         self.len() == 0
     }

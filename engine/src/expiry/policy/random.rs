@@ -1,10 +1,10 @@
-//! Any entry: the yardstick for what knowledge of use is worth.
+//! Random eviction: the baseline that shows how much other policies gain from tracking accesses.
 
 use super::{EvictionPolicy, Item, Scope, Slot};
 use crate::base::rng::Rng;
 use crate::expiry::members::SlotSet;
 
-/// Evicts an entry of its scope, each with the same probability.
+/// Evicts a uniformly random entry from those in its scope.
 #[derive(Clone, Debug)]
 pub struct Random {
     scope: Scope,
@@ -13,7 +13,7 @@ pub struct Random {
 }
 
 impl Random {
-    /// Draws come from `rng`.
+    /// Creates a policy that uses `rng` to pick victims from the entries in `scope`.
     #[must_use]
     pub fn new(scope: Scope, rng: Rng) -> Self {
         Self {

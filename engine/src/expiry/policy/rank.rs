@@ -1,24 +1,25 @@
-//! What a sampled policy ranks by: the time since the last use, or the deadline. For frequency see
-//! [`LogCounter`](super::LogCounter).
+//! Rankings for sampled eviction, by idle time or by expiration time. [`LogCounter`](super::LogCounter) ranks by access
+//! frequency.
 
 use super::sampled::VictimRank;
 use super::{Item, Sampled, Scope};
 use crate::base::rng::Rng;
 
-/// Bits of the clock that marks a use.
+/// The width of the last-access timestamp, in bits.
 const CLOCK_BITS: u32 = 24;
-/// The clock's tick unless said otherwise, ms: it then comes round after 194 days.
+/// The default resolution of the LRU clock, in milliseconds. At this resolution, the clock wraps after 194 days.
 pub const TICK_MS_USUAL: u64 = 1_000;
 
-/// By the time since the last use, on a clock of 24 bits that ticks once a second, as in Redis. Uses within one
-/// tick look the same, and an entry that was not used for 194 days looks fresh.
+/// Ranks entries by the time since their last access, using a 24-bit clock that ticks once per second, as Redis does.
+/// Accesses within one tick are indistinguishable, and an entry that has been idle for 194 days looks recently used.
 #[derive(Clone, Debug)]
 pub struct IdleTime {
     tick_ms: u64,
 }
 
 impl IdleTime {
-    /// A clock with another tick (at least 1 ms): a simulation that runs for seconds wants a finer one.
+    /// Creates a ranking with a custom clock resolution of at least 1 ms. Short simulations need a finer resolution
+    /// than the default.
     #[must_use]
     pub fn with_tick(tick_ms: u64) -> Self {
         Self {
@@ -63,7 +64,7 @@ impl VictimRank for IdleTime {
     }
 }
 
-/// By deadline: the nearest goes first (`volatile-ttl`).
+/// Ranks entries so that the one that expires soonest is evicted first (`volatile-ttl`).
 #[derive(Clone, Debug, Default)]
 pub struct NearestDeadline;
 
@@ -93,7 +94,7 @@ impl VictimRank for NearestDeadline {
 }
 
 impl Sampled<IdleTime> {
-    /// Sampled LRU with Redis' clock.
+    /// Creates a sampled LRU policy with the one-second clock resolution of Redis.
     #[must_use]
     pub fn lru(scope: Scope, samples: usize, rng: Rng) -> Self {
         Self::new(IdleTime::default(), scope, samples, rng)
@@ -101,7 +102,7 @@ impl Sampled<IdleTime> {
 }
 
 impl Sampled<NearestDeadline> {
-    /// The nearest deadline of a few; only entries with one can go.
+    /// Creates a policy that evicts the sampled entry that expires soonest. Only entries with a TTL are eligible.
     #[must_use]
     pub fn ttl(samples: usize, rng: Rng) -> Self {
         Self::new(NearestDeadline, Scope::Volatile, samples, rng)

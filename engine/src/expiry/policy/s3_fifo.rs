@@ -1,28 +1,27 @@
-//! S3-FIFO: three FIFO queues and two bits of use (Yang, Zhang, Qiu, Yue and Rashmi, SOSP 2023, "FIFO queues are
-//! all you need for cache eviction", section 4).
+//! S3-FIFO: three FIFO queues and a 2-bit access counter per entry (Yang, Zhang, Qiu, Yue and Rashmi, SOSP 2023, "FIFO
+//! queues are all you need for cache eviction", section 4).
 //!
 //! ```text
-//!                 not in ghost                     used more than once
-//!   newcomer ----------------------> small (10%) ----------------------> main (90%) --+ used: again, one less
-//!        |                              | else                             ^  | unused
-//!        |                              v                                  |  v
-//!        |          in ghost          ghost (hashes only)                  | evicted
+//!                  not in ghost                     hit more than once
+//!   new entry ----------------------> small (10%) ----------------------> main (90%) --+ count > 0: decrement, requeue
+//!        |                               | otherwise                       ^  | count = 0
+//!        |                               v                                 |  v
+//!        |           in ghost          ghost (hashes only)                 | evicted
 //!        +-----------------------------------------------------------------+
 //! ```
 //!
-//! Most keys of a cache are used once and never again. The small queue lets those go after a tenth of the
-//! budget has passed, so that a scan never reaches what is in main. A hit raises a counter (at most 3) and
-//! moves nothing.
+//! Most cached keys are accessed only once. The small queue, which has 10% of the budget, evicts those keys quickly, so
+//! a scan doesn't displace the main queue. A hit only increments the counter, up to 3, and doesn't move the entry.
 
 use super::ghost::Ghost;
 use super::{EvictionPolicy, Item, Slot};
 use crate::expiry::chain::{Chain, List};
 
-/// The share of the budget that the small queue has: one in so many bytes.
+/// The cache's budget is divided by this number to get the target size of the small queue.
 const SMALL_SHARE: u64 = 10;
-/// Uses are counted up to this.
+/// The maximum value of an entry's access counter.
 const USES_MAX: u8 = 3;
-/// Uses in the small queue that earn a place in main.
+/// The number of hits that an entry needs in the small queue to be promoted to the main queue.
 const USES_TO_MAIN: u8 = 2;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -40,7 +39,8 @@ struct QueuedEntry {
     queue: Queue,
 }
 
-/// See the [module](self). 24 bytes a slot, and 16 to 32 of ghosts.
+/// The S3-FIFO eviction policy, which the [module docs](self) describe. It uses 24 bytes per slot, plus 16 to 32 bytes
+/// per slot for the ghost queue.
 #[derive(Clone, Debug)]
 pub struct S3Fifo {
     chain: Chain<QueuedEntry>,
@@ -52,7 +52,7 @@ pub struct S3Fifo {
 }
 
 impl S3Fifo {
-    /// For a budget of `capacity_bytes`, in the unit of the items' weights.
+    /// Creates a policy for a cache of `capacity_bytes`, in the same unit as the item weights.
     #[must_use]
     pub fn new(capacity_bytes: u64) -> Self {
         Self {
@@ -88,7 +88,8 @@ impl S3Fifo {
         }
     }
 
-    /// The small queue's oldest, when it is not worth a place in main; else it is moved there.
+    /// Returns `slot`, the oldest entry of the small queue, as the victim if it has too few hits. Otherwise, promotes
+    /// it to the main queue and returns `None`.
     fn judge_small(&mut self, slot: Slot) -> Option<Slot> {
         if self.chain.state(slot).uses < USES_TO_MAIN {
             return Some(slot);
@@ -99,7 +100,8 @@ impl S3Fifo {
         None
     }
 
-    /// Main's oldest, when it was not used since its last turn; else it is sent round again.
+    /// Returns `slot`, the oldest entry of the main queue, as the victim if its counter is 0. Otherwise, decrements the
+    /// counter, requeues the entry and returns `None`.
     fn judge_main(&mut self, slot: Slot) -> Option<Slot> {
         let state = self.chain.state_mut(slot);
         if state.uses == 0 {
@@ -165,7 +167,8 @@ impl EvictionPolicy for S3Fifo {
     }
 
     fn victim(&mut self, _incoming: Item, _now_ms: u64) -> Option<Slot> {
-        // Each turn moves an entry out of small or takes a use from one in main, so the loop ends.
+        // The loop terminates, because each iteration shrinks the small queue or decrements a counter in the main
+        // queue.
         loop {
             let small_is_full = self.small_bytes >= self.small_bytes_target;
             let found = match (self.small.oldest(), self.main.oldest()) {

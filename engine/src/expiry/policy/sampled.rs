@@ -1,20 +1,20 @@
-//! The best of a few: Redis' way to evict without an order of all entries.
+//! Sampled eviction, which Redis uses to avoid keeping all entries in order.
 //!
-//! Each entry keeps a mark of a few bytes: when it was used last, how often, or when it expires. To find a
-//! victim, a few entries are drawn at random (5 by default), join the best 16 of earlier draws (the pool), and the
-//! best of all goes:
+//! Each entry has a mark, a few bytes that hold its last access time, access frequency or expiration time. To find a
+//! victim, the policy samples a few random entries (5 by default), adds them to a pool of the 16 best candidates from
+//! earlier samples, and evicts the best candidate:
 //!
 //! ```text
-//!   all entries --draw 5--> [ pool of the 16 best so far ] --best--> victim
+//!   all entries --sample 5--> [ pool of the 16 best candidates ] --best--> victim
 //! ```
 //!
-//! A hit writes one mark and no link, and an entry costs 16 bytes instead of a place in a list. What it gives up:
-//! the victim is only likely to be old. With 10 samples the choice comes close to exact LRU (Redis documentation,
+//! A hit writes only the mark and updates no links, and an entry costs 16 bytes instead of a list node. The trade-off
+//! is that the victim is only likely to be old. With 10 samples, the result is close to exact LRU (Redis documentation,
 //! "Key eviction").
 //!
-//! Two differences to Redis, both towards the better victim: draws are independent (Redis takes neighbours in
-//! its hash table), and the pool's scores are computed anew each time (Redis keeps the score of the day of the
-//! draw, so that an entry may be evicted although it was used since).
+//! This differs from Redis in two ways, both of which pick better victims. Samples are independent, while Redis takes
+//! adjacent entries from its hash table. The pool's scores are recomputed for each eviction, while Redis keeps the
+//! score from sampling time and so may evict an entry that has been used since.
 
 use core::fmt::Debug;
 
@@ -22,35 +22,36 @@ use super::{EvictionPolicy, Item, Scope, Slot};
 use crate::base::rng::Rng;
 use crate::expiry::members::SlotSet;
 
-/// Entries drawn for each victim unless said otherwise (`maxmemory-samples`).
+/// The default number of entries sampled per eviction (`maxmemory-samples` in Redis).
 pub const SAMPLES_USUAL: usize = 5;
-/// The most entries drawn for each victim.
+/// The maximum number of entries sampled per eviction.
 pub const SAMPLES_MAX: usize = 64;
-/// Candidates kept from one draw to the next.
+/// The number of candidates kept in the pool between evictions.
 pub const POOL_ENTRIES: usize = 16;
 
-/// What makes an entry a good victim.
+/// Scores entries for a sampled eviction policy, for example by idle time or access frequency.
 pub trait VictimRank: Debug + Send {
-    /// What is kept for each entry.
+    /// The per-entry state from which the score is computed.
     type Mark: Copy + Debug + Default + Send;
 
-    /// The name of the policy.
+    /// Returns the name of the eviction policy.
     fn name(&self) -> &'static str;
 
-    /// The mark of a new entry.
+    /// Returns the initial state (mark) for a new entry.
     fn insert(&mut self, item: Item, now_ms: u64) -> Self::Mark;
 
-    /// The mark after one more use.
+    /// Returns an entry's updated state (mark) after a cache hit.
     fn hit(&mut self, mark: Self::Mark, now_ms: u64) -> Self::Mark;
 
-    /// The mark after the entry was overwritten.
+    /// Returns an entry's updated state (mark) after it is overwritten.
     fn update(&mut self, mark: Self::Mark, item: Item, now_ms: u64) -> Self::Mark;
 
-    /// How good a victim the entry is: the highest goes.
+    /// Returns an entry's eviction score. The entry with the highest score is evicted first.
     fn score(&self, mark: Self::Mark, now_ms: u64) -> u64;
 }
 
-/// See the [module](self).
+/// An eviction policy that samples random entries and evicts the one that `R` scores highest. The [module docs](self)
+/// describe the algorithm.
 #[derive(Clone, Debug)]
 pub struct Sampled<R: VictimRank> {
     rank: R,
@@ -58,13 +59,14 @@ pub struct Sampled<R: VictimRank> {
     samples: usize,
     members: SlotSet,
     marks: Vec<R::Mark>,
-    /// Candidates, the best first.
+    /// The eviction candidates as (score, slot) pairs, highest score first.
     pool: Vec<(u64, Slot)>,
     rng: Rng,
 }
 
 impl<R: VictimRank> Sampled<R> {
-    /// Draws `samples` entries (1 to [`SAMPLES_MAX`]; beyond that, the nearest) of its scope for each victim.
+    /// Creates a policy that samples `samples` entries in `scope` per eviction. `samples` is clamped to the range from
+    /// 1 to [`SAMPLES_MAX`].
     #[must_use]
     pub fn new(rank: R, scope: Scope, samples: usize, rng: Rng) -> Self {
         Self {
@@ -102,7 +104,8 @@ impl<R: VictimRank> EvictionPolicy for Sampled<R> {
 
     #[inline]
     fn on_hit(&mut self, slot: Slot, now_ms: u64) {
-        // A slot outside the scope may have a mark from an earlier tenant; nobody reads it.
+        // An out-of-scope slot may still have the mark of an earlier entry. Updating it is harmless, because it is
+        // never scored.
         if let Some(mark) = self.marks.get_mut(slot as usize) {
             *mark = self.rank.hit(*mark, now_ms);
         }

@@ -1,4 +1,4 @@
-//! Policies against their models.
+//! Tests the eviction policies against reference models and known hit ratios.
 
 use std::collections::BTreeMap;
 
@@ -29,8 +29,8 @@ fn ops() -> impl Strategy<Value = Vec<Op>> {
     prop::collection::vec(op, 1..300)
 }
 
-/// Runs `ops` on a policy that holds at most `capacity` keys; `model` is told the same, and must name the same
-/// victims.
+/// Runs `ops` against a policy that holds at most `capacity` keys and against the reference queue `model`, and asserts
+/// that both pick the same victims.
 fn agrees(
     ops: &[Op],
     capacity: usize,
@@ -138,7 +138,7 @@ fn a_ghost_remembers_its_limit_and_little_more() {
     assert!(!ghost.take(hash(4_999)), "a key is taken once");
 }
 
-/// Uses are counted up to 255 in 8 bits: the table of Redis' documentation.
+/// Checks that the 8-bit counter matches the table in the Redis documentation.
 #[test]
 fn a_logarithmic_counter_reaches_the_documented_figures() {
     for (log_factor, figures) in [
@@ -196,7 +196,7 @@ fn sampled_lfu_evicts_what_was_hot_long_ago() {
     );
 }
 
-/// The mean place of victims in the exact order of use, 0 for the oldest, as a share of all entries.
+/// Returns the victims' mean rank in exact LRU order, as a fraction of all entries. Exact LRU would score 0.
 fn victim_quality(samples: usize) -> f64 {
     let entries = 500_u64;
     let mut policy = Sampled::new(
@@ -286,7 +286,7 @@ fn zipf_with_scans(seed: u64) -> Vec<u64> {
     (0..60_000).map(|_| draw()).collect()
 }
 
-/// Hits of the later two thirds, for one trace of hot keys among keys that never come back.
+/// Returns a policy's hit ratio on a trace that mixes hot keys with one-time keys. The first third is a warm-up.
 fn ratio(policy: impl EvictionPolicy + 'static) -> f64 {
     let trace = zipf_with_scans(6);
     let mut cache = Replay::new(CAPACITY, Box::new(policy));
@@ -319,7 +319,7 @@ fn frequency_beats_recency_among_scans() {
     assert!(w_tiny_lfu > lru + 0.08 && gate > lru + 0.08, "{all}");
 }
 
-/// Hits on the hottest keys right before and right after a scan of twice the cache.
+/// Returns the fraction of the 100 hottest keys that are cached before and after a scan of twice the cache size.
 fn around_a_scan(policy: impl EvictionPolicy + 'static) -> (f64, f64) {
     let zipf = Zipf::new(5_000, 0.9);
     let mut rng = Rng::from_seed(7);
@@ -353,7 +353,8 @@ fn a_scan_of_twice_the_cache_empties_lru_and_not_tiny_lfu() {
 
 const CAPACITY_BYTES: u64 = 100_000;
 
-/// A cache of entries of many weights, overwritten with others and removed, and emptied in the end.
+/// Drives a policy through random inserts, overwrites and removals of entries with varied weights, and then removes
+/// every entry.
 fn churn(policy: &mut dyn EvictionPolicy) {
     let zipf = Zipf::new(2_000, 0.8);
     let mut rng = Rng::from_seed(8);

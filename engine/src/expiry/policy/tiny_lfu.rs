@@ -1,13 +1,15 @@
-//! TinyLFU: admission by frequency, before any other policy (Einziger, Friedman and Manes 2017, section 3).
+//! TinyLFU: a frequency-based admission filter in front of any eviction policy (Einziger, Friedman and Manes 2017,
+//! section 3).
 //!
-//! The inner policy names a victim; the newcomer takes its place only when it was asked for more often. A scan
-//! is turned away at the door. What it lacks is a window: a key that has just become hot is turned away as well until
-//! its count has caught up, which is why [`WTinyLfu`](super::WTinyLfu) exists.
+//! The inner policy picks a victim, and a new entry replaces the victim only if it has been accessed more often. This
+//! keeps scans out of the cache. However, a key that has just become hot is also rejected until its count catches up.
+//! [`WTinyLfu`](super::WTinyLfu) adds a window to fix that.
 
 use super::{EvictionPolicy, Item, Slot};
 use crate::expiry::sketch::FrequencySketch;
 
-/// See the [module](self). 8 bytes a slot and 8 to 16 of sketch, beside what the inner policy keeps.
+/// Adds TinyLFU admission to the eviction policy `P`, as the [module docs](self) describe. This uses an extra 8 bytes
+/// per slot, plus 8 to 16 bytes per slot for the frequency sketch.
 #[derive(Clone, Debug)]
 pub struct TinyLfu<P> {
     inner: P,
@@ -16,7 +18,7 @@ pub struct TinyLfu<P> {
 }
 
 impl<P: EvictionPolicy> TinyLfu<P> {
-    /// Admission before `inner`.
+    /// Creates an admission filter in front of the eviction policy `inner`.
     #[must_use]
     pub fn new(inner: P) -> Self {
         Self {

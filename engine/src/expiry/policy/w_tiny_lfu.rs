@@ -1,31 +1,31 @@
-//! W-TinyLFU: recency at the door, frequency inside (Einziger, Friedman and Manes 2017, "TinyLFU: a highly
-//! efficient cache admission policy", ACM Transactions on Storage 13(4), section 4).
+//! W-TinyLFU: a small LRU window in front of a main cache with frequency-based admission (Einziger, Friedman and Manes
+//! 2017, "TinyLFU: a highly efficient cache admission policy", ACM Transactions on Storage 13(4), section 4).
 //!
 //! ```text
-//!   newcomer --> window, LRU (1%) --its oldest--> contest --won--> probation --used--> protected (80% of main)
-//!                                                  |   ^               |    <--overflow--
-//!                                                lost  +---its oldest--+
-//!                                                  v
-//!                                               evicted
+//!   new entry --> window, LRU (1%) --oldest--> compare --winner--> probation --hit--> protected (80% of main)
+//!                                               |   ^                 |    <--overflow--
+//!                                             loser +-----oldest------+
+//!                                               v
+//!                                            evicted
 //! ```
 //!
-//! What leaves the window must have been used more often than what main would give up for it; who was used how
-//! often, a [`FrequencySketch`] remembers for keys in the cache and out of it. A scan passes through the window
-//! and loses every contest. The window lets a burst of a new key live until its count has grown.
+//! An entry that leaves the window enters the main cache only if it has been accessed more often than the entry it
+//! would displace. A [`FrequencySketch`] estimates the frequencies of both cached and uncached keys. Scanned keys pass
+//! through the window and lose every comparison. The window keeps a newly popular key cached while its count grows.
 //!
-//! Main is a segmented LRU: one use in main makes an entry protected, and the oldest of the protected fall back
-//! to probation.
+//! The main cache is a segmented LRU. One hit moves an entry from probation to the protected segment, and the oldest
+//! protected entries are demoted back to probation.
 //!
-//! An item that is too large for the window would push out much of main unseen, so it is contested at the door
-//! ([`EvictionPolicy::admit`]).
+//! An item that is too large for the window could displace much of the main cache without a comparison, so its
+//! frequency is checked before it is inserted ([`EvictionPolicy::admit`]).
 
 use super::{EvictionPolicy, Item, Slot};
 use crate::expiry::chain::{Chain, List};
 use crate::expiry::sketch::FrequencySketch;
 
-/// The share of the budget that the window has: one in so many bytes.
+/// The cache's budget is divided by this number to get the target size of the window.
 const WINDOW_SHARE: u64 = 100;
-/// The share of main that is protected, percent.
+/// The size of the protected segment, as a percentage of the main cache.
 const PROTECTED_PERCENT: u64 = 80;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -43,16 +43,17 @@ struct SegmentEntry {
     segment: Segment,
 }
 
-/// One LRU list and what its entries weigh.
+/// One segment of the cache: an LRU list and the total size of its entries.
 #[derive(Clone, Debug, Default)]
 struct Ranks {
     uses: List,
     bytes: u64,
-    /// How much it should hold at most.
+    /// The segment's target maximum size, in bytes.
     bytes_target: u64,
 }
 
-/// See the [module](self). 24 bytes a slot, and 8 to 16 of sketch.
+/// The W-TinyLFU eviction policy, which the [module docs](self) describe. It uses 24 bytes per slot, plus 8 to 16 bytes
+/// per slot for the frequency sketch.
 #[derive(Clone, Debug)]
 pub struct WTinyLfu {
     chain: Chain<SegmentEntry>,
@@ -62,7 +63,7 @@ pub struct WTinyLfu {
 }
 
 impl WTinyLfu {
-    /// For a budget of `capacity_bytes`, in the unit of the items' weights.
+    /// Creates a policy for a cache of `capacity_bytes`, in the same unit as the item weights.
     #[must_use]
     pub fn new(capacity_bytes: u64) -> Self {
         let window = (capacity_bytes / WINDOW_SHARE).max(1);
@@ -88,7 +89,7 @@ impl WTinyLfu {
         self.segments[segment as usize].uses.oldest()
     }
 
-    /// What all segments hold.
+    /// Returns the total size of all segments, in bytes.
     #[cfg(test)]
     pub(super) fn bytes(&self) -> u64 {
         self.segments.iter().map(|ranks| ranks.bytes).sum()
@@ -119,7 +120,7 @@ impl WTinyLfu {
         self.enter(slot, to);
     }
 
-    /// Probation is what main holds beyond the protected: the oldest of those fall back when they are too many.
+    /// Demotes the oldest protected entries to probation until the protected segment is within its target size.
     fn settle_protected(&mut self) {
         while self.segment(Segment::Protected).bytes > self.segment(Segment::Protected).bytes_target
         {
@@ -130,7 +131,8 @@ impl WTinyLfu {
         }
     }
 
-    /// While main has room, what overflows the window goes there without a contest.
+    /// Moves entries that overflow the window into probation, without comparing frequencies, while the main cache has
+    /// space.
     fn settle_window(&mut self) {
         while self.segment(Segment::Window).bytes > self.segment(Segment::Window).bytes_target {
             let Some(slot) = self.oldest(Segment::Window) else {

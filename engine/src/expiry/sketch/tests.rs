@@ -1,4 +1,4 @@
-//! The sketch against exact counts.
+//! Tests the sketch's estimates against exact counts.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The wheel against a sorted map.
+//! Tests the timing wheel against a sorted map.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use proptest::prelude::*;
 
 use super::*;
 
-/// The same contract, by a sorted map of (deadline, order of insertion).
+/// A reference implementation of the wheel, using a map sorted by deadline and then by insertion order.
 #[derive(Default)]
 struct Model {
     waiting: BTreeMap<(u64, u64), DueTimer>,
@@ -49,7 +49,7 @@ enum Op {
     Pop { ahead_ms: i64, times: usize },
 }
 
-/// Spans from a millisecond to centuries, and into the past.
+/// Generates time offsets in milliseconds, from 1 ms to centuries, including some negative ones.
 fn span() -> impl Strategy<Value = i64> {
     prop_oneof![
         8 => (0..48_u32, 0..64_i64).prop_map(|(shift, digit)| digit << shift),
