@@ -1,30 +1,31 @@
-//! Repair sends what differs, and limits hold.
+//! Checks that repair traffic is proportional to the data that differs, and that measured values stay within their
+//! limits.
 
 use std::collections::BTreeMap;
 
 use super::{Verdict, Violation};
 
-/// Times that a differing byte may be streamed: once to each side, when both sides differ.
+/// How many times a differing byte may be streamed: once in each direction, when both replicas have changes.
 pub const STREAM_FACTOR: u64 = 2;
-/// What one exchange may stream beyond that, bytes: hashes of the tree, names of keys, framing.
+/// The extra bytes that one repair exchange may stream, for Merkle tree hashes, keys and framing.
 pub const EXCHANGE_OVERHEAD_BYTES: u64 = 1 << 16;
 
-/// What repair has sent in a run.
+/// Statistics on the repair traffic of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct StreamFigures {
-    /// All bytes of all exchanges.
+    /// The total number of bytes streamed by all repair exchanges.
     pub streamed_bytes: u64,
-    /// The bytes of cells in which the two sides differed.
+    /// The total size, in bytes, of the cells that differed between the two replicas.
     pub differing_bytes: u64,
-    /// Exchanges begun.
+    /// The number of repair exchanges started.
     pub exchanges: u64,
 }
 
-/// Whether repair streamed at most [`STREAM_FACTOR`] times what differed, and [`EXCHANGE_OVERHEAD_BYTES`]
-/// for each exchange.
+/// Checks that repair streamed at most [`STREAM_FACTOR`] times the differing bytes, plus [`EXCHANGE_OVERHEAD_BYTES`]
+/// per exchange.
 ///
 /// # Errors
-/// With the figures, when it streamed more.
+/// Returns a violation with the byte counts if repair streamed more.
 pub fn stream_bounded(figures: &StreamFigures) -> Verdict {
     let overhead = figures.exchanges.saturating_mul(EXCHANGE_OVERHEAD_BYTES);
     let differing = figures.differing_bytes.saturating_mul(STREAM_FACTOR);
@@ -39,19 +40,19 @@ pub fn stream_bounded(figures: &StreamFigures) -> Verdict {
     Err(Violation::new("streaming is bounded by difference", words))
 }
 
-/// A measured value and its limit, in one unit.
+/// A measured value and its limit, both in the same unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LimitedFigure {
     /// The highest value that was measured.
     pub value: u64,
-    /// The most that it may be.
+    /// The highest allowed value.
     pub limit: u64,
 }
 
-/// Whether no figure is past its limit; names carry their unit.
+/// Checks that no measured value exceeds its limit. The name of each value includes its unit.
 ///
 /// # Errors
-/// The first, by name, that is.
+/// Returns a violation for the first value, in name order, that exceeds its limit.
 pub fn within_limits(figures: &BTreeMap<String, LimitedFigure>) -> Verdict {
     match figures
         .iter()

@@ -1,8 +1,8 @@
-//! An overwritten value never returns.
+//! Checks that an overwritten value never reappears.
 //!
-//! A writer that hands in the context of version d says: mine comes after d (causal order, Lloyd et al. 2011,
-//! "Don't Settle for Eventual", section 3). From its acknowledgement on, d is the past. That time never goes
-//! backwards from one replica's answer to another's is not promised, and not checked.
+//! A write whose context includes version `d` is causally after `d` (Lloyd et al. 2011, "Don't Settle for Eventual",
+//! section 3). Once that write is acknowledged, `d` is obsolete. The store doesn't guarantee monotonic reads across
+//! different replicas, so this module doesn't check them.
 
 use std::collections::BTreeMap;
 
@@ -18,13 +18,15 @@ use crate::causal::{Dot, Version, VersionVector};
 
 const RULE: &str = "an overwritten value never returns";
 
-/// Whether what was overwritten stays so: `disks` together hold no version that an acknowledged write had superseded,
-/// whether they agree already or not; and no get of R owners misses a write that W owners had
-/// acknowledged before it was asked, where R + W exceeds `replication`. A lost disk takes one copy: W counts
-/// less by it then. Writes that promise nothing ([`Survivors::promised`]) are passed over.
+/// Checks that overwritten values never reappear, on disk or in a read.
+///
+/// The merged contents of `disks` must not contain a version that an acknowledged write superseded, whether or not the
+/// replicas have converged. Also, if R + W exceeds `replication`, a quorum read must see every write that was
+/// acknowledged before the read started. W is reduced to account for copies on lost disks. Writes with no durability
+/// guarantee ([`Survivors::promised`]) are skipped.
 ///
 /// # Errors
-/// The first that is broken: the disks by key, then the gets in the order of asking.
+/// Returns the first violation. The disks are checked first, in key order, and then the reads, in call order.
 pub fn overwritten_stays_gone(
     history: &History,
     disks: &Disks,
@@ -47,8 +49,8 @@ pub fn overwritten_stays_gone(
     strict_reads_see(history, &by_key, replication, survivors)
 }
 
-/// The first live version of a key that `superseded` covers, except `own`. A copy that is merely behind does not count:
-/// one that goes as soon as its node hears what another disk knows.
+/// Returns the first live version of `key`, other than `own`, that `superseded` covers. A version on a replica that is
+/// only lagging is ignored, because merging with another replica's cell would remove it.
 pub(super) fn still_live<'a>(
     disks: &'a Disks,
     key: &Bytes,
@@ -94,13 +96,14 @@ fn live_again(
     Violation::new(RULE, words).shown_by(history, written.into_iter().chain([place]))
 }
 
-/// The operation that was given a dot.
+/// Returns the history index of the write that was assigned `dot`.
 pub(super) fn written_as(history: &History, places: &[usize], dot: Dot) -> Option<usize> {
     let mut found = places.iter().copied();
     found.find(|place| history[*place].dot() == Some(dot))
 }
 
-/// What the acknowledged writes of one key oblige a read to see, by how many owners hold them.
+/// The acknowledged writes of one key that a quorum read may have to see. Their dots are grouped by the number of
+/// replicas that hold them.
 #[derive(Default)]
 struct Acknowledged {
     dots: BTreeMap<usize, VersionVector>,
@@ -163,7 +166,7 @@ fn missed(
         let write = &operations[**place];
         meets(&survivors.met_by(write)) && write.dot().is_some_and(|dot| !seen.covers(dot))
     };
-    // The latest is what the reader would miss most.
+    // Report the most recent write that the read missed.
     let write = known.places.iter().rev().find(unseen).copied();
     let values = operations[read]
         .answer()

@@ -1,4 +1,4 @@
-//! Replicas agree.
+//! Checks that the replicas have converged.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,13 +13,14 @@ use crate::ring::Placement;
 
 const RULE: &str = "convergence";
 
-/// Whether all owners of every key hold the same cell of it, byte for byte, and every hint was delivered:
-/// `copies` is N of each key's table; `hints` counts those that each node still keeps. A tombstone is knowledge like a value: an owner that has
-/// one differs from an owner that has nothing.
+/// Checks that all replicas of each key hold identical cells and that every hint has been delivered.
+///
+/// `copies` returns the replication factor for a key, and `hints` is the number of hints still queued on each node.
+/// Tombstones are compared like values, so a replica with a tombstone differs from a replica with no cell.
 ///
 /// # Errors
-/// The first node with hints or, where there are none, the first key on which two owners differ, with what
-/// each holds.
+/// Returns a violation for the first node that still has hints. If no node has any, reports the first key on which two
+/// replicas differ, with the contents of both.
 pub fn converged(
     disks: &Disks,
     placement: &dyn Placement,
@@ -60,8 +61,8 @@ pub fn converged(
     Ok(())
 }
 
-/// How many copies lack something that another owner of their key holds: one for each key and owner. `copies` is
-/// N of each key's table, `resolve` how it joins versions.
+/// Counts the (key, replica) pairs in which the replica lacks data that another replica of the key has. For a given
+/// key, `copies` returns the replication factor and `resolve` returns the conflict resolution policy.
 #[must_use]
 pub fn behind(
     disks: &Disks,

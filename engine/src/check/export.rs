@@ -1,49 +1,51 @@
-//! A history as plain rows, for a checker from outside (Porcupine, Knossos).
+//! Exports a history as plain rows for an external linearizability checker, such as Porcupine or Knossos.
 //!
-//! A row is one operation. A register checker reads it so: `ok` took effect between its two times; `unknown`
-//! may take effect at any time after its call, or never; `failed` never did. Keys are registers of their own,
-//! at first with nothing.
+//! Each row is one operation. An `ok` operation took effect between its call and its return. An `unknown` operation may
+//! take effect at any time after its call, or never. A `failed` operation never took effect. Each key is an independent
+//! register that starts empty.
 //!
-//! Of a key that is compared and set the state is a value and a version, at first nothing and 0. A `cas` that ended
-//! `ok` found its conditions to hold, and made the version that it tells; of one that ended in a `conflict` one did
-//! not. While there is no value the version may rise by itself.
+//! The state of a compare-and-set key is a value and a version, initially empty and 0. If a `cas` ended in `ok`, all
+//! its conditions held and it produced the reported version. If it ended in `conflict`, at least one condition was
+//! false. While the key has no value, its version may increase without any write.
 
 use super::history::{Asked, Edge, Effect, History, Operation, Outcome};
 use crate::Code;
 use crate::node::{Condition, Edit, Level, client_key};
 
-/// One operation.
+/// One operation of a history, in the export format.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// Who asked, from 1: one thing after the other. 0 where nobody says; such rows may overlap.
+    /// The client id, starting at 1. Each client issues one request at a time. The id is 0 if the client is unknown,
+    /// and such rows may overlap in time.
     pub client: u32,
-    /// The key, written as values are.
+    /// The key, escaped in the same way as `value`.
     pub key: String,
-    /// `get`, `put`, `delete`, `update`, `cas`, or `get-local` for a read at LOCAL_SERIAL, which may be old.
+    /// The operation name: `get`, `put`, `delete`, `update`, `cas`, or `get-local` for a LOCAL_SERIAL read, which may
+    /// be stale.
     pub op: &'static str,
-    /// What was put, the change of an update, what a get returned, or the sum that a `cas` made; none is nothing.
-    /// Text as it is, with each backslash doubled and each byte that is no UTF-8 as `\xff`: no two values are
-    /// written alike.
+    /// The value of a put, the change of an update, the result of a get, or the sum that a `cas` computed. `None` means
+    /// no value. Backslashes are doubled and invalid UTF-8 bytes are escaped like `\xff`, so distinct values have
+    /// distinct strings.
     pub value: Option<String>,
-    /// `ok`, `failed`, `unknown`; `conflict` for a `cas`; or `siblings` for a get that returned several values:
-    /// `value` lists them then, and no register answers so.
+    /// The outcome: `ok`, `failed`, `unknown`, `conflict` (only for a `cas`) or `siblings`. `siblings` marks a get that
+    /// returned several values, which are then listed in `value`. A linearizable register never returns siblings.
     pub result: String,
-    /// Of a `cas`, what must hold, all of it: `absent`, `exists`, `version 3`, `value milk`.
+    /// The conditions of a `cas`, all of which must hold. Examples: `absent`, `exists`, `version 3`, `value milk`.
     pub conditions: Vec<String>,
-    /// Of a `cas`, the change: `put milk`, `delete`, `add -2`.
+    /// The change that a `cas` applies. Examples: `put milk`, `delete`, `add -2`.
     pub edit: Option<String>,
-    /// Of a register that is compared and set: the version that a change made, or that a get showed.
+    /// For a compare-and-set register, the version that the write produced or the get returned.
     pub version: Option<u64>,
-    /// The idempotency key: writes of a key under one are tries of one change.
+    /// The idempotency key. Writes to the same key with the same idempotency key are retries of one write.
     pub token: Option<u64>,
-    /// When it was asked, nanoseconds. Where two events share one time the later is put a nanosecond on, so
-    /// that the rows keep their order.
+    /// The time of the call, in nanoseconds. If two events have the same timestamp, the later one is shifted by 1 ns to
+    /// preserve their order.
     pub call_ns: u64,
-    /// When it was answered, nanoseconds; none where the result is unknown.
+    /// The time of the response, in nanoseconds, or `None` if the outcome is unknown.
     pub return_ns: Option<u64>,
 }
 
-/// Every operation of a history, in the order of recording.
+/// Returns one row for each operation of `history`, in the order they were recorded.
 pub fn rows(history: &History) -> impl Iterator<Item = Row> + '_ {
     let times = distinct_times(history);
     let operations = history.operations().iter();
@@ -52,7 +54,8 @@ pub fn rows(history: &History) -> impl Iterator<Item = Row> + '_ {
         .map(|(operation, (call_ns, return_ns))| row(operation, call_ns, return_ns))
 }
 
-/// The times of each operation's call and end, no two alike, in the order of the events.
+/// Returns the call and return time of each operation, in nanoseconds, adjusted so that times strictly increase in
+/// event order.
 fn distinct_times(history: &History) -> Vec<(u64, Option<u64>)> {
     let mut times = vec![(0, None); history.operations().len()];
     let mut free = 0;
@@ -133,7 +136,7 @@ fn edit_of(edit: &Edit) -> String {
     }
 }
 
-/// Bytes as text that tells every two of them apart.
+/// Escapes bytes as text, so that distinct byte strings give distinct results.
 fn plain(bytes: &[u8]) -> String {
     let mut out = String::with_capacity(bytes.len());
     for chunk in bytes.utf8_chunks() {

@@ -1,8 +1,8 @@
-//! What clients asked, and what they were told.
+//! The history of a run: every client request and its response.
 //!
-//! In go calls and answers as a driver sees them; out comes a list that the checkers judge and a picture
-//! draws. Invariant: its events, calls and ends, stand in one order. Virtual time often stands still between
-//! an answer and the next call, so that time alone would make two requests overlap that did not.
+//! A driver records calls and responses as it observes them. The checkers verify the resulting list, and the timeline
+//! diagram draws it. All call and return events are totally ordered. Timestamps alone can't provide that order: virtual
+//! time often doesn't advance between a response and the next call, so two sequential requests would look concurrent.
 
 use core::fmt;
 
@@ -16,117 +16,117 @@ use crate::crdt::Change;
 use crate::node::{self, Answer, Condition, Edit, Level, TableId};
 use crate::{Code, NodeId, Result};
 
-/// So that which keys are left out has nothing to do with who owns them.
+/// The hash seed for sampling keys. A separate seed keeps the sample independent of which nodes own the keys.
 const SAMPLE_SEED: u64 = 0x5eed;
-/// What one counter or single dot of a context takes in memory, bytes, roughly.
+/// The approximate memory used by one counter or dot of a causal context, in bytes.
 const DOT_BYTES: usize = 48;
 
-/// What a client asked.
+/// The kind of request that a client made, with its arguments.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Asked {
-    /// To read.
+    /// A read of the key.
     Get,
-    /// To write a value over what it had seen.
+    /// A write that supersedes the versions in the client's causal context.
     Put {
-        /// The value.
+        /// The value to write.
         value: Bytes,
-        /// What it had seen.
+        /// The causal context: the versions that the client had seen.
         context: Context,
     },
-    /// To delete what it had seen, or, with no context, whatever stood there.
+    /// A delete of the versions in the client's causal context or, without a context, of the current versions.
     Delete {
-        /// What it had seen.
+        /// The causal context: the versions that the client had seen.
         context: Option<Context>,
     },
-    /// To change a replicated data type.
+    /// An update to a CRDT.
     Update(Change),
-    /// To change a register, where all conditions hold.
+    /// A compare-and-set: a change to a register that applies only if all conditions hold.
     Cas {
-        /// What must hold.
+        /// The conditions that must all hold.
         conditions: Vec<Condition>,
-        /// The change.
+        /// The change to apply to the register.
         edit: Edit,
     },
 }
 
-/// What a client was told.
+/// The result of a request, as seen by the client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(
     clippy::large_enum_variant,
     reason = "most requests of a run succeed, and a box would cost each of them an allocation"
 )]
 pub enum Outcome {
-    /// Nothing yet.
+    /// The client has not received a response yet.
     Open,
-    /// Success.
+    /// The request succeeded with this response.
     Done(Answer),
-    /// An error. Whether a write took effect all the same, [`Operation::effect`] says.
+    /// The request returned an error. A failed write may still have taken effect: see [`Operation::effect`].
     Failed(Code),
 }
 
-/// Which replicas R or W was counted over: what the answer promises.
+/// The guarantee of a response, which depends on the nodes that counted toward its quorum (R or W).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Promise {
-    /// Over the owners of the key alone: where R + W > N the two sets meet.
+    /// Only the key's replicas counted, so read and write quorums overlap if R + W > N.
     #[default]
     Strict,
-    /// Stand-ins and their hints counted too (Dynamo 2007, section 4.6): the write reaches the owners later,
-    /// and a read meanwhile may miss it.
+    /// Fallback nodes holding hints also counted (a sloppy quorum; Dynamo 2007, section 4.6). The write reaches the
+    /// replicas later, and reads may miss it until then.
     Sloppy,
-    /// Nothing durable is promised.
+    /// The response carries no durability guarantee.
     None,
 }
 
-/// Whether what was asked has happened.
+/// Whether an operation took effect, as far as its client can tell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// It has: the client was told so.
+    /// The operation took effect: the client received a success response.
     Certain,
-    /// It has or will, or never: the client cannot know.
+    /// The client can't tell whether the operation took effect. It may have, may do so later, or may never.
     Unknown,
-    /// It has not, and never will.
+    /// The operation did not take effect and never will.
     Never,
 }
 
-/// One request of one client.
+/// A single client request and its outcome.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation {
-    /// Who asked, from 1: a client asks one thing after the other. 0 where nobody says.
+    /// The client id, starting at 1, or 0 if the client is unknown. Each client issues one request at a time.
     pub client: u32,
     /// The session that the request belongs to, if any.
     pub session: Option<u32>,
-    /// The node that took it.
+    /// The node that the client sent the request to.
     pub via: NodeId,
-    /// The full key.
+    /// The full key, including the table id prefix.
     pub key: Bytes,
-    /// What was asked.
+    /// The kind of request and its arguments.
     pub asked: Asked,
     /// The idempotency key of a write.
     pub token: Option<u64>,
-    /// The level that was asked for.
+    /// The requested consistency level.
     pub level: Level,
-    /// R or W.
+    /// The quorum size: R for a read, W for a write.
     pub quorum: usize,
-    /// Whether what is written expires: it then goes as a deleted value does, by itself.
+    /// Whether the written value has a TTL. An expired value is treated like a deleted one.
     pub expires: bool,
-    /// What R or W was counted over.
+    /// Which nodes counted toward the quorum, and therefore what the response guarantees.
     pub promise: Promise,
-    /// When it was asked.
+    /// The time at which the client sent the request.
     pub called: Mono,
-    /// When it was answered.
+    /// The time at which the client received the response, if it did.
     pub ended: Option<Mono>,
-    /// What was told.
+    /// The result that the client received.
     pub outcome: Outcome,
 }
 
 impl Operation {
-    /// True for what changes the key.
+    /// Returns true if the operation is a write, that is, anything but a get.
     #[must_use]
     pub fn writes(&self) -> bool {
         !matches!(self.asked, Asked::Get)
     }
 
-    /// The answer, where there is one.
+    /// Returns the response if the operation succeeded.
     #[must_use]
     pub fn answer(&self) -> Option<&Answer> {
         match &self.outcome {
@@ -135,14 +135,14 @@ impl Operation {
         }
     }
 
-    /// The dot of a write that was acknowledged.
+    /// Returns the dot assigned to the write, if the write was acknowledged.
     #[must_use]
     pub fn dot(&self) -> Option<Dot> {
         self.answer().and_then(|answer| answer.dot)
     }
 
-    /// What a write supersedes, as far as its client knows: its context or, of a delete without one, what
-    /// its answer says that it read.
+    /// Returns the versions that this write supersedes, as far as its client knows. This is the request's context or,
+    /// for a delete without a context, the versions that the response says the delete read.
     #[must_use]
     pub fn supersedes(&self) -> Option<&VersionVector> {
         match &self.asked {
@@ -155,8 +155,8 @@ impl Operation {
         }
     }
 
-    /// Whether what was asked has happened. Only codes after which nothing has been sent say never; all
-    /// others leave it open, also where the store would know better.
+    /// Returns whether the operation took effect. Only error codes that are raised before the write is sent to any
+    /// replica give `Never`. All other errors give `Unknown`, even if the store could tell more.
     #[must_use]
     pub fn effect(&self) -> Effect {
         match &self.outcome {
@@ -190,7 +190,7 @@ impl Operation {
     }
 }
 
-/// Leaves out of a list what is not kept.
+/// Removes the elements of `list` whose flag in `kept` is false.
 fn keep<T>(list: &mut Vec<T>, kept: &[bool]) {
     let mut kept = kept.iter();
     list.retain(|_| kept.next().copied().unwrap_or_default());
@@ -218,59 +218,60 @@ fn answer_bytes(answer: &Answer) -> usize {
     values.fold(context_bytes(&answer.context), usize::saturating_add)
 }
 
-/// A place in the one order of a history's events: by time and, at one time, as recorded.
+/// A position in the total order of a history's events. Events are ordered by time, and ties are broken by recording
+/// order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Moment {
-    /// The time.
+    /// The time of the event.
     pub at: Mono,
     event: u64,
 }
 
-/// Which end of a request an event is.
+/// Whether an event is the start or the end of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Edge {
-    /// It was asked.
+    /// The client sent the request.
     Call,
-    /// It was answered.
+    /// The client received the response.
     Return,
 }
 
-/// A call or an end.
+/// The call or the return of one operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct HistoryEvent {
-    /// When.
+    /// The event's position in the total order of the history.
     pub moment: Moment,
-    /// The operation's place.
+    /// The index of the operation in the history.
     pub place: usize,
-    /// Which of the two.
+    /// Whether the event is the call or the return.
     pub edge: Edge,
 }
 
-/// Every request of a run, in the order of asking.
+/// The requests of a run, in call order.
 ///
-/// A run may be longer than its record: past [`HISTORY_OPERATIONS_MAX`] or [`HISTORY_BYTES_MAX`] half of the keys, by
-/// their hash, are left out with all their requests, and as often again as it takes. Every check judges keys one by
-/// one, so what it says of the others stands.
+/// When the history reaches [`HISTORY_OPERATIONS_MAX`] or [`HISTORY_BYTES_MAX`], it drops half of the keys, chosen by
+/// hash, along with all their requests. It repeats this as often as needed. Every check examines each key
+/// independently, so the results for the remaining keys are still valid.
 #[derive(Clone, Debug, Default)]
 pub struct History {
     operations: Vec<Operation>,
-    /// For each operation the numbers of its two events.
+    /// The sequence numbers of each operation's call and return events.
     events: Vec<(u64, u64)>,
-    /// For each operation its number among all that were opened.
+    /// The sequence number of each retained operation among all operations opened, including dropped ones.
     numbers: Vec<usize>,
     opened: usize,
     recorded: u64,
     bytes: usize,
-    /// How often half of the keys were left out.
+    /// The number of times that half of the keys were dropped to save space.
     halvings: u32,
 }
 
-/// What of a run its history has left out.
+/// A summary of the requests that a history dropped to stay within its size limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LeftOut {
-    /// Requests of the keys that are not judged.
+    /// The number of dropped requests. Their keys are not checked.
     pub requests: usize,
-    /// How often half of the keys were left out.
+    /// The number of times that half of the keys were dropped to save space.
     pub halvings: u32,
 }
 
@@ -286,7 +287,7 @@ impl fmt::Display for LeftOut {
     }
 }
 
-/// An operation by its place.
+/// Looks up an operation by its index in the history.
 impl core::ops::Index<usize> for History {
     type Output = Operation;
 
@@ -296,13 +297,13 @@ impl core::ops::Index<usize> for History {
 }
 
 impl History {
-    /// The requests so far, without those of keys that are [left out](Self::left_out).
+    /// Returns the requests recorded so far, except those whose keys were [left out](Self::left_out).
     #[must_use]
     pub fn operations(&self) -> &[Operation] {
         &self.operations
     }
 
-    /// What found no room; none where all requests are here.
+    /// Returns a summary of the requests dropped to save space, or `None` if the history is complete.
     #[must_use]
     pub fn left_out(&self) -> Option<LeftOut> {
         (self.halvings > 0).then(|| LeftOut {
@@ -311,13 +312,13 @@ impl History {
         })
     }
 
-    /// Whether the requests of a full key are here.
+    /// Returns whether the history retains the requests for `key`, which includes the table id prefix.
     #[must_use]
     pub fn keeps(&self, key: &[u8]) -> bool {
         hash64_with(SAMPLE_SEED, key).leading_zeros() >= self.halvings
     }
 
-    /// The part of it that is about one table's keys, with the places that its operations have here.
+    /// Returns a history of only the operations on table `id`, and the index of each of those operations in `self`.
     #[must_use]
     pub fn of_table(&self, id: TableId) -> (Self, Vec<usize>) {
         let mut places = Vec::new();
@@ -335,11 +336,11 @@ impl History {
         (part, places)
     }
 
-    /// Records a request, and returns its number for [`History::close`]. It may have ended already. As long as nothing
-    /// is left out the number is its place among [`History::operations`].
+    /// Records a request, which may have completed already, and returns the number to pass to [`History::close`]. Until
+    /// the history drops keys, that number is also the request's index in [`History::operations`].
     ///
     /// # Errors
-    /// None: a history that is full leaves keys out.
+    /// Never fails: a full history drops keys instead.
     pub fn open(&mut self, operation: Operation) -> Result<usize> {
         let number = self.opened;
         self.opened += 1;
@@ -373,8 +374,8 @@ impl History {
         self.bytes = self.operations.iter().map(Operation::bytes).sum();
     }
 
-    /// Records how the request of a number ended. Past [`HISTORY_BYTES_MAX`] the next [`History::open`] makes room: the
-    /// overrun is at most the answers of what is open.
+    /// Records the result of request `number`. This may push the history past [`HISTORY_BYTES_MAX`] until the next
+    /// [`History::open`] frees space. The excess is at most the size of the responses to the outstanding requests.
     pub fn close(&mut self, number: usize, at: Mono, result: &Result<Answer>) {
         let place = match self.halvings {
             0 => Some(number),
@@ -400,7 +401,7 @@ impl History {
         }
     }
 
-    /// When an operation was asked; `place` is one that [`History::open`] returned.
+    /// Returns the moment at which an operation was called. `place` is an index returned by [`History::open`].
     #[must_use]
     pub fn called(&self, place: usize) -> Moment {
         Moment {
@@ -409,7 +410,7 @@ impl History {
         }
     }
 
-    /// When an operation ended, never before it was asked.
+    /// Returns the moment at which an operation completed, if it did. The result is never earlier than the call.
     #[must_use]
     pub fn ended(&self, place: usize) -> Option<Moment> {
         let operation = &self.operations[place];
@@ -419,14 +420,14 @@ impl History {
         })
     }
 
-    /// Whether the first operation had ended when the second was asked.
+    /// Returns whether operation `first` completed before operation `second` was called.
     #[must_use]
     pub fn precedes(&self, first: usize, second: usize) -> bool {
         self.ended(first)
             .is_some_and(|ended| ended < self.called(second))
     }
 
-    /// Every call and every end, in their order.
+    /// Returns all call and return events, in the order they occurred.
     #[must_use]
     pub fn events(&self) -> Vec<HistoryEvent> {
         let places = 0..self.operations.len();

@@ -1,4 +1,4 @@
-//! No acknowledged change of a register, on which its owners agree, is lost.
+//! Checks that no acknowledged write to a compare-and-set register is lost.
 
 use std::collections::BTreeMap;
 
@@ -12,11 +12,11 @@ use crate::node::{self, Edit};
 
 const RULE: &str = "no lost writes";
 
-/// Whether each register is at the version of its latest acknowledged change, with what that put there, or at a later
-/// one. `held` is of each register the state that was accepted last, over all disks.
+/// Checks that each register holds the version and value of its latest acknowledged write, or a later version. `held`
+/// maps each register to the most recently accepted state on any disk.
 ///
 /// # Errors
-/// The first change that is lost.
+/// Returns a violation for the first lost write.
 pub fn changes_kept(
     history: &History,
     held: &BTreeMap<Bytes, node::RegisterState>,
@@ -36,7 +36,7 @@ pub fn changes_kept(
         };
         let state = held.get(key).cloned().unwrap_or_default();
         let wanted = version(latest).unwrap_or(0);
-        // A register without a value may be forgotten, with its version.
+        // A deleted or expired register may be garbage collected, which also discards its version.
         let may_be_forgotten = changes.iter().any(|place| {
             let operation = operation(*place);
             let deletes = matches!(
@@ -74,7 +74,7 @@ fn is_what_it_put(change: &Operation, state: &node::RegisterState) -> bool {
     match edit {
         Edit::Put(value) => state.value.as_ref() == Some(value),
         Edit::Delete => state.value.is_none(),
-        // Its answer tells the sum.
+        // The response to an addition contains the resulting sum.
         Edit::Add(_) => change
             .answer()
             .is_some_and(|answer| answer.values.first() == state.value.as_ref()),

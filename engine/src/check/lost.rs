@@ -1,4 +1,4 @@
-//! No acknowledged write is lost.
+//! Checks that no acknowledged write is lost.
 
 use std::collections::BTreeMap;
 
@@ -13,14 +13,15 @@ use crate::causal::{Cell, Dot, Resolve, Stamp, Version};
 
 const RULE: &str = "no lost writes";
 
-/// Whether every acknowledged write that [`Survivors::promised`] names is still there, or was superseded by a
-/// writer who had seen it. `disks` are all, up or down: what one of them has is not lost.
+/// Checks that every write guaranteed by [`Survivors::promised`] is still stored, or was superseded by a write that had
+/// seen it. `disks` includes nodes that are down, because a write on any disk is not lost.
 ///
-/// Where the latest stamp wins, a later stamp may supersede it, but not that of a write which it had to come after: one
-/// that its writer had seen or, by a wall clock, any that was over before it was asked for.
+/// Under last-write-wins, a write with a later timestamp may also supersede it, unless that other write had to be
+/// ordered first. That is the case if the writer had seen the other write or, with wall-clock timestamps, if the other
+/// write completed before this one was called.
 ///
 /// # Errors
-/// The first write that is gone, and why nothing excuses it.
+/// Returns a violation that describes the first lost write and how it was lost.
 pub fn no_lost_writes(
     history: &History,
     disks: &Disks,
@@ -50,7 +51,7 @@ pub fn no_lost_writes(
     Ok(())
 }
 
-/// One key's operations, and all that is left of it.
+/// The inputs of the lost-write check for one key: its operations, and its cell merged from all disks.
 struct LostWriteCheck<'a> {
     history: &'a History,
     places: &'a [usize],
@@ -65,7 +66,8 @@ impl LostWriteCheck<'_> {
         let value = match &write.asked {
             Asked::Put { value, .. } => Some(value),
             Asked::Delete { .. } => None,
-            // A change of a data type may be folded into others; its own merge says what is left of it.
+            // Only puts and deletes are checked here. A CRDT update may be merged with others, so it needs a check
+            // specific to its type.
             Asked::Get | Asked::Update(_) | Asked::Cas { .. } => return Ok(()),
         };
         let Some(answer) = write.answer() else {
@@ -86,7 +88,8 @@ impl LostWriteCheck<'_> {
                 false => self.gone(place, "now has another value"),
             };
         }
-        // A retry that two coordinators carried out is one write: the copy that stays is of the other dot.
+        // A retry handled by two coordinators is one write with two dots, and the surviving copy may have the other
+        // dot.
         let twin = |version: &Version| value.is_some() && version.value.as_ref() == value;
         if write.token.is_some() && self.cell.live().versions().any(twin) {
             return Ok(());
@@ -109,7 +112,8 @@ impl LostWriteCheck<'_> {
         }
     }
 
-    /// The key's operations but this one, those that were recorded after it first: mostly the next one tells.
+    /// Returns the key's operations other than `place`. Later operations come first, because the superseding write is
+    /// usually the next one.
     fn others(&self, place: usize) -> impl Iterator<Item = usize> + '_ {
         let at = self.places.partition_point(|other| *other <= place);
         let (before, after) = self.places.split_at(at);
@@ -117,8 +121,8 @@ impl LostWriteCheck<'_> {
         after.iter().chain(before).copied()
     }
 
-    /// The first try of a write: a retry under the same token is the same write, and may find it applied and removed
-    /// already.
+    /// Returns the index of the first attempt of a write. A retry with the same idempotency key is the same write, so
+    /// it may already have been applied and removed when the retry arrives.
     fn first_try(&self, place: usize) -> usize {
         let token = self.history[place].token;
         if token.is_none() {
@@ -131,7 +135,7 @@ impl LostWriteCheck<'_> {
             .unwrap_or(place)
     }
 
-    /// Whether a write had to come after another one, and win over it, where the latest stamp wins.
+    /// Returns whether the write at `place` must win over the write at `other` under last-write-wins.
     fn comes_after(&self, place: usize, other: usize) -> bool {
         let operations = self.history.operations();
         match self.survivors.concurrent {
@@ -144,7 +148,8 @@ impl LostWriteCheck<'_> {
         }
     }
 
-    /// The write that stands in the place of one that had to win over it, where no other one excuses that.
+    /// Returns the surviving write that wrongly won over the write at `place`. Returns `None` if there is none, or if a
+    /// third write could have legitimately superseded the one at `place`.
     fn beaten_by(&self, place: usize, stamp: Stamp) -> Option<usize> {
         let operations = self.history.operations();
         let winner = self.cell.live().iter();
@@ -175,14 +180,15 @@ impl LostWriteCheck<'_> {
         Err(Violation::new(RULE, words).shown_by(self.history, [earlier, place]))
     }
 
-    /// Whether the cell may have been purged with all that is known of this write: it is a delete's own, or what
-    /// expires wrote, or such a one has superseded it. Here, at the end, nobody is merely behind.
+    /// Returns whether tombstone purging can explain why no trace of the write remains. It can if the write is a delete
+    /// or has a TTL, or if such a write superseded it. This check runs at the end of a run, so replica lag is not an
+    /// explanation.
     fn purged(&self, written: usize, dot: Dot) -> bool {
         if self.survivors.tombstones == Tombstones::Kept {
             return false;
         }
         let write = &self.history[written];
-        // Under one token there is one write, whichever of its dots a delete has seen.
+        // Attempts with the same idempotency key are one write, so a delete that saw any of their dots removes it.
         let same = |other: &&Operation| write.token.is_some() && other.token == write.token;
         let tries = self.places.iter().map(|place| &self.history[*place]);
         let copies: Vec<Dot> = tries
@@ -196,7 +202,7 @@ impl LostWriteCheck<'_> {
             if !ends || other.effect() == Effect::Never {
                 return false;
             }
-            // What a purged delete had removed is gone with it.
+            // If this delete had been applied and purged, the versions that it superseded would not be live.
             let undone = other
                 .supersedes()
                 .is_some_and(|seen| self.cell.live().dots().any(|live| seen.covers(live)));
@@ -230,7 +236,8 @@ impl LostWriteCheck<'_> {
     }
 }
 
-/// Whether `write` may have removed the version of `dot`, which was asked for at `called`, rightly.
+/// Returns whether `write` could have legitimately removed the version with `dot`, whose own write was called at
+/// `called`.
 fn supersedes(write: &Operation, dot: Dot, called: Mono) -> bool {
     let context = match &write.asked {
         Asked::Put { context, .. }
@@ -239,8 +246,8 @@ fn supersedes(write: &Operation, dot: Dot, called: Mono) -> bool {
         } => context,
         Asked::Delete { context: None } => {
             return match (write.effect(), write.answer()) {
-                // Its answer covers what it read and removed; with none, it may have removed anything that
-                // it could read while its client waited.
+                // The response to a delete lists the versions that it read and removed. Without a response, the delete
+                // may have removed any version that it could have read before its client stopped waiting.
                 (Effect::Certain, Some(answer)) => {
                     answer.context.seen.covers(dot) && answer.dot != Some(dot)
                 }

@@ -1,23 +1,23 @@
-//! Lesson 4: what must hold of a run, whatever the faults. Each check says in words what it found, and which
-//! operations show it, so that a picture can mark them.
+//! Checkers for the invariants that must hold in every run, regardless of faults (lesson 4). Each checker describes the
+//! violation it found and lists the operations involved, so that a diagram can highlight them.
 //!
-//! In go a [`History`], and for some what every disk holds after the run ([`Disks`]); out comes a
-//! [`Verdict`]. A check is a pure function, and sound: what it reports has happened. None is complete, since
-//! a history does not hold what no client was told.
+//! A checker takes a [`History`], and in some cases the final contents of every disk ([`Disks`]), and returns a
+//! [`Verdict`]. Checkers are pure functions and report no false positives. They can miss violations, because a history
+//! contains only what clients observed.
 //!
-//! | check | says | from |
+//! | checker | invariant | source |
 //! |---|---|---|
-//! | [`linearizable`] | every key is one register | Herlihy and Wing 1990 |
-//! | [`sessions`] | a session never sees its own past undone | Terry et al. 1994 |
-//! | [`no_lost_writes`] | what was acknowledged is still there | Dynamo 2007, section 4 |
-//! | [`changes_kept`] | the same of registers | |
-//! | [`applied_once`], [`counted_once`] | no write counts twice | |
-//! | [`overwritten_stays_gone`] | an overwritten value never returns | Lloyd et al. 2011 |
-//! | [`deleted_stays_gone`] | a deleted value never returns | Cassandra's tombstones |
-//! | [`parts_are_kept`], [`removed_parts_stay_gone`] | the same of elements, fields and registers | Shapiro et al. 2011 |
-//! | [`converged`] | replicas are equal, hints are delivered | Terry et al. 1995 |
-//! | [`scanned`] | a scan shows what stands there | |
-//! | [`stream_bounded`], [`within_limits`] | repair sends what differs, limits hold | |
+//! | [`linearizable`] | every key behaves as an atomic register | Herlihy and Wing 1990 |
+//! | [`sessions`] | the four session guarantees hold | Terry et al. 1994 |
+//! | [`no_lost_writes`] | acknowledged writes are not lost | Dynamo 2007, section 4 |
+//! | [`changes_kept`] | acknowledged compare-and-set writes are not lost | |
+//! | [`applied_once`], [`counted_once`] | no write is applied twice | |
+//! | [`overwritten_stays_gone`] | an overwritten value never reappears | Lloyd et al. 2011 |
+//! | [`deleted_stays_gone`] | a deleted value never reappears | Cassandra's tombstones |
+//! | [`parts_are_kept`], [`removed_parts_stay_gone`] | CRDT contents are neither lost nor resurrected | Shapiro et al. 2011 |
+//! | [`converged`] | replicas are equal and hints are delivered | Terry et al. 1995 |
+//! | [`scanned`] | a scan returns the stored data | |
+//! | [`stream_bounded`], [`within_limits`] | repair traffic and other measurements stay within bounds | |
 
 mod bounded;
 mod causal;
@@ -68,23 +68,23 @@ use bytes::Bytes;
 use crate::NodeId;
 use crate::causal::{Cell, Relation, VersionVector};
 
-/// What every node's disk holds.
+/// The cells stored on each node's disk, by node and key.
 pub type Disks = BTreeMap<NodeId, BTreeMap<Bytes, Cell>>;
 
-/// What broke, where, and why.
+/// A violated invariant, with an explanation and the operations involved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// The rule, as the field names it: `read your writes`.
+    /// The standard name of the violated guarantee, such as `read your writes`.
     pub rule: &'static str,
-    /// What is wrong, for a reader.
+    /// A human-readable explanation of the violation.
     pub words: String,
-    /// The operations that show it, as places in the history, in the order of asking; none where the disks
-    /// alone show it.
+    /// The history indexes of the operations that demonstrate the violation, in call order. Empty if the disk contents
+    /// alone demonstrate it.
     pub operations: Vec<usize>,
 }
 
 impl Violation {
-    /// A violation that no operation shows.
+    /// Creates a violation with no associated operations.
     pub fn new(rule: &'static str, words: impl Into<String>) -> Self {
         Self {
             rule,
@@ -93,7 +93,7 @@ impl Violation {
         }
     }
 
-    /// With the operations that show it; each once, in the order of asking.
+    /// Attaches the operations that demonstrate the violation, deduplicated and sorted in call order.
     #[must_use]
     pub fn shown_by(mut self, history: &History, places: impl IntoIterator<Item = usize>) -> Self {
         self.operations.extend(places);
@@ -112,15 +112,15 @@ impl fmt::Display for Violation {
 
 impl core::error::Error for Violation {}
 
-/// A check's verdict.
+/// The result of a check: `Ok` if the invariant holds, or the violation found.
 pub type Verdict = core::result::Result<(), Violation>;
 
-/// Whether `whole` has seen every write that `part` has.
+/// Returns whether `whole` includes every write in `part`.
 fn covers_all(whole: &VersionVector, part: &VersionVector) -> bool {
     matches!(part.compare(whole), Relation::Before | Relation::Equal)
 }
 
-/// The places of each key's operations, in the order of recording.
+/// Groups the history indexes of the operations by key, in recording order.
 fn places_by_key(history: &History) -> BTreeMap<&Bytes, Vec<usize>> {
     let mut by_key: BTreeMap<&Bytes, Vec<usize>> = BTreeMap::new();
     for (place, operation) in history.operations().iter().enumerate() {

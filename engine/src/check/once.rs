@@ -1,4 +1,4 @@
-//! Every write is applied once: not twice because a message, or a client, repeated it.
+//! Checks that no write is applied twice because of a duplicated message or a client retry.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,11 +14,11 @@ use crate::crdt::{self, Change, Kind};
 
 const RULE: &str = "a write is applied once";
 
-/// Whether no value stands beside itself more often than it was put: every put counts once, and all puts of a key under
-/// one token are one.
+/// Checks that no value appears among a key's siblings more often than it was put. Puts to a key that share an
+/// idempotency key count as one put.
 ///
 /// # Errors
-/// The first value that stands too often.
+/// Returns a violation for the first value that appears too often.
 pub fn applied_once(history: &History, disks: &Disks) -> Verdict {
     for (node, cells) in disks {
         for (key, cell) in cells {
@@ -52,7 +52,7 @@ pub fn applied_once(history: &History, disks: &Disks) -> Verdict {
     Ok(())
 }
 
-/// How many puts of a value on a key may have happened.
+/// Counts the distinct puts of `value` to `key` that may have taken effect.
 fn times_put(history: &History, key: &Bytes, value: &Bytes) -> usize {
     let puts = history.operations().iter().filter(|operation| {
         let same = matches!(&operation.asked, Asked::Put { value: put, .. } if put == value);
@@ -70,7 +70,8 @@ fn times_put(history: &History, key: &Bytes, value: &Bytes) -> usize {
     alone + tokens.len()
 }
 
-/// What certainly was added to a counter, and what may have been, below and above.
+/// Bounds on a counter's value. `certain` sums the definite changes; `least` and `most` sum the negative and positive
+/// changes with unknown outcomes.
 #[derive(Clone, Copy, Debug, Default)]
 struct CounterBounds {
     certain: i128,
@@ -78,13 +79,15 @@ struct CounterBounds {
     most: i128,
 }
 
-/// Whether each counter is what was added to it: every acknowledged change once, and of the changes whose
-/// outcome nobody knows each once or not at all. Changes under one token are one change. What a delete has met counts no
-/// more; what it may have met counts once or not at all. `disks` are healed and
-/// converged, and hold the table of counters that `history` is about. Other kinds are passed over.
+/// Checks that each counter equals the sum of its changes. An acknowledged change counts exactly once, and a change
+/// with an unknown outcome counts at most once. Changes that share an idempotency key are one change. A change that a
+/// delete definitely removed doesn't count, and one that a delete may have removed counts at most once.
+///
+/// `disks` must hold the converged counter table that `history` refers to. The check passes trivially if `kind` is not
+/// a counter.
 ///
 /// # Errors
-/// The first counter that is not.
+/// Returns a violation for the first counter whose value is out of bounds.
 pub fn counted_once(
     history: &History,
     disks: &Disks,
@@ -150,7 +153,7 @@ pub fn counted_once(
     Ok(())
 }
 
-/// Every change of one counter, once: by how much, and whether it counts.
+/// Returns the amount and the effect of each change to one counter, with retries merged into one entry.
 fn changes(
     history: &History,
     places: &[usize],
@@ -177,8 +180,8 @@ fn changes(
             continue;
         };
         let known = by_token.entry(token).or_insert((*by, effect));
-        // One attempt that happened is enough, and one of unknown outcome leaves it open; so does a delete that may have
-        // met another one.
+        // One successful attempt makes the change certain, and otherwise an unknown attempt makes it unknown. The
+        // change is also unknown if a delete may have removed one of its attempts.
         known.1 = match (known.1, effect) {
             (Effect::Certain, Effect::Unknown) | (Effect::Unknown, Effect::Certain)
                 if !removals.is_empty() =>

@@ -1,7 +1,7 @@
-//! Sets, maps and registers keep what was put into them, and what was removed stays gone.
+//! Checks that CRDT sets, maps and registers keep acknowledged additions, and that removed data doesn't reappear.
 //!
-//! A part is an element of a set, a field of a map with its value, or a register's value. What is there at the end is
-//! judged, when all has healed and the replicas agree.
+//! A "part" is a set element, a map field with its value, or a register's value. The checks examine the final state,
+//! after all faults have healed and the replicas have converged.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,12 +16,12 @@ use crate::base::time::Wall;
 use crate::causal::{Cell, KeepSiblings};
 use crate::crdt::{self, Change, Kind};
 
-/// Whether what was acknowledged to be put into a set, a map or a register is there, unless a removal may have taken it
-/// away; of a map's field and of a register, where a later value may stand, whether there is any. Counters are passed
-/// over: [`counted_once`](super::counted_once) judges them.
+/// Checks that every acknowledged addition to a CRDT set, map or register is present, unless a removal may have removed
+/// it. A map field or a register may have been overwritten, so the check only requires it to have some value. Counters
+/// are checked by [`counted_once`](super::counted_once) instead.
 ///
 /// # Errors
-/// The first part that is gone.
+/// Returns a violation for the first missing element, field or register value.
 pub fn parts_are_kept(
     history: &History,
     disks: &Disks,
@@ -43,12 +43,13 @@ pub fn parts_are_kept(
                 continue;
             }
             let of_part = removals.those(|asked| takes(asked, &name));
-            // Under one token there is one change: a removal may have met another try.
+            // Attempts with the same idempotency key are one change, and a removal may have seen any of them.
             let mut tries = places.iter().filter(|other| {
                 let token = history[**other].token;
                 **other == place || token.is_some() && token == operation.token
             });
-            // Of fields and registers the later stamp wins, whichever was asked for first, and may be removed then.
+            // Fields and registers are last-write-wins: a write called earlier can win by timestamp and then be
+            // removed.
             let by_stamp = kind != Kind::OrSet && !of_part.is_empty();
             if !by_stamp && !tries.any(|other| of_part.may_take(*other)) {
                 let words = format!(
@@ -64,10 +65,11 @@ pub fn parts_are_kept(
     Ok(())
 }
 
-/// Whether each part that is there was put there by somebody whom no acknowledged removal had met.
+/// Checks that each stored set element, map field and register value comes from a write that no acknowledged removal
+/// had seen.
 ///
 /// # Errors
-/// The first part that is back.
+/// Returns a violation for the first one that reappeared after its removal.
 pub fn removed_parts_stay_gone(
     history: &History,
     disks: &Disks,
@@ -110,7 +112,7 @@ pub fn removed_parts_stay_gone(
     Ok(())
 }
 
-/// The keys of a history with their operations; none of counters, and none that expires.
+/// Returns the keys to check, each with the indexes of its operations. Counters and keys with a TTL are excluded.
 fn judged(history: &History, kind: Kind) -> impl Iterator<Item = (&Bytes, Vec<usize>)> {
     let by_key = match kind.counts() {
         true => BTreeMap::new(),
@@ -124,7 +126,8 @@ fn judged(history: &History, kind: Kind) -> impl Iterator<Item = (&Bytes, Vec<us
     lasting.filter(move |(_, places)| !expires(places))
 }
 
-/// The name and the value of what is put; an element has none, and a register no name.
+/// Returns the name and value that a CRDT update adds. A set element has an empty value, and a register has an empty
+/// name.
 fn put(asked: &Asked) -> Option<(Bytes, Bytes)> {
     match asked {
         Asked::Update(Change::Insert(element)) => Some((element.clone(), Bytes::new())),
@@ -134,7 +137,7 @@ fn put(asked: &Asked) -> Option<(Bytes, Bytes)> {
     }
 }
 
-/// Whether a removal takes the part of this name away.
+/// Returns whether the removal `asked` applies to the element or field called `name`.
 fn takes(asked: &Asked, name: &Bytes) -> bool {
     match asked {
         Asked::Update(Change::Remove(part) | Change::Unset { field: part }) => part == name,
@@ -142,7 +145,7 @@ fn takes(asked: &Asked, name: &Bytes) -> bool {
     }
 }
 
-/// What all disks together hold of a key.
+/// Merges the CRDT state of `key` from all disks, and returns its contents as a map from name to value.
 fn parts(disks: &Disks, key: &Bytes, kind: Kind) -> Result<BTreeMap<Bytes, Bytes>, Violation> {
     let mut merged = Cell::default();
     for cell in disks.values().filter_map(|cells| cells.get(key)) {

@@ -1,9 +1,9 @@
-//! What a purged tombstone excuses.
+//! Decides whether a purged tombstone explains why a response is missing earlier writes.
 //!
-//! A store that purges the tombstone of a key forgets the whole cell, the dots of earlier writes included.
-//! Who reads the key then, or writes it anew, shows a `seen` that lacks dots which a session once saw. That is
-//! right when a delete covers each of them and nothing that the delete covers shows any more; a replica that
-//! is merely behind shows some of it, or lacks more.
+//! Purging a key's tombstone discards the whole cell, including the dots of earlier writes. A later read or write of
+//! the key then returns a `seen` vector without dots that a session saw before. That is correct if a delete covers each
+//! missing dot and none of the versions that the delete covers is still visible. A replica that is only lagging looks
+//! different: it shows some of those versions, or lacks other dots too.
 
 use std::collections::BTreeSet;
 
@@ -12,8 +12,8 @@ use super::history::{Asked, Effect, History, Moment, Operation};
 use super::survivors::{Survivors, Tombstones};
 use crate::causal::{Dot, VersionVector};
 
-/// Whether somebody who shows `seen` of a key at `moment` may lack parts of `needed` because they were
-/// deleted and purged. `places` are the key's operations.
+/// Returns whether deletes and tombstone purging can explain why `seen`, observed at `moment`, lacks some dots of
+/// `needed`. `places` holds the history indexes of the key's operations.
 pub(super) fn excused(
     history: &History,
     places: &[usize],
@@ -26,7 +26,7 @@ pub(super) fn excused(
         return false;
     }
     let mut covered = seen.clone();
-    // A delete of a data type supersedes all that is there, also what left nothing to delete.
+    // A CRDT delete supersedes every existing version, including versions that left nothing to delete.
     let of_type = places
         .iter()
         .any(|place| matches!(history[*place].asked, Asked::Update(_)));
@@ -39,7 +39,8 @@ pub(super) fn excused(
             continue;
         }
         let (context, latest) = (operation.supersedes(), survivors.concurrent.latest_wins());
-        // Nobody knows its stamp: it took along whatever has an earlier one, asked for before or after.
+        // The delete's timestamp is unknown, so under last-write-wins it may have removed any write, even one called
+        // later.
         if latest && operation.answer().is_none() && (context.is_none() || seen.is_empty()) {
             return true;
         }
@@ -50,13 +51,13 @@ pub(super) fn excused(
         match operation.dot() {
             Some(dot) => {
                 removed.see(dot);
-                // Nor does anybody know the stamp of a write that was told nothing: it may have been an earlier one.
+                // The timestamp of an unacknowledged write is unknown too, and may be lower than the delete's.
                 if latest && seen.is_empty() {
                     removed.join(&untold);
                 }
             }
-            // Where something shows, the tombstone that was there shows too, under whichever dot. What expired may be
-            // purged before a later write comes.
+            // If any version is visible, an earlier tombstone must be visible too, under some dot. The exception is an
+            // expired value, which may be purged before a later write arrives.
             None if seen.is_empty() || shows_later_only(history, places, seen, place) => {
                 removed.join(&untold);
             }
@@ -65,7 +66,7 @@ pub(super) fn excused(
         if latest && operation.answer().is_some() {
             see_earlier(history, places, operation, &mut removed);
         } else if latest || context.is_none() || of_type && operation.answer().is_none() {
-            // Nobody knows what it removed: what was there before its end.
+            // The versions that the delete removed are unknown, so assume every write called before it returned.
             removed.join(&before_the_end_of(history, places, place));
         }
         close_under_contexts(history, places, &mut removed);
@@ -76,7 +77,7 @@ pub(super) fn excused(
     covers_all(&covered, needed)
 }
 
-/// Whether a write expires, and all known writes that `seen` shows were asked for after it had ended.
+/// Returns whether the write `operation` has a TTL and returned before every known write in `seen` was called.
 fn shows_later_only(
     history: &History,
     places: &[usize],
@@ -93,7 +94,7 @@ fn shows_later_only(
         && shown.all(|place| end.is_some_and(|end| end < history.called(*place)))
 }
 
-/// What of `needed` no write that was told its dot has written: it may be the dot of one that was told nothing.
+/// Returns the dots in `needed` that belong to no acknowledged write. They may belong to writes with unknown outcomes.
 fn of_no_known_write(history: &History, places: &[usize], needed: &VersionVector) -> VersionVector {
     let known: BTreeSet<Dot> = places
         .iter()
@@ -110,7 +111,7 @@ fn of_no_known_write(history: &History, places: &[usize], needed: &VersionVector
     untold
 }
 
-/// Every write that was asked for before an operation had ended.
+/// Returns the dots of all acknowledged writes that were called before `operation` returned.
 fn before_the_end_of(history: &History, places: &[usize], operation: usize) -> VersionVector {
     let mut before = VersionVector::default();
     for &place in places {
@@ -125,7 +126,8 @@ fn before_the_end_of(history: &History, places: &[usize], operation: usize) -> V
     before
 }
 
-/// Adds the writes that have no later stamp than `delete`: where the latest wins, it took them along.
+/// Adds to `removed` the writes whose timestamp is no later than that of `delete`. Under last-write-wins, the delete
+/// removed those writes too.
 fn see_earlier(
     history: &History,
     places: &[usize],
@@ -143,13 +145,13 @@ fn see_earlier(
     }
 }
 
-/// Adds what the writes in `removed` had superseded themselves.
+/// Extends `removed` with every version that its writes superseded, transitively.
 fn close_under_contexts(history: &History, places: &[usize], removed: &mut VersionVector) {
     loop {
         let before = removed.clone();
         for &place in places {
             let write = &history[place];
-            // Under one token there is one write: whoever removes one of its dots removes it.
+            // Attempts with the same idempotency key are one write, so removing one of their dots removes them all.
             let twin = |other: &&usize| {
                 let other = &history[**other];
                 write.token.is_some()
@@ -171,14 +173,15 @@ fn close_under_contexts(history: &History, places: &[usize], removed: &mut Versi
     }
 }
 
-/// Whether `seen` covers the dot of a known write that `which` names.
+/// Returns whether `seen` covers the dot of any acknowledged write for which `which` returns true.
 fn shows_any(
     history: &History,
     places: &[usize],
     seen: &VersionVector,
     which: impl Fn(Dot) -> bool,
 ) -> bool {
-    // What was put over the deleted key later, in the context of an earlier read, shows that read's dots.
+    // A put after the delete can carry the context of an earlier read, which brings that read's dots back into `seen`.
+    // Ignore those dots.
     let mut by_context = VersionVector::default();
     for place in places {
         let operation = &history[*place];
@@ -187,7 +190,7 @@ fn shows_any(
         };
         let shows = match operation.dot() {
             Some(dot) => seen.covers(dot) && !which(dot),
-            // Under which dot it may be there, nobody was told.
+            // An unacknowledged write may be present under a dot that no client knows.
             None => operation.effect() == Effect::Unknown,
         };
         if shows {

@@ -1,23 +1,24 @@
-//! What removals have taken away of a data type, as far as a history tells.
+//! Infers from a history which CRDT updates were undone by removals.
 //!
-//! A removal is a delete of the key, or a change that takes a part of it away. It takes away what it has seen: without a
-//! context, what it read before it. So what was asked for after its end it cannot have removed; and what was
-//! acknowledged before it was asked for, by owners that its read must have met, it has.
+//! A removal is a delete of the key, or an update that removes an element or a field. It removes the updates that it
+//! has seen: those in its context or, without a context, those that it read first. It therefore can't remove an update
+//! that was called after it returned. It definitely removes an update that was acknowledged before it was called, if
+//! their quorums overlap.
 
 use super::history::{Asked, Effect, History, Promise};
 use super::survivors::Survivors;
 
-/// The removals of one key.
+/// The operations that delete one CRDT key or remove elements or fields from it.
 pub(super) struct Removals<'a> {
     history: &'a History,
     survivors: &'a Survivors,
     replication: usize,
-    /// Those that may have taken effect.
+    /// The history indexes of the removals that may have taken effect.
     places: Vec<usize>,
 }
 
 impl<'a> Removals<'a> {
-    /// Of the operations at `places`, which are one key's.
+    /// Collects the removals among the operations at `places`, which must all be on the same key.
     pub(super) fn of(
         history: &'a History,
         survivors: &'a Survivors,
@@ -41,7 +42,7 @@ impl<'a> Removals<'a> {
         }
     }
 
-    /// The removals that `which` names, by what they ask.
+    /// Returns the subset of removals whose request satisfies `which`.
     pub(super) fn those(&self, which: impl Fn(&Asked) -> bool) -> Self {
         let named = |place: &usize| which(&self.history[*place].asked);
         Self {
@@ -54,14 +55,14 @@ impl<'a> Removals<'a> {
         self.places.is_empty()
     }
 
-    /// Whether one of them may have taken a change away.
+    /// Returns whether any of the removals may have removed the update at index `change`.
     pub(super) fn may_take(&self, change: usize) -> bool {
         let may = |place: &usize| match &self.history[*place].asked {
             Asked::Delete {
                 context: Some(context),
             } => {
                 let change = &self.history[change];
-                // Under one token there is one change, and more than one dot.
+                // An update with an idempotency key can have several dots, so its one known dot is not conclusive.
                 let dot = change.dot().filter(|_| change.token.is_none());
                 dot.is_none_or(|dot| context.seen.covers(dot))
             }
@@ -70,13 +71,14 @@ impl<'a> Removals<'a> {
         self.places.iter().any(may)
     }
 
-    /// The first of them that has certainly taken a change away, and for good.
+    /// Returns the first removal that definitely and durably removed the update at index `change`.
     pub(super) fn took(&self, change: usize) -> Option<usize> {
         let took = |place: &usize| self.lasts(*place) && self.met(change, *place);
         self.places.iter().copied().find(took)
     }
 
-    /// Whether a removal has taken effect for good. One that is tried again removes nothing more.
+    /// Returns whether the removal at `place` durably took effect. A retry doesn't count, because it removes nothing
+    /// beyond its first attempt.
     fn lasts(&self, place: usize) -> bool {
         let operations = self.history.operations();
         let removal = &operations[place];

@@ -1,8 +1,8 @@
-//! A deleted value never returns.
+//! Checks that a deleted value never reappears.
 //!
-//! A delete leaves a tombstone; a store that purges it too early gets the value back from a replica that had
-//! missed the delete. What is checked holds with and without the tombstone: a key that is absent altogether
-//! is as good as deleted, a value that is live is not.
+//! A delete leaves a tombstone. If the store purges the tombstone too early, a replica that missed the delete
+//! resurrects the value. The check doesn't require the tombstone to exist: an absent key counts as deleted, and only a
+//! live value is a violation.
 
 use std::collections::BTreeMap;
 
@@ -17,16 +17,18 @@ use crate::causal::VersionVector;
 
 const RULE: &str = "a deleted value never returns";
 
-/// Whether no value that an acknowledged delete covers, by its context or by what it read, is live in what `disks` know
-/// together, whether they agree already or not, nor returned by a get of R owners asked after the acknowledgement,
-/// where R + W exceeds `replication`. As in [`overwritten_stays_gone`](super::overwritten_stays_gone), W
-/// counts less by each disk lost since, and deletes that promise nothing are passed over.
+/// Checks that no value removed by an acknowledged delete reappears. A delete removes the versions in its context, or
+/// the versions that it read.
 ///
-/// A get is judged by its values: one whose value was also put by somebody whom no such delete covers is not
-/// blamed.
+/// Such a value must not be live in the merged contents of `disks`, whether or not the replicas have converged. If R +
+/// W exceeds `replication`, a get called after the acknowledgment must not return it either. As in
+/// [`overwritten_stays_gone`](super::overwritten_stays_gone), W is reduced to account for lost disks, and deletes with
+/// no durability guarantee are skipped.
+///
+/// Gets are checked by value, so a get passes if the same value was also written by a put that no such delete covers.
 ///
 /// # Errors
-/// The first value that is back.
+/// Returns a violation for the first resurrected value.
 pub fn deleted_stays_gone(
     history: &History,
     disks: &Disks,
@@ -65,13 +67,13 @@ pub fn deleted_stays_gone(
     Ok(())
 }
 
-/// For each number of copies the first delete that was acknowledged by so many owners.
+/// Maps a replica count to the history index of the first delete that was acknowledged by that many replicas.
 type FirstDeletes = BTreeMap<usize, usize>;
 
-/// When which put of one key was removed.
+/// An index of the puts to one key and the deletes that removed them.
 struct DeletedPuts<'a> {
     history: &'a History,
-    /// By value: every put of it that may have happened, with the deletes that cover it.
+    /// For each value, the puts of it that may have taken effect, each with the deletes that cover it.
     puts: BTreeMap<&'a Bytes, Vec<(usize, FirstDeletes)>>,
 }
 
@@ -111,7 +113,7 @@ impl<'a> DeletedPuts<'a> {
         Self { history, puts }
     }
 
-    /// Whether a get returned nothing but what was not deleted.
+    /// Checks that the get at index `place` returned no deleted value.
     fn read(&self, place: usize, replication: usize) -> Verdict {
         let read = &self.history[place];
         let Some(answer) = read.answer().filter(|_| strict_read(read)) else {

@@ -1,7 +1,7 @@
-//! A scan shows what stands there.
+//! Checks that a scan returns the stored data.
 //!
-//! Keys may change while a scan reads them. What it must show is known of those that stand after it as they stood
-//! before; of others nothing is said.
+//! Keys may change while a scan is running, so only keys that have the same state before and after the scan are
+//! checked.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,23 +12,24 @@ use super::{Verdict, Violation};
 
 const RULE: &str = "a scan shows each key once, as it stands";
 
-/// One key, over all its owners.
+/// A snapshot of one key, combined across all its replicas.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StandingKey {
-    /// A hash of what they hold: another one where anything has changed.
+    /// A hash of the replicas' state for the key, used to detect changes.
     pub state: u64,
-    /// What a read shows, nothing included; none where the owners of a register have not agreed.
+    /// The values that a read returns, possibly an empty list. `None` if the key is a register whose replicas have not
+    /// reached consensus.
     pub values: Option<Vec<Bytes>>,
 }
 
-/// What stands of each key of a table.
+/// A snapshot of every key in a table.
 pub type Stands = BTreeMap<Bytes, StandingKey>;
 
-/// Whether a scan of a whole table, whose rows these are in its order, shows each key once and in order, with what
-/// stood there `before` it began and still stood `after` it.
+/// Checks the `rows` of a full-table scan. Keys must be unique and sorted, and each key that is identical in the
+/// `before` and `after` snapshots must have its stored values.
 ///
 /// # Errors
-/// The first key, by order, that it missed, made up, or shows as it was not.
+/// Returns a violation for the first key that is out of order, missing, spurious or has the wrong values.
 pub fn scanned(rows: &[(Bytes, Vec<Bytes>)], before: &Stands, after: &Stands) -> Verdict {
     let broken = |words: String| Err(Violation::new(RULE, words));
     if let Some(pair) = rows.windows(2).find(|pair| pair[0].0 >= pair[1].0) {

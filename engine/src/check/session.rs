@@ -1,15 +1,15 @@
-//! The four guarantees of a session (Terry et al. 1994, "Session Guarantees for Weakly Consistent
-//! Replicated Data", section 2), over version vectors.
+//! Checks the four session guarantees using version vectors (Terry et al. 1994, "Session Guarantees for Weakly
+//! Consistent Replicated Data", section 2).
 //!
-//! | guarantee | of a session and key |
+//! | guarantee | within one session and key |
 //! |---|---|
-//! | read your writes | a read has seen every write before it |
-//! | monotonic reads | a read has seen all that a read before it had |
-//! | monotonic writes | a write supersedes every write before it |
-//! | writes follow reads | a write supersedes all that a read before it had seen |
+//! | read your writes | a read sees every earlier write |
+//! | monotonic reads | a read sees everything that an earlier read saw |
+//! | monotonic writes | a write supersedes every earlier write |
+//! | writes follow reads | a write supersedes everything that an earlier read saw |
 //!
-//! Before means: it had ended when the later one was asked. What ended with an error or not at all promises
-//! nothing and is passed over.
+//! An operation is "earlier" if it returned before the other was called. Operations that failed or never returned
+//! guarantee nothing and are skipped.
 
 use std::collections::BTreeMap;
 
@@ -23,11 +23,12 @@ use super::{Verdict, Violation, covers_all, places_by_key};
 use crate::causal::{Resolve, Stamp, VersionVector};
 use crate::node::Answer;
 
-/// Whether every session of a history has its four guarantees, key by key. Where `resolve` keeps one version,
-/// a write supersedes another by its stamp, else by its context.
+/// Checks the four session guarantees for every session and key in `history`. If `resolve` keeps only one version,
+/// writes are ordered by timestamp. Otherwise they are ordered by causal context.
 ///
 /// # Errors
-/// The first operation, by the time of asking, that breaks one, with the earlier one that it does not know.
+/// Returns the first operation, in call order, that violates a guarantee, along with the earlier operation that it
+/// missed.
 pub fn sessions(history: &History, resolve: &dyn Resolve, survivors: &Survivors) -> Verdict {
     let by_key = places_by_key(history);
     let mut pasts: BTreeMap<(u32, &Bytes), Past> = BTreeMap::new();
@@ -55,14 +56,14 @@ pub fn sessions(history: &History, resolve: &dyn Resolve, survivors: &Survivors)
     Ok(())
 }
 
-/// What a session knows of one key.
+/// The versions of one key that a session has written and read so far.
 #[derive(Default)]
 struct Past {
-    /// The dots of its own writes.
+    /// The dots of the session's own writes.
     wrote: VersionVector,
-    /// What its reads have seen.
+    /// The dots that the session's reads have seen.
     saw: VersionVector,
-    /// The highest stamps of its writes and of its reads.
+    /// The highest timestamp of the session's writes (index 0) and of its reads (index 1).
     stamps: [Stamp; 2],
     ended: Vec<usize>,
 }
@@ -93,7 +94,7 @@ impl SessionCheck<'_> {
         let operation = &self.history[place];
         let rules = match &operation.asked {
             Asked::Get => ["read your writes", "monotonic reads"],
-            // Changes of a data type commute: no order of theirs is promised.
+            // CRDT updates commute, so no order is guaranteed between them.
             Asked::Update(_) | Asked::Cas { .. } => return Ok(()),
             Asked::Put { .. } | Asked::Delete { .. } => ["monotonic writes", "writes follow reads"],
         };
@@ -146,7 +147,8 @@ impl SessionCheck<'_> {
                 _ => false,
             }
         };
-        // With stamps the later may have seen the earlier and yet stand below it: the last one shows that.
+        // Under last-write-wins, a write may have seen every earlier operation and still have a lower timestamp. Report
+        // the most recent earlier operation in that case.
         let kind = |earlier: &&usize| operations[**earlier].writes() == of_writes;
         let earlier = self.past.ended.iter().find(unknown);
         let earlier = earlier.or_else(|| self.past.ended.iter().rev().find(kind));

@@ -1,4 +1,4 @@
-//! What of a run's data may rightly be gone.
+//! Describes which data a run may legitimately have lost, given its faults and settings.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,51 +9,52 @@ use crate::base::time::Mono;
 /// Whether a run may have purged tombstones.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Tombstones {
-    /// All are kept: a write's dot stays seen for ever.
+    /// No tombstone was purged, so a write's dot stays in the cell's version vector forever.
     #[default]
     Kept,
-    /// Some may have been purged: a key that was deleted may be unknown to every node.
+    /// Some tombstones may have been purged, so a deleted key may have left no trace on any node.
     Purged,
 }
 
-/// What becomes of concurrent versions.
+/// How a table resolves concurrent versions of a key.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Concurrent {
-    /// They stay beside each other.
+    /// Concurrent versions are kept as siblings.
     #[default]
     Kept,
-    /// The one with the highest stamp stays: a delete takes along what it has not seen. Stamps are of a hybrid clock,
-    /// so that a write comes after all that its writer had seen.
+    /// The highest timestamp wins, so a delete can remove versions that it never saw. Timestamps come from a hybrid
+    /// logical clock, which orders a write after everything that its writer had seen.
     LatestWins,
-    /// The same, with stamps of a wall clock, which promises that a write comes after all that had ended before it.
+    /// The highest wall-clock timestamp wins. A write is expected to win over every write that completed before it was
+    /// called.
     LatestByWallWins,
 }
 
 impl Concurrent {
-    /// Whether one version stays, and the others go.
+    /// Returns true under last-write-wins, where only one of the concurrent versions is kept.
     #[must_use]
     pub fn latest_wins(self) -> bool {
         self != Self::Kept
     }
 }
 
-/// What befell the data of a run beyond what was asked: the default is nothing.
+/// The disk faults and table settings that determine which writes must survive a run. The default allows no data loss.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Survivors {
-    /// The nodes that lost what their disk held, each with the last time that it did.
+    /// The nodes that lost their disk contents, each with the time of its most recent loss.
     pub lost: BTreeMap<NodeId, Mono>,
-    /// The nodes whose disk went back to an earlier state, unnoticed, as one that lies about its syncs does. Such a
-    /// node answers reads, while one that lost its disk does not before its peers have filled it again.
+    /// The nodes whose disk silently reverted to an earlier state, for example because it ignored fsync. Such a node
+    /// keeps serving reads. In contrast, a node that lost its disk serves no reads until its peers have rebuilt it.
     pub rolled_back: BTreeSet<NodeId>,
     /// Whether tombstones were purged.
     pub tombstones: Tombstones,
-    /// What becomes of concurrent versions.
+    /// How concurrent versions of a key are resolved.
     pub concurrent: Concurrent,
 }
 
 impl Survivors {
-    /// How many nodes lost their disk at `called` or later. One that lost it earlier cannot have taken a copy
-    /// of what was asked at `called` along.
+    /// Counts the nodes that lost their disk at or after `called`, plus all nodes whose disk rolled back. A disk lost
+    /// earlier can't have held a write that was called at `called`.
     #[must_use]
     pub fn lost_since(&self, called: Mono) -> usize {
         let lost = self
@@ -63,10 +64,10 @@ impl Survivors {
         lost.count() + self.rolled_back.len()
     }
 
-    /// Copies of an acknowledged write, at owners, that no loss of a disk has taken: at least so many.
+    /// Returns a lower bound on the number of replicas that still hold an acknowledged write after disk losses.
     ///
-    /// W durable copies stand on W different disks, and a disk that is lost takes one of them at most.
-    /// Repair may have made more copies; they are not counted.
+    /// The W durable copies are on W different disks, so each lost disk destroys at most one. Additional copies made by
+    /// repair are not counted.
     #[must_use]
     pub fn copies(&self, write: &Operation) -> usize {
         match write.promise {
@@ -75,9 +76,9 @@ impl Survivors {
         }
     }
 
-    /// How many owners a strict read of R owners may count on to have an acknowledged write: R more than the rest
-    /// of N must meet one of them. While a copy is left, nodes that lost their disk are filled from it before
-    /// they answer.
+    /// Returns the number of replicas that a strict quorum read can rely on to have an acknowledged write. The read
+    /// must see the write if R plus this number exceeds N. Lost disks don't reduce the number while any copy survives,
+    /// because those nodes are rebuilt before they serve reads.
     #[must_use]
     pub fn met_by(&self, write: &Operation) -> usize {
         match self.copies(write) {
@@ -86,12 +87,12 @@ impl Survivors {
         }
     }
 
-    /// Whether an acknowledged write must be on some disk after everything has healed.
+    /// Returns whether an acknowledged write must still be on some disk after all faults have healed.
     ///
-    /// | acknowledged by | promised when |
+    /// | acknowledged by | guaranteed if |
     /// |---|---|
-    /// | a majority of the `replication` owners | fewer disks were lost since than W |
-    /// | fewer owners, or stand-ins | no disk was lost since |
+    /// | a majority of the `replication` replicas | fewer than W disks were lost since the write |
+    /// | fewer replicas, or fallback nodes | no disk was lost since the write |
     /// | [`Promise::None`] | never |
     #[must_use]
     pub fn promised(&self, write: &Operation, replication: usize) -> bool {

@@ -1,4 +1,4 @@
-//! How verdicts name keys, values, clients and requests.
+//! Formats keys, values, clients and requests for violation messages.
 
 use bytes::Bytes;
 
@@ -7,26 +7,26 @@ use crate::base::text::one_line;
 use crate::base::time::clock;
 use crate::node::{Condition, Edit, client_key};
 
-/// How much of a key or value a verdict shows, characters.
+/// The maximum number of characters of a key or value shown in a violation message.
 const SHOWN_CHARS_MAX: usize = 40;
 
-/// A key as verdicts and pictures show it.
+/// Formats a key for violation messages and diagrams, without its table prefix.
 #[must_use]
 pub fn shown_key(key: &Bytes) -> String {
     shown(client_key(key))
 }
 
-/// Bytes on one line, cut short.
+/// Formats bytes on a single line, truncating long input.
 pub(super) fn shown(bytes: &[u8]) -> String {
     one_line(bytes, SHOWN_CHARS_MAX)
 }
 
-/// A value or its absence.
+/// Formats a value, or returns `nothing` if there is no value.
 pub(super) fn shown_value(value: Option<&Bytes>) -> String {
     value.map_or_else(|| "nothing".to_owned(), |value| shown(value))
 }
 
-/// What a get returned.
+/// Formats the values that a get returned as a comma-separated list.
 pub(super) fn shown_values(values: &[Bytes]) -> String {
     if values.is_empty() {
         return "nothing".to_owned();
@@ -35,7 +35,7 @@ pub(super) fn shown_values(values: &[Bytes]) -> String {
     shown.join(", ")
 }
 
-/// What was asked: `put cart=milk`.
+/// Formats a request, for example `put cart=milk`.
 pub(super) fn asked(operation: &Operation) -> String {
     let key = shown_key(&operation.key);
     match &operation.asked {
@@ -47,7 +47,7 @@ pub(super) fn asked(operation: &Operation) -> String {
     }
 }
 
-/// A request with its client, node and time: `get cart via n4 by client 2 at 30ms`.
+/// Formats a request with its node, client and call time, for example `get cart via n4 by client 2 at 30ms`.
 pub(super) fn told(history: &History, place: usize) -> String {
     let operation = &history[place];
     let client = match operation.client {
@@ -62,7 +62,7 @@ pub(super) fn told(history: &History, place: usize) -> String {
     )
 }
 
-/// When a request ended: `acknowledged at 35ms`, `never answered`.
+/// Describes how and when a request completed, for example `acknowledged at 35ms` or `never answered`.
 pub(super) fn end_told(operation: &Operation) -> String {
     match (operation.answer(), operation.ended) {
         (Some(_), Some(ended)) => format!("acknowledged at {}", clock(ended)),
@@ -71,7 +71,7 @@ pub(super) fn end_told(operation: &Operation) -> String {
     }
 }
 
-/// A change of a register, and what must hold for it, in words: `if absent: put v1`.
+/// Formats the conditions and the edit of a compare-and-set, for example `if absent: put v1`.
 #[must_use]
 pub fn cas_told(conditions: &[Condition], edit: &Edit) -> String {
     let told = |condition: &Condition| match condition {

@@ -1,30 +1,30 @@
-//! Shares with their intervals, side by side: one panel a situation, one row a way to meet it.
+//! Plots percentages with error bars. Each panel is a scenario, and each row is one approach measured in that scenario.
 
 use super::svg::{Anchor, Svg, at};
 
-/// A panel: a heading, and rows from the top.
+/// One panel of an error-bar chart: a title and its rows.
 #[derive(Clone, Debug, PartialEq)]
 pub struct IntervalPanel {
-    /// What the panel is about.
+    /// The heading shown above the panel.
     pub title: String,
-    /// Its rows.
+    /// The rows of the panel, from top to bottom.
     pub rows: Vec<IntervalRow>,
 }
 
-/// One measured share.
+/// One row of an error-bar chart: a measured fraction and its margin of error.
 #[derive(Clone, Debug, PartialEq)]
 pub struct IntervalRow {
-    /// What was measured.
+    /// The label shown to the left of the row.
     pub label: String,
-    /// The mean, 0 to 1.
+    /// The mean, as a fraction from 0 to 1.
     pub mean: f64,
-    /// Half the width of its interval.
+    /// The margin of error, which is half the width of the error bar.
     pub error: f64,
 }
 
-/// Panels that fit one above another.
+/// The maximum number of panels in one chart.
 pub const PANELS_MAX: usize = 8;
-/// Rows of one panel.
+/// The maximum number of rows in one panel.
 pub const ROWS_MAX: usize = 12;
 
 const WIDTH: f64 = 640.0;
@@ -35,8 +35,8 @@ const PANEL_HEAD: f64 = 30.0;
 const ROW: f64 = 20.0;
 const FOOT: f64 = 34.0;
 
-/// The panels as a standalone SVG; the first row of each stands out. Panels and rows beyond the limits are
-/// left out.
+/// Renders the panels as a standalone SVG, highlighting the first row of each. Panels and rows beyond the limits are
+/// omitted.
 ///
 /// ```
 /// use kvorum::draw::{IntervalPanel, IntervalRow, intervals_svg};

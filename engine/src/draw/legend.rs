@@ -1,4 +1,4 @@
-//! The members beside a ring, with what each one owns.
+//! The legend of a ring diagram, which lists the nodes and the fraction of keys that each one owns.
 
 use crate::NodeId;
 use crate::ring::{Member, Placement, balance};
@@ -7,24 +7,25 @@ use crate::ring::{Member, Placement, balance};
 #[derive(Clone, Debug)]
 pub(super) struct LegendRow {
     pub member: Member,
-    /// What it owns as first owner, 0 up to 1.
+    /// The fraction of keys, from 0 to 1, for which the node is the primary replica.
     pub share: f64,
-    /// Its place in the preference list of the key shown, from 1.
+    /// The node's position in the displayed key's preference list, starting at 1.
     pub place: Option<usize>,
 }
 
-/// The lines that fit, and in words what the others own.
+/// The legend rows that fit, and a one-line summary of the remaining nodes.
 #[derive(Clone, Debug)]
 pub(super) struct Legend {
     pub rows: Vec<LegendRow>,
     pub rest: Option<String>,
 }
 
-/// Keys sampled for the shares of a placement that cannot tell them exactly.
+/// The number of keys sampled to estimate ownership when a placement can't compute it exactly.
 pub(super) const KEYS_SAMPLED: u32 = 4096;
 
 impl Legend {
-    /// At most `rows_max` members by node id; the `owners` of the key shown are always among them.
+    /// Builds a legend of at most `rows_max` nodes, sorted by node id. The displayed key's replicas (`owners`) are
+    /// included first.
     pub(super) fn of(placement: &dyn Placement, owners: &[NodeId], rows_max: usize) -> Self {
         let members = placement.members();
         let mut rows: Vec<LegendRow> = members
@@ -59,7 +60,7 @@ impl Legend {
         }
     }
 
-    /// The longest bar's share, so that bars use their space.
+    /// Returns the largest ownership fraction in the legend, which is used to scale the bars.
     pub(super) fn largest(&self) -> f64 {
         self.rows
             .iter()
@@ -68,7 +69,8 @@ impl Legend {
     }
 }
 
-/// Every member's share, by node id: exact for a ring, else counted over [`KEYS_SAMPLED`] keys.
+/// Returns the fraction of keys that each node owns, in node id order. The result is exact for a ring, and otherwise
+/// estimated from [`KEYS_SAMPLED`] keys.
 fn shares(placement: &dyn Placement) -> Vec<f64> {
     let members = placement.members().iter();
     match placement.as_ring() {
@@ -87,7 +89,7 @@ fn shares(placement: &dyn Placement) -> Vec<f64> {
     }
 }
 
-/// `21.3%`.
+/// Formats a fraction as a percentage, for example `21.3%`.
 pub(super) fn percent(share: f64) -> String {
     format!("{:.1}%", share * 100.0)
 }

@@ -1,16 +1,16 @@
-//! Floor 6: pictures as plain SVG and as text, for the book, notebooks and the terminal.
+//! Layer 6: renders diagrams as SVG and as text, for the book, notebooks and the terminal.
 //!
-//! | picture | of | SVG | text |
+//! | diagram | shows | SVG | text |
 //! |---|---|---|---|
-//! | the ring | a [`Placement`](crate::ring::Placement), and where one key lies on it | [`ring_svg`] | [`ring_text`] |
-//! | the space-time diagram | a [`Trace`](crate::sim::trace::Trace): who told whom what, and when | [`spacetime_svg`] | [`spacetime_text`] |
-//! | shares with intervals | what was measured, several ways and in several situations | [`intervals_svg`] | |
-//! | the timeline | a [`History`](crate::check::History): who asked what while whom | [`timeline_svg`] | [`timeline_text`] |
+//! | ring | a [`Placement`](crate::ring::Placement) and the position of one key | [`ring_svg`] | [`ring_text`] |
+//! | space-time diagram | the messages between nodes in a [`Trace`](crate::sim::trace::Trace) | [`spacetime_svg`] | [`spacetime_text`] |
+//! | error-bar chart | measurements of several approaches in several scenarios | [`intervals_svg`] | |
+//! | timeline | how the client requests in a [`History`](crate::check::History) overlap | [`timeline_svg`] | [`timeline_text`] |
 //!
-//! An SVG stands alone: no script, no font, no link. It follows light and dark themes by itself, and also
-//! those that mdBook and Jupyter name on the page it is put in; it uses no ids, so that many fit in one
-//! page. What colour says is also said by a label or a dash. Everything from outside (keys, values, notes)
-//! is escaped, cleaned of control characters and cut to its place. The same input gives the same picture.
+//! Each SVG is self-contained, with no scripts, fonts or links. It follows the system's light or dark theme, and the
+//! theme that mdBook or Jupyter sets on the page. It uses no element ids, so one page can hold many diagrams. Anything
+//! shown by color is also shown by a label or a dash pattern. External text (keys, values and notes) is escaped,
+//! stripped of control characters and truncated to fit. Rendering is deterministic.
 
 mod intervals;
 mod legend;

@@ -1,4 +1,4 @@
-//! The ring as SVG.
+//! Renders the hash ring as SVG.
 
 use core::f64::consts::TAU;
 
@@ -12,26 +12,26 @@ use crate::ring::{Placement, Ring, Token};
 
 const WIDTH: f64 = 720.0;
 const TOP: f64 = 48.0;
-/// The ring: its radius to the middle of the coloured band, and its centre.
+/// The ring's radius in pixels, measured to the middle of the colored band. `CENTRE` is the ring's center.
 const RADIUS: f64 = 132.0;
 const CENTRE: Point = Point { x: 200.0, y: 248.0 };
-/// The band's width, as the style sheet has it.
+/// The width of the ring's colored band, in pixels. This must match the style sheet.
 const BAND: f64 = 16.0;
-/// Where the walk of a key runs, inside the band.
+/// The radius, in pixels, of the inner arc that shows the walk from a key to its replicas.
 const LANE: f64 = RADIUS - 30.0;
 const LEGEND_X: f64 = 412.0;
 const LEGEND_ROWS_MAX: usize = 16;
 const ROW: f64 = 22.0;
-/// Past so many tokens the band is drawn in slices, each in the colour of the owner at its middle.
+/// Above this many tokens, the ring is drawn as equal slices, each colored by the node that owns its midpoint.
 const TOKENS_DRAWN_MAX: usize = 1024;
-/// Past so many, no line separates neighbours: there would be more lines than band.
+/// Above this many tokens, the tick marks between tokens are omitted because they would hide the band.
 const TICKS_MAX: usize = 320;
 const SKIPS_DRAWN_MAX: usize = 40;
 const KEY_COLUMNS_MAX: usize = 22;
 
-/// A placement as a picture: the ring with every token in its owner's colour and each node's share, and
-/// for a key with a number of copies, its position and its preference list, tokens passed over included.
-/// A placement without a ring is drawn as bars of its nodes' shares.
+/// Renders a placement as SVG: the ring, with each token in its node's color, and the fraction that each node owns. If
+/// `key` gives a key and a replication factor, the diagram also shows the key's position, its preference list and the
+/// skipped tokens. A placement that is not a ring is drawn as a bar chart of ownership.
 ///
 /// ```
 /// use kvorum::draw::ring_svg;
@@ -155,7 +155,7 @@ fn key_in_words(placement: &dyn Placement, key: &[u8], owners: &[NodeId]) -> Str
     format!(" Key {}: {list}.", key_text(key, KEY_COLUMNS_MAX))
 }
 
-/// The preference list, a few owners a line.
+/// Formats the preference list as lines of up to three replicas.
 fn list_lines(placement: &dyn Placement, owners: &[NodeId]) -> Vec<(&'static str, String)> {
     const LINES_MAX: usize = 4;
     let mut lines: Vec<(&'static str, String)> = Vec::new();
@@ -174,7 +174,7 @@ fn list_lines(placement: &dyn Placement, owners: &[NodeId]) -> Vec<(&'static str
     lines
 }
 
-/// A point of the circle of `radius`, `turn` times around from the top, clockwise.
+/// Returns the point at distance `radius` from the center, `turn` full turns clockwise from the top.
 fn around(turn: f64, radius: f64) -> Point {
     let angle = turn * TAU;
     at(
@@ -183,12 +183,12 @@ fn around(turn: f64, radius: f64) -> Point {
     )
 }
 
-/// The path of an arc from `start`, `turns` onward.
+/// Returns the SVG path of a clockwise arc. `start` and the length `turns` are fractions of a full turn.
 fn arc(start: f64, turns: f64, radius: f64) -> String {
     let mut d = String::new();
     let from = around(start, radius);
     d.push_str(&format!("M{},{}", number(from.x), number(from.y)));
-    // Two halves, since one arc cannot say "all the way around".
+    // Draw two halves, because a single SVG arc can't describe a full circle.
     for half in [0.5, 1.0] {
         let to = around(start + turns * half, radius);
         let r = number(radius);
@@ -197,7 +197,8 @@ fn arc(start: f64, turns: f64, radius: f64) -> String {
     d
 }
 
-/// The ranges to draw, as fractions of a turn with their owner: neighbours of one owner are one range.
+/// Returns the ring's ranges as `(start, length, owner)`, in fractions of a full turn. Adjacent ranges with the same
+/// owner are merged.
 fn ranges(ring: &Ring) -> Vec<(f64, f64, NodeId)> {
     let tokens = ring.tokens();
     let mut ends: Vec<(f64, NodeId)> = match tokens.len() {
@@ -248,7 +249,8 @@ fn band(svg: &mut Svg, ring: &Ring) {
     }
 }
 
-/// Names tokens outside the band, where there is room: first close to it, then further out on a leader.
+/// Labels each token with its node, outside the band. A label that doesn't fit next to the band moves outward and gets
+/// a leader line, or is omitted.
 fn token_labels(svg: &mut Svg, ring: &Ring) {
     const TIERS: [f64; 3] = [16.0, 32.0, 48.0];
     if ring.tokens().len() > TICKS_MAX {
@@ -321,7 +323,7 @@ fn draw_walk(svg: &mut Svg, walk: &KeyWalk) {
     svg.path("kv-badge", &format!("M{}Z", corners.join("L")));
 }
 
-/// Where an owner's number stands: on the walk, or near by where others stand there already.
+/// Returns the position for a replica's numbered badge: on the walk arc, or nearby if another badge is in the way.
 fn badge_place(turn: f64, others: &[Point]) -> Point {
     const STEP: f64 = 20.0;
     const ASIDE: [f64; 5] = [0.0, 0.035, -0.035, 0.07, -0.07];
@@ -375,7 +377,7 @@ fn centre_key(svg: &mut Svg, key: &str, walk: &KeyWalk) {
     );
 }
 
-/// What the marks of the walk mean; returns the last line's y.
+/// Draws the legend for the skipped-token markers, and returns the y coordinate of its last line.
 fn glyphs(svg: &mut Svg, walk: &KeyWalk, mut y: f64) -> f64 {
     let has = |met: TokenRole| walk.steps.iter().any(|step| step.met == met);
     let lines = [
@@ -396,7 +398,8 @@ fn glyphs(svg: &mut Svg, walk: &KeyWalk, mut y: f64) -> f64 {
     y
 }
 
-/// One row a node from `corner` down, `width` wide; returns the last row's y.
+/// Draws one legend row per node, starting at `corner` and `width` pixels wide. Returns the y coordinate of the last
+/// row.
 fn draw_legend(svg: &mut Svg, legend: &Legend, corner: Point, width: f64) -> f64 {
     let largest = legend.largest();
     let (left, mut y) = (corner.x, corner.y);

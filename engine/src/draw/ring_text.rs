@@ -1,4 +1,4 @@
-//! The ring in characters.
+//! Renders the hash ring as text.
 
 use core::f64::consts::TAU;
 
@@ -10,18 +10,20 @@ use crate::ring::{Placement, Ring};
 
 const WIDTH_MIN: usize = 40;
 const WIDTH_MAX: usize = 240;
-/// Half the ring's height, in lines; it is twice as many columns wide, since a character is twice as high.
+/// The ring's vertical radius, in lines. The horizontal radius is about twice as many columns, because a character is
+/// twice as tall as it is wide.
 const RADIUS_LINES: f64 = 8.0;
 const RADIUS_COLUMNS: f64 = 17.0;
-/// The field that the ring stands in, room for its labels included.
+/// The size of the character grid that holds the ring and its labels.
 const FIELD_COLUMNS: usize = 48;
 const FIELD_LINES: usize = 19;
 const LEGEND_ROWS_MAX: usize = 14;
 const BAR_COLUMNS_MAX: usize = 16;
 
-/// A placement for the terminal, at most `width` columns wide (40 to 240): the ring with its tokens'
-/// nodes around it, every node's share as a bar, and for a key with a number of copies, its position (◆)
-/// and its preference list. Tokens without room for a name are dots.
+/// Renders a placement as text, at most `width` columns wide (clamped to between 40 and 240). The output shows the ring
+/// with each token's node, and a bar for the fraction that each node owns. If `key` gives a key and a replication
+/// factor, it also shows the key's position (◆) and preference list. A token with no room for a label is drawn as a
+/// dot.
 #[must_use]
 pub fn ring_text(placement: &dyn Placement, key: Option<(&[u8], usize)>, width: usize) -> String {
     let width = width.clamp(WIDTH_MIN, WIDTH_MAX);
@@ -97,7 +99,8 @@ impl Field {
         }
     }
 
-    /// The cell at `turn` of an ellipse that is `further` lines (and twice as many columns) out.
+    /// Returns the grid cell that is `turn` full turns clockwise from the top, and `further` lines (or twice as many
+    /// columns) outside the ring.
     fn cell(turn: f64, further: f64) -> (usize, usize) {
         let angle = turn * TAU;
         let x = (FIELD_COLUMNS as f64 - 1.0) / 2.0 + (RADIUS_COLUMNS + 2.0 * further) * angle.sin();
@@ -111,7 +114,8 @@ impl Field {
         }
     }
 
-    /// Writes `label` beginning at a cell if it and its neighbours are free.
+    /// Writes `label` starting at `(x, y)` if those cells and their neighbors are free. Returns whether the label was
+    /// written.
     fn label(&mut self, (x, y): (usize, usize), label: &str) -> bool {
         let Some(line) = self.cells.get_mut(y) else {
             return false;
@@ -175,7 +179,7 @@ fn centred(field: &mut Field, line: usize, text: &str) {
     }
 }
 
-/// Writes a token's name outside the ring, on the side it lies.
+/// Writes a token's label just outside the ring, aligned so that it extends away from the ring.
 fn name_token(field: &mut Field, turn: f64, label: &str) {
     let length = label.chars().count();
     let (x, y) = Field::cell(turn, 1.0);

@@ -1,9 +1,10 @@
-//! How the pictures look, in light and in dark.
+//! The CSS style sheet for the diagrams, with light and dark themes.
 
 use crate::NodeId;
 
-/// Ink, softer ink, hairlines, card, message, loss, client, disk; then the colours of nodes. They differ
-/// in lightness too, for readers who do not tell hues apart (after Okabe and Ito's set).
+/// The light theme's colors: text, secondary text, grid lines, background, messages, lost messages, clients, disks and
+/// shading, followed by the node colors. The node colors also differ in lightness, for color-blind readers (based on
+/// the Okabe-Ito palette).
 const LIGHT: &str = "--kv-ink:#17212b;--kv-soft:#566271;--kv-hair:#c9d0d8;--kv-paper:#ffffff;\
 --kv-msg:#0a63a5;--kv-lost:#b8400a;--kv-client:#7a3d86;--kv-disk:#067a5b;--kv-shade:#17212b12;\
 --kv-0:#0072b2;--kv-1:#e08a00;--kv-2:#00916b;--kv-3:#c4568f;--kv-4:#d0520a;--kv-5:#45aee6;--kv-6:#5b3f8c;--kv-7:#7d7a2e";
@@ -12,8 +13,9 @@ const DARK: &str = "--kv-ink:#e4e9ee;--kv-soft:#a0acb9;--kv-hair:#47525e;--kv-pa
 --kv-msg:#6cbcf2;--kv-lost:#ff9a62;--kv-client:#d9a6e6;--kv-disk:#4fd3a8;--kv-shade:#ffffff14;\
 --kv-0:#4aa3df;--kv-1:#f2b33d;--kv-2:#2fc595;--kv-3:#ec93c3;--kv-4:#f57f45;--kv-5:#a6dcfb;--kv-6:#b193ea;--kv-7:#d3cf6b";
 
-/// The page's own theme, where it names one, wins over what the system prefers: two classes outweigh one. Without scripts
-/// mdBook calls every page light, and follows the system.
+/// Selectors for pages that set their own theme. These are more specific than the default rule, so they override the
+/// system preference. The light selector requires `.js` because, without JavaScript, mdBook marks every page as light
+/// but follows the system theme.
 const LIGHT_PAGES: &str =
     "html.js.light .kv-pic,html.rust .kv-pic,body[data-jp-theme-light=true] .kv-pic";
 const DARK_PAGES: &str =
@@ -65,7 +67,8 @@ const SHAPES: &str = "\
 .kv-pic .kv-d3{stroke-dasharray:7 2 2 2}
 ";
 
-/// The style sheet of every picture. All rules are below `.kv-pic`, so nothing else in a page changes.
+/// Returns the style sheet shared by all diagrams. Every rule is scoped to `.kv-pic`, so the rest of the page is
+/// unaffected.
 pub(super) fn style() -> String {
     let mut sheet = format!(
         "\n.kv-pic{{{LIGHT}}}\n@media (prefers-color-scheme:dark){{.kv-pic{{{DARK}}}}}\n\
@@ -81,8 +84,8 @@ pub(super) fn style() -> String {
 
 const COLOURS: u32 = 8;
 
-/// The classes of a node's stroke. It goes by the id alone, so a node looks the same in every picture;
-/// after eight nodes the colours come again, with another dash.
+/// Returns the CSS classes for a node's stroke. They depend only on the node id, so a node looks the same in every
+/// diagram. After eight nodes, the colors repeat with a different dash pattern.
 pub(super) fn node_class(node: NodeId) -> String {
     let index = node.0.wrapping_sub(1);
     let colour = index % COLOURS;

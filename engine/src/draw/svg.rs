@@ -1,23 +1,23 @@
-//! The few SVG elements that the pictures are made of.
+//! A minimal SVG writer with only the elements that the diagrams need.
 
 use core::fmt::Write as _;
 
 use super::style::style;
 
-/// A picture in the making.
+/// An SVG document under construction.
 #[derive(Debug)]
 pub(super) struct Svg {
     body: String,
 }
 
-/// A point of a picture, pixels from the left and from the top.
+/// A point in a diagram, in pixels from the top-left corner.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Point {
     pub x: f64,
     pub y: f64,
 }
 
-/// Where a text stands against its point.
+/// The horizontal alignment of text relative to its position, as in SVG's `text-anchor`.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Anchor {
     Start,
@@ -29,8 +29,8 @@ pub(super) fn at(x: f64, y: f64) -> Point {
     Point { x, y }
 }
 
-/// One decimal, and no trailing zero: sines may differ in their last bit between machines, tenths of a
-/// pixel do not.
+/// Formats a number with at most one decimal place. Rounding keeps the output identical across machines, where
+/// trigonometric functions may differ in the last bit.
 pub(super) fn number(value: f64) -> String {
     let tenths = (value * 10.0).round() as i64;
     match (tenths / 10, tenths % 10) {
@@ -42,7 +42,7 @@ pub(super) fn number(value: f64) -> String {
     }
 }
 
-/// `text` for XML content and attributes.
+/// Escapes `text` for use in XML content and attribute values.
 #[must_use]
 pub fn escape(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
@@ -71,7 +71,7 @@ impl Svg {
         self.body.push('\n');
     }
 
-    /// Makes a group of what was drawn since the last one: a narrow page puts these below each other.
+    /// Wraps everything drawn since the previous panel in an SVG group. A narrow page stacks these groups vertically.
     pub(super) fn end_panel(&mut self) {
         const END: &str = "</g>\n";
         let start = self.body.rfind(END).map_or(0, |at| at + END.len());
@@ -120,7 +120,7 @@ impl Svg {
         self.element(written);
     }
 
-    /// The head of an arrow whose tip is at `tip`, coming from the direction of `tail`.
+    /// Draws an arrowhead at `tip`, pointing away from `tail`.
     pub(super) fn arrow_head(&mut self, class: &str, tail: Point, tip: Point) {
         let (dx, dy) = (tip.x - tail.x, tip.y - tail.y);
         let length = (dx * dx + dy * dy).sqrt().max(1e-9);
@@ -138,7 +138,7 @@ impl Svg {
         self.turned_text(class, point, anchor, 0.0, text);
     }
 
-    /// A text turned clockwise by `degrees` around its point.
+    /// Draws text rotated clockwise by `degrees` around `point`.
     pub(super) fn turned_text(
         &mut self,
         class: &str,
@@ -165,7 +165,7 @@ impl Svg {
         self.element(written);
     }
 
-    /// The whole picture: a card of `width` by `height` pixels, named for those who do not see it.
+    /// Returns the finished SVG document, `width` by `height` pixels, with a title and description for screen readers.
     pub(super) fn finish(self, width: f64, height: f64, title: &str, description: &str) -> String {
         let (width, height) = (number(width), number(height));
         let (title, description) = (escape(title), escape(description));
@@ -185,7 +185,7 @@ impl Svg {
     }
 }
 
-/// One pixel less, for a border of half a pixel on both sides.
+/// Subtracts one pixel from `size`, to leave half a pixel for the border on each side.
 fn shrunk(size: &str) -> String {
     number(size.parse::<f64>().unwrap_or(1.0) - 1.0)
 }

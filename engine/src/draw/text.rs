@@ -1,29 +1,29 @@
-//! Text from outside, made fit for a picture.
+//! Sanitizes, truncates and wraps external text, such as keys and values, for use in diagrams.
 
 use unicode_width::UnicodeWidthChar as _;
 
 pub(super) use crate::base::time::clock;
 
-/// Columns that a character takes in a terminal.
+/// Returns the width of a character in terminal columns.
 fn columns_of(c: char) -> usize {
     c.width().unwrap_or(0)
 }
 
-/// Columns that `text` takes.
+/// Returns the width of `text` in terminal columns.
 pub(super) fn columns(text: &str) -> usize {
     text.chars().map(columns_of).sum()
 }
 
-/// True for what would break a line, hide text, pile up on what stands before it or turn its direction, or
-/// is no XML.
+/// Returns true for characters that are unsafe to display: line breaks, invisible or combining characters, text
+/// direction controls, and characters that are invalid in XML.
 fn unfit(c: char) -> bool {
     c.is_control()
         || columns_of(c) == 0
         || matches!(c, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}')
 }
 
-/// `text` with what is unfit replaced by `·`, cut to at most `columns_max` columns, the last one an
-/// ellipsis then.
+/// Replaces unsafe characters in `text` with `·` and truncates it to `columns_max` columns. Truncated text ends with an
+/// ellipsis.
 pub(super) fn fit(text: &str, columns_max: usize) -> String {
     let mut fitted = String::new();
     let (mut taken, mut keep) = (0, 0);
@@ -45,7 +45,7 @@ pub(super) fn fit(text: &str, columns_max: usize) -> String {
     fitted
 }
 
-/// `text` as at most `lines_max` lines of `columns_max` columns, broken at spaces where there are some.
+/// Wraps `text` at whitespace into at most `lines_max` lines of `columns_max` columns, truncating any overflow.
 pub(super) fn wrap(text: &str, columns_max: usize, lines_max: usize) -> Vec<String> {
     let mut lines: Vec<String> = vec![String::new()];
     for word in text.split_whitespace() {
@@ -63,9 +63,9 @@ pub(super) fn wrap(text: &str, columns_max: usize, lines_max: usize) -> Vec<Stri
     lines.iter().map(|line| fit(line, columns_max)).collect()
 }
 
-/// A key as text: its UTF-8 where it is some.
+/// Formats a key as at most `columns_max` columns of text, replacing invalid UTF-8.
 pub(super) fn key_text(key: &[u8], columns_max: usize) -> String {
-    // Enough bytes for every column, so that a long key costs no more than a short one.
+    // Decode only enough bytes to fill the columns, so that a long key costs no more than a short one.
     let head = &key[..key.len().min(4 * columns_max + 4)];
     match key {
         [] => "(empty key)".to_owned(),
@@ -73,7 +73,7 @@ pub(super) fn key_text(key: &[u8], columns_max: usize) -> String {
     }
 }
 
-/// `1st`, `2nd`, `3rd`, `4th`.
+/// Formats a number as an English ordinal, such as `1st`, `2nd`, `3rd` or `4th`.
 pub(super) fn ordinal(number: usize) -> String {
     let ending = match (number % 10, number % 100) {
         (_, 11..=13) => "th",
@@ -85,7 +85,7 @@ pub(super) fn ordinal(number: usize) -> String {
     format!("{number}{ending}")
 }
 
-/// `1 message`, `2 messages`.
+/// Formats a count with a singular or plural noun, such as `1 message` or `2 messages`.
 pub(super) fn counted(number: usize, what: &str) -> String {
     let ending = if number == 1 { "" } else { "s" };
     format!("{number} {what}{ending}")

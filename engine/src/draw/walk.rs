@@ -1,22 +1,23 @@
-//! How the ring finds a key's owners: the tokens met on the way, and what each one gave.
+//! Traces the clockwise walk around the ring that finds a key's replicas, recording why each token was chosen or
+//! skipped.
 
 use std::collections::BTreeSet;
 
 use crate::NodeId;
 use crate::ring::{Ring, Token};
 
-/// What a token met on the walk gave to the preference list.
+/// Whether a token visited during the ring walk added a replica to the preference list and, if not, why.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TokenRole {
-    /// An owner, with its place in the preference list, from 1.
+    /// The token's node is a replica, at this 1-based position in the preference list.
     Owner(usize),
-    /// Nothing: its node was met before.
+    /// The token was skipped because the walk had already visited its node.
     SameNode,
-    /// Nothing: its node's zone was used before, and other zones were left.
+    /// The token was skipped because its node's zone already had a replica and other zones were still available.
     SameZone,
 }
 
-/// One token met on the walk.
+/// One token visited during the walk around the ring.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct WalkStep {
     pub token: Token,
@@ -24,7 +25,7 @@ pub(super) struct WalkStep {
     pub met: TokenRole,
 }
 
-/// A key's walk, up to the token where the last owner was found.
+/// The walk around the ring from a key's position to the token of its last replica.
 #[derive(Clone, Debug)]
 pub(super) struct KeyWalk {
     pub position: Token,
@@ -63,7 +64,7 @@ impl KeyWalk {
         }
     }
 
-    /// In words, what the walk passed over; empty when nothing.
+    /// Describes how many tokens the walk skipped, and why. Returns an empty string if it skipped none.
     pub(super) fn passed_over(&self) -> String {
         let count = |met: TokenRole| self.steps.iter().filter(|step| step.met == met).count();
         let reasons = [
@@ -81,7 +82,7 @@ impl KeyWalk {
         }
     }
 
-    /// `n4 (z1), n1 (z2)`: the preference list with its zones.
+    /// Formats a preference list with each node's zone, for example `n4 (z1), n1 (z2)`.
     pub(super) fn list(ring: &dyn crate::ring::Placement, owners: &[NodeId]) -> String {
         let named = |node: &NodeId| {
             let member = ring.members().iter().find(|member| member.node == *node);

@@ -1,11 +1,11 @@
-//! What an expectation means: results are compared as they are printed, and people write them otherwise.
+//! Compares the expected result after `->` with a line's output. The expectation is normalized first, because users
+//! quote values differently than the output does.
 
 use super::syntax::{Scanner, SourcePlace, written};
 
-/// Whether an expectation states what is printed. Values may stand there without the quotes that they are printed
-/// with, and with quotes that they do not need.
+/// Returns whether `expected` matches `printed`, ignoring missing or unnecessary quotes around values.
 pub(super) fn states(expected: &str, printed: &str) -> bool {
-    // `a=b` may be one value, or a key and its value.
+    // Try both sets of separators, because `a=b` can be a single value or a key with its value.
     expected == printed
         || !expected.starts_with("error ")
             && [",;", ",;|="]
@@ -13,13 +13,14 @@ pub(super) fn states(expected: &str, printed: &str) -> bool {
                 .any(|between| as_printed(expected, between) == printed)
 }
 
-/// An expectation whose values, with these characters between them, are written as they are printed.
+/// Splits `expected` at the separator characters in `between`, and reformats each value the way the output would print
+/// it.
 fn as_printed(expected: &str, between: &str) -> String {
     let mut scanner = Scanner::new(SourcePlace { file: "", line: 0 }, expected);
     let (mut text, mut bare) = (String::new(), String::new());
     while let Some(c) = scanner.peek() {
         if c == '"' && bare.trim().is_empty() {
-            // Its quotes were found closed when the line was taken apart.
+            // The parser has already checked that every quote is closed.
             let value = scanner.quoted().map_or(Vec::new(), |word| word.bytes);
             text.push_str(&written(&value));
             continue;

@@ -1,4 +1,4 @@
-//! `lease`: the leases that a run's holders know of.
+//! Runs `lease` commands and tracks the leases that each holder has acquired.
 
 use std::collections::BTreeMap;
 
@@ -8,14 +8,15 @@ use super::variables::room;
 use crate::blocking::{Cluster, Lease, LeaseAsked};
 use crate::{Error, Result};
 
-/// A table, a lease's name, and a holder.
+/// Identifies a lease by table, lease name and holder.
 type LeaseKey = (Option<String>, String, String);
 
-/// The latest lease of each table, name and holder, as its holder knows it: what was lost since stays here.
+/// The most recent lease that each holder acquired, by table and lease name. This is the holder's view, so an entry
+/// remains after the lease is lost.
 #[derive(Debug, Default)]
 pub(super) struct Leases(BTreeMap<LeaseKey, Lease>);
 
-/// What a line asked of a lease, under way.
+/// A lease request that is in flight.
 #[derive(Debug)]
 pub(super) struct SentLease {
     key: LeaseKey,
@@ -28,7 +29,7 @@ impl Leases {
         self.0.clear();
     }
 
-    /// Sends what a line asks.
+    /// Sends the request for a `lease` command without waiting for the response.
     pub(super) fn start(&self, cluster: &mut Cluster, line: LeaseLine) -> Result<SentLease> {
         let options = &line.options;
         let key = (options.table.clone(), line.name, line.holder);
@@ -47,7 +48,7 @@ impl Leases {
         })
     }
 
-    /// Waits for its end. Acquired and renewed leases print their fencing token.
+    /// Waits for a lease request to complete. An acquire or a renewal prints its fencing token.
     pub(super) fn wait(&mut self, cluster: &mut Cluster, asked: SentLease) -> Result<Printed> {
         let lease = cluster.wait_lease(asked.asked)?;
         if asked.releases {

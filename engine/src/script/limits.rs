@@ -1,11 +1,11 @@
-//! What is past a limit by what a line says, whatever the cluster: it is told before the first line runs.
+//! Static limit checks that don't depend on the cluster, so they can be reported before the script starts running.
 
 use super::command::{Action, Instruction};
 use crate::base::limits::{KEY_BYTES_MAX, VALUE_BYTES_MAX};
 use crate::blocking::Cluster;
 use crate::{Error, Result};
 
-/// Refuses what no cluster would carry out.
+/// Rejects an instruction that exceeds a fixed limit, such as the maximum key or value size.
 pub(super) fn check(instruction: &Instruction) -> Result<()> {
     match instruction {
         Instruction::Load(plan) => plan.check(),

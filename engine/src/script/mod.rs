@@ -1,5 +1,5 @@
-//! The scenario language: one small language for the command line, the book's labs, the quiz's predict
-//! questions, regression tests and shrunk failures.
+//! The scenario scripting language, used by the command line, the book's labs, the quiz's prediction questions,
+//! regression tests and minimized failures.
 //!
 //! ```text
 //! line    = [ label ":" ] command [ "->" expected ] [ "#" comment ]
@@ -7,9 +7,9 @@
 //! word    = bare | "quoted, with \\n \\" \\\\ \\xNN"
 //! ```
 //!
-//! A line's result is printed as it would be written after `->`: `ok`, `milk`, `eggs, milk` (siblings,
-//! sorted), `(nothing)`, `error unavailable`, a number, a list. Every line is checked before the first one
-//! runs. What the verbs are, [`VERBS`] says.
+//! A line's result is printed in the same form that follows `->`: `ok`, `milk`, `eggs, milk` (sorted siblings),
+//! `(nothing)`, `error unavailable`, a number or a list. All lines are validated before the first one runs. [`VERBS`]
+//! lists the available verbs.
 
 mod command;
 mod expected;
@@ -46,52 +46,52 @@ pub use replay::replay;
 pub use session::Session;
 pub use verbs::{VERBS, Verb};
 
-/// What is wrong with a script, and where.
+/// An error in a script, with its location.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{file}:{line}:{column}: {message}")]
 pub struct ScriptError {
-    /// The file's name as given.
+    /// The script's file name, as passed by the caller.
     pub file: String,
-    /// Line, from 1.
+    /// The line number, starting at 1.
     pub line: usize,
-    /// Column in characters, from 1.
+    /// The column number in characters, starting at 1.
     pub column: usize,
-    /// What stood there, what was expected, and the nearest word that would do.
+    /// A description of what was found and what was expected, with a spelling suggestion if there is one.
     pub message: String,
 }
 
-/// A picture that a `show` line made.
+/// A diagram produced by a `show` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Picture {
-    /// What it shows, one line.
+    /// A one-line title for the diagram.
     pub title: String,
-    /// A standalone SVG document.
+    /// The diagram as a standalone SVG document.
     pub svg: String,
 }
 
-/// One executed line.
+/// The result of executing one script line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// Line in the file, from 1.
+    /// The line number in the script, starting at 1.
     pub line: usize,
-    /// The line as written, without its expectation and comment.
+    /// The command as written, without its label, expected result or comment.
     pub source: String,
-    /// The `label:` before it.
+    /// The line's `label:` prefix without the colon, if it has one.
     pub label: Option<String>,
-    /// What happened, as it would stand after `->`; may have several lines for `show`.
+    /// The line's output, in the form that would follow `->`. The output of `show` can span several lines.
     pub printed: String,
-    /// What stood after `->`.
+    /// The expected result written after `->`, if any.
     pub expected: Option<String>,
-    /// False where `expected` differs from `printed`, or an `expect` failed.
+    /// Whether the line passed. This is false if `printed` doesn't match `expected`, or if an `expect` check failed.
     pub ok: bool,
-    /// The error's text, where the line gave an error.
+    /// Additional detail about the result, such as the full message of an error.
     pub detail: Option<String>,
-    /// The picture of a `show` line.
+    /// The diagram that the line produced, if it is a `show` command.
     pub picture: Option<Picture>,
 }
 
 impl Step {
-    /// Where it is not as it should be, in what.
+    /// Describes how a failed step differed from its expected result.
     #[must_use]
     pub fn verdict(&self) -> String {
         match &self.expected {
@@ -101,29 +101,29 @@ impl Step {
     }
 }
 
-/// A whole run.
+/// The result of running a whole script.
 #[derive(Debug)]
 pub struct Report {
-    /// The executed lines, in order.
+    /// The result of each executed line, in order.
     pub steps: Vec<Step>,
-    /// The cluster as it stood at the end: trace, placement, pictures.
+    /// The cluster in its final state, which gives access to the trace and the placement.
     pub cluster: Cluster,
 }
 
 impl Report {
-    /// True when every expectation held.
+    /// Returns true if every line of the script passed.
     #[must_use]
     pub fn passed(&self) -> bool {
         self.steps.iter().all(|step| step.ok)
     }
 
-    /// The hash of the trace: equal for equal runs, in every language.
+    /// Returns the hash of the run's trace. Identical runs have the same hash in every language binding.
     #[must_use]
     pub fn trace_hash(&self) -> String {
         self.cluster.trace_hash()
     }
 
-    /// The space-time diagram of the run, a standalone SVG document.
+    /// Renders the run's space-time diagram as a standalone SVG document.
     #[must_use]
     pub fn svg(&self) -> String {
         let options = SpacetimeOptions::default();
@@ -133,7 +133,7 @@ impl Report {
         let failed = self.steps.iter().filter(|step| !step.ok);
         let mut failed = failed.map(|step| (step.source.as_str(), step.verdict()));
         let mut next = failed.next();
-        // Each at its line, so that it is found.
+        // Add each failure to the caption of its script line, so that it is easy to find in the diagram.
         let told = self.cluster.trace().retold(|note| {
             let (source, verdict) = next.take()?;
             if source != note {
@@ -147,22 +147,22 @@ impl Report {
     }
 }
 
-/// Settings of a run from outside the script.
+/// Options that the caller of a script can set for a run.
 #[derive(Clone, Debug, Default)]
 pub struct RunOptions {
-    /// Replaces the seed of the script's `cluster` line.
+    /// A seed that overrides the one on the script's `cluster` line.
     pub seed: Option<u64>,
-    /// What the trace keeps: all its events, for pictures, or its hash alone.
+    /// Whether the trace keeps its events, which diagrams need, or only its hash.
     pub keep: TraceKeep,
-    /// Closes the run's cluster from another thread: the lines left then end with `error closed`.
+    /// A handle that lets another thread stop the run. The remaining lines then fail with `error closed`.
     pub stop: Stop,
-    /// Parts of the nodes that are not built in.
+    /// Custom implementations that replace built-in node components.
     pub parts: Option<Arc<dyn OwnParts>>,
-    /// A planted bug that every cluster of the run has, whatever its line says.
+    /// A bug to inject into every cluster of the run, overriding the `cluster` line.
     pub mutant: Option<Mutant>,
 }
 
-/// Parses and runs a script. A line whose expectation fails does not stop it: see [`Step::ok`].
+/// Parses and runs a script. A failed expectation doesn't stop the run; it is recorded in [`Step::ok`].
 ///
 /// ```
 /// use kvorum::script::{RunOptions, run};
@@ -173,8 +173,8 @@ pub struct RunOptions {
 /// ```
 ///
 /// # Errors
-/// [`ScriptError`] for a line that cannot be understood, before anything runs; and for one that waits for
-/// a request, or uses a context, that no line before it made.
+/// Returns [`ScriptError`] before running anything if a line can't be parsed. Also returns it if a line waits for a
+/// request or uses a context that no earlier line created.
 pub fn run(file: &str, text: &str, options: &RunOptions) -> Result<Report, ScriptError> {
     let text = check(file, text)?;
     let mut session = Session::new(options);
@@ -188,11 +188,11 @@ pub fn run(file: &str, text: &str, options: &RunOptions) -> Result<Report, Scrip
     Ok(Report { steps, cluster })
 }
 
-/// Understands every line of a script and runs none. Returns the text as [`plain`] gives it: its lines are what
-/// [`Session::execute`] takes one by one.
+/// Validates every line of a script without running it. Returns the text as normalized by [`plain`], ready to be passed
+/// line by line to [`Session::execute`].
 ///
 /// # Errors
-/// [`ScriptError`] for the first line that cannot be understood, or a script over [`SCRIPT_BYTES_MAX`].
+/// Returns [`ScriptError`] for the first invalid line, or if the script is larger than [`SCRIPT_BYTES_MAX`].
 pub fn check<'a>(file: &str, text: &'a str) -> Result<Cow<'a, str>, ScriptError> {
     let place = |line| syntax::SourcePlace { file, line };
     let text = plain(text);
@@ -206,7 +206,7 @@ pub fn check<'a>(file: &str, text: &'a str) -> Result<Cow<'a, str>, ScriptError>
     for (number, line) in (1..).zip(text.lines()) {
         if let Some(line) = syntax::line(place(number), line)? {
             let instruction = command::command(place(number), &line)?;
-            // A script may show what a refusal looks like, here or where it waits for the request.
+            // Skip the limit check if the script may be demonstrating the rejection, on this line or at a later `wait`.
             let shows_error = |expected: &String| expected.starts_with("error ");
             let is_meant = line.start.is_some() || line.expected.as_ref().is_some_and(shows_error);
             if !is_meant && let Err(error) = limits::check(&instruction) {

@@ -1,7 +1,7 @@
-//! The nearest word that would do.
+//! "Did you mean" suggestions for misspelled words.
 
-/// The candidate closest to `word`, when it is close enough to be meant: at most a third of its letters
-/// wrong, swapped neighbours counting once.
+/// Returns the candidate closest to `word`, if their edit distance is at most a third of the candidate's length.
+/// Swapping two adjacent letters counts as one edit.
 #[must_use]
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let near = |candidate: &&str| distance(word, candidate);
@@ -9,7 +9,8 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
     (distance(word, best) * 3 <= best.chars().count().max(3)).then_some(best)
 }
 
-/// Edits between two words: insert, delete, replace, swap neighbours (optimal string alignment).
+/// Returns the optimal string alignment distance between two words: the number of insertions, deletions, substitutions
+/// and adjacent swaps.
 fn distance(a: &str, b: &str) -> usize {
     let (a, b): (Vec<char>, Vec<char>) =
         (a.chars().take(64).collect(), b.chars().take(64).collect());
@@ -29,7 +30,8 @@ fn distance(a: &str, b: &str) -> usize {
     rows[a.len()][b.len()]
 }
 
-/// `no WHAT 'word'; did you mean 'x'?`, or the whole list when nothing is near.
+/// Formats an error such as `unknown verb 'puut'; did you mean 'put'?`. If no candidate is close, the message lists
+/// them all.
 pub(super) fn unknown(what: &str, word: &str, candidates: &[&str]) -> String {
     match nearest(word, candidates.iter().copied()) {
         Some(near) => format!("unknown {what} '{word}'; did you mean '{near}'?"),

@@ -1,18 +1,18 @@
-//! What a line gives.
+//! The output of a script line.
 
 use super::Picture;
 use super::syntax::written;
 use crate::blocking::Conflict;
 use crate::crdt::Kind;
 
-/// What a line prints, and whether that is as it should be.
+/// The output of a script line, and whether the line succeeded.
 pub(super) struct Printed {
     pub(super) text: String,
     pub(super) held: bool,
     pub(super) picture: Option<Picture>,
-    /// What else is to be said, below it.
+    /// Additional detail to print below the main output.
     pub(super) detail: Option<String>,
-    /// Another way to write the same, which `->` takes, too.
+    /// An alternative form of the output that an expectation after `->` may also match.
     pub(super) also: Option<String>,
 }
 
@@ -27,7 +27,8 @@ impl Printed {
         }
     }
 
-    /// Values, as `write` joins them to a line.
+    /// Builds the output for a list of values. `write` receives a function that formats one value, and returns the
+    /// whole line.
     pub(super) fn values(
         conflict: Conflict,
         write: impl Fn(&dyn Fn(&[u8]) -> String) -> String,
@@ -42,7 +43,7 @@ impl Printed {
     }
 }
 
-/// A field of a map with its value, as `set` takes it: `name:Ann`.
+/// Converts a map entry from `name=Ann` to `name:Ann`, the syntax that `set` accepts.
 fn field(shown: &[u8]) -> Vec<u8> {
     let mut field = shown.to_vec();
     if let Some(equals) = field.iter().position(|byte| *byte == b'=') {
@@ -51,7 +52,7 @@ fn field(shown: &[u8]) -> Vec<u8> {
     field
 }
 
-/// What is found, joined by `between`; `(nothing)` where that is nothing.
+/// Joins `texts` with the separator `between`, or returns `(nothing)` if there are none.
 pub(super) fn joined(texts: impl IntoIterator<Item = String>, between: &str) -> String {
     let texts: Vec<String> = texts.into_iter().collect();
     match texts.is_empty() {

@@ -1,4 +1,5 @@
-//! A cluster's journal as a script: run, it asks the same of a new cluster with the same settings, and the same happens.
+//! Converts a cluster's journal into a script. Running the script sends the same requests to a new cluster with the
+//! same settings, which reproduces the run.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,8 +10,8 @@ use crate::blocking::{ClusterConfig, Context, Journal, JournalDeed, PutOptions, 
 use crate::crdt::Change;
 use crate::node::{Condition, Edit, Level, RequestKind};
 
-/// The script of all that was asked of a cluster with these settings since it
-/// [keeps a journal](crate::blocking::Cluster::keep_journal).
+/// Returns a script that replays every command that a cluster with `config` received since it started to [keep a
+/// journal](crate::blocking::Cluster::keep_journal).
 #[must_use]
 pub fn replay(config: &ClusterConfig, journal: &Journal) -> String {
     let deeds = journal.deeds();
@@ -38,7 +39,7 @@ pub fn replay(config: &ClusterConfig, journal: &Journal) -> String {
             }
             JournalDeed::Asked(ticket, key, kind, options) => {
                 let asked = names.asked(*ticket, key, kind, options);
-                // Most are waited for at once, and need no name.
+                // Most requests are awaited immediately, so they don't need a `start` name.
                 let at_once = matches!(deeds.get(place + 1), Some(JournalDeed::Told(next, _)) if next == ticket);
                 lines.push(
                     match at_once || matches!(&**kind, RequestKind::Scan { .. }) {
@@ -62,7 +63,7 @@ pub fn replay(config: &ClusterConfig, journal: &Journal) -> String {
     lines.join("\n")
 }
 
-/// The `cluster` line, with what differs from the usual settings.
+/// Returns the `cluster` line for `config`, with the node count, the seed and every non-default setting.
 fn settings(config: &ClusterConfig) -> String {
     let (mut config, mut usual) = (config.clone(), ClusterConfig::default());
     let mut line = "cluster".to_owned();
@@ -78,13 +79,13 @@ fn settings(config: &ClusterConfig) -> String {
     line
 }
 
-/// What lines call requests and contexts.
+/// The names that a replay script assigns to requests and causal contexts.
 struct Names {
-    /// Requests that were not waited for at once.
+    /// The requests that were sent with `start`, and so need a later `wait`.
     started: BTreeSet<Ticket>,
-    /// The contexts that later requests hand in.
+    /// The causal contexts that later requests pass in.
     wanted: BTreeSet<Bytes>,
-    /// The requests that told them, which bind them.
+    /// The requests that returned one of the `wanted` contexts, and so must bind it to a variable.
     binds: BTreeMap<Ticket, Bytes>,
     known: BTreeMap<Bytes, String>,
 }
@@ -222,7 +223,7 @@ fn changed(key: &str, change: &Change) -> String {
 
 fn conditions_text(conditions: &[Condition]) -> String {
     let mut texts: Vec<Vec<u8>> = Vec::new();
-    // A value may hold commas, and so it comes last.
+    // A `value:` condition may contain commas, so it must come last.
     let (values, others): (Vec<_>, Vec<_>) = conditions
         .iter()
         .partition(|condition| matches!(condition, Condition::Value(_)));

@@ -1,4 +1,4 @@
-//! Sending a request for one key.
+//! Sends the single-key requests of a script.
 
 use super::command::{Action, If, RequestLine};
 use super::syntax::written;
@@ -8,29 +8,29 @@ use crate::crdt::Change;
 use crate::node::{Condition, Edit};
 use crate::{Error, Result};
 
-/// A request under way.
+/// A request that is in flight, with the information needed to print its result.
 #[derive(Debug)]
 pub(super) struct SentRequest {
     pub(super) ticket: Ticket,
     pub(super) shows: Shows,
-    /// `as $c`.
+    /// The variable named by `as $c`, which receives the response's context or version.
     pub(super) bind: Option<String>,
-    /// How the key's table joins writes.
+    /// The conflict resolution policy of the key's table.
     pub(super) conflict: Conflict,
 }
 
-/// What a request that went well prints.
+/// The kind of output that a successful request prints.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Shows {
-    /// That it did.
+    /// Print `ok`.
     Ok,
-    /// What it found.
+    /// Print the values that the request read.
     Values,
-    /// The sum that it made.
+    /// Print the sum that the increment produced.
     Sum,
 }
 
-/// Starts a request for one key.
+/// Sends a single-key request without waiting for the response.
 pub(super) fn send(
     cluster: &mut Cluster,
     variables: &Variables,
@@ -81,7 +81,8 @@ pub(super) fn send(
     })
 }
 
-/// Starts a change of a register, with `if=`, or with `context=`, which means the version that it stands for.
+/// Sends a compare-and-set request. Its conditions come from `if=`, and from `context=`, which requires the version
+/// stored in that variable.
 fn change(
     cluster: &mut Cluster,
     variables: &Variables,

@@ -1,4 +1,4 @@
-//! Running commands, one after the other, on one cluster.
+//! Executes script commands one at a time on a cluster.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use crate::base::limits::{FILM_KEYS_MAX, SCRIPT_NAMES_MAX};
 use crate::blocking::{Cluster, ClusterConfig, Conflict, GetOptions, Read};
 use crate::{Code, Error, Result};
 
-/// A run of the scenario language, line by line: what the REPL holds, and what [`run`](super::run) drives.
+/// An interpreter that executes the scenario language line by line. Both the REPL and [`run`](super::run) use it.
 ///
 /// ```
 /// use kvorum::script::{RunOptions, Session};
@@ -36,11 +36,11 @@ pub struct Session {
     variables: Variables,
     leases: Leases,
     is_filmed: bool,
-    /// The filmed cluster whose place another has taken.
+    /// The previous recorded cluster, kept after a `cluster` line replaced it.
     replaced: Option<Cluster>,
 }
 
-/// What was sent by `start`.
+/// A request that was sent with `start` and has not been awaited yet.
 #[derive(Debug)]
 enum UnderWay {
     Request(SentRequest),
@@ -48,8 +48,8 @@ enum UnderWay {
 }
 
 impl Session {
-    /// A session with no cluster yet: the first line makes one, with the usual settings unless it is a
-    /// `cluster` line.
+    /// Creates a session without a cluster. The first line creates one, with default settings unless it is a `cluster`
+    /// line.
     #[must_use]
     pub fn new(options: &RunOptions) -> Self {
         Self {
@@ -63,7 +63,8 @@ impl Session {
         }
     }
 
-    /// A session whose clusters have a [film](crate::sim::trace::Trace::film), each line a take of its number.
+    /// Creates a session whose clusters keep a [recording](crate::sim::trace::Trace::film) for the player. Each script
+    /// line becomes one segment ("take") of the recording, identified by its line number.
     #[must_use]
     pub fn filmed(options: &RunOptions) -> Self {
         Self {
@@ -72,12 +73,12 @@ impl Session {
         }
     }
 
-    /// The filmed cluster that the last `cluster` line has put an end to.
+    /// Takes the recorded cluster that the most recent `cluster` line replaced, if any.
     pub fn take_replaced(&mut self) -> Option<Cluster> {
         self.replaced.take()
     }
 
-    /// A session on a cluster that others ask, too.
+    /// Creates a session on an existing cluster, which other callers may also use.
     #[must_use]
     pub fn on(cluster: Cluster) -> Self {
         Self {
@@ -86,34 +87,34 @@ impl Session {
         }
     }
 
-    /// The cluster as it stands.
+    /// Returns the session's cluster, or `None` if no line has created one yet.
     #[must_use]
     pub fn cluster(&self) -> Option<&Cluster> {
         self.cluster.as_ref()
     }
 
-    /// The cluster, to ask it something.
+    /// Returns the session's cluster for sending requests, creating a default one if needed.
     ///
     /// # Errors
-    /// As [`Cluster::simulated`], where no line has made one.
+    /// Returns the errors of [`Cluster::simulated`] if a cluster has to be created.
     pub fn cluster_mut(&mut self) -> Result<&mut Cluster> {
         self.ready()
     }
 
-    /// Ends the session and hands out its cluster, made now if no line did.
+    /// Ends the session and returns its cluster, creating a default one if needed.
     ///
     /// # Errors
-    /// As [`Cluster::simulated`].
+    /// Returns the errors of [`Cluster::simulated`] if a cluster has to be created.
     pub fn into_cluster(mut self) -> Result<Cluster> {
         self.ready()?;
         self.cluster.ok_or(Error::Closed)
     }
 
-    /// Runs one line; none when it holds no command. A line whose expectation fails is no error: see
-    /// [`Step::ok`].
+    /// Executes one line, or returns `None` if the line has no command. A failed expectation is not an error; it is
+    /// recorded in [`Step::ok`].
     ///
     /// # Errors
-    /// [`ScriptError`] for a line that cannot be understood; nothing happened then.
+    /// Returns [`ScriptError`] if the line is invalid. The cluster is unchanged in that case.
     pub fn execute(
         &mut self,
         file: &str,
@@ -139,7 +140,7 @@ impl Session {
         }
         let is_take = self.is_filmed && !matches!(parsed, Instruction::Cluster(_));
         if is_take && let Ok(cluster) = self.ready() {
-            // The keys of a load would leave no room for those that lines name.
+            // Track at most one key during a `load`, to leave room in the recording for the keys that other lines name.
             let keys_max = match parsed {
                 Instruction::Load(_) => 1,
                 _ => FILM_KEYS_MAX,
@@ -158,7 +159,7 @@ impl Session {
             }
         }
         let printed = result.unwrap_or_else(|error| Printed {
-            // What could not be looked at was not seen to hold.
+            // An `expect` check that couldn't run counts as failed.
             held: !expects && is_an_answer(error.code()),
             detail: Some(error.to_string()),
             ..Printed::text(error_text(&error))
@@ -179,7 +180,7 @@ impl Session {
         }))
     }
 
-    /// Checks that what a line names was started or bound before.
+    /// Checks that every request name and variable that the line uses was defined by an earlier line.
     fn known(
         &self,
         place: SourcePlace<'_>,
@@ -259,7 +260,7 @@ impl Session {
         }
     }
 
-    /// Carries a request out whole.
+    /// Sends a request and waits for its result.
     fn ask(&mut self, request: RequestLine) -> Result<Printed> {
         let cluster = self.ready()?;
         let conflict = cluster.conflict(request.options.table.as_deref())?;
@@ -298,7 +299,7 @@ impl Session {
         }
     }
 
-    /// Changes several registers at once, each by itself.
+    /// Writes several registers concurrently, each with an independent compare-and-set.
     fn put_registers(
         &mut self,
         pairs: &[(Vec<u8>, Vec<u8>)],
@@ -385,7 +386,7 @@ impl Session {
     }
 }
 
-/// Errors that answer a request under faults, and so are no fault of the script.
+/// Returns whether `code` is a normal response under faults, as opposed to a mistake in the script.
 fn is_an_answer(code: Code) -> bool {
     matches!(
         code,
@@ -393,10 +394,10 @@ fn is_an_answer(code: Code) -> bool {
     )
 }
 
-/// Keys with their values.
+/// The result of a scan: each key with its values.
 type Rows = Vec<(Bytes, Vec<Bytes>)>;
 
-/// Reads a whole range, page by page, `limit` keys at a time.
+/// Scans a whole key range, fetching `limit` keys per page.
 fn scan(
     cluster: &mut Cluster,
     from: &[u8],
@@ -420,7 +421,7 @@ fn scan(
     }
 }
 
-/// `a=1, b=2|3`.
+/// Formats scan results like `a=1, b=2|3`, where `|` separates siblings.
 fn listed(rows: &Rows, write: &dyn Fn(&[u8]) -> String) -> String {
     let row = |(key, values): &(Bytes, Vec<Bytes>)| {
         let values: Vec<String> = values.iter().map(|value| write(value)).collect();
@@ -433,7 +434,7 @@ fn values(read: &Read, write: &dyn Fn(&[u8]) -> String) -> String {
     joined(read.values.iter().map(|value| write(value)), ", ")
 }
 
-/// What came of each of several requests.
+/// Formats the results of a multi-key request, separated by semicolons.
 fn each<'a>(ended: impl Iterator<Item = core::result::Result<String, &'a Error>>) -> String {
     let texts = ended.map(|ended| ended.unwrap_or_else(error_text));
     texts.collect::<Vec<_>>().join("; ")

@@ -1,9 +1,10 @@
-//! From text to a line: tokens, label, options, expectation. Nothing here knows a verb.
+//! Parses the text of a script line into its label, verb, arguments, settings and expected result. This module has no
+//! knowledge of specific verbs.
 
 use super::ScriptError;
 use crate::base::limits::SCRIPT_LINE_BYTES_MAX;
 
-/// A word, with where it stands.
+/// A bare or quoted word, with its column in the line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Word {
     pub(super) bytes: Vec<u8>,
@@ -17,7 +18,7 @@ impl Word {
     }
 }
 
-/// `name=value`.
+/// A `name=value` setting on a script line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Assignment {
     pub(super) name: String,
@@ -25,28 +26,28 @@ pub(super) struct Assignment {
     pub(super) value: Word,
 }
 
-/// What stands between the verb and the expectation.
+/// A positional argument of a command: a word or the `|` separator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Argument {
     Word(Word),
     Bar,
 }
 
-/// A line, taken apart.
+/// A script line, parsed into its syntactic parts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ScriptLine {
     pub(super) label: Option<String>,
-    /// `start NAME:` before the command.
+    /// The request name from a `start NAME:` prefix, if the line has one.
     pub(super) start: Option<String>,
     pub(super) verb: Word,
     pub(super) arguments: Vec<Argument>,
     pub(super) settings: Vec<Assignment>,
     pub(super) expected: Option<String>,
-    /// Where the expectation stands.
+    /// The column at which the expected result starts.
     pub(super) expected_column: usize,
-    /// The command without label, expectation and comment.
+    /// The text of the command, without the label, expected result or comment.
     pub(super) source: String,
-    /// Where the line's command ends, for what is missing there.
+    /// The column just past the end of the command, where errors about missing arguments point.
     pub(super) end: usize,
 }
 
@@ -58,7 +59,7 @@ enum Lexeme {
     Arrow,
 }
 
-/// Where a text stands, for errors.
+/// The file name and line number of a script line, for error messages.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct SourcePlace<'a> {
     pub(super) file: &'a str,
@@ -113,7 +114,7 @@ impl<'a> Scanner<'a> {
         }
     }
 
-    /// The next token; none at the end or at a comment.
+    /// Returns the next token, or `None` at a comment or the end of the line.
     fn token(&mut self) -> Result<Option<Lexeme>, ScriptError> {
         self.skip_blanks();
         let column = self.column();
@@ -184,7 +185,8 @@ impl<'a> Scanner<'a> {
         text
     }
 
-    /// Word processors turn quotes into these, and a word that begins with one is hardly meant so.
+    /// Rejects a word that starts with a curly quote. Word processors substitute these for straight quotes, so it is
+    /// almost certainly a mistake.
     fn refuse_curly(&self) -> Result<(), ScriptError> {
         match self.peek() {
             Some(quote @ ('“' | '”' | '„')) => Err(self.place.error(
@@ -241,7 +243,7 @@ impl<'a> Scanner<'a> {
     }
 }
 
-/// Takes a line apart; none when it holds no command.
+/// Parses one script line. Returns `None` if the line is blank or only a comment.
 pub(super) fn line(place: SourcePlace<'_>, text: &str) -> Result<Option<ScriptLine>, ScriptError> {
     if text.len() > SCRIPT_LINE_BYTES_MAX {
         let message = format!(
@@ -329,14 +331,14 @@ pub(super) fn line(place: SourcePlace<'_>, text: &str) -> Result<Option<ScriptLi
     }
 }
 
-/// The name in `name:`.
+/// Returns the label's name if `word` has the form `name:` and is not quoted.
 fn label_of(word: &Word) -> Option<String> {
     let text = word.text();
     let name = text.strip_suffix(':')?;
     (!word.quoted && !name.is_empty()).then(|| name.to_owned())
 }
 
-/// What stands after `->`, to the end or a comment outside quotes.
+/// Reads the expected result after `->`, up to the end of the line or an unquoted comment.
 fn expectation(scanner: &mut Scanner<'_>) -> Result<String, ScriptError> {
     scanner.skip_blanks();
     let (column, begin) = (scanner.column(), scanner.at);
@@ -365,7 +367,7 @@ fn expectation(scanner: &mut Scanner<'_>) -> Result<String, ScriptError> {
     Ok(text)
 }
 
-/// A value as it is written after `->`: bare when it can be, quoted otherwise.
+/// Formats a value in script syntax: bare if possible, and otherwise quoted and escaped.
 pub(super) fn written(bytes: &[u8]) -> String {
     let plain = |c: char| c.is_alphanumeric() || "-_./:+@".contains(c);
     if let Ok(text) = core::str::from_utf8(bytes)

@@ -1,4 +1,4 @@
-//! The language: what it takes, what it refuses and where, what it prints.
+//! Tests of the scenario language: accepted syntax, error messages with their locations, and printed output.
 
 mod faulty_nodes;
 mod lines;
@@ -10,7 +10,7 @@ mod verdicts;
 use super::*;
 use crate::seeded::cases;
 
-/// `first line; second line !! what is told`, a case a line.
+/// Parses a table with one test case per row, in the form `first line; second line !! expected message`.
 fn cases_of(table: &str) -> impl Iterator<Item = (String, &str)> {
     let rows = table.trim_matches('\n').lines();
     let cases = rows.map(|row| row.split_once(" !! ").unwrap());
@@ -347,7 +347,7 @@ proptest::proptest! {
 
     #[test]
     fn no_text_makes_the_parser_panic(text in "(put|get|cluster|start|expect|partition|-> |n1|\\||\"|\\\\|=|#|:|\\$c| |\\n|[a-z0-9.%]){0,40}") {
-        // What parses is not run: a random script may ask for days of virtual time.
+        // Parse the script without running it, because a random script may ask for days of virtual time.
         for (number, line) in (1..).zip(text.lines()) {
             let place = syntax::SourcePlace { file: "fuzz.kv", line: number };
             if let Ok(Some(line)) = syntax::line(place, line) {

@@ -1,17 +1,18 @@
-//! Values as people type them: times, shares, sizes, counts, nodes. What is wrong is told in words for them.
+//! Parsers for values that users type: durations, fractions, sizes, counts and node names. Errors are user-facing
+//! messages.
 
 use core::str::FromStr;
 use core::time::Duration;
 
 use crate::base::id::BadName;
 
-/// What 64 bits of nanoseconds hold, in whole days.
+/// The longest duration that fits in 64 bits of nanoseconds, in whole days.
 const LONGEST_DAYS: u64 = u64::MAX / (86_400 * 1_000_000_000);
 
-/// `250us`, `10ms`, `1.5s`, `5m`, `1h`, `3d`; a bare 0 is no time at all.
+/// Parses a duration such as `250us`, `10ms`, `1.5s`, `5m`, `1h` or `3d`. Only `0` may omit the unit.
 ///
 /// # Errors
-/// For what is no time, or one longer than 64 bits of nanoseconds.
+/// Returns a message if the text is not a duration or doesn't fit in 64 bits of nanoseconds.
 pub fn duration(text: &str) -> Result<Duration, String> {
     let bad = || {
         format!(
@@ -39,7 +40,7 @@ pub fn duration(text: &str) -> Result<Duration, String> {
     if whole.is_empty() {
         return Err(bad());
     }
-    // Digits alone: there can only be too many.
+    // `whole` contains only digits, so parsing can fail only by overflow.
     let whole: u64 = whole.parse().map_err(|_| too_long())?;
     if fraction.is_empty() || fraction.len() > 9 {
         return Err(bad());
@@ -52,19 +53,19 @@ pub fn duration(text: &str) -> Result<Duration, String> {
     )))
 }
 
-/// `1ms..5ms`, or `5ms` for both ends.
+/// Parses a range of durations such as `1ms..5ms`. A single duration such as `5ms` sets both ends.
 ///
 /// # Errors
-/// As [`duration`].
+/// Returns the same errors as [`duration`].
 pub fn span_range(text: &str) -> Result<(Duration, Duration), String> {
     let (low, high) = text.split_once("..").unwrap_or((text, text));
     Ok((duration(low)?, duration(high)?))
 }
 
-/// `10%` or `0.1`, from 0 to 1.
+/// Parses a fraction from 0 to 1, written as `10%` or `0.1`.
 ///
 /// # Errors
-/// For what is no share.
+/// Returns a message if the text is not a number in that range.
 pub fn share(text: &str) -> Result<f64, String> {
     let bad = || format!("'{text}' is not a valid percentage: use 0% to 100%");
     let (number, divisor) = match text.strip_suffix('%') {
@@ -79,10 +80,10 @@ pub fn share(text: &str) -> Result<f64, String> {
     }
 }
 
-/// `64KiB`, `10MB`, `100`: bytes.
+/// Parses a size such as `64KiB`, `10MB` or `100`, and returns it in bytes.
 ///
 /// # Errors
-/// For what is no size.
+/// Returns a message if the text is not a valid size.
 pub fn size(text: &str) -> Result<usize, String> {
     let bad = || format!("'{text}' is not a size: use a number of bytes, like 100, 64KiB or 10MB");
     let digits = text
@@ -104,28 +105,28 @@ pub fn size(text: &str) -> Result<usize, String> {
         .ok_or_else(bad)
 }
 
-/// A whole number.
+/// Parses an integer, ignoring underscores.
 ///
 /// # Errors
-/// For what is no whole number of this type.
+/// Returns a message if the text is not an integer in the range of `T`.
 pub fn count<T: FromStr>(text: &str) -> Result<T, String> {
     text.replace('_', "")
         .parse()
         .map_err(|_| format!("'{text}' is not a whole number in the allowed range"))
 }
 
-/// A node or zone.
+/// Parses a node or zone name, such as `n1` or `z1`.
 ///
 /// # Errors
-/// For what names none.
+/// Returns a message if the text is not a valid name.
 pub fn name<T: FromStr<Err = BadName>>(text: &str) -> Result<T, String> {
     text.parse().map_err(|bad: BadName| bad.to_string())
 }
 
-/// `on` or `off`.
+/// Parses `on` or `off` as a boolean.
 ///
 /// # Errors
-/// For any other word.
+/// Returns a message for any other text.
 pub fn switch(text: &str) -> Result<bool, String> {
     match text {
         "on" => Ok(true),

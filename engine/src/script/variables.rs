@@ -1,4 +1,4 @@
-//! What `$c` stands for.
+//! Script variables such as `$c`, which hold a causal context or a register's version.
 
 use std::collections::BTreeMap;
 
@@ -7,16 +7,16 @@ use crate::base::limits::SCRIPT_NAMES_MAX;
 use crate::blocking::{Context, Read};
 use crate::{Error, Result};
 
-/// What a client has seen of a key.
+/// The value of a script variable: the version of a key that a client has seen.
 #[derive(Clone, Debug)]
 enum KnownVersion {
-    /// Of a key whose writes meet: which of them.
+    /// The causal context of an ordinary key, which identifies the writes that the client has seen.
     Context(Context),
-    /// Of a register: its version.
+    /// The version number of a compare-and-set register.
     Version(u64),
 }
 
-/// The variables of a run.
+/// The variables defined so far in a script, by name.
 #[derive(Debug, Default)]
 pub(super) struct Variables(BTreeMap<String, KnownVersion>);
 
@@ -29,7 +29,8 @@ impl Variables {
         self.0.clear();
     }
 
-    /// Binds what a request told, of a register or of another key.
+    /// Stores the version (for a register) or the causal context from the response `told` in variable `name`. `told` is
+    /// `None` if the request failed.
     pub(super) fn bind(
         &mut self,
         name: String,
@@ -43,13 +44,13 @@ impl Variables {
         };
         match told {
             Some(read) => drop(self.0.insert(name, seen(read))),
-            // Who read nothing knows what it knew before: nothing, unless an earlier read told.
+            // A failed request keeps the variable's previous value, or makes it empty if it had none.
             None => drop(self.0.entry(name).or_insert(seen(&Read::default()))),
         }
         Ok(())
     }
 
-    /// What `context=` hands over.
+    /// Returns the causal context stored in a variable, for use in `context=`.
     pub(super) fn context(&self, (name, _): &Variable) -> Result<Context> {
         match self.0.get(name) {
             Some(KnownVersion::Version(_)) => Err(Error::invalid(format!(
@@ -60,7 +61,7 @@ impl Variables {
         }
     }
 
-    /// What `version:$c` compares.
+    /// Returns the register version stored in a variable, for use in `version:$c`.
     pub(super) fn version(&self, (name, _): &Variable) -> Result<u64> {
         match self.0.get(name) {
             Some(KnownVersion::Version(version)) => Ok(*version),

@@ -1,25 +1,25 @@
-//! The verbs, for the parser, for `help` and for completion.
+//! The table of script verbs, used by the parser, by `help` and by tab completion.
 
 use crate::blocking::SETTINGS;
 
-/// One verb of the language.
+/// The syntax and help text of one script verb.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Verb {
-    /// The word.
+    /// The verb's name, such as `put`.
     pub name: &'static str,
-    /// How it is written.
+    /// A usage line that shows the verb's syntax.
     pub usage: &'static str,
-    /// What it does, one line.
+    /// A one-line description of what the verb does.
     pub about: &'static str,
-    /// The fixed words of which one comes first: `show ring`.
+    /// The subcommands, one of which must follow the verb, such as `ring` in `show ring`.
     pub words: &'static [&'static str],
-    /// The fixed words that may follow, each with a further word: `via n1`, `as $c`.
+    /// The optional trailing keywords that each take one argument, as in `via n1` or `as $c`.
     pub links: &'static [&'static str],
-    /// The `name=value` settings it takes.
+    /// The names of the `name=value` settings that the verb accepts.
     pub options: &'static [&'static str],
 }
 
-/// The settings of `cluster`.
+/// The names of the settings that `cluster` accepts.
 const CLUSTER: [&str; SETTINGS.len()] = {
     let mut names = [""; SETTINGS.len()];
     let mut place = 0;
@@ -30,38 +30,38 @@ const CLUSTER: [&str; SETTINGS.len()] = {
     names
 };
 
-/// What a write may say.
+/// The settings that `put` and `delete` accept.
 const WRITE: &[&str] = &[
     "write", "context", "timeout", "table", "ttl", "token", "to", "session", "client", "if",
 ];
 
-/// What a sum may say: it is one of a counter, or of a register.
+/// The settings that `incr` accepts, on either a counter or a register.
 const SUM: &[&str] = &[
     "write", "timeout", "table", "ttl", "token", "to", "session", "client", "if",
 ];
 
-/// What a change of a replicated data type may say.
+/// The settings that the CRDT updates `add` and `set` accept.
 const CHANGE: &[&str] = &[
     "write", "timeout", "table", "token", "to", "session", "client",
 ];
 
-/// What a removal from one may say: its context names what goes.
+/// The settings that the CRDT removals `remove` and `unset` accept. `context` selects the updates to remove.
 const REMOVAL: &[&str] = &[
     "write", "context", "timeout", "table", "token", "to", "session", "client",
 ];
 
-/// What a read may say.
+/// The settings that `get` and `mget` accept.
 const READ: &[&str] = &["read", "timeout", "table", "to", "session", "client"];
 
-/// How links behave.
+/// The settings that `link` and `network` accept.
 const LINK: &[&str] = &["delay", "loss", "duplicate", "reorder"];
 
-/// The node that is asked.
+/// The trailing keyword `via`, which selects the node that receives the request.
 const VIA: &[&str] = &["via"];
-/// And a name for what was read.
+/// The trailing keywords `via` and `as`. `as` names a variable for the response's context.
 const VIA_AS: &[&str] = &["via", "as"];
 
-/// A verb is the first word of its usage.
+/// Creates a verb whose name is the first word of `usage`.
 const fn verb(usage: &'static str, about: &'static str) -> Verb {
     let mut end = 0;
     while end < usage.len() && usage.as_bytes()[end] != b' ' {
@@ -90,7 +90,7 @@ impl Verb {
         Self { options, ..self }
     }
 
-    /// How many words must come before settings and links (`via`, `as`), as the usage has it.
+    /// Returns the number of required arguments in the verb's usage line. They come before any settings, `via` or `as`.
     #[must_use]
     pub fn needed(&self) -> usize {
         let needed = |word: &&str| !word.contains(['[', '=', '|']);
@@ -98,7 +98,7 @@ impl Verb {
     }
 }
 
-/// Every verb, in the order of `help`.
+/// All script verbs, in the order that `help` lists them.
 pub const VERBS: &[Verb] = &[
     verb(
         "cluster nodes=5 replication=3 read=2 write=2 seed=7",

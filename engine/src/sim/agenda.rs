@@ -1,7 +1,8 @@
-//! What happens next.
+//! The simulator's event queue.
 //!
-//! A heap of small entries orders what is to come; the things themselves lie still in slots beside it. What
-//! is called off leaves its entry behind; when these are most of the heap, it is rebuilt without them.
+//! A heap of small entries orders the events by time, while the events themselves stay in a separate array of slots.
+//! Canceling an event leaves its entry in the heap. When canceled entries make up most of the heap, it is rebuilt
+//! without them.
 
 use core::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -13,63 +14,64 @@ use crate::base::id::{OpId, RequestId, TimerId};
 use crate::base::time::Mono;
 use crate::node::{Message, Request, StoreResult};
 
-/// Something that will happen.
+/// An event scheduled in the simulator's queue.
 #[derive(Debug)]
 pub(super) enum SimEvent {
-    /// A message arrives, unless something takes it.
+    /// A message reaches its destination, unless a fault drops it.
     Arrive(Arrival),
-    /// A timer comes due.
+    /// A node's timer expires.
     Timer { node: NodeId, timer: TimerId },
-    /// A disk is done with what it was at.
+    /// A node's disk completes its current batch of operations.
     Disk { node: NodeId, incarnation: u32 },
-    /// A storage operation was refused.
+    /// A node learns that its storage operation was rejected because the disk queue was full.
     Refused {
         node: NodeId,
         incarnation: u32,
         op: OpId,
         result: StoreResult,
     },
-    /// A client's request reaches a node that was paused.
+    /// A client request reaches a node. The event has to wait if the node is paused.
     Request {
         node: NodeId,
         request: RequestId,
         body: Request,
     },
-    /// A paused node goes on.
+    /// A paused node resumes.
     Resume { node: NodeId },
 }
 
-/// A message at the end of its way.
+/// An in-flight message, as stored in its scheduled arrival event.
 #[derive(Debug)]
 pub(super) struct Arrival {
     pub(super) message: MessageId,
     pub(super) from: NodeId,
     pub(super) to: NodeId,
-    /// The sender's, when it was sent.
+    /// The sender's topology epoch at the time it sent the message.
     pub(super) epoch: u64,
     pub(super) body: Message,
-    /// What took it on its way.
+    /// The fault that dropped the message in transit, if any.
     pub(super) lost: Option<FaultKind>,
-    /// How long it was held up, nanoseconds, so that others overtake it.
+    /// The extra delay added to make later messages overtake this one, in nanoseconds.
     pub(super) held_up_ns: u64,
     pub(super) is_copy: bool,
 }
 
-/// Where something that will happen lies until it does.
+/// The index of the slot that stores a scheduled event. It serves as a handle for canceling the event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct AgendaSlot(u32);
 
-/// When it happens, and what. Two things at one time happen in the order in which they were put in.
+/// A heap entry: the event's time, sequence number and slot. The sequence number makes simultaneous events run in
+/// insertion order.
 type AgendaEntry = Reverse<(Mono, u64, AgendaSlot)>;
 
-/// The heap is not rebuilt for fewer entries that were called off.
+/// The minimum number of canceled entries that triggers a rebuild of the heap.
 const REBUILD_AT_MIN: usize = 1 << 8;
 
-/// All that will happen, the next thing first.
+/// A priority queue of scheduled events, ordered by time, that supports cancellation.
 #[derive(Debug)]
 pub(super) struct Agenda<T = SimEvent> {
     entries: BinaryHeap<AgendaEntry>,
-    /// By slot; none: free, or called off and not yet out of the heap.
+    /// The events, indexed by slot. `None` marks a free slot, or a canceled event whose entry is still in the heap.
     dues: Vec<Option<T>>,
     free: Vec<AgendaSlot>,
     called_off: usize,
@@ -117,7 +119,7 @@ impl<T> Agenda<T> {
         None
     }
 
-    /// When the next thing happens.
+    /// Returns the time of the next event, or `None` if the queue is empty.
     pub(super) fn next_at(&mut self) -> Option<Mono> {
         while let Some(Reverse((at, _, slot))) = self.entries.peek() {
             if self.dues[slot.0 as usize].is_some() {
@@ -130,7 +132,7 @@ impl<T> Agenda<T> {
         None
     }
 
-    /// Calls off what lies in a slot, and has not happened yet.
+    /// Cancels the event in `slot`, which must still be pending.
     pub(super) fn call_off(&mut self, slot: AgendaSlot) {
         assert!(
             self.dues[slot.0 as usize].take().is_some(),
@@ -142,7 +144,7 @@ impl<T> Agenda<T> {
         }
     }
 
-    /// Takes out what is to come and is `wanted`, each with its time, in the order in which it would have happened.
+    /// Removes the pending events that match `wanted`, and returns them with their times, in schedule order.
     pub(super) fn take_out(&mut self, wanted: impl Fn(&T) -> bool) -> Vec<(Mono, T)> {
         let mut taken = Vec::new();
         for Reverse((at, number, slot)) in &self.entries {
@@ -171,7 +173,7 @@ impl<T> Agenda<T> {
         self.called_off = 0;
     }
 
-    /// How many things are to come.
+    /// Returns the number of pending events, excluding canceled ones.
     pub(super) fn len(&self) -> usize {
         self.entries.len() - self.called_off
     }

@@ -1,4 +1,5 @@
-//! Looks into nodes and messages for the [`Film`], and puts what it finds in words. It changes nothing of a run.
+//! Inspects nodes and messages, and writes text descriptions of them to the [`Film`] (the recording for the player).
+//! Recording never affects the run.
 
 use core::time::Duration;
 
@@ -12,7 +13,7 @@ use crate::membership::Liveness;
 use crate::node::contents::{CarriedState, shown};
 use crate::node::{Message, Policy, RegisterState, Request, RequestKind};
 
-/// A request is about to be handed in.
+/// Records a client request just before it is submitted to a node.
 pub(super) fn call(world: &mut World, id: RequestId, request: &Request) {
     let of_key = !matches!(
         request.kind,
@@ -24,9 +25,9 @@ pub(super) fn call(world: &mut World, id: RequestId, request: &Request) {
     }
 }
 
-/// A message is about to leave.
+/// Records the contents of a message just before it is sent.
 pub(super) fn send(world: &mut World, id: MessageId, from: NodeId, message: &Message) {
-    // A heartbeat's `ack` takes no room from a write's.
+    // Count routine messages separately, so that heartbeat acks don't use up the recording quota for write acks.
     let kind = if message.is_routine() {
         "routine"
     } else {
@@ -51,7 +52,7 @@ pub(super) fn look_at_all(world: &mut World) {
     }
 }
 
-/// A node that is down stays as it was seen last.
+/// Records the current state of `node`. A node that is down keeps its last recorded state.
 pub(super) fn look_at(world: &mut World, node: NodeId) {
     let lens = Lens::on(world, node).filter(|lens| lens.film.has_room_for_sights());
     let (sight, now) = (lens.and_then(|lens| lens.sight()), world.now);
@@ -60,7 +61,7 @@ pub(super) fn look_at(world: &mut World, node: NodeId) {
     }
 }
 
-/// The world as one node sees it, by its own clock.
+/// A read-only view of the simulation from one node, using that node's wall clock.
 struct Lens<'w> {
     world: &'w World,
     film: &'w Film,
@@ -147,7 +148,7 @@ impl<'w> Lens<'w> {
         version.into_iter().collect()
     }
 
-    /// When this node's clock shows that time, to the millisecond.
+    /// Returns the virtual time at which this node's wall clock will show `wall`, to the millisecond.
     fn when(&self, wall: Wall) -> Mono {
         let now_ms = self.world.now.0 / 1_000_000;
         let at_ms = now_ms.saturating_add(wall.0).saturating_sub(self.wall.0);

@@ -1,4 +1,4 @@
-//! The wall clock of a simulated machine: virtual time, wrongly told.
+//! The wall clock of a simulated machine: virtual time plus injected skew and drift.
 
 use core::fmt;
 use core::time::Duration;
@@ -9,26 +9,27 @@ use super::world::World;
 use crate::base::time::{Mono, Pretty, Wall, nanos};
 use crate::{Error, NodeId, Result};
 
-/// Where every simulated wall clock starts: 2026-01-01T00:00:00Z, in nanoseconds since the Unix epoch.
+/// The initial time of every simulated wall clock, 2026-01-01T00:00:00Z, in nanoseconds since the Unix epoch.
 const WALL_START_NS: i64 = 1_767_225_600_000_000_000;
-/// The most that a clock runs fast or slow, parts in a million: twice as fast, or all but still.
+/// The maximum clock drift in either direction, in parts per million. At this limit, a clock runs almost twice as fast
+/// or almost stops.
 pub const DRIFT_PPM_MAX: i32 = 999_999;
 const MILLION: i128 = 1_000_000;
 
-/// What befalls a machine's wall clock. Its monotonic clock, and so its timers, stay true.
+/// A fault in a machine's wall clock. The monotonic clock is unaffected, so timers still fire on time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClockFault {
-    /// It jumps forward.
+    /// The clock jumps forward by this duration.
     Ahead(Duration),
-    /// It jumps back.
+    /// The clock jumps backward by this duration.
     Behind(Duration),
-    /// From now on it gains (or, below zero, loses) so many microseconds in each second, up to
-    /// [`DRIFT_PPM_MAX`]. It keeps the error that it has.
+    /// The clock starts to gain `ppm` microseconds per second, or to lose them if `ppm` is negative, up to
+    /// [`DRIFT_PPM_MAX`]. Any existing skew remains.
     Drift {
-        /// Parts in a million.
+        /// The drift rate, in parts per million.
         ppm: i32,
     },
-    /// It is set right, and runs true.
+    /// The clock is reset to the correct time and stops drifting.
     Fine,
 }
 
@@ -43,7 +44,7 @@ impl fmt::Display for ClockFault {
     }
 }
 
-/// A machine's wall clock: how far it was off at an instant, and how it has run since.
+/// A simulated wall clock, defined by its skew at some instant and its drift rate since then.
 #[derive(Clone, Debug, Default)]
 pub struct MachineClock {
     skew_ns: i64,
@@ -52,7 +53,8 @@ pub struct MachineClock {
 }
 
 impl MachineClock {
-    /// What it shows; never before the Unix epoch, nor past the end of time.
+    /// Returns the clock's reading at virtual time `now`, clamped between the Unix epoch and the largest representable
+    /// time.
     #[must_use]
     pub fn wall(&self, now: Mono) -> Wall {
         let true_ns = WALL_START_NS.saturating_add(i64::try_from(now.0).unwrap_or(i64::MAX));
@@ -60,7 +62,7 @@ impl MachineClock {
         Wall(shown_ns as u64 / 1_000_000)
     }
 
-    /// How far it is off.
+    /// Returns the clock's offset from the true time at `now`, in nanoseconds.
     fn skew_ns(&self, now: Mono) -> i64 {
         if self.drift_ppm == 0 {
             return self.skew_ns;
@@ -70,7 +72,7 @@ impl MachineClock {
         self.skew_ns.saturating_add(bounded(gained_ns))
     }
 
-    /// Lets something befall it.
+    /// Applies `fault` to the clock at virtual time `now`.
     pub fn strike(&mut self, now: Mono, fault: ClockFault) {
         self.skew_ns = self.skew_ns(now);
         self.skewed_at = now;
@@ -93,11 +95,12 @@ fn bounded(ns: i128) -> i64 {
 }
 
 impl World {
-    /// Lets something befall a node's wall clock, up or down. A clock is the machine's: it outlives the node.
+    /// Injects a fault into a node's wall clock, whether the node is up or down. The clock belongs to the machine, so
+    /// the fault persists across restarts.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such node, or for a drift past [`DRIFT_PPM_MAX`]: nothing
-    /// changed then.
+    /// Returns [`Error::InvalidArgument`], and changes nothing, if the node doesn't exist or the drift exceeds
+    /// [`DRIFT_PPM_MAX`].
     pub fn clock(&mut self, node: NodeId, fault: ClockFault) -> Result<()> {
         let now = self.now;
         let host = self.host(node)?;
@@ -118,10 +121,10 @@ impl World {
         Ok(())
     }
 
-    /// What a node's wall clock shows now.
+    /// Returns the current reading of a node's wall clock.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such node.
+    /// Returns [`Error::InvalidArgument`] if the node doesn't exist.
     pub fn wall(&self, node: NodeId) -> Result<Wall> {
         Ok(self.peek_host(node)?.clock.wall(self.now))
     }

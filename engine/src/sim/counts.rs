@@ -1,61 +1,61 @@
-//! How often each kind of fault struck: a fault that was asked for and met nothing proves nothing.
+//! Counts how often each kind of fault took effect. A fault that was enabled but never affected anything tests nothing.
 
 use core::ops::AddAssign;
 
-/// A kind of fault, or of what it does.
+/// A kind of fault, or an effect of a fault, that the simulator counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum FaultKind {
-    /// A message that the network dropped.
+    /// The network dropped a message.
     Loss,
-    /// A second copy of a message that was delivered.
+    /// The network delivered a second copy of a message.
     Duplicate,
-    /// A message that a later one of its link overtook because it was held up on purpose.
+    /// A deliberately delayed message was overtaken by a later one on the same link.
     Reorder,
-    /// A message that was kept back on a held link.
+    /// A message was queued on a held link, or was delayed individually.
     Hold,
-    /// A message that a partition cut off.
+    /// A network partition dropped a message.
     Partition,
-    /// A message that met a link that carries nothing in its direction.
+    /// A one-way link failure dropped a message.
     Oneway,
-    /// A message from or to an isolated node.
+    /// A message to or from an isolated node was dropped.
     Isolate,
-    /// A message between the two sides of a bridge.
+    /// A message between the two sides of a bridged partition was dropped.
     Bridge,
-    /// A message that a full queue had no place for: of the world, a held link or a paused node.
+    /// A message was dropped because a queue was full: the event queue, a held link's queue or a paused node's queue.
     QueueFull,
-    /// A message whose receiver was down.
+    /// A message was dropped because its receiver was down.
     Down,
-    /// A node that was killed.
+    /// A node was killed.
     Kill,
-    /// A node that was started again.
+    /// A node was restarted.
     Restart,
-    /// An input that waited for a paused node.
+    /// An input had to wait because its node was paused.
     Pause,
-    /// A disk that was lost.
+    /// A node's disk was erased.
     Wipe,
-    /// A storage operation that a slow disk held up.
+    /// A slow disk delayed a storage operation.
     DiskSlow,
-    /// A storage operation that a full disk refused.
+    /// A full disk rejected a storage operation.
     DiskFull,
-    /// A sync that the disk reported and did not do.
+    /// A disk reported a successful fsync without performing it.
     DiskLie,
-    /// A sync that failed.
+    /// An fsync failed.
     DiskSync,
-    /// A bit that flipped.
+    /// A bit flipped on a disk.
     DiskFlip,
-    /// A restart that found the disk damaged.
+    /// A node found corrupt data on its disk, for example during a restart.
     Unreadable,
-    /// A byte that a crash took because it was not synced.
+    /// A crash lost a byte that had not been fsynced. Each byte counts once.
     BytesLost,
-    /// A jump of a clock.
+    /// A wall clock jumped forward or backward.
     ClockJump,
-    /// A clock that began to run fast or slow.
+    /// A wall clock started to run fast or slow.
     ClockDrift,
 }
 
 impl FaultKind {
-    /// Every kind.
+    /// All fault kinds, in declaration order.
     pub const ALL: [Self; 23] = [
         Self::Loss,
         Self::Duplicate,
@@ -82,7 +82,7 @@ impl FaultKind {
         Self::ClockDrift,
     ];
 
-    /// The name, as reports show it: lower case, words joined by `-`.
+    /// Returns the fault's name as shown in reports, in kebab case.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -113,7 +113,7 @@ impl FaultKind {
     }
 }
 
-/// How often each kind of fault struck in a run.
+/// The number of times that each kind of fault took effect in a run.
 ///
 /// ```
 /// use kvorum::sim::{FaultCounts, FaultKind};
@@ -126,14 +126,14 @@ impl FaultKind {
 pub struct FaultCounts([u64; FaultKind::ALL.len()]);
 
 impl FaultCounts {
-    /// How often this kind struck.
+    /// Returns the number of times that faults of this `kind` took effect.
     #[must_use]
     pub fn of(&self, kind: FaultKind) -> u64 {
         self.0[kind as usize]
     }
 
-    /// Every kind's name and count, in a fixed order. [`FaultKind::QueueFull`] is left out: it is no fault that a
-    /// scenario can order, but the world's own limit.
+    /// Returns the name and count of each fault kind, in a fixed order. [`FaultKind::QueueFull`] is omitted, because it
+    /// is a limit of the simulator rather than a fault that a scenario can request.
     pub fn iter(&self) -> impl Iterator<Item = (&'static str, u64)> + '_ {
         FaultKind::ALL
             .iter()

@@ -1,4 +1,4 @@
-//! What befalls the network: cuts, held links, and how it behaves.
+//! Network fault injection: partitions, held links, and delay and loss settings.
 
 use std::collections::BTreeSet;
 
@@ -8,11 +8,10 @@ use super::world::World;
 use crate::{Error, NodeId, Result};
 
 impl World {
-    /// Splits the network; nodes in no group form one more. It replaces an earlier partition.
+    /// Partitions the network into `groups`, replacing any earlier partition. Unlisted nodes form one additional group.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when a node is unknown or stands in two groups, or when there are fewer than
-    /// two groups.
+    /// Returns [`Error::InvalidArgument`] if a node is unknown or listed twice, or if there are fewer than two groups.
     pub fn partition(&mut self, groups: &[Vec<NodeId>]) -> Result<()> {
         let named = self.distinct(groups.iter().flatten(), "the partition")?;
         let mut groups: Vec<Vec<NodeId>> = groups
@@ -35,10 +34,10 @@ impl World {
         Ok(())
     }
 
-    /// Lets nothing get from one node to another; the other direction stays as it is.
+    /// Drops all messages sent by `from` to `to`. The opposite direction is unaffected.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when a node is unknown, or both are one.
+    /// Returns [`Error::InvalidArgument`] if a node is unknown or both nodes are the same.
     pub fn oneway(&mut self, from: NodeId, to: NodeId) -> Result<()> {
         self.check_link(from, to)?;
         self.network.reach.oneway(from, to);
@@ -46,10 +45,10 @@ impl World {
         Ok(())
     }
 
-    /// Cuts a node off from every other, both ways.
+    /// Disconnects a node from all other nodes, in both directions.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such node.
+    /// Returns [`Error::InvalidArgument`] if the node doesn't exist.
     pub fn isolate(&mut self, node: NodeId) -> Result<()> {
         self.peek_host(node)?;
         self.network.reach.isolate(node);
@@ -57,11 +56,11 @@ impl World {
         Ok(())
     }
 
-    /// Cuts two groups off from each other. Both reach `node`, and so through it each other, where it helps
-    /// them to.
+    /// Partitions `left` from `right` while both can still reach `node`. The two groups can communicate only if that
+    /// node relays for them.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when a node is unknown or named twice, or a group is empty.
+    /// Returns [`Error::InvalidArgument`] if a node is unknown or listed twice, or if a group is empty.
     pub fn bridge(&mut self, node: NodeId, left: &[NodeId], right: &[NodeId]) -> Result<()> {
         let named = [&node].into_iter().chain(left).chain(right);
         self.distinct(named, "the bridge")?;
@@ -77,12 +76,12 @@ impl World {
         Ok(())
     }
 
-    /// Keeps back what arrives from one node at the other, until [`release`](Self::release) or
-    /// [`heal`](Self::heal): at most [`HELD_MESSAGES_MAX`](crate::base::limits::HELD_MESSAGES_MAX) messages in
-    /// the whole world; what comes after them is lost.
+    /// Queues the messages sent by `from` to `to` instead of delivering them, until [`release`](Self::release) or
+    /// [`heal`](Self::heal). At most [`HELD_MESSAGES_MAX`](crate::base::limits::HELD_MESSAGES_MAX) messages are held
+    /// across all links, and any more are dropped.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when a node is unknown, or both are one.
+    /// Returns [`Error::InvalidArgument`] if a node is unknown or both nodes are the same.
     pub fn hold(&mut self, from: NodeId, to: NodeId) -> Result<()> {
         self.check_link(from, to)?;
         self.network.holds.hold(from, to);
@@ -90,10 +89,10 @@ impl World {
         Ok(())
     }
 
-    /// Lets what was kept back arrive now, in the order in which it was sent.
+    /// Releases a held link and delivers its queued messages immediately, in the order they were sent.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when a node is unknown, or nothing was held between them.
+    /// Returns [`Error::InvalidArgument`] if a node is unknown or the link is not held.
     pub fn release(&mut self, from: NodeId, to: NodeId) -> Result<()> {
         self.check_link(from, to)?;
         let Some(held) = self.network.holds.release(from, to) else {
@@ -106,7 +105,8 @@ impl World {
         Ok(())
     }
 
-    /// Ends every cut and every hold. How the network and its links behave stays as it was set.
+    /// Ends all network partitions and releases all held links. The delay and loss settings of the network and its
+    /// links are unchanged.
     pub fn heal(&mut self) {
         self.network.reach.heal();
         let held = self.network.holds.release_all();
@@ -114,27 +114,27 @@ impl World {
         self.let_go(held);
     }
 
-    /// Sets how the network behaves from now on. Links that have a behaviour of their own keep it.
+    /// Replaces the network-wide delay and fault settings. Per-link overrides stay in effect.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] as [`NetworkConfig::check`] says: nothing changed then.
+    /// Returns [`Error::InvalidArgument`], and changes nothing, if [`NetworkConfig::check`] fails.
     pub fn network(&mut self, config: NetworkConfig) -> Result<()> {
         config.check()?;
         self.network.set(config);
         Ok(())
     }
 
-    /// How the network behaves.
+    /// Returns the network-wide delay and fault settings.
     #[must_use]
     pub fn network_config(&self) -> &NetworkConfig {
         &self.network.config
     }
 
-    /// Sets how the link from one node to another behaves from now on, in place of what was set before.
+    /// Overrides the network settings for messages sent by `from` to `to`, replacing any earlier override.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when a node is unknown, both are one, or as [`LinkConfig::check`] says:
-    /// nothing changed then.
+    /// Returns [`Error::InvalidArgument`], and changes nothing, if a node is unknown, both nodes are the same, or
+    /// [`LinkConfig::check`] fails.
     pub fn link(&mut self, from: NodeId, to: NodeId, config: LinkConfig) -> Result<()> {
         self.check_link(from, to)?;
         config.check()?;
@@ -142,7 +142,7 @@ impl World {
         Ok(())
     }
 
-    /// What was set of the link from one node to another.
+    /// Returns the overrides that are set for messages sent by `from` to `to`.
     #[must_use]
     pub fn link_config(&self, from: NodeId, to: NodeId) -> LinkConfig {
         let link = self.network.links.get(&(from, to));
@@ -153,7 +153,7 @@ impl World {
         self.distinct([&from, &to], "the link").map(|_| ())
     }
 
-    /// The nodes, when there is each of them and none is named twice.
+    /// Collects `nodes` into a set. Fails if a node doesn't exist or is listed twice.
     fn distinct<'a>(
         &self,
         nodes: impl IntoIterator<Item = &'a NodeId>,

@@ -1,4 +1,4 @@
-//! Messages under way, and what waits for a paused node.
+//! Delivers simulated messages and events, and queues the inputs of paused nodes.
 
 use core::time::Duration;
 
@@ -14,7 +14,7 @@ use crate::node::{Input, Message};
 use crate::{Error, NodeId, Result};
 
 impl World {
-    /// Lets something happen now. What comes for a paused node waits.
+    /// Processes an event at the current virtual time. An event for a paused node is queued until the node resumes.
     pub(super) fn happen(&mut self, due: SimEvent) {
         let node = match &due {
             SimEvent::Arrive(_) => None,
@@ -87,7 +87,7 @@ impl World {
             is_copy: false,
         };
         if self.agenda.len() >= WORLD_QUEUE_MAX {
-            // A network that is full loses messages, as a real one does.
+            // An overloaded network drops messages, as a real one does.
             self.unsettled += count(&arrival.body);
             return self.lose(&arrival, FaultKind::QueueFull);
         }
@@ -97,10 +97,10 @@ impl World {
         self.let_fly(flight.takes_ns, arrival);
     }
 
-    /// Loses a message that is under way, and its copy.
+    /// Drops an in-flight message, along with its duplicate if it has one.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when it is not under way.
+    /// Returns [`Error::InvalidArgument`] if the message is not in flight.
     pub fn drop_message(&mut self, message: MessageId) -> Result<()> {
         for (_, due) in self.intercept(message)? {
             if let SimEvent::Arrive(arrival) = due {
@@ -110,10 +110,10 @@ impl World {
         Ok(())
     }
 
-    /// Lets a message that is under way arrive so much later.
+    /// Delays the arrival of an in-flight message by the duration `by`.
     ///
     /// # Errors
-    /// As [`World::drop_message`].
+    /// Returns the same errors as [`World::drop_message`].
     pub fn delay_message(&mut self, message: MessageId, by: Duration) -> Result<()> {
         for (at, due) in self.intercept(message)? {
             self.counts.one(FaultKind::Hold);
@@ -151,7 +151,8 @@ impl World {
         self.agenda.push(at, SimEvent::Arrive(arrival));
     }
 
-    /// A message is at the end of its way, and is judged once more.
+    /// Handles a message that has reached its destination. Faults are checked again, because they may have changed in
+    /// transit.
     fn arrive(&mut self, arrival: Arrival) {
         let (from, to) = (arrival.from, arrival.to);
         let taken = arrival.lost.or_else(|| self.network.reach.cut(from, to));
@@ -205,7 +206,7 @@ impl World {
         );
     }
 
-    /// Keeps a message back. It is not under way as long: nobody knows when it will be.
+    /// Queues a message on a held link. A held message doesn't count as in flight, because its release time is unknown.
     fn hold_back(&mut self, arrival: Arrival) {
         if !self.network.holds.has_room() {
             return self.lose(&arrival, FaultKind::QueueFull);
@@ -222,7 +223,7 @@ impl World {
         });
     }
 
-    /// Lets messages that were kept back arrive now, one after the other.
+    /// Schedules previously held messages for immediate delivery, in order.
     pub(super) fn let_go(&mut self, held: Vec<HeldMessage>) {
         for message in held {
             let arrival = Arrival {
@@ -244,8 +245,8 @@ impl World {
         host.is_some_and(|host| host.paused_until.is_some())
     }
 
-    /// Keeps what came for a paused node. Messages past the limit are lost; of the rest a node has no more
-    /// than it asked for.
+    /// Queues an event for a paused node. Messages beyond the queue limit are dropped. Timers and disk completions need
+    /// no limit, because the node requested them itself.
     pub(super) fn wait(&mut self, node: NodeId, due: SimEvent) {
         let Some(host) = self.hosts.get_mut(node) else {
             return;
@@ -265,7 +266,7 @@ impl World {
         host.waiting.push_back(due);
     }
 
-    /// Hands a node all that waited, in the order in which it came, if its pause is over.
+    /// If the node's pause is over, delivers its queued events in arrival order.
     fn resume(&mut self, node: NodeId) {
         let now = self.now;
         let Some(host) = self.hosts.get_mut(node) else {
@@ -277,7 +278,7 @@ impl World {
         host.paused_until = None;
         for due in core::mem::take(&mut host.waiting) {
             match due {
-                // It was judged where it arrived.
+                // Network faults were already checked when the message arrived.
                 SimEvent::Arrive(arrival) => self.deliver(arrival),
                 other => self.happen(other),
             }
@@ -285,7 +286,7 @@ impl World {
     }
 }
 
-/// What a message counts among the things that [`World::settle`] waits for.
+/// Returns 1 if [`World::settle`] waits for this message, or 0 for a background maintenance message.
 fn count(body: &Message) -> usize {
     usize::from(!body.is_upkeep())
 }

@@ -1,4 +1,4 @@
-//! What befalls a disk.
+//! Disk fault injection.
 
 use core::fmt;
 use core::time::Duration;
@@ -10,29 +10,28 @@ use crate::base::limits::RUN_SECONDS_MAX;
 use crate::base::time::Pretty;
 use crate::{Error, NodeId, Result};
 
-/// What befalls a machine's disk. It stays so over kills and restarts, until it is [`Fine`](Self::Fine) or
-/// wiped.
+/// A fault in a machine's disk. The fault persists across crashes and restarts, until [`Fine`](Self::Fine) clears it or
+/// the disk is wiped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DiskFault {
-    /// Each operation takes so much longer.
+    /// Every disk operation takes this much longer.
     Slow(Duration),
-    /// There is no room left: what needs some is refused.
+    /// The disk is full and rejects operations that need space.
     Full,
-    /// There is room again.
+    /// The disk has free space again.
     Room,
-    /// Syncs report success and do nothing: only a crash shows it.
+    /// The disk reports a successful fsync without persisting anything. The data loss only shows after a crash.
     Lie,
-    /// The next sync fails, and what it should have written is lost. The node's store takes no more writes
-    /// until the node is restarted.
+    /// The next fsync fails and its data is lost. The node's store then rejects writes until the node restarts.
     FailSync,
-    /// One bit of one stored file flips now, at a place that the seed draws. Nothing happens to an empty disk.
+    /// One randomly chosen bit of a stored file flips immediately. This has no effect on an empty disk.
     Flip,
-    /// What it holds now is remembered, for [`Self::Restore`].
+    /// Saves a backup of the disk's current contents for [`Self::Restore`].
     Backup,
-    /// An operator puts back what was remembered, over whatever came after. The node must be down.
-    /// It counts as a start of the node, so that it is known for a copy: as good as an empty disk.
+    /// Replaces the disk's contents with the backup, as an operator would. The node must be down. A restore increments
+    /// the node's incarnation, so the node detects the stale backup and treats the disk as empty.
     Restore,
-    /// All of these end. What was lost or flipped stays so.
+    /// Clears all disk faults. Data that was already lost or corrupted is not recovered.
     Fine,
 }
 
@@ -53,11 +52,12 @@ impl fmt::Display for DiskFault {
 }
 
 impl World {
-    /// Lets something befall a node's disk, up or down. What the node then meets are errors of its store.
+    /// Injects a fault into a node's disk, whether the node is up or down. The node sees the fault as errors from its
+    /// store.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such node, or for a disk slower than [`RUN_SECONDS_MAX`]:
-    /// nothing changed then. What a disk that was given reports when a bit of it is flipped.
+    /// Returns [`Error::InvalidArgument`], and changes nothing, if the node doesn't exist or the added latency exceeds
+    /// [`RUN_SECONDS_MAX`]. Also returns any I/O error from flipping a bit on a caller-provided disk.
     pub fn disk(&mut self, node: NodeId, fault: DiskFault) -> Result<()> {
         self.peek_host(node)?;
         if let DiskFault::Slow(by) = fault
@@ -77,8 +77,8 @@ impl World {
             self.counts.one(FaultKind::DiskFlip);
         }
         if fault == DiskFault::Restore {
-            // It counts as a start, so that the copy is of an earlier life also where it is of the last one: nothing
-            // on it tells what was said after it was made.
+            // Increment the incarnation so that even a backup from the latest incarnation is detected as stale. Nothing
+            // in a backup shows what the node acknowledged after it was taken.
             self.host(node)?.next_incarnation()?;
         }
         self.trace.push(self.now, EventKind::Disk { node, fault });

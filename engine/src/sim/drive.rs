@@ -1,4 +1,4 @@
-//! Where the world meets a node: what goes into one, and what comes of what comes out.
+//! Drives the simulated nodes: boots them, feeds them inputs and executes their outputs.
 
 use std::sync::Arc;
 
@@ -23,7 +23,7 @@ use crate::node::{
 use crate::ring::Placement;
 use crate::{Error, NodeId, Result};
 
-/// What a node starts from.
+/// The state recovered from a node's disk, from which the node boots.
 #[derive(Debug)]
 pub(super) struct OpenedReplica {
     replica: Replica,
@@ -32,7 +32,7 @@ pub(super) struct OpenedReplica {
 }
 
 impl World {
-    /// Reads what a node that is down has on its disk.
+    /// Opens the disk of a node that is down, recovers its state and starts a new incarnation on it.
     pub(super) fn open(&mut self, id: NodeId) -> Result<OpenedReplica> {
         let settings = &self.config.settings;
         let founding = match self.own_placement(id) {
@@ -54,7 +54,8 @@ impl World {
         };
         let (mut replica, mut recovered, mut shape) = open(host)?;
         if recovered.life.is_some_and(|life| life < host.incarnation) {
-            // A copy from before its last lives has forgotten what it said in them: as good as lost.
+            // The disk is a backup from an earlier incarnation and lacks what the node acknowledged since, so treat it
+            // as lost.
             drop(replica);
             host.disk.wipe()?;
             (replica, recovered, shape) = open(host)?;
@@ -77,7 +78,7 @@ impl World {
         })
     }
 
-    /// Starts a node's next life.
+    /// Boots a new incarnation of a node from its recovered state.
     pub(super) fn boot(&mut self, id: NodeId, opened: OpenedReplica) -> Result<()> {
         let settings = self.config.settings.clone();
         let now = self.now;
@@ -112,13 +113,14 @@ impl World {
         Ok(())
     }
 
-    /// Who owns which key in the first epoch, as a node works it out by itself, where that is not built in.
+    /// Returns the custom placement that node `id` uses in the first epoch, or `None` if it uses the built-in one.
     fn own_placement(&self, id: NodeId) -> Option<Arc<dyn Placement>> {
         let parts = self.config.parts.as_ref()?;
         parts.placement(id, self.config.placement.members())
     }
 
-    /// The clock of a node's next life.
+    /// Creates the timestamp clock for a node's next incarnation: a custom one if provided, and otherwise a hybrid
+    /// logical clock.
     fn stamp_clock(&self, id: NodeId, seen: Stamp) -> Box<dyn StampClock> {
         let parts = self.config.parts.as_ref();
         let own = parts.and_then(|parts| parts.clock(id, seen));
@@ -144,7 +146,7 @@ impl World {
         })
     }
 
-    /// The seed of what is left to chance in a life of a node.
+    /// Derives the random seed for one incarnation of a node.
     fn seed_of(&self, id: NodeId, life: u32) -> u64 {
         let of = [id.0.to_le_bytes(), life.to_le_bytes()].concat();
         hash64_with(self.config.seed, &of)
@@ -154,7 +156,7 @@ impl World {
         self.config.parts.as_ref()?.resolve_read(id)
     }
 
-    /// The failure detector of a node's next life.
+    /// Creates the failure detector for a node's next incarnation.
     fn detector(&self, id: NodeId, incarnation: u32, shape: &Shape) -> Box<dyn Detector> {
         let members: Vec<NodeId> = shape
             .topology
@@ -199,7 +201,7 @@ impl World {
         }
     }
 
-    /// Gives every node, also those to come, these tables.
+    /// Sets the table definitions on every node, including nodes that start later.
     pub fn set_tables(&mut self, tables: &Arc<Tables>) {
         self.config.settings.tables = Arc::clone(tables);
         let nodes: Vec<NodeId> = self.hosts.nodes().collect();
@@ -211,10 +213,10 @@ impl World {
         }
     }
 
-    /// Hands an operator's command to a node.
+    /// Delivers an admin command to a node.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such node, [`Error::Unavailable`] when it is down.
+    /// Returns [`Error::InvalidArgument`] if the node doesn't exist, or [`Error::Unavailable`] if it is down.
     pub fn command(&mut self, node: NodeId, command: AdminCommand) -> Result<()> {
         if self.peek_host(node)?.life.is_none() {
             return Err(Error::Unavailable {
@@ -234,7 +236,7 @@ impl World {
         let Some(life) = host.life.as_mut() else {
             return;
         };
-        // One outbox serves all: a node's outputs lead to no input before they are all carried out.
+        // All nodes can share one outbox, because a node's outputs are all executed before they cause any new input.
         let mut out = core::mem::take(&mut self.out);
         life.node.handle(now, input, &mut out);
         let entered = life.node.epoch() != host.epoch;
@@ -248,7 +250,8 @@ impl World {
         }
     }
 
-    /// Films what follows, and follows the keys of its requests until there are `keys_max`.
+    /// Starts a new segment ("take") of the recording. The keys of its requests are tracked until the recording has
+    /// `keys_max` keys.
     pub(crate) fn begin_take(&mut self, number: usize, keys_max: usize) {
         self.trace
             .start_film()
@@ -294,7 +297,7 @@ impl World {
         }
     }
 
-    /// A timer comes due.
+    /// Fires an expired timer, unless it was canceled.
     pub(super) fn ring(&mut self, id: NodeId, timer: TimerId) {
         let armed = self.living(id).and_then(|life| life.timers.disarm(timer));
         if armed.is_some() {
@@ -336,7 +339,7 @@ impl World {
         }
     }
 
-    /// A disk is done: what was under way is durable now, or has failed, and the next work begins.
+    /// Completes a node's current disk batch: fsyncs it, reports the results to the node and starts the next batch.
     pub(super) fn work_done(&mut self, id: NodeId, incarnation: u32) {
         let Some(host) = self.hosts.get_mut(id) else {
             return;
@@ -368,7 +371,8 @@ impl World {
         for Applied { op, result, disk } in batch.drain(..) {
             let result = match (&synced, disk) {
                 (Ok(()), Disk::Dirty) => self.stored(id, result),
-                // What was read, or found there already, may be a change of this batch, which is gone.
+                // The fsync failed. Even a read or a no-op write may have seen a change from this batch, which is now
+                // lost.
                 (Err(error), _) if !matches!(result, StoreResult::Failed(_)) => {
                     StoreResult::Undurable(error.clone())
                 }
@@ -389,7 +393,7 @@ impl World {
             StoreResult::Merged { .. } => "copy",
             StoreResult::Hinted(_) => "hint",
             StoreResult::Purged(_) => "purge",
-            // What a node remembers of itself is nothing for a picture.
+            // Other results, such as writes of the node's own metadata, are not shown in diagrams.
             _ => return result,
         };
         let text = text.into();
@@ -417,7 +421,7 @@ fn changes(op: &StoreOp) -> DiskEffect {
     }
 }
 
-/// What a request asks, as a number: its kind, its key and its value.
+/// Hashes a request's kind, key and value for the trace.
 pub(super) fn asked_digest(request: &Request) -> u64 {
     let (kind, value): (u64, &[u8]) = match &request.kind {
         RequestKind::Get => (0, &[]),
@@ -435,7 +439,7 @@ pub(super) fn asked_digest(request: &Request) -> u64 {
     hash64_with(hash64_with(kind, &request.key), value)
 }
 
-/// What a client is told, as a number: the values, or the error's code.
+/// Hashes a response's values, or its error code, for the trace.
 pub(super) fn told_digest(result: &Result<Answer>) -> u64 {
     match result {
         Ok(answer) => {

@@ -1,4 +1,4 @@
-//! What the nodes of a world have agreed on: the document of each epoch, as the first node that entered it has it.
+//! Tracks the topology of each epoch, as reported by the first node that entered the epoch.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,17 +13,17 @@ use crate::node::{Node, Shape};
 use crate::ring::{Placement, Topology};
 use crate::{Error, NodeId, Result};
 
-/// See the module.
+/// The topology of every epoch in a simulation, used to detect nodes that disagree about an epoch.
 #[derive(Debug)]
 pub(super) struct Epochs {
     documents: BTreeMap<u64, Arc<Topology>>,
-    /// What every node begins with.
+    /// The initial topology view that every node starts with.
     pub(super) founding: Shape,
     newest: Shape,
-    /// Moves that have ended with their members owning their keys.
+    /// The number of topology changes that completed.
     moves: u64,
     cancelled: u64,
-    /// The first two nodes that believe in different documents for one epoch.
+    /// A description of the first case in which two nodes had different topologies for the same epoch.
     split: Option<String>,
 }
 
@@ -77,13 +77,13 @@ impl Epochs {
 }
 
 impl World {
-    /// The newest epoch that a node has entered, and who owns what in it.
+    /// Returns the topology view of the newest epoch that any node has entered.
     #[must_use]
     pub fn shape(&self) -> &Shape {
         &self.epochs.newest
     }
 
-    /// The document of an epoch that some node has entered.
+    /// Returns the topology of `epoch`, or `None` if no node has entered that epoch.
     #[must_use]
     pub fn document(&self, epoch: u64) -> Option<&Topology> {
         self.epochs
@@ -92,13 +92,14 @@ impl World {
             .map(|document| &**document)
     }
 
-    /// Moves that have ended: those whose members then own their keys, and those that were cancelled.
+    /// Returns the number of topology changes that completed and the number that were canceled.
     #[must_use]
     pub fn moves(&self) -> (u64, u64) {
         (self.epochs.moves, self.epochs.cancelled)
     }
 
-    /// Two nodes that entered one epoch with different documents, in words; none as it should be.
+    /// Describes the first case in which two nodes entered the same epoch with different topologies. Returns `None` in
+    /// a correct run.
     #[must_use]
     pub fn split_epoch(&self) -> Option<&str> {
         self.epochs.split.as_deref()
@@ -114,11 +115,12 @@ impl World {
         }
     }
 
-    /// Puts a machine with an empty disk beside the others and starts its node, which knows the cluster that was
-    /// founded and belongs to it once the members have agreed on that.
+    /// Adds a machine with an empty disk and starts its node. The node knows the initial topology, and becomes a member
+    /// only after the existing members agree to add it.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is such a node, or too many; what opening its disk reports.
+    /// Returns [`Error::InvalidArgument`] if the node already exists or there are too many nodes. Also returns any
+    /// error from opening its disk.
     pub fn add_machine(&mut self, node: NodeId) -> Result<()> {
         if self.hosts.get(node).is_some() {
             return Err(Error::invalid(format!("{node} already exists")));

@@ -1,4 +1,4 @@
-//! What befalls nodes: they are killed, started again, stopped for a while, or lose their disk.
+//! Node fault injection: crashes, restarts, pauses and disk loss.
 
 use core::time::Duration;
 
@@ -11,10 +11,10 @@ use crate::base::limits::RUN_SECONDS_MAX;
 use crate::{Error, NodeId, Result};
 
 impl World {
-    /// Stops a node at once. Its open requests end: writes as ambiguous, reads as unavailable.
+    /// Crashes a node immediately. Its in-flight writes fail as ambiguous, and its in-flight reads fail as unavailable.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such node, or it is down.
+    /// Returns [`Error::InvalidArgument`] if the node doesn't exist or is already down.
     pub fn kill(&mut self, node: NodeId) -> Result<()> {
         let host = self.host(node)?;
         let Some(life) = &host.life else {
@@ -43,7 +43,7 @@ impl World {
         Ok(())
     }
 
-    /// Ends the open requests of a node that died.
+    /// Fails all in-flight client requests of a node that crashed.
     fn end_all(&mut self, node: NodeId) {
         let open: Vec<(RequestId, bool)> = self
             .outstanding
@@ -67,12 +67,11 @@ impl World {
         }
     }
 
-    /// Starts a node from its disk.
+    /// Restarts a node from the contents of its disk.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such node, or it is up; [`Error::Corruption`],
-    /// [`Error::Io`] or [`Error::DiskFull`] when its disk cannot be read, or not be written: the node then
-    /// stays down.
+    /// Returns [`Error::InvalidArgument`] if the node doesn't exist or is already up. Returns [`Error::Corruption`],
+    /// [`Error::Io`] or [`Error::DiskFull`] if its disk can't be read or written, in which case the node stays down.
     pub fn restart(&mut self, node: NodeId) -> Result<()> {
         if self.host(node)?.life.is_some() {
             return Err(Error::invalid(format!("{node} is already up")));
@@ -91,13 +90,14 @@ impl World {
         self.boot(node, opened)
     }
 
-    /// Stops a node for a while, as a long garbage collection or a stopped process does: messages, timers,
-    /// completions of its disk and requests wait, at most
-    /// [`PAUSED_INPUTS_MAX`](crate::base::limits::PAUSED_INPUTS_MAX) of them, and come all at once, in order,
-    /// when it goes on. A second pause that ends later makes the first one longer.
+    /// Freezes a node for `span`, like a long garbage collection pause or a suspended process.
+    ///
+    /// Up to [`PAUSED_INPUTS_MAX`](crate::base::limits::PAUSED_INPUTS_MAX) messages, timers, disk completions and
+    /// requests are queued, and are delivered in order when the node resumes. Pausing the node again extends the pause
+    /// if the new one ends later.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such node, it is down, or the span is longer than
+    /// Returns [`Error::InvalidArgument`] if the node doesn't exist or is down, or if `span` exceeds
     /// [`RUN_SECONDS_MAX`].
     pub fn pause(&mut self, node: NodeId, span: Duration) -> Result<()> {
         let until = self.now.after(span);
@@ -114,13 +114,15 @@ impl World {
         Ok(())
     }
 
-    /// Takes a node's disk away and puts an empty one in its place; a node that is up is killed first.
-    /// [`restart`](Self::restart) starts it with nothing, in a new incarnation: its machine, not its disk,
-    /// counts those. On a folder that was given, the files are removed.
+    /// Replaces a node's disk with an empty one, killing the node first if it is up. On a caller-provided disk, this
+    /// deletes the files.
+    ///
+    /// [`restart`](Self::restart) then starts the node with no data and a new incarnation. The incarnation counter
+    /// belongs to the machine, so it survives the wipe.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such node; what removing the files of a given folder
-    /// reports: some may be gone then.
+    /// Returns [`Error::InvalidArgument`] if the node doesn't exist. Also returns any error from deleting the files of
+    /// a caller-provided disk, in which case some files may already be gone.
     pub fn wipe(&mut self, node: NodeId) -> Result<()> {
         if self.host(node)?.life.is_some() {
             self.kill(node)?;

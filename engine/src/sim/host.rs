@@ -1,4 +1,4 @@
-//! The machine under a node: its disk, its life, its clock.
+//! A simulated machine, with its disk, its clock and the node process that runs on it.
 
 use core::time::Duration;
 use std::collections::VecDeque;
@@ -18,19 +18,20 @@ use crate::storage::{Options, Step, Store};
 use crate::vfs::Vfs;
 use crate::{Error, NodeId, Result};
 
-/// How long a read of the disk takes.
+/// The simulated latency of one disk read.
 const DISK_READ: Duration = Duration::from_micros(20);
-/// How long a write and its sync take, at least.
+/// The minimum simulated latency of a write and its fsync.
 const DISK_SYNC_MIN: Duration = Duration::from_micros(80);
-/// How long a write and its sync take, at most.
+/// The maximum simulated latency of a write and its fsync.
 const DISK_SYNC_MAX: Duration = Duration::from_micros(300);
 
-/// Changes between two looks at the store's upkeep. A store that falls behind slows its writers by itself.
+/// The number of writes between rounds of flush and compaction. If maintenance falls behind, the store throttles its
+/// writers itself.
 const UPKEEP_EVERY: usize = 16;
-/// Steps of upkeep at one look.
+/// The maximum number of flush or compaction steps in one maintenance round.
 const UPKEEP_STEPS_MAX: usize = 4;
 
-/// A node while it is up.
+/// The in-memory state of one incarnation of a node, which is lost when the node crashes.
 #[derive(Debug)]
 pub(super) struct Life {
     pub(super) node: Node,
@@ -39,36 +40,36 @@ pub(super) struct Life {
     pub(super) work: DiskWork,
 }
 
-/// What a node's disk has to do. It does what waits for it all at once, with one sync (group commit); what
-/// comes meanwhile waits for the next time.
+/// A node's pending disk operations. The disk runs all queued operations as one batch with a single fsync (group
+/// commit). Operations that arrive during a batch wait for the next one.
 #[derive(Debug, Default)]
 pub(super) struct DiskWork {
-    /// What waits.
+    /// The operations waiting for the next batch.
     pub(super) queue: VecDeque<(OpId, StoreOp)>,
-    /// What is under way, applied and not synced.
+    /// The operations in the current batch, which have been applied but not yet fsynced.
     pub(super) batch: Vec<Applied>,
     pub(super) busy: bool,
-    /// Operations in the queue that may change something.
+    /// The number of queued operations that may modify the store.
     pub(super) changes_queued: usize,
-    /// And in the batch.
+    /// The number of operations in the current batch that may modify the store.
     pub(super) changes_under_way: usize,
 }
 
 impl DiskWork {
-    /// Operations that may change something and have not been told of.
+    /// Returns the number of queued or running operations that may modify the store.
     pub(super) fn changes(&self) -> usize {
         self.changes_queued + self.changes_under_way
     }
 }
 
-/// Whether an operation may change what is stored.
+/// Whether a storage operation may modify the store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum DiskEffect {
     Nothing,
     Maybe,
 }
 
-/// An operation that was applied.
+/// A storage operation that has been applied, with the result to report when its batch completes.
 #[derive(Debug)]
 pub(super) struct Applied {
     pub(super) op: OpId,
@@ -80,20 +81,20 @@ pub(super) struct Applied {
 pub(super) struct Host {
     pub(super) id: NodeId,
     pub(super) incarnation: u32,
-    /// The epoch that its node was seen in last.
+    /// The topology epoch in which the node was last observed.
     pub(super) epoch: u64,
     pub(super) life: Option<Box<Life>>,
     pub(super) operations: u64,
-    /// What the node counted in its earlier lives.
+    /// The statistics accumulated by the node's previous incarnations.
     pub(super) past: Stats,
     pub(super) clock: MachineClock,
     pub(super) disk: MachineDisk,
-    /// Until when the node stands still, and what waits for it.
+    /// The time at which the node's pause ends, if it is paused. `waiting` holds the events queued until then.
     pub(super) paused_until: Option<Mono>,
     pub(super) waiting: VecDeque<SimEvent>,
-    /// Whether the last upkeep of the store failed.
+    /// Whether the last round of flush and compaction failed.
     upkeep_fails: bool,
-    /// Changes since the last one.
+    /// The number of writes since the last round of flush and compaction.
     upkeep_owed: usize,
     rng: Rng,
     options: Options,
@@ -126,12 +127,13 @@ impl Host {
         }
     }
 
-    /// Opens what the disk holds.
+    /// Opens the store on this machine's disk.
     pub(super) fn open(&self) -> Result<Store> {
         self.open_on(self.disk.vfs())
     }
 
-    /// What a restart would find, opened on a copy: opening cuts torn tails, and looking changes nothing.
+    /// Opens the store on a copy of the disk, to show what a restart would find. Recovery truncates torn WAL tails, so
+    /// using a copy keeps the real disk unchanged.
     pub(super) fn look(&self) -> Result<Store> {
         self.open_on(Arc::new(self.disk.copy()?))
     }
@@ -146,20 +148,20 @@ impl Host {
         })
     }
 
-    /// Counts one more start.
+    /// Increments the node's incarnation number and returns the new value.
     pub(super) fn next_incarnation(&mut self) -> Result<u32> {
         self.incarnation = self.disk.next_incarnation(self.incarnation)?;
         Ok(self.incarnation)
     }
 
-    /// Cuts the power under a node. What was not synced may be gone, or torn: of a batch that was under way
-    /// the disk has all bytes, and has not synced them.
+    /// Simulates a power failure. Data that was not fsynced may be lost or torn. A batch in progress is treated as
+    /// fully written but not yet fsynced.
     pub(super) fn crash(&mut self, counts: &mut FaultCounts) {
         if let Some(life) = self.life.take()
             && life.work.batch.iter().any(|done| done.disk == Disk::Dirty)
         {
             self.disk.lose_power();
-            // It fails where it would be durable, and nobody is there any more to be told.
+            // Push the batch's bytes to the disk. The fsync itself fails, and there is no node left to report that to.
             let _ = life.replica.store().sync();
         }
         counts.add(FaultKind::BytesLost, self.disk.crash(&mut self.rng));
@@ -167,7 +169,7 @@ impl Host {
         self.upkeep_fails = false;
     }
 
-    /// Takes a storage operation in; false where too many wait already.
+    /// Queues a storage operation for the next batch. Returns false if the queue is full.
     pub(super) fn queue(&mut self, op: OpId, store_op: StoreOp, changes: DiskEffect) -> bool {
         let Some(life) = self.life.as_mut() else {
             return true;
@@ -181,8 +183,8 @@ impl Host {
         true
     }
 
-    /// Applies all that waits for the disk; it is done when what is returned has passed. None where nothing
-    /// waits, or the disk is at work.
+    /// Applies all queued operations as one batch, and returns the simulated time until the batch completes. Returns
+    /// `None` if the queue is empty or the disk is busy.
     pub(super) fn start_work(&mut self, counts: &mut FaultCounts) -> Option<Duration> {
         let Life { replica, work, .. } = &mut **self.life.as_mut()?;
         if work.busy || work.queue.is_empty() {
@@ -217,7 +219,7 @@ impl Host {
         Some(takes.saturating_add(slow.saturating_mul(calls)))
     }
 
-    /// Makes the changes of a batch durable, at its completion.
+    /// Fsyncs the store when a batch completes, which makes the batch's changes durable.
     pub(super) fn sync(&mut self, counts: &mut FaultCounts) -> Result<()> {
         let life = self.life.as_mut().ok_or(Error::Closed)?;
         if self.disk.lies() {
@@ -230,8 +232,9 @@ impl Host {
         })
     }
 
-    /// Does the store's upkeep, once it is worth while after so many more changes, and says when it begins to
-    /// fail. A change that is durable stays so: it is not the one to be told.
+    /// Counts `changes` more writes, and runs flush and compaction once enough have accumulated. Returns an error only
+    /// when maintenance first starts to fail. The writes themselves are already durable, so the error must not be
+    /// reported as their result.
     pub(super) fn upkeep(&mut self, changes: usize, counts: &mut FaultCounts) -> Option<Error> {
         self.upkeep_owed += changes;
         if self.upkeep_owed < UPKEEP_EVERY {

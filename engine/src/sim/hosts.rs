@@ -1,10 +1,10 @@
-//! The machines of a world.
+//! The collection of simulated machines.
 
 use super::host::Host;
 use crate::NodeId;
 
-/// In the order of their nodes. Nodes are mostly numbered from 1 on, so each is looked for at its own place
-/// first.
+/// The simulated machines, sorted by node id. Ids are usually consecutive from 1, so a lookup tries index `id - 1`
+/// before a binary search.
 #[derive(Debug)]
 pub(super) struct Hosts(Vec<Host>);
 

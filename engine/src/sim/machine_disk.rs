@@ -1,4 +1,4 @@
-//! The disk of a simulated machine: in memory, or a folder that was given; and what is wrong with it.
+//! The disk of a simulated machine, either in memory or provided by the caller, and its injected faults.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -9,38 +9,39 @@ use crate::base::rng::Rng;
 use crate::vfs::{Call, CallFault, Calls, FaultAt, FaultDisk, MemoryDisk, Vfs};
 use crate::{Error, Result};
 
-/// Where a given disk keeps how often its node was started. A dot names a node and an incarnation, so a node
-/// that comes back to what it wrote must not be the one that it was.
+/// The file in which a caller-provided disk stores its node's incarnation number. A dot includes the node's
+/// incarnation, so a node that reopens its old data must not reuse one.
 const INCARNATION_FILE: &str = "incarnation";
 const INCARNATION_DRAFT: &str = "incarnation.new";
 const CHECKSUM_BYTES: usize = 4;
 
 #[derive(Debug)]
 enum DiskMedium {
-    /// Loses what was not synced when its machine is killed.
+    /// An in-memory disk, which can lose data that was not fsynced when its machine is killed.
     Memory(MemoryDisk),
-    /// Outlives the world. Killing its machine is killing a process: what the disk was handed stays.
+    /// A caller-provided disk that outlives the simulation. A kill acts like a process crash, so data already written
+    /// to the disk survives.
     Given(Arc<dyn Vfs>),
 }
 
-/// What is wrong with a disk.
+/// The faults that are currently active on a disk.
 #[derive(Debug, Default)]
 struct Faults {
     slow: Duration,
     full: bool,
     lies: bool,
-    /// The next sync fails; how many calls had been struck when that was planned.
+    /// Set if the next fsync must fail. Holds the disk's count of injected failures at the time this fault was armed.
     fails_sync: Option<u64>,
 }
 
-/// See the module.
+/// A simulated machine's disk, with its injected faults and an optional backup.
 #[derive(Debug)]
 pub(super) struct MachineDisk {
     kind: DiskMedium,
-    /// The same disk, failing as planned: what the node sees.
+    /// The fault-injecting wrapper through which the node accesses the disk.
     faulty: FaultDisk,
     faults: Faults,
-    /// A copy from an earlier time.
+    /// The most recent backup of the disk's contents, if any.
     backup: Option<MemoryDisk>,
 }
 
@@ -64,7 +65,7 @@ impl MachineDisk {
         }
     }
 
-    /// The disk as the node sees it.
+    /// Returns the file system that the node uses, which includes the injected faults.
     pub(super) fn vfs(&self) -> Arc<dyn Vfs> {
         Arc::new(self.faulty.clone())
     }
@@ -76,7 +77,7 @@ impl MachineDisk {
         }
     }
 
-    /// A copy in memory of all that a restart would find.
+    /// Returns an in-memory copy of every file that a restart would find.
     pub(super) fn copy(&self) -> Result<MemoryDisk> {
         let (disk, copy) = (self.sound(), MemoryDisk::new());
         for name in disk.list()? {
@@ -88,14 +89,14 @@ impl MachineDisk {
         Ok(copy)
     }
 
-    /// The next sync of a file, and all that follows it, comes too late; until the crash.
+    /// Makes the next file fsync and every later operation fail as if power were lost, until `crash` is called.
     pub(super) fn lose_power(&self) {
         self.faulty.heal();
         self.faulty
             .fail(CallFault::PowerLoss, Calls::Of(Call::Sync), FaultAt::Nth(1));
     }
 
-    /// Turns the power off and on again; how many bytes went with it.
+    /// Simulates a power cycle, and returns the number of bytes lost.
     pub(super) fn crash(&self, rng: &mut Rng) -> u64 {
         self.plan();
         let DiskMedium::Memory(disk) = &self.kind else {
@@ -106,7 +107,7 @@ impl MachineDisk {
         before.saturating_sub(disk.bytes())
     }
 
-    /// Puts back what the disk held when a copy was made.
+    /// Replaces the disk's contents with the most recent backup.
     fn restore(&mut self) -> Result<()> {
         let Some(backup) = self.backup.take() else {
             return Err(Error::invalid(
@@ -128,8 +129,8 @@ impl MachineDisk {
         Ok(())
     }
 
-    /// Puts an empty disk, with nothing wrong, in the place of this one. How often the node was started is
-    /// the machine's to know, and stays.
+    /// Erases the disk and clears its faults. The incarnation file is kept, because that counter belongs to the
+    /// machine.
     pub(super) fn wipe(&mut self) -> Result<()> {
         match &self.kind {
             DiskMedium::Memory(disk) => disk.wipe(),
@@ -147,7 +148,7 @@ impl MachineDisk {
         Ok(())
     }
 
-    /// Lets a fault begin, or end. True where a bit flipped.
+    /// Applies or clears a disk fault. Returns true if a bit was flipped.
     pub(super) fn strike(&mut self, fault: DiskFault, rng: &mut Rng) -> Result<bool> {
         match fault {
             DiskFault::Slow(by) => self.faults.slow = by,
@@ -164,7 +165,7 @@ impl MachineDisk {
         Ok(false)
     }
 
-    /// Plans the faults that there are anew, so that plans that were met do not pile up.
+    /// Rebuilds the fault injection rules from the active faults, so that rules that already fired don't accumulate.
     fn plan(&self) {
         let (faulty, faults) = (&self.faulty, &self.faults);
         faulty.heal();
@@ -206,7 +207,7 @@ impl MachineDisk {
         Ok(false)
     }
 
-    /// How much longer an operation takes.
+    /// Returns the extra latency that is injected into each disk operation.
     pub(super) fn slow(&self) -> Duration {
         self.faults.slow
     }
@@ -215,7 +216,8 @@ impl MachineDisk {
         self.faults.lies
     }
 
-    /// The fault that stands behind an error of the store, if it is one of the disk's.
+    /// Returns the disk fault that caused a store error, if any. A failed fsync is a one-time fault, so this also
+    /// clears it.
     pub(super) fn blame(&mut self, error: &Error) -> Option<FaultKind> {
         match error {
             Error::DiskFull { .. } if self.faults.full => Some(FaultKind::DiskFull),
@@ -232,7 +234,8 @@ impl MachineDisk {
         }
     }
 
-    /// The number of this start of a node that was started `before` times in this world.
+    /// Returns the next incarnation number for a node that has started `before` times in this simulation. On a
+    /// caller-provided disk, the number is also persisted.
     pub(super) fn next_incarnation(&self, before: u32) -> Result<u32> {
         let DiskMedium::Given(disk) = &self.kind else {
             return Ok(before + 1);

@@ -1,23 +1,24 @@
-//! A world of nodes on a virtual clock: one seed, one byte-identical run.
+//! A deterministic cluster simulator with a virtual clock. The same seed always produces a byte-identical run.
 //!
-//! The [`World`] holds every node with its disk and its clock, the network between them, and one queue of
-//! what happens next. It hands the nodes their inputs in the order of virtual time and draws each delay, loss
-//! and torn write from its seed, so that a run can be had again, step by step, from the seed alone. The
-//! network, each machine and the faults have a generator each: a draw of one does not shift another's.
+//! The [`World`] holds every node with its disk and clock, the network between them, and a single event queue. It
+//! delivers inputs to the nodes in virtual time order and derives every delay, message loss and torn write from the
+//! seed, so the seed alone reproduces a run. The network, each machine and the fault injector have separate random
+//! number generators, so that using one doesn't change the sequence of another.
 //!
-//! | fault | calls | seen in |
+//! | fault | methods | types |
 //! |---|---|---|
-//! | messages lost, doubled, late, out of order | [`World::network`], [`World::link`] | [`NetworkConfig`], [`LinkConfig`], [`Delay`] |
-//! | one message lost, or late | [`World::drop_message`], [`World::delay_message`] | |
-//! | links held | [`World::hold`], [`World::release`] | |
-//! | nodes cut off | [`World::partition`], [`World::oneway`], [`World::isolate`], [`World::bridge`], [`World::heal`] | |
-//! | nodes stopped | [`World::kill`], [`World::restart`], [`World::pause`], [`World::wipe`] | |
-//! | disks slow, full, lying, failing, damaged | [`World::disk`] | [`DiskFault`] |
-//! | clocks wrong | [`World::clock`] | [`ClockFault`] |
+//! | message loss, duplication, delay and reordering | [`World::network`], [`World::link`] | [`NetworkConfig`], [`LinkConfig`], [`Delay`] |
+//! | loss or delay of one specific message | [`World::drop_message`], [`World::delay_message`] | |
+//! | held links | [`World::hold`], [`World::release`] | |
+//! | network partitions | [`World::partition`], [`World::oneway`], [`World::isolate`], [`World::bridge`], [`World::heal`] | |
+//! | node crashes, pauses and disk loss | [`World::kill`], [`World::restart`], [`World::pause`], [`World::wipe`] | |
+//! | slow, full or corrupt disks; ignored or failed fsyncs | [`World::disk`] | [`DiskFault`] |
+//! | clock skew and drift | [`World::clock`] | [`ClockFault`] |
 //!
-//! [`World::faults`] tells how often each has struck.
+//! [`World::faults`] reports how often each fault took effect.
 //!
-//! Nodes that are not the engine's, such as a learner's own, talk over a [`Post`]: the same network alone.
+//! [`Post`] provides the simulated network by itself, for nodes implemented outside the engine, such as a learner's
+//! own.
 
 mod agenda;
 mod camera;

@@ -1,4 +1,4 @@
-//! Parts of a node that are not built in.
+//! Extension points for replacing built-in node components with custom implementations.
 
 use core::fmt;
 use core::time::Duration;
@@ -12,92 +12,96 @@ use crate::node::{DiffRows, HintStore, MergeValues, OwnNode, ResolveRead};
 use crate::ring::{Member, Placement};
 use crate::storage::Options;
 
-/// What a failure detector begins a node's life with.
+/// The parameters for creating a failure detector when a node starts.
 #[derive(Clone, Debug)]
 pub struct DetectorStart<'a> {
-    /// Whose it is.
+    /// The node that the failure detector runs on.
     pub node: NodeId,
-    /// Which of its lives.
+    /// The node's incarnation number, which increases on every restart.
     pub life: u32,
-    /// All are taken to be alive.
+    /// The cluster's members, which are all assumed to be alive initially.
     pub members: &'a [NodeId],
-    /// The time.
+    /// The current virtual time.
     pub now: Mono,
-    /// The seed of what is left to chance.
+    /// The seed for the component's random number generator.
     pub seed: u64,
-    /// What the cluster's settings come to for [`PhiAccrual`](crate::membership::PhiAccrual).
+    /// The [`PhiAccrual`](crate::membership::PhiAccrual) settings derived from the cluster's configuration.
     pub phi: PhiSettings,
 }
 
-/// What a [node of one's own](OwnNode) begins a life with.
+/// The parameters for starting a [custom node implementation](OwnNode).
 #[derive(Clone, Debug)]
 pub struct WholeStart {
-    /// Who it is.
+    /// The id of the node being started.
     pub node: NodeId,
-    /// Which of its lives.
+    /// The node's incarnation number, which increases on every restart.
     pub life: u32,
-    /// Who owns which key.
+    /// The mapping from keys to their replicas.
     pub placement: Arc<dyn Placement>,
-    /// N: copies of each key.
+    /// The replication factor, N.
     pub copies: usize,
-    /// The seed of what is left to chance.
+    /// The seed for the component's random number generator.
     pub seed: u64,
 }
 
-/// Makes parts for nodes: a ring, a clock, a failure detector or a store for hints of one's own. What it does not make is
-/// built in, as the settings say.
+/// A factory for custom node components, such as a ring, a clock, a failure detector or a hint store. If a method
+/// returns `None`, the node uses the built-in component selected by its settings.
 ///
-/// A part that fails cannot say so: whoever made it [breaks off](crate::base::stop::Stop::break_off) what runs, and answers
-/// with anything that makes sense until that takes effect.
+/// Components can't return errors. To report a failure, the implementation [aborts the
+/// run](crate::base::stop::Stop::break_off) and returns any reasonable value until the abort takes effect.
 pub trait OwnParts: fmt::Debug + Send + Sync {
-    /// Which of `members`, those that the cluster is founded with, own a key: as `node` works it out by itself. `n0` is
-    /// none of them: what is checked and drawn asks for it.
+    /// Returns the placement that `node` uses to map keys to the cluster's initial `members`. The checkers and diagrams
+    /// call this with `n0`, which is not a real node.
     fn placement(&self, _node: NodeId, _members: &[Member]) -> Option<Arc<dyn Placement>> {
         None
     }
 
-    /// The clock of a node's next life, whose stamps lie above `seen`.
+    /// Returns the clock for a node's next incarnation. Its timestamps must be greater than `seen`.
     fn clock(&self, _node: NodeId, _seen: Stamp) -> Option<Box<dyn StampClock>> {
         None
     }
 
-    /// The failure detector of a node's next life.
+    /// Returns the failure detector for a node's next incarnation.
     fn detector(&self, _start: &DetectorStart<'_>) -> Option<Box<dyn Detector>> {
         None
     }
 
-    /// What a node makes of the answers to its reads, from its next life on.
+    /// Returns the component that resolves replica responses to reads, for a node's next incarnation.
     fn resolve_read(&self, _node: NodeId) -> Option<Box<dyn ResolveRead>> {
         None
     }
 
-    /// What tells the versions of a key that stand from those that were replaced, in tables that keep siblings. Every node
-    /// goes by it.
+    /// Returns the component that decides which versions of a key are superseded, in tables that keep siblings. All
+    /// nodes share it.
     fn causality(&self) -> Option<Arc<dyn Causality>> {
         None
     }
 
-    /// What makes one value of several concurrent ones, in the default table.
+    /// Returns the component that merges concurrent values into one, in the default table.
     fn merge_values(&self) -> Option<Arc<dyn MergeValues>> {
         None
     }
 
-    /// Which hints a node keeps in its next life, and what it replays of them; `window` is how long one may wait.
+    /// Returns the hint store for a node's next incarnation, which decides which hints to keep and replay. `window` is
+    /// the maximum age of a hint.
     fn hint_store(&self, _node: NodeId, _window: Duration) -> Option<Box<dyn HintStore>> {
         None
     }
 
-    /// What finds the leaves in which a node's next life differs from a peer, when it repairs.
+    /// Returns the component that finds the Merkle tree leaves that differ from a peer's during repair, for a node's
+    /// next incarnation.
     fn diff_rows(&self, _node: NodeId) -> Option<Box<dyn DiffRows>> {
         None
     }
 
-    /// How a node keeps what is on its disk, given how it usually would: a Bloom filter of one's own.
+    /// Returns a node's storage options, given the defaults in `usual`. Override this to plug in a custom Bloom filter,
+    /// for example.
     fn storage(&self, _node: NodeId, usual: Options) -> Options {
         usual
     }
 
-    /// All that a node does in its next life, the built-in node being no more than its way to the network and the disk.
+    /// Returns a replacement for all of a node's logic in its next incarnation. The built-in node then only provides
+    /// access to the network and the disk.
     fn whole_node(&self, _start: &WholeStart) -> Option<Box<dyn OwnNode>> {
         None
     }

@@ -1,8 +1,8 @@
-//! The network alone, for nodes that are not the engine's.
+//! A standalone simulated network, for nodes implemented outside the engine.
 //!
-//! In goes what a node sends, out comes what arrives and what is lost, in the order of virtual time: its delays, its
-//! losses and its cuts are those of a [`World`](super::World). Who the nodes are, and what becomes of them, is the
-//! caller's.
+//! The caller sends messages, and then receives each delivery or loss in virtual time order. Delays, losses and
+//! partitions work as in a [`World`](super::World). The caller is responsible for the nodes themselves, including their
+//! failures.
 
 use super::agenda::Agenda;
 use super::network::{Network, NetworkConfig};
@@ -11,31 +11,31 @@ use crate::base::rng::Rng;
 use crate::base::time::Mono;
 use crate::{NodeId, Result};
 
-/// A network that carries messages of any kind, and reminders of the nodes' own.
+/// A simulated network that carries messages of any type `M`, as well as timers that nodes set for themselves.
 #[derive(Debug)]
 pub struct Post<M> {
     network: Network,
     agenda: Agenda<Posted<M>>,
 }
 
-/// What is at the end of its way.
+/// A message that has been delivered or lost.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Posted<M> {
-    /// Who sent it.
+    /// The node that sent the message.
     pub from: NodeId,
-    /// Whom it was for.
+    /// The node that the message was addressed to.
     pub to: NodeId,
-    /// What it says.
+    /// The message payload.
     pub body: M,
-    /// What took it on its way.
+    /// The reason that the message was lost, or `None` if it was delivered.
     pub lost: Option<Lost>,
 }
 
 impl<M: Clone> Post<M> {
-    /// A network on which nothing is under way. Everything that is left to chance is drawn from `rng`.
+    /// Creates a network with no messages in flight. All randomness comes from `rng`.
     ///
     /// # Errors
-    /// As [`NetworkConfig::check`] says.
+    /// Returns an error if [`NetworkConfig::check`] fails.
     pub fn new(config: NetworkConfig, rng: Rng) -> Result<Self> {
         config.check()?;
         Ok(Self {
@@ -44,7 +44,7 @@ impl<M: Clone> Post<M> {
         })
     }
 
-    /// Lets a message leave, at a time that has not passed. It may arrive twice.
+    /// Sends a message at time `at`, which must not be in the past. The message may be delivered twice.
     pub fn send(&mut self, at: Mono, from: NodeId, to: NodeId, body: M) {
         let flight = self.network.send(from, to);
         let posted = Posted {
@@ -61,7 +61,8 @@ impl<M: Clone> Post<M> {
             .push(Mono(at.0.saturating_add(flight.takes_ns)), posted);
     }
 
-    /// Gives a node something at that time, which nothing takes on its way: a timer, a message to itself.
+    /// Schedules `body` for delivery to `node` at time `at`, bypassing network faults. Use this for timers and for a
+    /// node's messages to itself.
     pub fn remind(&mut self, at: Mono, node: NodeId, body: M) {
         let posted = Posted {
             from: node,
@@ -72,12 +73,13 @@ impl<M: Clone> Post<M> {
         self.agenda.push(at, posted);
     }
 
-    /// When the next thing is at the end of its way.
+    /// Returns the time of the next delivery or loss, or `None` if nothing is in flight.
     pub fn next_at(&mut self) -> Option<Mono> {
         self.agenda.next_at()
     }
 
-    /// The next thing at the end of its way. What is cut off by then is lost.
+    /// Removes and returns the next message with its arrival time. The message is marked as lost if its link is
+    /// partitioned by then.
     pub fn arrive(&mut self) -> Option<(Mono, Posted<M>)> {
         let (at, mut posted) = self.agenda.pop()?;
         let cut = self.network.reach.cut(posted.from, posted.to);
@@ -85,33 +87,33 @@ impl<M: Clone> Post<M> {
         Some((at, posted))
     }
 
-    /// Whether a message from one node would get to the other now, unless chance takes it.
+    /// Returns whether `from` can currently reach `to`, ignoring random message loss.
     #[must_use]
     pub fn reaches(&self, from: NodeId, to: NodeId) -> bool {
         self.network.reach.cut(from, to).is_none()
     }
 
-    /// Sets how the network behaves from now on.
+    /// Replaces the network's delay and fault settings.
     ///
     /// # Errors
-    /// As [`NetworkConfig::check`] says: nothing changed then.
+    /// Returns an error, and changes nothing, if [`NetworkConfig::check`] fails.
     pub fn network(&mut self, config: NetworkConfig) -> Result<()> {
         config.check()?;
         self.network.set(config);
         Ok(())
     }
 
-    /// Splits the network into groups, in place of an earlier split.
+    /// Partitions the network into `groups`, replacing any earlier partition.
     pub fn partition(&mut self, groups: &[Vec<NodeId>]) {
         self.network.reach.split(groups);
     }
 
-    /// Cuts a node off from every other, both ways.
+    /// Disconnects a node from all other nodes, in both directions.
     pub fn isolate(&mut self, node: NodeId) {
         self.network.reach.isolate(node);
     }
 
-    /// Ends every cut.
+    /// Restores connectivity between all nodes.
     pub fn heal(&mut self) {
         self.network.reach.heal();
     }

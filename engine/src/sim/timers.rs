@@ -1,17 +1,17 @@
-//! The timers that a node has armed, and where each lies in the agenda.
+//! Tracks a node's armed timers and their slots in the event queue.
 
 use std::collections::VecDeque;
 
 use super::agenda::AgendaSlot;
 use crate::base::id::TimerId;
 
-/// Sorted by their ids. A node numbers its timers in turn and most live about as long, so arming adds at the
-/// end and most ends are near the front: neither moves much.
+/// A node's armed timers, sorted by id. Ids increase and most timers have similar durations, so insertions happen at
+/// the back and removals near the front. Both are cheap in a deque.
 #[derive(Debug, Default)]
 pub(super) struct Timers(VecDeque<(TimerId, Option<AgendaSlot>)>);
 
 impl Timers {
-    /// Takes a timer in; the slot of the one of that id that it replaces.
+    /// Registers a timer at `slot`. If a timer with the same id was already armed, returns its slot.
     pub(super) fn arm(&mut self, timer: TimerId, slot: AgendaSlot) -> Option<AgendaSlot> {
         if self.0.back().is_none_or(|(last, _)| *last < timer) {
             self.0.push_back((timer, Some(slot)));
@@ -26,21 +26,22 @@ impl Timers {
         }
     }
 
-    /// Takes a timer out, because it fired or was cancelled: none where it was not armed; otherwise the slot
-    /// in which it lies, unless it has left the agenda.
+    /// Removes a timer that fired or was canceled. Returns `None` if the timer was not armed. Otherwise returns its
+    /// slot, which is itself `None` if the timer already left the event queue.
     pub(super) fn disarm(&mut self, timer: TimerId) -> Option<Option<AgendaSlot>> {
         let place = self.find(timer).ok()?;
         self.0.remove(place).map(|(_, slot)| slot)
     }
 
-    /// Takes note that a timer came due while its node was paused: it is armed still, and out of the agenda.
+    /// Records that a timer expired while its node was paused. The timer stays armed but no longer has a slot in the
+    /// event queue.
     pub(super) fn wait(&mut self, timer: TimerId) {
         if let Ok(place) = self.find(timer) {
             self.0[place].1 = None;
         }
     }
 
-    /// The slots of all that lie in the agenda.
+    /// Returns the slots of all timers that are still in the event queue.
     pub(super) fn slots(&self) -> impl Iterator<Item = AgendaSlot> + '_ {
         self.0.iter().filter_map(|(_, slot)| *slot)
     }

@@ -1,4 +1,4 @@
-//! The driver on virtual time.
+//! The simulator's main loop, which runs the nodes on virtual time.
 
 use core::time::Duration;
 use std::collections::BTreeMap;
@@ -31,56 +31,56 @@ use crate::storage::Options;
 use crate::vfs::Vfs;
 use crate::{Error, NodeId, Result};
 
-/// The longest that [`World::settle`] lets pass before it gives up: longer than any request's timeout
-/// that is still sensible in a simulation.
+/// The virtual time after which [`World::settle`] gives up. It is longer than any reasonable request timeout in a
+/// simulation.
 const SETTLE_MAX: Duration = Duration::from_secs(3_600);
 
-/// What a node's memtable takes where nobody says.
+/// The default memtable size of a simulated node, in bytes.
 pub const MEMTABLE_BYTES_USUAL: usize = 256 << 10;
 
-/// Who says who is alive.
+/// The failure detector that the nodes use.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum DetectorKind {
-    /// [`Swim`](crate::membership::Swim).
+    /// The SWIM protocol, implemented by [`Swim`](crate::membership::Swim).
     #[default]
     Swim,
-    /// [`PhiAccrual`](crate::membership::PhiAccrual).
+    /// The phi accrual failure detector, implemented by [`PhiAccrual`](crate::membership::PhiAccrual).
     Phi,
-    /// [`Off`](crate::membership::Off): nobody.
+    /// No failure detection; see [`Off`](crate::membership::Off).
     Off,
 }
 
-/// What a world is made of.
+/// The configuration of a simulated cluster.
 #[derive(Clone, Debug)]
 pub struct WorldConfig {
-    /// The nodes, and which of them own a key.
+    /// The initial nodes, and the mapping from keys to their replicas.
     pub placement: Arc<dyn Placement>,
-    /// Every node's settings.
+    /// The settings shared by all nodes.
     pub settings: Settings,
-    /// Who says who is alive.
+    /// The failure detector that the nodes use.
     pub detector: DetectorKind,
-    /// The detector's period.
+    /// The interval between the failure detector's probes or heartbeats.
     pub gossip: Duration,
-    /// Whether the detector doubts itself before others.
+    /// Whether a node's failure detector accounts for its own slowness before suspecting other nodes.
     pub health: Health,
-    /// The network.
+    /// The network's delay and fault settings.
     pub network: NetworkConfig,
-    /// Bytes that a node's disk keeps in memory before it writes a table, and as many of its tables.
+    /// The memtable size, in bytes, at which a node flushes to an SSTable. The node's block cache has the same size.
     pub memtable_bytes: usize,
-    /// Seed of everything left to chance.
+    /// The seed for all randomness in the simulation.
     pub seed: u64,
-    /// Closes the world from outside.
+    /// A handle that lets another thread stop the simulation.
     pub stop: Stop,
-    /// Parts that are not built in.
+    /// Custom implementations that replace built-in node components.
     pub parts: Option<Arc<dyn OwnParts>>,
 }
 
-/// How a request ended.
+/// The result of a completed client request.
 #[derive(Clone, Debug)]
 pub struct EndedRequest {
-    /// When.
+    /// The virtual time at which the request completed.
     pub at: Mono,
-    /// With what.
+    /// The response or the error that the client received.
     pub result: Result<Answer>,
 }
 
@@ -91,12 +91,12 @@ pub(super) struct Outstanding {
     render: fn(&Answer) -> String,
 }
 
-/// A cluster, its network and its disks.
+/// A deterministic simulation of a cluster, including its network and disks.
 #[derive(Debug)]
 pub struct World {
     pub(super) config: WorldConfig,
     pub(super) now: Mono,
-    /// How often [`World::step`] was called.
+    /// The number of calls to [`World::step`] so far.
     steps: u64,
     pub(super) hosts: Hosts,
     pub(super) network: Network,
@@ -105,32 +105,33 @@ pub struct World {
     request_next: u64,
     pub(super) outstanding: BTreeMap<RequestId, Outstanding>,
     ended: Vec<(RequestId, EndedRequest)>,
-    /// Messages of requests under way, and changes not yet durable: what [`World::settle`] waits for.
+    /// The number of in-flight request messages plus the number of writes that are not yet durable. [`World::settle`]
+    /// waits for this to reach zero.
     pub(super) unsettled: usize,
     pub(super) trace: Trace,
     pub(super) counts: FaultCounts,
-    /// Draws where a fault strikes.
+    /// The random number generator for fault details, such as which bit flips.
     pub(super) faults_rng: Rng,
-    /// Empty between two inputs; kept for its room.
+    /// A buffer for node outputs. It is empty between inputs and is kept to reuse its allocation.
     pub(super) out: Outbox,
-    /// What the nodes have agreed on so far.
+    /// The topology of each epoch that the nodes have entered so far.
     pub(super) epochs: Epochs,
 }
 
 impl World {
-    /// A world at time zero, every node up with an empty disk.
+    /// Creates a simulation at time zero, with every node up and every disk empty.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for a network that cannot be, and what opening an empty disk may report.
+    /// Returns [`Error::InvalidArgument`] if the network settings are invalid, or any error from opening an empty disk.
     pub fn new(config: WorldConfig) -> Result<Self> {
         Self::on_disks(config, BTreeMap::new())
     }
 
-    /// As [`new`](Self::new), with some nodes on disks that are given, by which they may know an earlier world. A
-    /// node that is killed there loses what a process loses, not what a machine does.
+    /// Like [`new`](Self::new), but runs some nodes on caller-provided disks, which may hold data from an earlier
+    /// simulation. Killing such a node acts like a process crash rather than a power failure.
     ///
     /// # Errors
-    /// As [`new`](Self::new), and what opening a disk reports.
+    /// Returns the same errors as [`new`](Self::new), or any error from opening a provided disk.
     pub fn on_disks(
         config: WorldConfig,
         mut disks: BTreeMap<NodeId, Arc<dyn Vfs>>,
@@ -179,73 +180,75 @@ impl World {
         Ok(world)
     }
 
-    /// The virtual time.
+    /// Returns the current virtual time.
     #[must_use]
     pub fn now(&self) -> Mono {
         self.now
     }
 
-    /// The nodes, up or down.
+    /// Returns all nodes, including those that are down.
     #[must_use]
     pub fn nodes(&self) -> Vec<NodeId> {
         self.hosts.nodes().collect()
     }
 
-    /// Whether a node is up.
+    /// Returns whether `node` is up.
     #[must_use]
     pub fn is_up(&self, node: NodeId) -> bool {
         self.hosts.get(node).is_some_and(|host| host.life.is_some())
     }
 
-    /// How many storage operations a node has run in all its lives: its share of the work.
+    /// Returns the number of storage operations that a node has run across all its incarnations, which measures its
+    /// load.
     #[must_use]
     pub fn operations(&self, node: NodeId) -> u64 {
         self.hosts.get(node).map_or(0, |host| host.operations)
     }
 
-    /// How often each kind of fault has struck so far.
+    /// Returns how many times each kind of fault has taken effect so far.
     #[must_use]
     pub fn faults(&self) -> &FaultCounts {
         &self.counts
     }
 
-    /// Messages, timers and disk operations that are to come, and messages and inputs that are kept back.
+    /// Returns the number of scheduled events, plus the messages on held links and the inputs queued for paused nodes.
     #[must_use]
     pub fn pending(&self) -> usize {
         let waiting: usize = self.hosts.iter().map(|host| host.waiting.len()).sum();
         self.agenda.len() + self.network.holds.len() + waiting
     }
 
-    /// Says whether the trace keeps its events from now on.
+    /// Sets whether the trace stores its events from now on.
     pub fn keep_trace(&mut self, keep: TraceKeep) {
         self.trace.set_keep(keep);
     }
 
-    /// What happened so far.
+    /// Returns the trace of the run so far.
     #[must_use]
     pub fn trace(&self) -> &Trace {
         &self.trace
     }
 
-    /// Ends the world, and hands out what happened in it.
+    /// Ends the simulation and returns its trace.
     #[must_use]
     pub fn into_trace(self) -> Trace {
         self.trace
     }
 
-    /// Puts a remark into the trace, on one line: it cannot pass for an event of its own.
+    /// Adds a note to the trace. Control characters are replaced, so that a line break can't make the note look like
+    /// another event.
     pub fn note(&mut self, text: &str) {
         let text = text.replace(char::is_control, "\u{fffd}");
         self.trace.push(self.now, EventKind::Note { text });
     }
 
-    /// Hands a client's request to a node; a paused one gets it when it goes on. `text` and `render` make its
-    /// question and answer as the trace shows them, and are called only where it keeps them.
+    /// Submits a client request to a node. A paused node receives it when it resumes. `text` and `render` format the
+    /// request and its response for the trace, and are called only if the trace stores them.
     ///
     /// # Errors
-    /// [`Error::Unavailable`] when the node is down, [`Error::Closed`] when the world was stopped,
-    /// [`Error::InvalidArgument`] when its time is up, [`Error::Overloaded`] when too much waits for a paused
-    /// node; nothing happened then.
+    /// Returns [`Error::Unavailable`] if the node is down, [`Error::Closed`] if the simulation was stopped,
+    /// [`Error::InvalidArgument`] if virtual time has run out, or [`Error::Overloaded`] if a paused node's queue is
+    /// full. The request is not submitted in these cases.
     pub fn submit(
         &mut self,
         node: NodeId,
@@ -296,15 +299,15 @@ impl World {
         Ok(id)
     }
 
-    /// Takes the requests that have ended since the last call.
+    /// Removes and returns the requests that completed since the last call.
     pub fn take_ended(&mut self) -> Vec<(RequestId, EndedRequest)> {
         core::mem::take(&mut self.ended)
     }
 
-    /// Lets the next thing happen; false when nothing will.
+    /// Advances virtual time to the next event and processes it. Returns false if no event is scheduled.
     ///
     /// # Errors
-    /// As [`World::running`]; nothing happened then.
+    /// Returns the same errors as [`World::running`], without processing an event.
     pub fn step(&mut self) -> Result<bool> {
         self.steps += 1;
         self.config.stop.check_at(self.steps)?;
@@ -317,7 +320,7 @@ impl World {
         Ok(true)
     }
 
-    /// When the next thing happens.
+    /// Returns the time of the next scheduled event, if any.
     pub(crate) fn next_at(&mut self) -> Option<Mono> {
         self.agenda.next_at()
     }
@@ -326,7 +329,7 @@ impl World {
         self.unsettled == 0 && self.outstanding.is_empty()
     }
 
-    /// Whether there is virtual time left up to `until`.
+    /// Returns an error if `until` is beyond the maximum virtual time of a run.
     fn in_time(&self, until: Mono) -> Result<()> {
         if until <= Mono(0).after(Duration::from_secs(TIME_SECONDS_MAX)) {
             return Ok(());
@@ -336,19 +339,20 @@ impl World {
         ))
     }
 
-    /// Whether the world still runs.
+    /// Checks that the simulation has not been stopped.
     ///
     /// # Errors
-    /// [`Error::Closed`] when it was stopped; what broke off the run, once, as [`Stop::check`] tells it.
+    /// Returns [`Error::Closed`] if it was stopped. If the run was aborted by an error, returns that error once, as
+    /// [`Stop::check`] does.
     pub fn running(&self) -> Result<()> {
         self.config.stop.check()
     }
 
-    /// Lets everything happen up to and including `until`, and the clock stand there.
+    /// Processes all events up to and including time `until`, and then advances the clock to `until`.
     ///
     /// # Errors
-    /// [`Error::Closed`] when the world was stopped on the way, [`Error::InvalidArgument`] past
-    /// [`TIME_SECONDS_MAX`]: nothing happened then.
+    /// Returns [`Error::Closed`] if the simulation is stopped in the meantime. Returns [`Error::InvalidArgument`],
+    /// without processing any event, if `until` exceeds [`TIME_SECONDS_MAX`].
     pub fn run_until(&mut self, until: Mono) -> Result<()> {
         self.in_time(until)?;
         while self.agenda.next_at().is_some_and(|at| at <= until) {
@@ -358,13 +362,13 @@ impl World {
         Ok(())
     }
 
-    /// Runs until no request is open, no message of a request is under way, and every change is durable. A
-    /// message on a held link is not under way: what becomes of it is up to who holds it. One that waits for a
-    /// paused node is, since the pause will end.
+    /// Runs until no request is outstanding, no request message is in flight, and every write is durable. Messages on
+    /// held links are not awaited, because only the caller can release them. Messages queued for a paused node are
+    /// awaited, because the pause will end.
     ///
     /// # Errors
-    /// [`Error::Overloaded`] when that has not come about within an hour of virtual time,
-    /// [`Error::Closed`] when the world was stopped on the way.
+    /// Returns [`Error::Overloaded`] if the cluster doesn't settle within an hour of virtual time, or [`Error::Closed`]
+    /// if the simulation is stopped in the meantime.
     pub fn settle(&mut self) -> Result<()> {
         let until = self.now.after(SETTLE_MAX);
         while !self.is_settled() {
@@ -377,10 +381,10 @@ impl World {
         Ok(())
     }
 
-    /// What a node's disk holds, up or down, in key order.
+    /// Returns all cells on a node's disk in key order, whether the node is up or down.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such node, [`Error::Corruption`] when its disk cannot be
+    /// Returns [`Error::InvalidArgument`] if the node doesn't exist, or [`Error::Corruption`] if its disk can't be
     /// read.
     pub fn cells(&self, node: NodeId) -> Result<Vec<(bytes::Bytes, Cell)>> {
         let host = self.peek_host(node)?;
@@ -390,10 +394,10 @@ impl World {
         })
     }
 
-    /// What a node's disk holds of one key.
+    /// Returns the cell that a node's disk holds for `key`.
     ///
     /// # Errors
-    /// As [`World::cells`].
+    /// Returns the same errors as [`World::cells`].
     pub fn cell(&self, node: NodeId, key: &[u8]) -> Result<Cell> {
         let host = self.peek_host(node)?;
         match &host.life {
@@ -402,10 +406,10 @@ impl World {
         }
     }
 
-    /// What a node, as an acceptor, has promised and accepted of every register, in key order.
+    /// Returns a node's Paxos acceptor state for every register, in key order.
     ///
     /// # Errors
-    /// As [`World::cells`].
+    /// Returns the same errors as [`World::cells`].
     pub fn acceptors(&self, node: NodeId) -> Result<Vec<(bytes::Bytes, Acceptor)>> {
         let host = self.peek_host(node)?;
         match &host.life {
@@ -414,10 +418,10 @@ impl World {
         }
     }
 
-    /// What a node, as an acceptor, has promised and accepted of one register.
+    /// Returns a node's Paxos acceptor state for the register `key`.
     ///
     /// # Errors
-    /// As [`World::cells`].
+    /// Returns the same errors as [`World::cells`].
     pub fn acceptor(&self, node: NodeId, key: &[u8]) -> Result<Acceptor> {
         let host = self.peek_host(node)?;
         match &host.life {
@@ -431,13 +435,13 @@ impl World {
         }
     }
 
-    /// A node that is up, to look into.
+    /// Returns a running node for inspection, or `None` if it is down or doesn't exist.
     #[must_use]
     pub fn node(&self, node: NodeId) -> Option<&Node> {
         Some(&self.hosts.get(node)?.life.as_ref()?.node)
     }
 
-    /// What a node has counted in all its lives.
+    /// Returns a node's statistics, summed over all its incarnations.
     #[must_use]
     pub fn stats(&self, node: NodeId) -> Stats {
         let Some(host) = self.hosts.get(node) else {
@@ -450,16 +454,16 @@ impl World {
         stats
     }
 
-    /// Messages sent so far.
+    /// Returns the number of messages sent so far.
     #[must_use]
     pub fn messages(&self) -> u64 {
         self.message_next
     }
 
-    /// The roots of a node's Merkle trees: the owners of each group, and its root.
+    /// Returns the replica set and the root hash of each of a node's Merkle trees.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] when there is no such node, [`Error::Unavailable`] when it is down.
+    /// Returns [`Error::InvalidArgument`] if the node doesn't exist, or [`Error::Unavailable`] if it is down.
     pub fn tree_roots(&self, node: NodeId) -> Result<Vec<(Vec<NodeId>, u64)>> {
         let life = self
             .peek_host(node)?
@@ -487,7 +491,7 @@ impl World {
     }
 
     pub(super) fn end(&mut self, id: RequestId, result: Result<Answer>) {
-        // A request that was ended by its node's death may not be answered a second time.
+        // A request that already failed because its node crashed must not complete a second time.
         if let Some(request) = self.outstanding.remove(&id) {
             let text = match &result {
                 _ if !self.trace.keeps() => String::new(),
@@ -507,7 +511,7 @@ impl World {
     }
 }
 
-/// How a node keeps what is on its disk.
+/// Returns the storage engine options for `node`.
 pub(super) fn storage(config: &WorldConfig, node: NodeId) -> Options {
     let usual = Options {
         memtable_bytes: config.memtable_bytes,

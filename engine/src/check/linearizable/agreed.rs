@@ -1,8 +1,9 @@
-//! A register on whose changes its owners agree: its state is a value and a version, and each change makes the version
-//! one more.
+//! The sequential specification of a compare-and-set register. The state is a value and a version, and each write
+//! increments the version.
 //!
-//! While it has no value its version may rise by itself: a register that was deleted may be collected, and begins
-//! anew beyond all its former versions. What is asked of a version that so stands open may hold or not.
+//! While the register has no value, its version may increase without a write: a deleted register can be garbage
+//! collected, and it then restarts above all its former versions. In that state only a lower bound on the version is
+//! known, so a condition on the version may either hold or fail.
 
 use core::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -15,17 +16,17 @@ use super::unplaced::Unplaced;
 use crate::check::history::Moment;
 use crate::node::{Condition, Edit};
 
-/// A register as it stands.
+/// The state of a compare-and-set register.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct VersionedValue {
     value: Option<Bytes>,
     version: u64,
-    /// The version is this or any greater one. It always is, of a register without a value.
+    /// Whether `version` is only a lower bound. This is always the case for a register without a value.
     open: bool,
 }
 
 impl VersionedValue {
-    /// With this very version, if it may have it.
+    /// Returns this state with its version fixed to `version`, or `None` if it can't have that version.
     fn at(&self, version: u64) -> Option<Self> {
         let may = version == self.version || self.open && version > self.version;
         may.then(|| Self {
@@ -35,7 +36,7 @@ impl VersionedValue {
         })
     }
 
-    /// What a change makes of it, where its conditions may hold.
+    /// Returns the state after applying `change`, or `None` if the change can't succeed in this state.
     fn changed(mut self, change: CompareAndSet<'_>) -> Option<Self> {
         for condition in change.conditions {
             let holds = match condition {
@@ -71,7 +72,7 @@ impl VersionedValue {
         Some(Bytes::from(number.checked_add(by)?.to_string()))
     }
 
-    /// Whether a condition may not hold.
+    /// Returns whether any condition of `change` could be false in this state.
     fn may_refuse(&self, change: CompareAndSet<'_>) -> bool {
         change.conditions.iter().any(|condition| match condition {
             Condition::Absent | Condition::Version(0) => self.value.is_some(),
@@ -84,7 +85,7 @@ impl VersionedValue {
     }
 }
 
-/// What clients were told of one version.
+/// The facts that client responses reveal about one version of the register.
 #[derive(Default)]
 struct VersionFacts<'a> {
     made: Option<Observation<'a>>,
@@ -92,17 +93,17 @@ struct VersionFacts<'a> {
     last_read: Option<Moment>,
 }
 
-/// The [`Specification`]. As each change makes the version one more, the order of all that was told a version is
-/// forced. What is left to choose is which changes of unknown end took place, and how far the version of a register
-/// without a value rose.
+/// The [`Specification`] of a compare-and-set register. Each write increments the version, so the order of the
+/// operations that returned a version is fixed. The search only has to choose which writes with unknown outcomes took
+/// effect, and how far the version rose while the register had no value.
 pub(super) struct Agreed<'a> {
     known: BTreeMap<u64, VersionFacts<'a>>,
-    /// The last version that is known to have each value.
+    /// For each value, the highest version that is known to have held it.
     last_seen: BTreeMap<Option<&'a Bytes>, u64>,
 }
 
 impl Agreed<'_> {
-    /// Whether what is known to come next can follow on a state.
+    /// Returns whether `state` can lead to `next`, the next version that clients observed.
     fn can_go_on(&self, state: &VersionedValue, next: Option<(&u64, &VersionFacts<'_>)>) -> bool {
         let Some((version, next)) = next else {
             return true;
@@ -185,10 +186,11 @@ impl<'a> Specification for Agreed<'a> {
         }
     }
 
-    /// A change that was told the next version is next. One of unknown end is of use only where nobody was told that
-    /// he made that version, and where what is known to come next can follow.
+    /// If an acknowledged write produced the next version, that write must come next. A write with an unknown outcome
+    /// is a candidate only if no acknowledged write produced that version, and only if the next observed version can
+    /// still follow it.
     fn next(&self, state: &mut VersionedValue, unplaced: &Unplaced<Observation<'a>>) -> Vec<usize> {
-        // The version of a value that stands open may be told by a read that is still to come.
+        // If the version is only a lower bound, a later read of this value may still reveal the exact version.
         let is_risen = state.open && state.value.is_some();
         let from = state.version + u64::from(!is_risen);
         let version = |at: &usize| unplaced.at(*at).operation.version();
@@ -214,8 +216,9 @@ impl<'a> Specification for Agreed<'a> {
         }
         let unknown = unplaced.unknown().filter_map(|at| {
             let after = after(&at).filter(|after| self.can_go_on(after, next))?;
-            // A value that stands later is kept for then, and an addition, which fits in many places, for where nothing
-            // else does; who was called long ago is likely over.
+            // Order the candidates. Save a write whose value is observed at a later version for that version. Try
+            // additions late, because they fit in many positions. Prefer recent calls, because old ones are unlikely to
+            // still be in flight.
             let last_seen = self.last_seen.get(&after.value.as_ref());
             let kept = last_seen.is_some_and(|version| *version > after.version);
             let one = unplaced.at(at);

@@ -1,5 +1,7 @@
-//! Why the changes and reads of a register have no order: two operations that contradict each other where two do, and
-//! otherwise the first end that leaves no order, with what is known of the versions around it.
+//! Explains why the history of a compare-and-set register is not linearizable.
+//!
+//! If two operations contradict each other, the explanation names them. Otherwise it names the first response that
+//! makes the history non-linearizable, with the operations on adjacent versions.
 
 use std::collections::BTreeMap;
 
@@ -11,11 +13,11 @@ use crate::check::Violation;
 use crate::check::history::{History, Outcome};
 use crate::check::words::{shown, told};
 
-/// Operations that an explanation shows beside the one that does not fit.
+/// The maximum number of related operations that an explanation lists besides the offending one.
 const SHOWN_MAX: usize = 8;
 
 impl Observed<'_> {
-    /// What two operations show, without any search.
+    /// Looks for two operations that directly contradict each other, which needs no search.
     pub(super) fn contradiction(&self, history: &History) -> Option<Violation> {
         let (first, second, why) = self
             .applied_twice()
@@ -39,7 +41,7 @@ impl Observed<'_> {
         ))
     }
 
-    /// One version that two changes made, or that was seen with two values.
+    /// Finds a version that was produced by two writes or observed with two different values.
     fn one_version_twice(&self) -> Option<Contradiction<'_>> {
         let (mut made, mut seen) = (BTreeMap::new(), BTreeMap::new());
         for one in &self.intervals {
@@ -61,7 +63,7 @@ impl Observed<'_> {
         None
     }
 
-    /// Something that tells of an older version than what had ended when it was asked.
+    /// Finds an operation that reports an older version than one that completed before it was called.
     fn gone_back(&self) -> Option<Contradiction<'_>> {
         let told = || {
             self.intervals
@@ -91,7 +93,7 @@ impl Observed<'_> {
         None
     }
 
-    /// Explains that there is no order.
+    /// Builds the violation for a history that the search found not to be linearizable.
     pub(super) fn explain(&self, history: &History, budget: &Budget) -> Violation {
         match first_broken::<Agreed<'_>>(&self.intervals, &mut budget.clone()) {
             None => Violation::new(RULE, "no order of the operations explains the answers"),
@@ -99,13 +101,13 @@ impl Observed<'_> {
         }
     }
 
-    /// The operation that fits nowhere, and what is known of the versions around it.
+    /// Describes `odd`, the operation that can't be linearized, along with the operations on adjacent versions.
     fn does_not_fit(&self, history: &History, odd: &Interval<Observation<'_>>) -> Violation {
         let known = self.intervals.iter().filter(|one| {
             let told = one.place != odd.place && one.operation.version().is_some();
             told && one.ended < odd.ended
         });
-        // The version in question: its own or, where it was told none, the newest one when it was asked.
+        // Use the version that `odd` returned or, if it returned none, the newest version at the time of its call.
         let before = known.clone().filter(|one| one.ended < Some(odd.called));
         let newest = before.filter_map(|one| one.operation.version()).max();
         let version = odd.operation.version().or(newest).unwrap_or(0);
@@ -134,14 +136,14 @@ impl Observed<'_> {
     }
 }
 
-/// Two operations that cannot both be right, and why.
+/// Two operations that contradict each other, and the reason.
 type Contradiction<'a> = (
     &'a Interval<Observation<'a>>,
     &'a Interval<Observation<'a>>,
     &'static str,
 );
 
-/// What an operation was told: `get cart via n1 at 5ms showed milk at version 3`.
+/// Describes an operation and its result, for example `get cart via n1 at 5ms showed milk at version 3`.
 fn fact(history: &History, one: &Interval<Observation<'_>>) -> String {
     let asked = told(history, one.place);
     match one.operation {

@@ -1,8 +1,8 @@
-//! Why the gets and puts of a key have no order: the shortest beginning of the history that has none, thinned to the
-//! few operations that show it, in words.
+//! Explains why the gets and puts of a key are not linearizable. This module finds the shortest non-linearizable prefix
+//! of the history, shrinks it to the few operations that matter, and describes them.
 //!
-//! The shortest beginning always ends with the end of a get. A put or delete that ends can still take effect
-//! last, after all that ended before it; so when a beginning has an order, it has one with that end too.
+//! That prefix always ends with the return of a get. A put or delete can be linearized after everything that completed
+//! before it, so appending its return to a linearizable prefix keeps the prefix linearizable.
 
 use core::convert::Infallible;
 use std::collections::BTreeMap;
@@ -18,12 +18,13 @@ use crate::check::Violation;
 use crate::check::history::{Asked, Effect, History, Operation};
 use crate::check::words::{shown_key, shown_value};
 
-/// Writes of the value that the get returned are all shown up to so many; of more, the last one is.
+/// An explanation lists up to this many writes of the value that the get returned. If there are more, it lists only the
+/// last one.
 const SAME_VALUE_SHOWN_MAX: usize = 3;
 
 type Intervals = Vec<Interval<ReadOrWrite>>;
 
-/// Explains that the accesses have no order.
+/// Builds the violation for `accesses`, which the search found not to be linearizable.
 pub(super) fn explain(
     history: &History,
     accesses: &[Interval<ReadOrWrite>],
@@ -34,11 +35,11 @@ pub(super) fn explain(
         return Violation::new(RULE, "no order of the operations explains the answers");
     };
     let is_read = |one: &Interval<ReadOrWrite>| one.place == read.place;
-    // Every part left out is closed: a value with its writes and gets, or a get, which changes nothing. A history with
-    // an order so keeps it.
+    // Shrinking removes either a value with all its writes and gets, or a single get. Neither removal can make a
+    // linearizable history non-linearizable, so the remaining operations are a real counterexample.
     let mut thin = |parts: Vec<Intervals>| {
         let broken = |rest: &[Intervals]| {
-            // A search that is given up shows nothing.
+            // A search that runs out of budget doesn't prove a violation.
             Ok::<_, Infallible>(
                 search::<Plain>(&rest.concat(), None, &mut budget) == Searched::NoOrder,
             )
@@ -79,7 +80,7 @@ pub(super) fn explain(
 
 struct Explanation<'a> {
     history: &'a History,
-    /// The get that could not be placed.
+    /// The get that could not be linearized.
     read: &'a Interval<ReadOrWrite>,
     others: Intervals,
 }
@@ -119,13 +120,13 @@ impl Explanation<'_> {
         }
     }
 
-    /// A value that the register has had, but not now.
+    /// Appends the explanation of a stale read: the register held the returned value, but not during the get.
     fn stale(&self, words: &mut String) {
         let before = self.others.iter().filter(|one| {
             let differs = one.operation.value() != self.read.operation.value();
             differs && one.ended.is_some_and(|ended| ended < self.read.called)
         });
-        // A get says more than a write: it saw the other value, so that it was there.
+        // Prefer a get over a write as evidence, because the get proves that the other value was visible.
         let evidence =
             before.max_by_key(|one| (matches!(one.operation, ReadOrWrite::Read(_)), one.ended));
         if let Some(one) = evidence {
@@ -144,7 +145,7 @@ impl Explanation<'_> {
 
     fn evidence(&self, one: &Interval<ReadOrWrite>) -> String {
         let operation = self.operation(one);
-        // Who asked, seen from the get that could not be placed.
+        // Describe this operation's client relative to the client of the offending get.
         let whom = match (self.operation(self.read).client, operation.client) {
             (0, _) | (_, 0) => format!("via {}", operation.via),
             (mine, other) if mine == other => "by the same client".to_owned(),
@@ -185,7 +186,7 @@ impl Explanation<'_> {
         }
     }
 
-    /// Where a value came from that nobody had put when the get ended.
+    /// Explains a get that returned a value which no put had written by the time the get completed.
     fn unwritten(&self) -> String {
         let read = self.operation(self.read);
         let mut puts = self.history.operations().iter().filter(|operation| {

@@ -1,23 +1,26 @@
-//! Every key is one register: each operation takes effect at one point between its call and its end
-//! (Herlihy and Wing 1990, "Linearizability: A Correctness Condition for Concurrent Objects").
+//! The linearizability checker. Each key is a register, and each operation must appear to take effect at a single point
+//! between its call and its return (Herlihy and Wing 1990, "Linearizability: A Correctness Condition for Concurrent
+//! Objects").
 //!
-//! In go the gets, puts and deletes of a history; out comes, for each key, whether one order of them explains
-//! every answer and keeps to real time. Keys are judged one by one, since a history is linearizable when each
-//! object's part is (ibid., theorem 1). A delete writes nothing. How each ends decides what it may do:
+//! For each key, the checker searches for an order of the gets, puts and deletes that explains every response and
+//! respects real time. Keys are checked independently, because a history is linearizable if the history of each object
+//! is (ibid., theorem 1). A delete is modeled as a write of "no value". The outcome of an operation determines how it
+//! constrains the order:
 //!
-//! | ended | a get | a put or delete |
+//! | outcome | get | put or delete |
 //! |---|---|---|
-//! | with success | returned its value at some point between | took effect at some point between |
-//! | unknown | says nothing | at any point after its call, or never |
-//! | certainly not | says nothing | says nothing |
+//! | success | read its value between call and return | took effect between call and return |
+//! | unknown | ignored | takes effect at any point after its call, or never |
+//! | definite failure | ignored | ignored |
 //!
-//! A value that expires may go at any time after it was asked for. A history begins with an empty store.
+//! A value with a TTL may disappear at any time after its write was called. The store is empty at the start of a
+//! history.
 //!
-//! A register, which is compared and set, has a version beside its value; what each of its operations says stands in
-//! [`observed`]. One whose values expire is passed over: when they go, the clocks of proposers say. A key that takes
-//! updates of a data type is no register at all.
+//! A compare-and-set register has a version as well as a value; [`observed`] describes how its operations constrain the
+//! order. Such a register is skipped if its values have a TTL, because expiry depends on the proposers' clocks. A CRDT
+//! key is not a register and is also skipped.
 //!
-//! One [`search`](self::search) decides both, by two specifications: [`plain`] and [`agreed`].
+//! The same [`search`](self::search) handles both kinds of register, with two specifications: [`plain`] and [`agreed`].
 
 mod agreed;
 mod contradiction;
@@ -40,17 +43,18 @@ use super::words::{end_told, shown_key, shown_values, told};
 use super::{Verdict, Violation, places_by_key};
 
 const RULE: &str = "linearizable";
-/// The rule of a [`Violation`] that says that nothing was found out.
+/// The rule name of a [`Violation`] that means the check was inconclusive.
 pub const NOT_DECIDED: &str = "linearizable: not decided";
 
-/// What is found out about one key.
+/// The result of checking one key for linearizability.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Judgement {
-    /// One order explains every answer.
+    /// Some sequential order of the operations explains every response.
     Linearizable,
-    /// None does.
+    /// No sequential order of the operations explains every response.
     Broken(Violation),
-    /// The search ended before it was through, or the key is no register; the text says which.
+    /// The check was inconclusive, for example because the search ran out of budget or the key is not a register. The
+    /// string gives the reason.
     NotDecided(String),
 }
 
@@ -64,12 +68,12 @@ impl Judgement {
     }
 }
 
-/// Whether every key of a history is linearizable. Keys that take updates of a data type are no registers
-/// and are passed over, and so are keys that are compared and set and whose values expire.
+/// Checks that every key in `history` is linearizable. Skips CRDT keys, which are not registers, and compare-and-set
+/// keys whose values have a TTL.
 ///
 /// # Errors
-/// The first key, in the order of keys, that is not, or with the rule [`NOT_DECIDED`] for which the search was
-/// given up: a key that is broken comes before one that is not decided.
+/// Returns a violation for the first key, in key order, that is not linearizable. If there is none but a search ran out
+/// of budget, returns a violation with the rule [`NOT_DECIDED`].
 pub fn linearizable(history: &History) -> Verdict {
     let mut undecided = Ok(());
     for (key, places) in places_by_key(history) {
@@ -87,15 +91,15 @@ pub fn linearizable(history: &History) -> Verdict {
     undecided
 }
 
-/// Whether one key is linearizable.
+/// Checks that the operations on `key` are linearizable.
 ///
 /// # Errors
-/// When it is not, or with the rule [`NOT_DECIDED`] when nothing was found out.
+/// Returns a violation if they are not, or a violation with the rule [`NOT_DECIDED`] if the check was inconclusive.
 pub fn linearizable_key(history: &History, key: &Bytes) -> Verdict {
     judge(history, key).verdict()
 }
 
-/// What is found out about one key, in at most
+/// Checks the operations on `key` for linearizability, searching for at most
 /// [`LINEARIZABLE_STEPS_MAX`](crate::base::limits::LINEARIZABLE_STEPS_MAX) steps.
 #[must_use]
 pub fn judge(history: &History, key: &Bytes) -> Judgement {
@@ -113,7 +117,7 @@ pub fn judge(history: &History, key: &Bytes) -> Judgement {
     judge_places(history, key, &places)
 }
 
-/// Why a key is not judged.
+/// Returns the reason to skip a key, or `None` if the key can be checked.
 fn passed_over(history: &History, places: &[usize]) -> Option<&'static str> {
     let operations = || places.iter().map(|place| &history[*place]);
     if operations().any(|operation| matches!(operation.asked, Asked::Update(_))) {
@@ -127,7 +131,8 @@ fn judge_places(history: &History, key: &Bytes, places: &[usize]) -> Judgement {
     judge_within(history, key, places, Budget::default())
 }
 
-/// Whether a key is compared and set: nothing else is read at SERIAL.
+/// Returns whether the key is a compare-and-set register. A SERIAL read implies that it is, because only such registers
+/// are read at SERIAL.
 fn is_agreed(history: &History, places: &[usize]) -> bool {
     let mut operations = places.iter().map(|place| &history[*place]);
     operations.any(|one| one.level.is_serial() || matches!(one.asked, Asked::Cas { .. }))
@@ -181,7 +186,7 @@ fn search_plain(
     let found = search::<Plain>(&accesses, last, &mut budget.clone());
     let broken = match (found, siblings) {
         (Searched::NoOrder, _) => Some(explain::explain(history, &accesses, budget)),
-        // Whatever stood before it, this get alone is wrong.
+        // A get that returned siblings is a violation by itself, regardless of earlier operations.
         (_, Some(place)) => Some(several_values(history, place)),
         _ => None,
     };

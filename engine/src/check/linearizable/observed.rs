@@ -1,15 +1,17 @@
-//! What clients were told of a register on whose changes its owners agree.
+//! Converts the client responses for a compare-and-set register into constraints on its state.
 //!
-//! | ended | a read at SERIAL | a change |
+//! In this table, "at some point" means between the operation's call and its return.
+//!
+//! | outcome | SERIAL read | write |
 //! |---|---|---|
-//! | with success | showed the state at some point between | its conditions held at some point between, and it made the version that was told, and the sum |
-//! | with a conflict | | at some point between one of its conditions did not hold |
-//! | with an invalid argument | says nothing | an addition: at some point between its conditions held and the value was no number, or the sum too large |
-//! | unknown | says nothing | at any point after its call, where its conditions held, or never |
-//! | certainly not | says nothing | says nothing |
+//! | success | saw the state at some point | at some point its conditions held, and it produced the reported version and sum |
+//! | conflict | | at some point one of its conditions was false |
+//! | invalid argument | ignored | for an addition: at some point its conditions held, but the value was not a number or the sum overflowed |
+//! | unknown | ignored | takes effect at any point after its call at which its conditions hold, or never |
+//! | definite failure | ignored | ignored |
 //!
-//! Tries of a change under one token are one change. A read at LOCAL_SERIAL promises less: what it shows was agreed on
-//! at some point before it ended. One that finds nothing says nothing.
+//! Retries with the same idempotency key count as one write. A LOCAL_SERIAL read has a weaker guarantee: its result was
+//! committed at some time before the read returned. A LOCAL_SERIAL read that finds no value is ignored.
 
 use std::collections::BTreeMap;
 
@@ -20,37 +22,37 @@ use crate::Code;
 use crate::check::history::{Asked, Effect, History, Operation, Outcome};
 use crate::node::{Condition, Edit, Level};
 
-/// What is asked of a register.
+/// The conditions and the edit of a compare-and-set request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct CompareAndSet<'a> {
     pub(super) conditions: &'a [Condition],
     pub(super) edit: &'a Edit,
 }
 
-/// Nobody is told the version of what is not there: a read of it says what a change would that is refused where there
-/// is nothing.
+/// Models a read that found no value. Such a read returns no version, so it reveals the same as a rejected write whose
+/// only condition is `Exists`.
 pub(super) const ABSENT: CompareAndSet<'_> = CompareAndSet {
     conditions: &[Condition::Exists],
     edit: &Edit::Delete,
 };
 
-/// What an operation says of the register.
+/// The information that one operation's outcome gives about the register.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Observation<'a> {
-    /// It had this value at this version.
+    /// A read returned this value at this version.
     Shown(&'a Bytes, u64),
-    /// The change made this version, and this sum.
+    /// The write succeeded and produced this version and, for an addition, this sum.
     Made(CompareAndSet<'a>, u64, Option<&'a Bytes>),
-    /// The change may have taken place.
+    /// The write may or may not have taken effect.
     Unknown(CompareAndSet<'a>),
-    /// It did not, for a condition of it did not hold.
+    /// The write was rejected because one of its conditions was false.
     Refused(CompareAndSet<'a>),
-    /// Its conditions held, and there was no sum.
+    /// The addition's conditions held, but the value was not a number or the sum overflowed.
     NoSum(CompareAndSet<'a>),
 }
 
 impl<'a> Observation<'a> {
-    /// None of what says nothing.
+    /// Converts an operation to an observation. Returns `None` if the operation reveals nothing about the register.
     fn of(operation: &'a Operation) -> Option<Self> {
         let change = match &operation.asked {
             Asked::Get => {
@@ -61,11 +63,11 @@ impl<'a> Observation<'a> {
                     None => Some(Self::Refused(ABSENT)),
                 };
             }
-            // A plain write of a register is refused.
+            // A compare-and-set register rejects ordinary writes.
             Asked::Put { .. } | Asked::Delete { .. } | Asked::Update(_) => return None,
             Asked::Cas { conditions, edit } => CompareAndSet { conditions, edit },
         };
-        // What is refused at once is refused for what it is, not for what stood there.
+        // A request that is rejected instantly failed validation, so it reveals nothing about the stored value.
         let looked = operation.ended > Some(operation.called);
         match (&operation.outcome, operation.effect()) {
             (Outcome::Done(answer), _) => {
@@ -80,12 +82,12 @@ impl<'a> Observation<'a> {
         }
     }
 
-    /// Whether it is an addition of unknown end.
+    /// Returns whether this is an addition with an unknown outcome.
     pub(super) fn adds(self) -> bool {
         matches!(self, Self::Unknown(change) if matches!(change.edit, Edit::Add(_)))
     }
 
-    /// The version that its client was told.
+    /// Returns the version in the operation's response, if any.
     pub(super) fn version(self) -> Option<u64> {
         match self {
             Self::Shown(_, version) | Self::Made(_, version, _) => Some(version),
@@ -93,7 +95,8 @@ impl<'a> Observation<'a> {
         }
     }
 
-    /// The value at that version, where it is known.
+    /// Returns the register's value at the reported version, if known. The inner `None` means that the register was
+    /// deleted.
     pub(super) fn value(self) -> Option<Option<&'a Bytes>> {
         match self {
             Self::Shown(value, _) => Some(Some(value)),
@@ -107,7 +110,8 @@ impl<'a> Observation<'a> {
     }
 }
 
-/// One key's operations in the order of their calls, and two tries under one token that were told of two changes.
+/// The observations for one key, in call order. `twice` holds two attempts that share an idempotency key but were
+/// acknowledged as different writes, if there are any.
 pub(super) struct Observed<'a> {
     pub(super) intervals: Vec<Interval<Observation<'a>>>,
     pub(super) twice: Option<(usize, usize)>,
@@ -129,7 +133,7 @@ impl<'a> Observed<'a> {
             let known = !matches!(operation, Observation::Unknown(_));
             let ended = history.ended(place).filter(|_| known);
             let called = match begin {
-                // What it shows may be as old as the register.
+                // A LOCAL_SERIAL read may be arbitrarily stale, so treat it as called at the start of the history.
                 Some(begin) if asked.level == Level::LocalSerial => begin,
                 _ => history.called(place),
             };
@@ -139,7 +143,7 @@ impl<'a> Observed<'a> {
                 if let Some(first) = intervals.get_mut(first) {
                     let told = first.ended.is_some();
                     if !told || !known || first.operation == operation {
-                        // It is the same change, whichever try was told of it.
+                        // Both attempts are the same write, so merge them and keep the acknowledged result.
                         if known {
                             first.operation = operation;
                             first.ended = first.ended.into_iter().chain(ended).min();

@@ -1,4 +1,4 @@
-//! A register that is put over: its state is a value, or nothing.
+//! The sequential specification of a read/write register, whose state is a value or empty.
 
 use std::collections::BTreeMap;
 
@@ -8,10 +8,10 @@ use super::search::{Interval, Specification};
 use super::unplaced::Unplaced;
 use crate::check::history::{Asked, Effect, History, Moment};
 
-/// The number of no value.
+/// The value id that represents an empty register.
 pub(super) const NOTHING: usize = 0;
 
-/// What an operation does, each value by a number of its own.
+/// A read or a write of the register. Each distinct value is represented by an integer id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ReadOrWrite {
     Read(usize),
@@ -26,7 +26,7 @@ impl ReadOrWrite {
     }
 }
 
-/// One key's operations in the order of their calls; without those that say nothing.
+/// Returns one key's reads and writes in call order, omitting operations that reveal nothing about the register.
 pub(super) fn accesses(history: &History, places: &[usize]) -> Vec<Interval<ReadOrWrite>> {
     let mut accesses = Vec::with_capacity(places.len());
     let mut numbers: BTreeMap<Option<&Bytes>, usize> = BTreeMap::from([(None, NOTHING)]);
@@ -53,7 +53,8 @@ pub(super) fn accesses(history: &History, places: &[usize]) -> Vec<Interval<Read
             operation: access,
         };
         if operation.expires && operation.writes() {
-            // Its value goes by itself, at a time that a clock says: as a delete of unknown end.
+            // The value expires at a time that depends on a clock, so model the expiry as a delete with an unknown
+            // outcome.
             accesses.push(Interval {
                 ended: None,
                 operation: ReadOrWrite::Write(NOTHING),
@@ -66,16 +67,18 @@ pub(super) fn accesses(history: &History, places: &[usize]) -> Vec<Interval<Read
     accesses
 }
 
-/// The [`Specification`]. What is left to choose is the order of values that are read and were written at one time.
+/// The [`Specification`] of a read/write register. The search only has to choose the order of concurrent writes whose
+/// values are read.
 pub(super) struct Plain {
-    /// By value the last calls of a get and of a put or delete.
+    /// The call time of the last get and of the last put or delete of each value, indexed by value id.
     last_read: Vec<Option<Moment>>,
     last_write: Vec<Option<Moment>>,
 }
 
 impl Specification for Plain {
     type Operation = ReadOrWrite;
-    /// None is a value that no get returns any more: one is as good as any other.
+    /// The id of the current value. `None` represents any value that no remaining get returns, because all such values
+    /// are equivalent.
     type State = Option<usize>;
 
     fn new(history: &[Interval<ReadOrWrite>]) -> (Self, Self::State) {
@@ -110,11 +113,13 @@ impl Specification for Plain {
         }
     }
 
-    /// - A write whose value no get still returns comes at once: if it comes later in some order, it may as well come
-    ///   here, for the value that it ends is not needed, and neither is its own.
-    /// - Of writes with one value the one that ends first comes first.
-    /// - A write of unknown end is of use only directly before a get of its value, and only where no write of known
-    ///   end would do.
+    /// Prunes the candidates for the next operation with three rules:
+    ///
+    /// - A write whose value no remaining get returns is placed immediately. If a valid order places it later, it can
+    ///   also go here, because neither its value nor the one it overwrites is needed.
+    /// - Among writes of the same value, the one that returns first is placed first.
+    /// - A write with an unknown outcome is tried only directly before a get of its value, and only if no acknowledged
+    ///   write could supply that value.
     fn next(&self, state: &mut Self::State, unplaced: &Unplaced<ReadOrWrite>) -> Vec<usize> {
         let window = || unplaced.window().iter().map(|at| (*at, unplaced.at(*at)));
         let is_left = |access: ReadOrWrite, last: Option<Moment>| {

@@ -1,9 +1,10 @@
-//! The search for an order of the operations on one object (Wing and Gong 1993, "Testing and Verifying Concurrent
-//! Objects"), with a memory of what was placed and of the state then (Lowe 2017, "Testing for Linearizability").
+//! The backtracking search for a linearization of the operations on one object (Wing and Gong 1993, "Testing and
+//! Verifying Concurrent Objects"). The search memoizes each visited pair of object state and placed operations (Lowe
+//! 2017, "Testing for Linearizability").
 //!
-//! In go operations, and what the object is: its [`Specification`]. Out comes whether one order explains all answers
-//! and keeps to real time. Reads that fit are placed at once; where several changes lead on, one after the other is
-//! tried. What may come next, [`Unplaced`] says.
+//! Given the operations and the object's [`Specification`], the search decides whether some order explains all
+//! responses and respects real time. A read that matches the current state is placed immediately. If several writes
+//! could come next, each is tried in turn. [`Unplaced`] tracks which operations may come next.
 
 use core::fmt;
 use std::collections::BTreeSet;
@@ -12,37 +13,39 @@ use super::unplaced::Unplaced;
 use crate::base::limits::{LINEARIZABLE_MEMO_BYTES_MAX, LINEARIZABLE_STEPS_MAX};
 use crate::check::history::Moment;
 
-/// What an object is: its states, one operation after the other.
+/// The sequential specification of an object: how each operation changes its state.
 pub(super) trait Specification: Sized {
-    /// What was asked and answered.
+    /// A request together with its response.
     type Operation: Clone + Ord;
     type State: Clone + Ord;
 
-    /// The object of a history, and its first state.
+    /// Creates the specification for `history`, and returns it with the object's initial state.
     fn new(history: &[Interval<Self::Operation>]) -> (Self, Self::State);
-    /// Whether an operation leaves every state as it is.
+    /// Returns whether the operation never changes the object's state.
     fn is_read(operation: &Self::Operation) -> bool;
-    /// What is known of an operation that has not ended; none where that is nothing.
+    /// Returns the operation as it appears before its response arrives, or `None` if it can be ignored without a
+    /// response.
     fn unanswered(operation: &Self::Operation) -> Option<Self::Operation>;
-    /// The state after an operation; none where its answer does not fit the state before.
+    /// Returns the state after applying `operation`, or `None` if its response is impossible in `state`.
     fn after(&self, state: &Self::State, operation: &Self::Operation) -> Option<Self::State>;
-    /// The operations that are worth trying next, the best last, once all reads that fit are placed: leaving one out
-    /// must lose no order. None where no order goes on from here.
+    /// Returns the operations to try next, with the most promising one last. The search calls this after placing all
+    /// matching reads. An implementation may omit an operation only if that loses no valid order. An empty result means
+    /// a dead end.
     fn next(&self, state: &mut Self::State, unplaced: &Unplaced<Self::Operation>) -> Vec<usize>;
 }
 
-/// One operation, from its call to its end.
+/// An operation with the times of its call and its return.
 #[derive(Clone, Debug)]
 pub(super) struct Interval<O> {
-    /// Its place in the history.
+    /// The index of the operation in the history.
     pub place: usize,
     pub called: Moment,
-    /// None where nobody knows whether it took effect.
+    /// The moment at which the operation returned, or `None` if its outcome is unknown.
     pub ended: Option<Moment>,
     pub operation: O,
 }
 
-/// How a search ended.
+/// The result of a search for a linearization.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Searched {
     Order,
@@ -50,7 +53,7 @@ pub(super) enum Searched {
     TooLong,
 }
 
-/// What a search may still cost.
+/// The remaining step and memory budget of a search.
 #[derive(Clone, Debug)]
 pub(super) struct Budget {
     pub steps: u64,
@@ -73,7 +76,7 @@ impl fmt::Display for Budget {
     }
 }
 
-/// Whether the history up to a moment has an order. The steps that it takes are taken from the budget.
+/// Searches for a linearization of `history`, truncated at `last` if given. Deducts the steps used from `budget`.
 pub(super) fn search<S: Specification>(
     history: &[Interval<S::Operation>],
     last: Option<Moment>,
@@ -84,9 +87,9 @@ pub(super) fn search<S: Specification>(
     let mut unplaced = Unplaced::new(history);
     let mut memory_left = budget.memo_bytes;
     let mut remembered = BTreeSet::new();
-    // What is placed, each with the state before it.
+    // The operations placed so far, each with the state that preceded it.
     let mut order: Vec<(usize, S::State)> = Vec::new();
-    // Where several ways led on: the length of the order there, and the ways not tried yet.
+    // The backtracking stack. Each choice point has the length of `order` at that point and the untried candidates.
     let mut forks: Vec<(usize, Vec<usize>)> = Vec::new();
     loop {
         while let Some((read, after)) = unplaced.window().iter().find_map(|at| {
@@ -144,7 +147,7 @@ pub(super) fn search<S: Specification>(
     }
 }
 
-/// The history up to a moment: what had not ended by then is open.
+/// Returns the prefix of `history` up to `last`. Operations that had not returned by then become pending.
 pub(super) fn until<S: Specification>(
     history: &[Interval<S::Operation>],
     last: Option<Moment>,
@@ -167,7 +170,7 @@ pub(super) fn until<S: Specification>(
     known.collect()
 }
 
-/// The operation whose end is the first that leaves no order, in a history without one.
+/// Given a non-linearizable history, returns the first operation whose return makes it non-linearizable.
 pub(super) fn first_broken<'a, S: Specification>(
     history: &'a [Interval<S::Operation>],
     budget: &mut Budget,

@@ -1,19 +1,23 @@
-//! The operations that a search has not placed yet, and which of them may come next: what was called before the first
-//! end that is still to come. That is the window.
+//! Tracks the operations that the linearizability search has not placed yet.
+//!
+//! An operation may be placed next only if it was called before the earliest return among the unplaced operations. The
+//! completed operations that meet this condition form the window.
 
 use std::collections::BTreeMap;
 
 use super::search::Interval;
 use crate::check::history::Moment;
 
-/// Operations by index: first those of unknown end, then those that have ended, both in the order of their calls.
+/// The operations of a search, with a record of which ones are placed. Operations with unknown outcomes come first,
+/// followed by completed ones, and each group is in call order.
 pub(super) struct Unplaced<O> {
     operations: Vec<Interval<O>>,
-    /// Of each of unknown end the one before it that is alike: of such the first called comes first.
+    /// For each operation with an unknown outcome, the index of the previous identical operation. Identical operations
+    /// are placed in call order.
     alike: Vec<Option<usize>>,
-    /// A bit for each.
+    /// A bitset with one bit per operation, set if the operation is placed.
     placed: Vec<u64>,
-    /// All that have ended are placed before this one, and none from the second on.
+    /// All completed operations before index `first` are placed, and none at or after index `behind` is.
     first: usize,
     behind: usize,
     window: Vec<usize>,
@@ -46,17 +50,19 @@ impl<O: Clone + Ord> Unplaced<O> {
         &self.operations[index]
     }
 
-    /// What has ended and may come next; empty once all that has ended is placed.
+    /// Returns the completed operations that may be placed next. The result is empty once all completed operations are
+    /// placed.
     pub(super) fn window(&self) -> &[usize] {
         &self.window
     }
 
-    /// Whether what is called at this moment comes later than whatever comes next.
+    /// Returns whether an operation called at `called` is too late to be placed next.
     pub(super) fn is_later(&self, called: Moment) -> bool {
         self.closes.is_some_and(|closes| called > closes)
     }
 
-    /// Operations of unknown end that may come next; of those that are alike the first called.
+    /// Returns the operations with unknown outcomes that may be placed next. Among identical operations, only the
+    /// earliest unplaced one is returned.
     pub(super) fn unknown(&self) -> impl Iterator<Item = usize> {
         let called = |at: &usize| !self.is_later(self.operations[*at].called);
         let unknown = (0..self.alike.len()).take_while(called);
@@ -85,7 +91,8 @@ impl<O: Clone + Ord> Unplaced<O> {
         self.look();
     }
 
-    /// Finds the window. No end in it comes before a call in it, and nothing behind it is placed.
+    /// Recomputes the window. All operations in the window overlap in time, and no operation after the window is
+    /// placed.
     fn look(&mut self) {
         while self.first < self.operations.len() && self.is_placed(self.first) {
             self.first += 1;
@@ -104,7 +111,7 @@ impl<O: Clone + Ord> Unplaced<O> {
         }
     }
 
-    /// Which are placed, exactly.
+    /// Returns an exact, compact encoding of the set of placed operations, for use as a memoization key.
     pub(super) fn remembered_as(&self) -> Box<[u64]> {
         let unknown = &self.placed[..self.alike.len().div_ceil(64)];
         let ended = &self.placed[self.first / 64..self.behind.div_ceil(64)];

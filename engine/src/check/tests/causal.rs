@@ -1,6 +1,6 @@
 use super::*;
 
-/// milk, and eggs over it: the two cells as they stood after each.
+/// Writes `milk` and overwrites it with `eggs`. Returns the cell after each write, and the two operations.
 fn overwritten() -> (Cell, Cell, [Operation; 2]) {
     let (before, cell) = milk_then(Some("eggs"));
     let milk = answered(put("milk", 0, 5), Some(dot(1)), &[dot(1)]);
@@ -63,7 +63,7 @@ fn a_read_whose_owners_meet_the_writers_sees_the_write() {
         promise: Promise::Sloppy,
         ..stale(20)
     };
-    assert_eq!(told(sloppy), Ok(()), "stand-ins answered");
+    assert_eq!(told(sloppy), Ok(()), "fallback nodes answered");
 }
 
 #[test]

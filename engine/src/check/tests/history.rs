@@ -28,7 +28,7 @@ fn at_one_time_the_order_of_recording_tells_what_came_first() {
     assert_eq!(edges, expected);
 }
 
-/// A put of one megabyte that all requests share, so that the test itself stays small.
+/// Returns a put of a large value. All requests share one 1 MiB buffer, which keeps the test's memory use low.
 fn large(key: u32, value: &Bytes) -> Operation {
     let asked = Asked::Put {
         value: value.clone(),
@@ -58,7 +58,7 @@ fn a_run_that_is_longer_than_its_record_keeps_whole_keys_and_says_so() {
         numbers.len()
     );
     assert!(left_out.to_string().contains("one key in"), "{left_out}");
-    // Of a key that is there every request is, in its order, and ends where it should.
+    // A retained key must keep all its requests, in order and with the correct completion times.
     for (number, place) in numbers.iter().zip(0_u64..) {
         history.close(*number, Mono(place), &Ok(Answer::default()));
     }

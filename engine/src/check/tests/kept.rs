@@ -1,4 +1,4 @@
-//! What is left of changes of registers and sets.
+//! Tests of the lost-write checks for compare-and-set registers and CRDT sets.
 
 use super::*;
 use crate::crdt::{Change, Kind, Origin, State};
@@ -116,7 +116,7 @@ fn an_element_is_there_unless_it_may_have_been_removed_since() {
     let unsure = failed(removed(0), Code::Ambiguous);
     assert!(
         told(vec![unsure, added(5)], &["tea"]).is_err(),
-        "it had read before its client was told"
+        "the removal read before it returned"
     );
     let other = update(Change::Remove(Bytes::from_static(b"eggs")), 5);
     assert!(told(vec![added(0), other], &["tea"]).is_err());

@@ -108,11 +108,11 @@ fn what_is_promised_depends_on_the_quorum_and_on_lost_disks() {
     );
     assert!(
         !told(2, Promise::Sloppy, &whole),
-        "stand-ins hand over when all heals"
+        "hints are delivered after healing"
     );
     assert!(
         told(2, Promise::Sloppy, &lost),
-        "a stand-in's hint may be lost with it"
+        "a hint may be on the lost disk"
     );
     assert!(told(2, Promise::None, &whole));
     let both = Survivors {
@@ -255,7 +255,8 @@ fn who_removed_one_copy_of_a_retried_write_has_removed_it() {
     assert!(!told(8), "another write, which the delete had not read");
 }
 
-/// milk, with a stamp of 30 s, and eggs, which a node with a right clock stamped: what is left is milk.
+/// Simulates clock skew: `milk` is written with a timestamp of 30 s, then `eggs` with a correct timestamp of 1 s, so
+/// `milk` wins. Returns the final cell and both writes.
 fn overtaken() -> (Cell, Operation, Operation) {
     let (mut cell, milk) = first_write("milk", 30_000, &KeepLatest);
     let first = acknowledged("milk", Context::default(), milk, &cell);

@@ -1,4 +1,4 @@
-//! The checks find what they are for, and say it.
+//! Tests that each checker detects and explains the violations it is meant to catch.
 
 mod bounded;
 mod causal;
@@ -21,10 +21,10 @@ use crate::base::time::Mono;
 use crate::causal::{Actor, Context, Dot, KeepSiblings, Resolve, Stamp, Version};
 use crate::node::{Answer, Level};
 
-/// A full key: `cart` of the default table.
+/// The key `cart`, prefixed with the id of the default table.
 pub(super) const KEY: Bytes = Bytes::from_static(b"\0cart");
 
-/// A request as a test writes it down: times in milliseconds, W and R 2, at n1.
+/// Builds a request sent to n1 with a quorum of 2. Times are in milliseconds.
 pub(super) fn operation(
     asked: Asked,
     called_ms: u64,
@@ -96,7 +96,7 @@ pub(super) fn by(client: u32, node: u32, operation: Operation) -> Operation {
     }
 }
 
-/// With the dot and what was seen, as a node answers.
+/// Adds `dot` and the causal context `seen` to the operation's response, as a real node would.
 pub(super) fn answered(operation: Operation, dot: Option<Dot>, seen: &[Dot]) -> Operation {
     let mut answer = operation.answer().unwrap().clone();
     answer.dot = dot;
@@ -115,7 +115,7 @@ pub(super) fn context(seen: &[Dot]) -> Context {
     context
 }
 
-/// The `counter`th write of n1.
+/// Returns the dot of n1's write number `counter`.
 pub(super) fn dot(counter: u64) -> Dot {
     Dot {
         actor: Actor::new(NodeId(1), 1),
@@ -143,7 +143,7 @@ pub(super) fn version(value: Option<&'static str>, wall_ms: u64) -> Version {
     }
 }
 
-/// Writes as n1 does.
+/// Applies a write to `cell` as node n1, and returns the write's dot.
 pub(super) fn write(
     cell: &mut Cell,
     context: &VersionVector,
@@ -155,7 +155,7 @@ pub(super) fn write(
     wrote.unwrap().dot
 }
 
-/// The cell of milk, and what it is after somebody who had seen milk wrote this over it.
+/// Returns a cell that holds `milk`, and the same cell after a client that had read `milk` overwrote it with `value`.
 pub(super) fn milk_then(value: Option<&'static str>) -> (Cell, Cell) {
     let mut cell = Cell::default();
     let nothing = VersionVector::default();
@@ -165,7 +165,7 @@ pub(super) fn milk_then(value: Option<&'static str>) -> (Cell, Cell) {
     (before, cell)
 }
 
-/// n1, n2 and so on, each with one cell.
+/// Builds one disk per cell, for nodes n1, n2 and so on.
 pub(super) fn disks(cells: &[&Cell]) -> Disks {
     let held = |cell: &&Cell| BTreeMap::from([(KEY, (*cell).clone())]);
     cells
@@ -175,7 +175,7 @@ pub(super) fn disks(cells: &[&Cell]) -> Disks {
         .collect()
 }
 
-/// A disk of n3 that was lost at this time.
+/// Returns a `Survivors` in which n3 lost its disk at `at_ms` milliseconds.
 pub(super) fn lost_disk(at_ms: u64) -> Survivors {
     Survivors {
         lost: BTreeMap::from([(NodeId(3), Mono(at_ms * 1_000_000))]),

@@ -1,10 +1,10 @@
-//! Applied once: values by their dots, counters by what was added to them.
+//! Tests of the checks that detect a value or a counter change that was applied twice.
 
 use super::*;
 use crate::causal::Token;
 use crate::crdt::{Change, Kind, Origin, State};
 
-/// A dot of another node: the `counter`th write of n2.
+/// Returns the dot of n2's write number `counter`.
 fn other(counter: u64) -> Dot {
     Dot {
         actor: Actor::new(NodeId(2), 1),
@@ -12,11 +12,11 @@ fn other(counter: u64) -> Dot {
     }
 }
 
-/// A cell in which each value was written by an actor that had seen nothing, with a token or none.
+/// Builds a cell from concurrent writes, each with an empty context and an optional idempotency key.
 fn written(writes: &[(Dot, Option<&'static str>, Option<u64>)]) -> Cell {
     let mut cell = Cell::default();
     for (dot, value, token) in writes {
-        // Each is written where the others are not known, and then merged: so no token is known before.
+        // Apply each write to an empty cell and then merge, so that no write is deduplicated by its idempotency key.
         let mut alone = Cell::default();
         let (version, token) = (version(*value, 1), token.map(Token));
         let nothing = VersionVector::default();
@@ -102,7 +102,7 @@ fn a_counter_that_was_deleted_begins_anew() {
     assert_eq!(
         passing(&of(unsure(deleted.clone())), 0, 7),
         any[1..],
-        "it had read before its client was told"
+        "the removal read before it returned"
     );
     let meanwhile = at(0, 30, delete(0, 30));
     assert_eq!(passing(&of(meanwhile), 0, 7), any);
@@ -110,7 +110,7 @@ fn a_counter_that_was_deleted_begins_anew() {
         quorum: 1,
         ..deleted
     };
-    // One owner may have missed the 5.
+    // A delete with a quorum of 1 may have missed the addition of 5.
     assert_eq!(passing(&of(one), 0, 7), any[1..]);
 }
 
@@ -134,7 +134,7 @@ fn unsure(operation: Operation) -> Operation {
     failed(operation, Code::Ambiguous)
 }
 
-/// One disk with a counter at this value; an empty one for none.
+/// Returns one disk that holds a counter with `value`, or an empty cell if `value` is `None`.
 fn counter_at(kind: Kind, value: Option<i64>) -> Disks {
     let Some(value) = value else {
         return disks(&[&Cell::default()]);
@@ -163,7 +163,7 @@ fn judged(operations: impl IntoIterator<Item = Operation>, value: Option<i64>) -
     )
 }
 
-/// The values from `low - 1` to `high + 1` that pass.
+/// Returns the counter values from `low - 1` to `high + 1` that pass the check.
 fn passing(operations: &[Operation], low: i64, high: i64) -> Vec<i64> {
     (low - 1..=high + 1)
         .filter(|value| judged(operations.to_vec(), Some(*value)).is_ok())

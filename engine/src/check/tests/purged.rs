@@ -1,4 +1,4 @@
-//! A purged tombstone excuses what it may, and no more.
+//! Tests that the checkers tolerate the effects of a purged tombstone without missing real violations.
 
 use super::*;
 use crate::causal::KeepLatest;
@@ -10,7 +10,7 @@ fn survivors(tombstones: Tombstones) -> Survivors {
     }
 }
 
-/// milk put, read and deleted, in one session.
+/// Returns a put, a get and a delete of `milk`, in that order.
 fn before() -> Vec<Operation> {
     let gone = answered(delete(20, 25), Some(dot(2)), &[dot(1), dot(2)]);
     vec![
@@ -20,7 +20,8 @@ fn before() -> Vec<Operation> {
     ]
 }
 
-/// The same, then what follows; whether each of the three checks that look at `seen` passes.
+/// Runs the operations from `before` and then `more` in one session. Returns whether the session, causality and
+/// lost-write checks pass.
 fn verdicts(more: Vec<Operation>, disks: &Disks, tombstones: Tombstones) -> [bool; 3] {
     let operations = before().into_iter().chain(more).map(|one| Operation {
         session: Some(1),
@@ -52,8 +53,8 @@ fn a_replica_that_is_behind_is_not_purged() {
 
 #[test]
 fn a_write_of_unknown_end_over_a_purged_key_may_show_what_its_client_had_read() {
-    // Two deletes, of which the second had seen the first; both were purged. Then a client that knows of milk, and
-    // of the first delete, puts eggs and is told nothing; a reader is shown the eggs.
+    // The second of two deletes saw the first, and both were purged. A client that had seen `milk` and the first delete
+    // then puts `eggs` with an unknown outcome, and a later read returns `eggs`.
     let (fresh, seen) = (other_life(1), context(&[dot(1), dot(2)]));
     let again = answered(delete(26, 28), Some(dot(3)), &[dot(1), dot(2), dot(3)]);
     let eggs = failed(
@@ -134,7 +135,7 @@ fn where_the_latest_wins_a_delete_may_take_along_a_write_of_unknown_end() {
     assert!(holds(&all, Concurrent::LatestWins));
     assert!(
         !holds(&all, Concurrent::Kept),
-        "it stands beside the delete"
+        "the put is a sibling of the delete"
     );
     let undeleted = [all[0].clone(), all[2].clone(), all[3].clone()];
     assert!(!holds(&undeleted, Concurrent::LatestWins));
@@ -149,7 +150,7 @@ fn a_delete_of_unknown_end_may_have_removed_what_it_could_read_and_nothing_later
             ..failed(delete(20, 25), Code::Ambiguous)
         };
         let eggs = answered(put("eggs", eggs_ms, eggs_ms + 1), Some(dot(2)), &[dot(2)]);
-        // Of the next life, so that it does not cover what the first has written.
+        // Use a dot from the node's next incarnation, so that it doesn't cover the first incarnation's writes.
         let tea = answered(put("tea", 36, 38), Some(other_life(1)), &[other_life(1)]);
         let read = answered(get(&["tea"], 40, 45), None, &[other_life(1)]);
         let history = history([milk, gone, eggs, tea, read]);
@@ -159,7 +160,7 @@ fn a_delete_of_unknown_end_may_have_removed_what_it_could_read_and_nothing_later
     assert!(!told(30), "eggs were put after the delete had ended");
 }
 
-/// A dot of the node's next life.
+/// Returns a dot from n1's second incarnation.
 fn other_life(counter: u64) -> Dot {
     Dot {
         actor: Actor::new(NodeId(1), 2),

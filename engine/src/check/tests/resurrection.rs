@@ -1,6 +1,6 @@
 use super::*;
 
-/// milk put and deleted: the cells before and after, and the two operations.
+/// Puts `milk` and deletes it. Returns the cell before and after the delete, and the two operations.
 fn deleted(asked: Asked) -> (Cell, Cell, [Operation; 2]) {
     let (before, cell) = milk_then(None);
     let milk = answered(put("milk", 0, 5), Some(dot(1)), &[dot(1)]);

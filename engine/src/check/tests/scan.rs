@@ -1,4 +1,4 @@
-//! A scan against what stood before it and after it.
+//! Tests of the check that compares a scan with snapshots taken before and after it.
 
 use super::*;
 
@@ -9,7 +9,7 @@ fn row(key: &'static str, values: &[&'static str]) -> (Bytes, Vec<Bytes>) {
     (Bytes::from_static(key.as_bytes()), values.collect())
 }
 
-/// Each key with a hash of its state, and what a read shows.
+/// Builds a table snapshot from `(key, state hash, values)` tuples.
 fn stands(rows: &[(&'static str, u64, &[&'static str])]) -> Stands {
     let of = |(key, state, values): &(&'static str, u64, &[&'static str])| {
         let (key, values) = row(key, values);

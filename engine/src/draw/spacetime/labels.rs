@@ -1,29 +1,29 @@
-//! Finds each text a place that no other text has taken.
+//! Positions the labels of a space-time diagram so that they don't overlap.
 
 use crate::draw::svg::{Point, at};
 
-/// The room a text takes: its left upper and right lower corners.
+/// The bounding box of a label, given by its top-left and bottom-right corners.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct LabelRoom {
     pub from: Point,
     pub to: Point,
 }
 
-/// Everything placed so far, and the lines that texts had better not cross.
+/// The bounding boxes of the labels placed so far, and the lines that new labels should avoid.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Labels {
     rooms: Vec<LabelRoom>,
     lines: Vec<(Point, Point)>,
 }
 
-/// A place for a text along a line: its middle, and its turn in degrees.
+/// The position of a label along a line: its midpoint and its rotation in degrees.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LabelPlace {
     pub middle: Point,
     pub degrees: f64,
 }
 
-/// Text height, as room to keep free.
+/// The height reserved for a line of text, in pixels.
 const TEXT: f64 = 11.0;
 
 impl Labels {
@@ -35,8 +35,8 @@ impl Labels {
         self.lines.push((from, to));
     }
 
-    /// Takes the best place for a text `width` wide on the line from `tail` to `tip`: above or below it,
-    /// at one of `stops` (fractions of its length, the preferred first).
+    /// Chooses and reserves the best position for a label `width` pixels wide, above or below the line from `tail` to
+    /// `tip`. `stops` lists the candidate positions as fractions of the line's length, in order of preference.
     pub(super) fn along(
         &mut self,
         tail: Point,
@@ -91,7 +91,7 @@ impl Labels {
     }
 }
 
-/// The room of a turned text, as a row of squares along its baseline.
+/// Approximates the area of a rotated label with a row of squares along its baseline.
 fn rooms_of(place: LabelPlace, width: f64) -> Vec<LabelRoom> {
     let (sine, cosine) = place.degrees.to_radians().sin_cos();
     let squares = (width / TEXT).ceil().max(1.0);
@@ -116,7 +116,7 @@ fn overlap(one: &LabelRoom, other: &LabelRoom) -> bool {
         && other.from.y < one.to.y
 }
 
-/// True when a line passes near the middle of a room.
+/// Returns true if the line passes near the center of the bounding box.
 fn crosses((from, to): &(Point, Point), room: &LabelRoom) -> bool {
     let middle = at(
         (room.from.x + room.to.x) / 2.0,

@@ -1,4 +1,4 @@
-//! Where everything stands: columns for nodes, and a height on the page for every event.
+//! The layout of a space-time diagram: an x coordinate for each node and a y coordinate for each event.
 
 use core::time::Duration;
 use std::collections::BTreeMap;
@@ -9,57 +9,57 @@ use crate::base::time::{Mono, nanos};
 use crate::draw::text::wrap;
 use crate::sim::trace::EventKind;
 
-/// The lane of the client's texts, left of the nodes.
+/// The x coordinate of the lane for client calls and responses, to the left of the nodes.
 pub(super) const LANE_X: f64 = 176.0;
-/// The times stand right of the nodes.
+/// The width of the timestamp column to the right of the nodes, in pixels.
 const TIMES_WIDTH: f64 = 74.0;
 const WIDTH_MIN: f64 = 720.0;
-/// Nodes stand at least so far apart, so that a message's name fits between.
+/// The minimum distance between nodes, in pixels, which leaves room for a message label.
 const COLUMN_MIN: f64 = 50.0;
 const COLUMN_MAX: f64 = 180.0;
-/// The first event's height on the page, below the nodes' names.
+/// The y coordinate of the first event, below the node names.
 pub(super) const BODY_TOP: f64 = 84.0;
-/// A caption's height, for its first line with what stands around it, and each further one.
+/// The height of a one-line caption with its padding, in pixels. Each additional line adds `CAPTION_LINE`.
 const CAPTION: f64 = 36.0;
 pub(super) const CAPTION_LINE: f64 = 15.0;
-/// A character of a caption is about so wide.
+/// The approximate width of a caption character, in pixels.
 const CAPTION_CHARACTER: f64 = 7.5;
-/// Texts below each other on one line need this.
+/// The minimum vertical distance between labels in the same column, in pixels.
 const TEXT_STEP: f64 = 17.0;
-/// A message of usual speed falls by this much.
+/// The vertical distance covered by a message with median latency, in pixels.
 const FALL: f64 = 62.0;
-/// Two events at different times are never closer.
+/// The minimum vertical distance between two events at different times, in pixels.
 const STEP_MIN: f64 = 3.0;
-/// A gap of more than so many usual flights is a break.
+/// An idle period longer than this multiple of the median message latency is drawn as a break in the time axis.
 const BREAK_FLIGHTS: u64 = 4;
 const BREAK: f64 = 46.0;
-/// The usual flight where there are no messages to tell.
+/// The message latency to assume if the trace has no messages to measure, in nanoseconds.
 const FLIGHT_DEFAULT_NS: u64 = 1_000_000;
 
-/// A stretch of time that the page leaves out.
+/// An idle period that the diagram collapses into a break in the time axis.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Break {
-    /// The middle of its mark.
+    /// The y coordinate of the center of the break marker.
     pub y: f64,
     pub span: Duration,
 }
 
-/// A text across the picture, at its first line's height.
+/// A caption that spans the diagram. `y` is the position of its first line.
 #[derive(Clone, Debug)]
 pub(super) struct Caption {
     pub y: f64,
     pub lines: Vec<String>,
 }
 
-/// The page.
+/// The computed positions of the nodes, events and captions in a space-time diagram.
 #[derive(Clone, Debug)]
 pub(super) struct SpacetimeLayout {
     pub width: f64,
-    /// The lower end of the nodes' lines.
+    /// The y coordinate at which the nodes' vertical lines end.
     pub bottom: f64,
     pub breaks: Vec<Break>,
     pub captions: BTreeMap<usize, Caption>,
-    /// A height for every event of the story.
+    /// The y coordinate of each event, in the same order as the story's events.
     pub heights: Vec<f64>,
     columns: BTreeMap<NodeId, f64>,
     pub column_step: f64,
@@ -81,12 +81,12 @@ impl SpacetimeLayout {
         layout
     }
 
-    /// A node's line.
+    /// Returns the x coordinate of a node's vertical line.
     pub(super) fn x(&self, node: NodeId) -> f64 {
         self.columns.get(&node).copied().unwrap_or(LANE_X)
     }
 
-    /// The right end of captions and bands.
+    /// Returns the x coordinate of the right edge of captions and bands.
     pub(super) fn right(&self) -> f64 {
         self.width - 20.0
     }
@@ -125,7 +125,8 @@ impl SpacetimeLayout {
         self.bottom = y.max(lane_free - TEXT_STEP) + 26.0;
     }
 
-    /// How far down the page `gap` goes; a long one leaves a break behind.
+    /// Returns the vertical distance for the time interval `gap`, in pixels. A long interval is recorded as a break in
+    /// the time axis.
     fn advance(&mut self, y: f64, gap: Duration, usual_ns: u64) -> f64 {
         let gap_ns = nanos(gap);
         if gap_ns == 0 {
@@ -147,19 +148,19 @@ fn columns(nodes: &[NodeId]) -> (BTreeMap<NodeId, f64>, f64, f64) {
     let left = LANE_X + 44.0;
     let room = WIDTH_MIN - TIMES_WIDTH - 26.0 - left;
     let step = (room / gaps.max(1.0)).clamp(COLUMN_MIN, COLUMN_MAX);
-    // Few nodes stand in the middle of their room.
+    // Center the nodes if they don't fill the available width.
     let first = left + ((room - step * gaps) / 2.0).max(0.0);
     let place = |(index, node): (usize, &NodeId)| (*node, first + step * index as f64);
     let width = (left + step * gaps + 26.0 + TIMES_WIDTH).max(WIDTH_MIN);
     (nodes.iter().enumerate().map(place).collect(), step, width)
 }
 
-/// A caption's text, wrapped to the picture.
+/// Wraps a caption to fit a diagram that is `width` pixels wide.
 fn caption_lines(text: &str, width: f64) -> Vec<String> {
     wrap(text, ((width - 56.0) / CAPTION_CHARACTER) as usize, 3)
 }
 
-/// The median time that a message of the story was under way, nanoseconds.
+/// Returns the median latency of the messages in the story, in nanoseconds.
 fn usual_flight_ns(story: &Story<'_>) -> u64 {
     let ends = |flight: &MessageFlight<'_>| {
         let sent = flight.sent.map(|index| story.events[index].at);

@@ -1,4 +1,4 @@
-//! What the marks of the picture mean, where they occur.
+//! The legend of a space-time diagram, which explains only the symbols that the diagram uses.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use crate::draw::svg::{Anchor, Point, at};
 use crate::draw::text::columns;
 use crate::sim::trace::{EventKind, MessagePurpose};
 
-/// A mark that the legend explains.
+/// A kind of symbol that the legend explains.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum SpacetimeMark {
     Message,
@@ -34,7 +34,7 @@ impl SpacetimeMark {
 }
 
 impl SpacetimePainter<'_> {
-    /// What the marks mean and what is left out; returns the picture's height.
+    /// Draws the legend and the notes about omitted events. Returns the total height of the diagram, in pixels.
     pub(super) fn footer(&mut self) -> f64 {
         let mut y = self.layout.bottom + 23.0;
         if self.story.events.is_empty() {

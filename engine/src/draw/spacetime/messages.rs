@@ -1,4 +1,4 @@
-//! Messages as arrows, from where they left to where they arrived or were lost.
+//! Draws each message as an arrow from its sender to the point where it arrived or was lost.
 
 use super::layout::BODY_TOP;
 use super::paint::{LABEL, SpacetimePainter};
@@ -7,10 +7,10 @@ use crate::draw::svg::{Anchor, Point, at, number};
 use crate::draw::text::{columns, fit};
 use crate::sim::trace::{Lost, MessagePurpose};
 
-/// A lost message would fall at least so far on its whole way, so that it shows its direction.
+/// The minimum vertical extent of a lost message's full path, in pixels, so that the arrow's direction is visible.
 const FALL_LOST: f64 = 48.0;
 
-/// One message's way on the page.
+/// The endpoints of a message's arrow, and whether the message arrived or was lost.
 struct MessageWay {
     tail: Point,
     tip: Point,
@@ -38,7 +38,7 @@ impl SpacetimePainter<'_> {
         }
     }
 
-    /// Where a message is drawn from and to, given one of its ends.
+    /// Computes the arrow for one delivery or loss of a message. `end` is `None` if the message is still in flight.
     fn way(&self, flight: &MessageFlight<'_>, end: Option<(usize, FlightEnd)>) -> MessageWay {
         let heights = &self.layout.heights;
         let tail_y = flight.sent.map_or(BODY_TOP - 22.0, |index| heights[index]);
@@ -67,7 +67,8 @@ impl SpacetimePainter<'_> {
         }
     }
 
-    /// How far a message gets until the partition of its time, as a fraction of its way.
+    /// Returns the fraction of its path that a message travels before it hits the network partition in effect at event
+    /// `index`.
     fn wall(&self, flight: &MessageFlight<'_>, index: usize) -> f64 {
         let groups = self.story.groups_at(index).unwrap_or_default();
         let (tail, target) = (self.layout.x(flight.from), self.layout.x(flight.to));
@@ -85,7 +86,8 @@ impl SpacetimePainter<'_> {
             .unwrap_or_else(|| self.last_gap(flight))
     }
 
-    /// Between the receiver's line and the one before it: half of the way may be the line of a third node.
+    /// Returns the fraction of a message's path that lies midway between the receiver's line and the previous node's
+    /// line. The midpoint of the whole path is unsuitable because it could fall on a third node's line.
     fn last_gap(&self, flight: &MessageFlight<'_>) -> f64 {
         let distance = (self.layout.x(flight.to) - self.layout.x(flight.from)).abs();
         1.0 - 0.5 / (distance / self.layout.column_step).max(1.0)
@@ -150,9 +152,9 @@ impl SpacetimePainter<'_> {
             .turned_text(class, place.middle, Anchor::Middle, place.degrees, &text);
     }
 
-    /// Where along a message its label may stand: in the middle between two nodes' lines, first near
-    /// the receiver, then near the sender, then elsewhere. A fan of messages from one node so gets its
-    /// labels in different columns.
+    /// Returns the candidate positions for a message's label, as fractions of the arrow's length. The candidates lie
+    /// midway between node lines: nearest the receiver first, then nearest the sender, then the rest. This puts the
+    /// labels of a fan-out from one node in different columns.
     fn stops(&self, way: &MessageWay) -> Vec<f64> {
         let distance = (way.tip.x - way.tail.x).abs();
         let spans = (distance / self.layout.column_step).round().max(1.0);

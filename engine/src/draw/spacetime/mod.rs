@@ -1,5 +1,5 @@
-//! The space-time diagram: one line a node, time down the page, messages aslant from line to line
-//! (Lamport 1978, "Time, Clocks, and the Ordering of Events in a Distributed System").
+//! Space-time diagrams. Each node is a vertical line, time runs downward, and messages are diagonal arrows between the
+//! lines (Lamport 1978, "Time, Clocks, and the Ordering of Events in a Distributed System").
 
 mod labels;
 mod layout;
@@ -14,18 +14,18 @@ pub use spacetime_text::spacetime_text;
 
 use crate::base::time::Mono;
 
-/// What of a run is drawn.
+/// Options that select which part of a run a space-time diagram shows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SpacetimeOptions {
-    /// Draws the store's own upkeep (repair and the like) too; otherwise it is only counted.
+    /// Whether to draw background maintenance messages, such as repair. If false, they are only counted.
     pub upkeep: bool,
-    /// Draws from this point on; nothing means from the start.
+    /// The start of the time range to draw, or `None` for the start of the run.
     pub from: Option<Mono>,
-    /// Draws up to this point, inclusive; nothing means to the end.
+    /// The inclusive end of the time range to draw, or `None` for the end of the run.
     pub to: Option<Mono>,
-    /// The picture ends before it would show more messages than this, and than 2000.
+    /// The maximum number of messages to draw, capped at 2,000. The diagram ends when it reaches this limit.
     pub max_messages: usize,
-    /// The picture in characters has at most so many lines, its first ones left out; nothing means all.
+    /// The maximum number of lines in the text diagram, or `None` for no limit. The earliest lines are dropped first.
     pub max_lines: Option<usize>,
 }
 

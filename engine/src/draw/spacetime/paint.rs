@@ -1,4 +1,4 @@
-//! The space-time diagram as SVG.
+//! Renders a space-time diagram as SVG.
 
 use super::SpacetimeOptions;
 use super::labels::Labels;
@@ -10,23 +10,23 @@ use crate::draw::svg::{Anchor, Point, Svg, at, number};
 use crate::draw::text::{clock, columns, fit};
 use crate::sim::trace::{EventKind, Trace};
 
-/// Columns of a client's text, in the lane left of the nodes.
+/// The maximum width, in characters, of a client call or response in the lane to the left of the nodes.
 const CLIENT_COLUMNS: usize = 21;
-/// The width of a character of a client's text, and of a label.
+/// The width of one character in pixels: `MONO` for client text and `LABEL` for labels.
 const MONO: f64 = 6.65;
 pub(super) const LABEL: f64 = 6.1;
-/// Half the width of the hatching of a node that is down.
+/// Half the width, in pixels, of the hatching that marks a node as down.
 const HATCH: f64 = 5.0;
-/// Half the height of the gap that a break leaves in a line.
+/// Half the height, in pixels, of the gap that a break in the time axis leaves in a node's line.
 const GAP: f64 = 11.0;
-/// The lower edge of the nodes' names.
+/// The y coordinate of the bottom edge of the node name boxes.
 const HEAD_BOTTOM: f64 = 53.0;
-/// Times on the right edge stand at least so far apart.
+/// The minimum vertical distance between timestamps on the right edge, in pixels.
 const TIME_STEP: f64 = 17.0;
 
-/// A run as a space-time diagram: a line for each node, time downwards, messages as arrows from where
-/// they left to where they arrived or were lost, the clients' calls and answers on the left. Long idle
-/// stretches are left out behind a mark that says how long they were.
+/// Renders a trace as an SVG space-time diagram. Each node is a vertical line and time runs downward. A message is an
+/// arrow from its sender to the point where it arrived or was lost. Client calls and responses appear on the left. Long
+/// idle periods are collapsed into a marker that shows their duration.
 ///
 /// ```
 /// use kvorum::NodeId;
@@ -115,7 +115,7 @@ impl SpacetimePainter<'_> {
         }
     }
 
-    /// The nodes' names and their lines, hatched where they are down.
+    /// Draws each node's name and vertical line. The line is hatched while the node is down.
     fn lives(&mut self) {
         let bottom = self.layout.bottom;
         let top = BODY_TOP - 22.0;
@@ -143,7 +143,8 @@ impl SpacetimePainter<'_> {
         }
     }
 
-    /// When a node was up and when down, from the top to the bottom, without the breaks.
+    /// Splits a node's vertical line into `(top y, bottom y, is down)` segments, leaving gaps at breaks in the time
+    /// axis.
     fn spells(&self, node: NodeId) -> Vec<(f64, f64, bool)> {
         let mut changes = Vec::new();
         for (index, event) in self.story.events.iter().enumerate() {
@@ -207,7 +208,7 @@ impl SpacetimePainter<'_> {
         }
     }
 
-    /// Calls and answers, on the left, with a dashed line to the node.
+    /// Draws client calls and responses in the left lane, each with a dashed arrow to or from its node.
     fn clients(&mut self) {
         for (index, event) in self.story.events.iter().enumerate() {
             let (request, node, text, call) = match &event.what {
@@ -246,7 +247,7 @@ impl SpacetimePainter<'_> {
         }
     }
 
-    /// What befell a node, beside its line.
+    /// Draws node events, such as crashes and restarts, as labeled markers on the node's line.
     fn node_labels(&mut self) {
         for (index, event) in self.story.events.iter().enumerate() {
             let Some((node, text)) = beside_text(&event.what) else {
@@ -259,7 +260,7 @@ impl SpacetimePainter<'_> {
             } else {
                 self.svg.circle("kv-skip", point, 4.5, &text);
             }
-            // The last node's text stands left of its line, where there is room.
+            // The rightmost node's label goes to the left of its line, where there is room.
             let width = columns(&text) as f64 * LABEL;
             let last = self.story.nodes.last() == Some(&node) && self.story.nodes.len() > 1;
             let (x, anchor) = if last {
@@ -316,7 +317,7 @@ impl SpacetimePainter<'_> {
         }
     }
 
-    /// The clock, on the right edge, as often as there is room.
+    /// Draws timestamps along the right edge, skipping those that would overlap.
     fn times(&mut self) {
         let mut free = BODY_TOP - 20.0;
         let x = self.layout.right();
@@ -333,7 +334,7 @@ impl SpacetimePainter<'_> {
             let caption = self.layout.captions.contains_key(&index);
             let note = matches!(event.what, EventKind::Note { .. });
             let y = self.layout.heights[index] + if caption { 14.0 } else { 4.0 };
-            // When a client was answered matters most: what would take its room gives way.
+            // The times of client responses matter most, so skip any timestamp that would crowd one out.
             let crowds = |answer: &f64| y < *answer && *answer < y + TIME_STEP;
             let gives_way = !is_answer(&index) && answers.iter().any(crowds);
             if note || gives_way || y < free || shown == Some(event.at) {
@@ -351,7 +352,7 @@ impl SpacetimePainter<'_> {
     }
 }
 
-/// Short slanted strokes along a line.
+/// Returns the SVG path for diagonal hatching along the vertical line at `x`.
 pub(super) fn hatching(x: f64, from: f64, to: f64) -> String {
     const STEP: f64 = 7.0;
     let strokes = ((to - from - 2.0) / STEP).max(0.0) as usize;

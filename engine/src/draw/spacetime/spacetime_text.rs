@@ -1,4 +1,4 @@
-//! The space-time diagram in characters: a line for each event, a column for each node.
+//! Renders a space-time diagram as text, with one line per event and one column per node.
 
 use std::collections::BTreeSet;
 
@@ -10,16 +10,17 @@ use crate::sim::trace::{EventKind, MessageId, Trace, TraceEvent};
 
 const WIDTH_MIN: usize = 40;
 const WIDTH_MAX: usize = 400;
-/// The clock's columns, with the space after it.
+/// The width of the timestamp column in characters, including the trailing space.
 const CLOCK: usize = 11;
-/// Columns left free beyond the last node's line.
+/// The number of blank columns to the right of the last node.
 const MARGIN: usize = 2;
 const COLUMN_MAX: usize = 24;
 
-/// A run for the terminal, `width` columns wide (40 to 400; more when there are many nodes): time
-/// downwards, one line an event. A message shows where it arrives, `├─ write ─▶│`, or where it was lost, `✕`;
-/// a node's line is `│` while it is up and blank while it is down. Of a run too long for
-/// [`SpacetimeOptions::max_lines`] the end is shown.
+/// Renders a trace as a text space-time diagram, with one line per event and time running downward.
+///
+/// `width` is in columns and is clamped to between 40 and 400, but the diagram grows wider if the nodes need it. A
+/// delivered message is drawn as `├─ write ─▶│` and a lost one as `✕`. A node's line is `│` while the node is up and
+/// blank while it is down. If the output exceeds [`SpacetimeOptions::max_lines`], only the end of the run is shown.
 #[must_use]
 pub fn spacetime_text(trace: &Trace, options: &SpacetimeOptions, width: usize) -> String {
     let story = Story::of(trace, options);
@@ -87,7 +88,8 @@ impl<'a> TextPage<'a> {
         self.text.push('\n');
     }
 
-    /// Leaves out as many lines after `body` as are too many, and says so.
+    /// Drops the earliest lines after byte offset `body` until the text fits in `lines_max` lines, and inserts a note
+    /// with the number dropped.
     fn keep_last(&mut self, body: usize, lines_max: usize) {
         let said = self.text[..body].lines().count() + 1;
         let lines: Vec<&str> = self.text[body..].lines().collect();
@@ -95,7 +97,7 @@ impl<'a> TextPage<'a> {
         if cut == 0 {
             return;
         }
-        // The line that says so takes the place of one more.
+        // Drop one more line to make room for the note.
         let cut = (cut + 1).min(lines.len());
         let rest = lines[cut..].join("\n");
         self.text.truncate(body);
@@ -116,7 +118,7 @@ impl<'a> TextPage<'a> {
         }
     }
 
-    /// The clock and every node's line.
+    /// Returns a new row that contains the timestamp and a `│` for each node that is up.
     fn cells(&self, clock: &str) -> Vec<char> {
         let mut cells = vec![' '; self.width];
         write(
@@ -132,7 +134,7 @@ impl<'a> TextPage<'a> {
         cells
     }
 
-    /// A text over the whole width.
+    /// Writes a caption that spans the full width of the diagram.
     fn across(&mut self, clock: &str, text: &str) {
         let room = self.width - CLOCK - 4;
         for (index, line) in wrap(text, room, 3).iter().enumerate() {
@@ -149,7 +151,8 @@ impl<'a> TextPage<'a> {
         }
     }
 
-    /// A text beside what is drawn from one column to another, on the side with more room.
+    /// Writes `text` next to the drawing in columns `from` to `to`: on the right if it fits, and otherwise on the side
+    /// with more room.
     fn label_beside(&self, cells: &mut Vec<char>, (from, to): (usize, usize), text: &str) {
         let (left, right) = (from - CLOCK, self.width - to - 2);
         if columns(text) <= right || right >= left {
@@ -160,7 +163,7 @@ impl<'a> TextPage<'a> {
         }
     }
 
-    /// A mark on a node's line with a text beside it.
+    /// Writes a row with the symbol `mark` on the node's line and `text` next to it.
     fn beside(&mut self, event: &TraceEvent, node: NodeId, mark: char, text: &str) {
         let mut cells = self.cells(&clock(event.at));
         let x = self.column(node);
@@ -169,7 +172,8 @@ impl<'a> TextPage<'a> {
         self.push(&cells);
     }
 
-    /// Writes the event at `index`, and with it any that fit on its line; returns the next index.
+    /// Writes the event at `index`, along with any following events that share its row. Returns the index of the next
+    /// event to write.
     fn event(&mut self, index: usize) -> usize {
         let event = self.story.events[index];
         match &event.what {
@@ -210,7 +214,7 @@ impl<'a> TextPage<'a> {
         index + 1
     }
 
-    /// What befell a node, beside its line, or the network, across the page.
+    /// Writes a fault event. A node fault appears next to the node's line, and a network fault spans the page.
     fn fault(&mut self, event: &TraceEvent, what: &EventKind) {
         let mark = match what {
             EventKind::Kill { node } => {
@@ -237,7 +241,8 @@ impl<'a> TextPage<'a> {
             .map_or("", |flight| flight.label)
     }
 
-    /// One node's sends of one kind at one time are one line.
+    /// Writes consecutive messages with the same sender, kind and time as one row. Returns the index of the next event
+    /// to write.
     fn sends(&mut self, index: usize, sender: NodeId, kind: &str) -> usize {
         let event = self.story.events[index];
         let mut receivers = Vec::new();
@@ -285,7 +290,7 @@ impl<'a> TextPage<'a> {
     }
 }
 
-/// Writes `text` into the cells from `x` on, as much as fits. A wide character takes the place of two.
+/// Writes as much of `text` as fits into `cells`, starting at column `x`. A wide character occupies two cells.
 fn write(cells: &mut Vec<char>, x: usize, text: &str) {
     for (at, c) in (x..).zip(text.chars()) {
         let taken = columns(c.encode_utf8(&mut [0; 4]));
@@ -299,7 +304,7 @@ fn write(cells: &mut Vec<char>, x: usize, text: &str) {
     }
 }
 
-/// An arrow's shaft between two columns with its label in the middle, as much as fits.
+/// Draws an arrow's shaft between two columns, with `label` centered on it and truncated to fit.
 fn shaft(cells: &mut Vec<char>, tail: usize, tip: usize, label: &str) {
     let (left, right) = (tail.min(tip), tail.max(tip));
     for cell in &mut cells[left + 1..right] {

@@ -1,4 +1,5 @@
-//! Which part of a trace a picture tells: the events in its window, and each message's flight.
+//! Selects the part of a trace that a space-time diagram shows: the events in its time window, and the send and
+//! delivery of each message.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,40 +9,42 @@ use crate::base::time::{Mono, Pretty};
 use crate::draw::text::counted;
 use crate::sim::trace::{EventKind, Lost, MessageId, MessagePurpose, Trace, TraceEvent};
 
-/// Messages in one picture, whatever its options say: nobody can read more, and labels look at each other.
+/// The maximum number of messages in one diagram, regardless of options. More would be unreadable, and label placement
+/// takes quadratic time.
 const MESSAGES_MAX: usize = 2000;
-/// Events other than messages in one picture.
+/// The maximum number of non-message events in one diagram.
 const EVENTS_MAX: usize = 1000;
 
-/// How a flight ended.
+/// Whether a message was delivered or lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FlightEnd {
     Arrived,
     Lost(Lost),
 }
 
-/// One message's way. A message that the network duplicates ends more than once.
+/// One message, with its send event and its delivery or loss events. A message that the network duplicated has more
+/// than one end.
 #[derive(Clone, Debug)]
 pub(super) struct MessageFlight<'a> {
     pub from: NodeId,
     pub to: NodeId,
     pub label: &'a str,
     pub purpose: MessagePurpose,
-    /// Its sending, as an index into the story's events; none when that lies before the window.
+    /// The index of the send event in the story's events, or `None` if the message was sent before the time window.
     pub sent: Option<usize>,
-    /// Its ends in the window, as indexes into the story's events.
+    /// The message's deliveries and losses within the time window, each with its index in the story's events.
     pub ends: Vec<(usize, FlightEnd)>,
 }
 
-/// What a picture tells.
+/// The nodes, events and messages that one space-time diagram shows.
 #[derive(Clone, Debug)]
 pub(super) struct Story<'a> {
     pub nodes: Vec<NodeId>,
     pub events: Vec<&'a TraceEvent>,
     pub flights: BTreeMap<MessageId, MessageFlight<'a>>,
-    /// Nodes that are down where the window begins.
+    /// The nodes that are down at the start of the time window.
     pub down: BTreeSet<NodeId>,
-    /// The partition that holds where the window begins.
+    /// The network partition in effect at the start of the time window, if any.
     pub groups: Option<&'a [Vec<NodeId>]>,
     upkeep_hidden: usize,
     events_after: u64,
@@ -111,7 +114,7 @@ impl<'a> Story<'a> {
         }
     }
 
-    /// Takes an event of the window; false where the picture is full.
+    /// Adds an event that falls within the time window. Returns false if the diagram is full.
     fn in_window(
         &mut self,
         event: &'a TraceEvent,
@@ -157,7 +160,7 @@ impl<'a> Story<'a> {
         true
     }
 
-    /// The partition that holds at an event of the story.
+    /// Returns the network partition in effect at the event with this `index`, if any.
     pub(super) fn groups_at(&self, index: usize) -> Option<&'a [Vec<NodeId>]> {
         let last = self.events[..=index]
             .iter()
@@ -170,7 +173,7 @@ impl<'a> Story<'a> {
         last.unwrap_or(self.groups)
     }
 
-    /// What the picture leaves out, one sentence each.
+    /// Returns notes that describe the messages and events omitted from the diagram.
     pub(super) fn left_out(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if self.upkeep_hidden > 0 {
@@ -189,7 +192,7 @@ impl<'a> Story<'a> {
         lines
     }
 
-    /// The picture in one sentence.
+    /// Returns a one-line summary of the diagram, with its event, message and node counts.
     pub(super) fn summary(&self) -> String {
         let lost = |flight: &&MessageFlight<'_>| {
             flight
@@ -236,7 +239,8 @@ fn shown(purpose: MessagePurpose, options: &SpacetimeOptions) -> bool {
     options.upkeep || purpose == MessagePurpose::Request
 }
 
-/// True for a scenario's line that the event right after it says by itself, and for a check that held.
+/// Returns true if a script line needs no caption: it is an `expect` check that passed, or the next event already shows
+/// the same thing.
 fn needs_no_caption(event: &TraceEvent, next: Option<&TraceEvent>) -> bool {
     let EventKind::Note { text } = &event.what else {
         return false;
@@ -257,7 +261,7 @@ fn needs_no_caption(event: &TraceEvent, next: Option<&TraceEvent>) -> bool {
     text.split(' ').next() == Some(verb)
 }
 
-/// The trace's nodes, and after them any other that its events name.
+/// Returns the trace's nodes, followed by any other nodes that its events mention.
 fn nodes(trace: &Trace) -> Vec<NodeId> {
     let mut nodes = trace.nodes().to_vec();
     let mut known: BTreeSet<NodeId> = nodes.iter().copied().collect();
@@ -298,7 +302,7 @@ fn nodes(trace: &Trace) -> Vec<NodeId> {
     nodes
 }
 
-/// What befell the network, or a scenario's line, as a text across the picture.
+/// Returns the full-width caption for a network fault or a script line, or `None` for other events.
 pub(super) fn across_text(what: &EventKind) -> Option<String> {
     Some(match what {
         EventKind::Partition { groups } => format!("partition: {}", groups_text(groups)),
@@ -316,7 +320,7 @@ pub(super) fn across_text(what: &EventKind) -> Option<String> {
     })
 }
 
-/// What befell a node, as a text beside its line.
+/// Returns the affected node and the label for a node fault or restart, or `None` for other events.
 pub(super) fn beside_text(what: &EventKind) -> Option<(NodeId, String)> {
     Some(match what {
         EventKind::Kill { node } => (*node, "killed".to_owned()),
@@ -329,7 +333,7 @@ pub(super) fn beside_text(what: &EventKind) -> Option<(NodeId, String)> {
     })
 }
 
-/// `n1 n2 | n3 n4`.
+/// Formats the groups of a network partition, for example `n1 n2 | n3 n4`.
 pub(super) fn groups_text(groups: &[Vec<NodeId>]) -> String {
     let group = |group: &Vec<NodeId>| {
         let names: Vec<String> = group.iter().map(NodeId::to_string).collect();
@@ -338,7 +342,7 @@ pub(super) fn groups_text(groups: &[Vec<NodeId>]) -> String {
     groups.iter().map(group).collect::<Vec<_>>().join(" | ")
 }
 
-/// Why a message was lost, in a word or two.
+/// Returns a short description of why a message was lost.
 pub(super) fn lost_text(why: Lost, to: NodeId) -> String {
     match why {
         Lost::Partition => "cut off".to_owned(),
@@ -348,7 +352,7 @@ pub(super) fn lost_text(why: Lost, to: NodeId) -> String {
     }
 }
 
-/// True when a partition stands between two nodes. Nodes that it does not name are one more group.
+/// Returns true if the network partition `groups` separates the two nodes. Unlisted nodes form one additional group.
 pub(super) fn parted(groups: &[Vec<NodeId>], left: NodeId, right: NodeId) -> bool {
     let place = |node: NodeId| groups.iter().position(|group| group.contains(&node));
     place(left) != place(right)

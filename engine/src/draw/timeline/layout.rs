@@ -1,4 +1,4 @@
-//! Which operations are drawn, and where.
+//! Selects the operations that a timeline shows, and assigns each one a lane and a range of columns.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,42 +9,42 @@ use crate::check::{Asked, Edge, Effect, History, Moment, Operation, Outcome, cas
 use crate::draw::text::{fit, key_text};
 use crate::node::client_key;
 
-/// Columns of a value within a label.
+/// The maximum width of a value in a bar's label, in characters.
 const VALUE_COLUMNS: usize = 24;
 
-/// How many operations and columns a picture has room for.
+/// The maximum number of operations and time columns in a timeline.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TimelineRoom {
     pub operations: usize,
     pub slots: usize,
 }
 
-/// One operation.
+/// The bar that represents one operation in a timeline.
 #[derive(Clone, Debug)]
 pub(super) struct Bar {
     pub lane: usize,
-    /// Its first and last column.
+    /// The first and last time column that the bar covers, both inclusive.
     pub from: usize,
     pub to: usize,
-    /// Among those that show the violation.
+    /// Whether the operation is highlighted as part of a violation.
     pub marked: bool,
-    /// It may take effect at any time after its call.
+    /// Whether the operation's outcome is unknown, so that it may take effect at any time after its call.
     pub unknown: bool,
     pub writes: bool,
-    /// What was asked and answered, short: `get -> milk`.
+    /// A short description of the request and its response, such as `get -> milk`.
     pub label: String,
-    /// From when to when.
+    /// The operation's call and return times, formatted for display.
     pub times: String,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct TimelineLayout {
-    /// The lanes' names.
+    /// The name of each lane, such as `client 1`.
     pub lanes: Vec<String>,
     pub bars: Vec<Bar>,
-    /// When each column begins.
+    /// The formatted start time of each column.
     pub slots: Vec<String>,
-    /// What the picture is of, and what it leaves out.
+    /// The diagram's title. `left_out` is a note on how many operations were omitted, if any.
     pub title: String,
     pub left_out: Option<String>,
 }
@@ -61,7 +61,8 @@ impl TimelineLayout {
         let mut chosen = chosen(history, candidates, &marked, room.operations);
         let mut columns = Columns::of(history, &chosen);
         while columns.starts.len() > room.slots {
-            // Of what shows a violation, and of what led up to it, the earliest goes first.
+            // When showing a violation, drop the earliest unmarked operation first. Otherwise drop the latest
+            // operation.
             let unmarked = chosen.iter().position(|place| !marked.contains(place));
             if marked.is_empty() {
                 chosen.pop();
@@ -87,7 +88,8 @@ impl TimelineLayout {
         }
     }
 
-    /// Where the dots behind a bar of unknown end stop: at the next bar of its lane, if there is one.
+    /// Returns the column at which the dotted line after a bar with an unknown outcome stops: the start of the next bar
+    /// in its lane, if any.
     pub(super) fn dots_to(&self, bar: &Bar) -> Option<usize> {
         let later = self
             .bars
@@ -97,7 +99,8 @@ impl TimelineLayout {
     }
 }
 
-/// The marked operations and, of their keys, what overlaps the time that they span; with no marks all.
+/// Returns the marked operations, plus the operations on the same keys that overlap their time span. If nothing is
+/// marked, returns all operations.
 fn candidates(history: &History, marked: &BTreeSet<usize>) -> Vec<usize> {
     let operations = history.operations();
     let keys: BTreeSet<&Bytes> = marked.iter().map(|place| &operations[*place].key).collect();
@@ -122,8 +125,8 @@ fn candidates(history: &History, marked: &BTreeSet<usize>) -> Vec<usize> {
     places
 }
 
-/// At most `operations` of them: the marked ones, then those nearest before the last of these; with no marks
-/// the first.
+/// Selects at most `operations` candidates: the marked ones, and then the latest unmarked ones. If nothing is marked,
+/// selects the earliest candidates.
 fn chosen(
     history: &History,
     candidates: Vec<usize>,
@@ -146,10 +149,10 @@ fn chosen(
     chosen
 }
 
-/// The columns of time: a new one begins with each call that follows an end.
+/// The time columns of a timeline. A new column starts at each call that follows a return.
 struct Columns {
     starts: Vec<crate::base::time::Mono>,
-    /// By place, the first and the last column.
+    /// The first and last column of each operation, keyed by its history index.
     spans: BTreeMap<usize, (usize, usize)>,
 }
 
@@ -179,7 +182,8 @@ impl Columns {
     }
 }
 
-/// Lanes by client, then by node for requests of which nobody says whose they are; one more where two overlap.
+/// Builds the lane names and the bars. Each client gets a lane, and requests from unknown clients get one lane per
+/// node. Overlapping operations are moved to extra lanes.
 fn bars(
     history: &History,
     chosen: &[usize],
@@ -192,7 +196,7 @@ fn bars(
         0 => (u32::MAX, operations[place].via.0),
         client => (client, 0),
     };
-    // For each lane's name its rows, each with the column from which on it is free.
+    // For each client or node, the first free column in each of its rows.
     let mut rows: BTreeMap<(u32, u32), Vec<usize>> = BTreeMap::new();
     let mut set: Vec<((u32, u32), usize, usize)> = Vec::new();
     for &place in chosen {

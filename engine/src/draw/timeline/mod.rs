@@ -1,9 +1,9 @@
-//! The timeline: operations as bars, one lane a client, time to the right (Herlihy and Wing 1990, figure 1;
-//! Athalye's Porcupine draws histories so).
+//! Timeline diagrams. Operations are horizontal bars, each client has a lane, and time runs to the right (Herlihy and
+//! Wing 1990, figure 1; Athalye's Porcupine draws histories the same way).
 //!
-//! Widths show order, not duration: two bars share a column exactly when neither operation had ended before
-//! the other was asked. That is all that linearizability asks of time, and it keeps an idle hour as narrow as
-//! a millisecond.
+//! Bar widths show order, not duration: two bars share a column exactly when neither operation returned before the
+//! other was called. Linearizability depends only on this order, and an idle hour takes no more space than a
+//! millisecond.
 
 mod layout;
 mod timeline_svg;

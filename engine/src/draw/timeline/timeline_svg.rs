@@ -1,4 +1,4 @@
-//! The timeline as SVG.
+//! Renders a timeline of client operations as SVG.
 
 use std::collections::BTreeSet;
 
@@ -14,19 +14,21 @@ const RIGHT: f64 = 28.0;
 const TOP: f64 = 66.0;
 const LANE: f64 = 54.0;
 const BAR: f64 = 26.0;
-/// The space that a bar leaves on each side of its columns.
+/// The horizontal margin on each side of a bar, in pixels.
 const GAP: f64 = 4.0;
 const SLOT_MIN: f64 = 58.0;
 const SLOT_MAX: f64 = 200.0;
 const WIDTH_MIN: f64 = 440.0;
-/// The width of a character of a bar's text, and of its times.
+/// The width of one character in pixels: `MONO` for a bar's label and `SMALL` for its times.
 const MONO: f64 = 6.65;
 const SMALL: f64 = 6.1;
 
-/// Operations of a history as SVG: a lane for each client, a bar for each operation, its times below it.
-/// Writes are filled, gets are hollow; what may take effect later ends in dots. Those of `marked`, places in
-/// the history as a [`Violation`](crate::check::Violation) names them, have a thick outline; of the others
-/// those are drawn that overlap them in time. Without marks the first operations are drawn.
+/// Renders a history as an SVG timeline, with a lane for each client and a bar for each operation. Writes are filled
+/// and gets are hollow. A write that may still take effect ends in a dotted line.
+///
+/// `marked` holds history indexes, as in a [`Violation`](crate::check::Violation). Those operations get a thick
+/// outline, and other operations are drawn only if they overlap them in time. If `marked` is empty, the earliest
+/// operations are drawn.
 ///
 /// ```
 /// use kvorum::check::History;
@@ -60,7 +62,7 @@ pub fn timeline_svg(history: &History, marked: &[usize]) -> String {
         .finish(width, height, &layout.title, &description(&layout))
 }
 
-/// Every operation in words, for those who do not see the picture.
+/// Describes every operation in plain text, for screen readers.
 fn description(layout: &TimelineLayout) -> String {
     let told = |bar: &Bar| {
         let mark = if bar.marked { ", marked" } else { "" };
@@ -73,7 +75,7 @@ fn description(layout: &TimelineLayout) -> String {
     all.join(" ")
 }
 
-/// As wide as the texts of the bars ask for, within limits.
+/// Returns the column width, in pixels, that fits the text of every bar, clamped between `SLOT_MIN` and `SLOT_MAX`.
 fn slot_width(layout: &TimelineLayout) -> f64 {
     let needed = layout.bars.iter().map(|bar| {
         let label = columns(&bar.label) as f64 * MONO + 14.0;
@@ -166,7 +168,7 @@ impl TimelinePainter<'_> {
         }
     }
 
-    /// What the shapes mean and what is left out; returns the picture's height.
+    /// Draws the legend and the note about omitted operations. Returns the total height of the diagram, in pixels.
     fn footer(&mut self) -> f64 {
         let mut y = self.bottom + 22.0;
         if self.layout.bars.is_empty() {
@@ -227,7 +229,7 @@ struct Look {
     marked: bool,
 }
 
-/// What the legend explains, where it occurs.
+/// A kind of symbol in a timeline. The legend lists only the kinds that appear in the diagram.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum TimelineMark {
     Write,
@@ -246,7 +248,7 @@ impl TimelineMark {
         }
     }
 
-    /// Its shape; none is dots.
+    /// Returns the bar style for this symbol, or `None` if the symbol is a dotted line.
     fn look(self) -> Option<Look> {
         let look = |writes, marked| Some(Look { writes, marked });
         match self {

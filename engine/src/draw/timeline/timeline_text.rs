@@ -1,4 +1,4 @@
-//! The timeline in characters, all of them ASCII.
+//! Renders a timeline of client operations as ASCII text.
 
 use super::layout::{Bar, TimelineLayout, TimelineRoom};
 use crate::check::History;
@@ -7,16 +7,18 @@ use crate::draw::text::{columns, fit};
 const WIDTH_MIN: usize = 40;
 const WIDTH_MAX: usize = 240;
 const OPERATIONS_MAX: usize = 40;
-/// The fewest and the most characters of a column of time: `[40]` fits.
+/// The minimum and maximum width of a time column, in characters. The minimum fits the bar `[40]`.
 const SLOT_MIN: usize = 4;
 const SLOT_MAX: usize = 18;
-/// A lane's name and its mark.
+/// The number of characters reserved for a lane's name and its `*` marker.
 const NAME: usize = 13;
 
-/// Operations of a history for the terminal, at most `width` columns wide (40 to 240): a lane for each
-/// client, a numbered bar for each operation, and below what each number was. Those of `marked`, places in
-/// the history as a [`Violation`](crate::check::Violation) names them, are filled with `#`; of the others
-/// those are drawn that overlap them in time. Without marks the first operations are drawn.
+/// Renders a history as a text timeline, at most `width` columns wide (clamped to between 40 and 240). Each client has
+/// a lane, each operation is a numbered bar, and a list below describes each number.
+///
+/// `marked` holds history indexes, as in a [`Violation`](crate::check::Violation). Those operations are filled with
+/// `#`, and other operations are drawn only if they overlap them in time. If `marked` is empty, the earliest operations
+/// are drawn.
 ///
 /// ```
 /// use kvorum::check::History;
@@ -49,14 +51,14 @@ pub fn timeline_text(history: &History, marked: &[usize], width: usize) -> Strin
     text
 }
 
-/// ASCII, within `width`.
+/// Truncates `line` to `width` columns and replaces non-ASCII characters.
 fn cut(line: &str, width: usize) -> String {
     let plain = |c: char| match c {
         '…' => '~',
         c if c.is_ascii() => c,
         _ => '?',
     };
-    // Wide characters become narrow ones, so that the line can only get shorter.
+    // Replacing a wide character with an ASCII one only shortens the line, so it still fits.
     fit(line, width).chars().map(plain).collect()
 }
 
@@ -91,7 +93,8 @@ fn field(layout: &TimelineLayout, width: usize) -> Vec<String> {
     rows.into_iter().map(text).collect()
 }
 
-/// `[3=====]`, `[3#####]` when marked, `[3=====>` with dots behind it when it may take effect later.
+/// Draws one bar into `row`: `[3=====]` normally, `[3#####]` if marked, or `[3=====>` followed by dots if the write may
+/// still take effect.
 fn draw(row: &mut [u8], layout: &TimelineLayout, bar: &Bar, number: usize, slot: usize) {
     let (from, to) = (NAME + slot * bar.from, NAME + slot * (bar.to + 1));
     let later = bar.unknown && bar.writes;
@@ -113,7 +116,7 @@ fn draw(row: &mut [u8], layout: &TimelineLayout, bar: &Bar, number: usize, slot:
     row[from + 1..from + 1 + text.len()].copy_from_slice(text.as_bytes());
 }
 
-/// What each number was.
+/// Returns the legend lines that describe each numbered operation.
 fn key(layout: &TimelineLayout) -> Vec<String> {
     let width_of = |part: fn(&TimelineLayout, &Bar) -> String| {
         let widths = layout

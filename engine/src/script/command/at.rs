@@ -1,4 +1,4 @@
-//! `at 4ms kill n2`: a fault or a request in the middle of what later lines do.
+//! The `at` command, which schedules a fault or a request to occur while later lines run. Example: `at 4ms kill n2`.
 
 use super::super::send::send;
 use super::super::syntax::{ScriptLine, SourcePlace};
@@ -9,7 +9,7 @@ use super::{ClusterAct, Instruction, command, done};
 use crate::base::time::Mono;
 use crate::{Code, Error};
 
-/// They let time pass, or are there for what they print.
+/// The verbs that `at` can't schedule, because they control simulated time or only print output.
 const UNPLANNED: [&str; 3] = ["at", "settle", "plan"];
 
 pub(super) fn at(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
@@ -24,7 +24,8 @@ pub(super) fn at(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     let number = words.place.line;
     Ok(done(move |cluster| {
         cluster.plan_at(at, move |cluster| {
-            // Read once more: a line can go to another thread with its cluster, and what it does cannot.
+            // Parse the line again here. The cluster may move to another thread, and the line is `Send` but the parsed
+            // action is not.
             let place = SourcePlace {
                 file: "",
                 line: number,
@@ -53,7 +54,7 @@ fn planned(place: SourcePlace<'_>, line: &ScriptLine) -> Parsed<ClusterAct> {
             Ok(done(move |cluster| {
                 match send(cluster, &Variables::default(), *request) {
                     Ok(sent) => cluster.give_up(sent.ticket),
-                    // Its node is down: that is an answer, and no fault of the script.
+                    // The target node is down. That is a valid outcome, not an error in the script.
                     Err(error) if error.code() == Code::Unavailable => {
                         cluster.note(&error.to_string())
                     }

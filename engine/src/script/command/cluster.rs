@@ -1,4 +1,4 @@
-//! `cluster` and `table`: settings by name.
+//! Parses the settings of the `cluster` and `table` commands.
 
 use super::super::nearest::unknown;
 use super::super::syntax::{ScriptLine, SourcePlace};
@@ -16,7 +16,7 @@ pub(super) fn cluster(place: SourcePlace<'_>, line: &ScriptLine) -> Parsed<Clust
             value(place, given, |text| set((setting.value)(&mut config), text))?;
         }
     }
-    // A cluster too small for the usual copies and quorums gets what fits, unless the line asks for more.
+    // Shrink the default replication factor and quorums to fit a small cluster, unless the line sets them explicitly.
     if !named("replication") {
         config.replication = config.replication.min(config.nodes as usize);
     }
@@ -31,10 +31,10 @@ pub(super) fn cluster(place: SourcePlace<'_>, line: &ScriptLine) -> Parsed<Clust
     Ok(config)
 }
 
-/// Sets one setting of a cluster, as its line has it: `sloppy`, `on`.
+/// Sets one cluster setting from its script syntax, for example the name `sloppy` and the text `on`.
 ///
 /// # Errors
-/// [`Error::InvalidArgument`](crate::Error::InvalidArgument) for a name that is none, or a value that makes no sense.
+/// Returns [`Error::InvalidArgument`](crate::Error::InvalidArgument) if the name is unknown or the value is invalid.
 pub fn set_cluster(config: &mut ClusterConfig, name: &str, text: &str) -> crate::Result<()> {
     let known = SETTINGS.iter().find(|known| known.name == name);
     let setting = known.ok_or_else(|| {
@@ -45,7 +45,7 @@ pub fn set_cluster(config: &mut ClusterConfig, name: &str, text: &str) -> crate:
     set.map_err(|wrong| crate::Error::invalid(format!("{name}: {wrong}")))
 }
 
-/// Reads a value as its kind is written.
+/// Parses `text` according to the setting's type and stores the result in `value`.
 fn set(value: SettingValue<'_>, text: &str) -> Result<(), String> {
     match value {
         SettingValue::Small(value) => *value = count(text)?,

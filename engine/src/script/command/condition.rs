@@ -1,4 +1,4 @@
-//! `if=`: what must hold of a register for a change to take place.
+//! Parses the `if=` setting, which lists the conditions of a compare-and-set write.
 
 use super::super::syntax::Assignment;
 use super::super::values::count;
@@ -6,17 +6,17 @@ use super::request::Variable;
 use super::words::{LineWords, Parsed, variable};
 use crate::node::Condition;
 
-/// A condition as a line has it.
+/// A compare-and-set condition as written in a script, before variables are resolved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::script) enum If {
-    /// One that stands there in full.
+    /// A literal condition that uses no variable.
     Holds(Condition),
-    /// `version:$c`.
+    /// A condition on the version stored in a variable, written as `version:$c`.
     VersionOf(Variable),
 }
 
-/// `absent`, `exists`, `version:3`, `version:$c`, `value:milk`, divided by commas; or `any`, which is no condition.
-/// A value may hold commas: it is all that follows.
+/// Parses a comma-separated list of the conditions `absent`, `exists`, `version:3`, `version:$c` and `value:milk`. The
+/// word `any` means no conditions. `value:` consumes the rest of the text, so the value may contain commas.
 pub(super) fn conditions_of(words: &LineWords<'_>, setting: &Assignment) -> Parsed<Vec<If>> {
     let wrong = |message: String| {
         let column = setting.value.column;

@@ -1,4 +1,4 @@
-//! `expect`: what must hold.
+//! The `expect` command, which asserts a property of the cluster.
 
 use core::time::Duration;
 
@@ -15,25 +15,25 @@ use crate::draw::timeline_text;
 use crate::node::{Node, Stats, full_key};
 use crate::{Error, NodeId, Result};
 
-/// How often `expect converged within=` looks.
+/// The polling interval of `expect converged within=`, in simulated time.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// Columns of a picture that explains.
+/// The width, in characters, of the timeline that explains a failed check.
 const TEXT_COLUMNS: usize = 80;
-/// What `expect stat` knows besides the nodes' counters.
+/// The statistics that `expect stat` supports in addition to the nodes' counters.
 const FIGURES: &[&str] = &["balance", "behind"];
 
-/// A check that a line names.
+/// A parsed `expect` check that is ready to run.
 pub(in crate::script) struct Expectation {
     name: &'static str,
-    /// Whether it goes by what clients were told, of which a long run leaves some out.
+    /// Whether the check relies on the request history, which may be incomplete after a long run.
     by_requests: bool,
     check: ClusterCheck,
 }
 
-/// Looks at a cluster, and says what does not hold.
+/// A function that checks a cluster. The inner `Err` describes why the check failed.
 type ClusterCheck = Box<dyn FnOnce(&mut Cluster) -> Result<core::result::Result<(), Refutation>>>;
 
-/// What does not hold, in words, with a picture where operations show it.
+/// The explanation of a failed check, with a timeline of the operations involved, if any.
 struct Refutation {
     words: String,
     picture: Option<String>,
@@ -49,7 +49,7 @@ impl From<String> for Refutation {
 }
 
 impl Expectation {
-    /// Looks, and prints `ok` or what does not hold.
+    /// Runs the check and returns the text to print: `ok`, or the reason for the failure.
     pub(in crate::script) fn judge(self, cluster: &mut Cluster) -> Result<Printed> {
         let verdict = (self.check)(cluster)?;
         let left_out = cluster.history().left_out().filter(|_| self.by_requests);
@@ -74,7 +74,7 @@ impl Expectation {
     }
 }
 
-/// What hybrid clocks have lost without breaking a promise.
+/// Describes a write that last-write-wins with hybrid clocks discarded without violating a guarantee, if there is one.
 fn unheard(cluster: &Cluster) -> Option<String> {
     let lost = cluster.check_order_kept().err()?;
     Some(format!(
@@ -82,7 +82,7 @@ fn unheard(cluster: &Cluster) -> Option<String> {
     ))
 }
 
-/// A checker's verdict, with the operations that it names drawn.
+/// Wraps a checker so that its violation is reported with a timeline of the operations involved.
 fn verdict(check: impl FnOnce(&mut Cluster) -> Result<Verdict> + 'static) -> ClusterCheck {
     let explained = |cluster: &Cluster, violation: Violation| Refutation {
         words: violation.to_string(),
@@ -182,7 +182,7 @@ pub(super) fn expectation(words: &mut LineWords<'_>) -> Parsed<Expectation> {
     })
 }
 
-/// Lets time pass until the replicas agree, up to `within`.
+/// Advances simulated time until the replicas converge or `within` elapses.
 fn converged(cluster: &mut Cluster, within: Duration) -> Result<Verdict> {
     let until = cluster.now().after(within);
     loop {
@@ -194,7 +194,7 @@ fn converged(cluster: &mut Cluster, within: Duration) -> Result<Verdict> {
     }
 }
 
-/// `expect owners K n1 n2`.
+/// Parses `expect owners K n1 n2`, which checks the replicas of a key.
 fn owners(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
     let (key, expected) = (words.bytes("a key")?, words.nodes()?);
     Ok(Box::new(move |cluster| {
@@ -204,13 +204,13 @@ fn owners(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
     }))
 }
 
-/// Nodes, with blanks between.
+/// Formats nodes as a space-separated list.
 pub(super) fn names(nodes: &[NodeId]) -> String {
     let names: Vec<String> = nodes.iter().map(ToString::to_string).collect();
     names.join(" ")
 }
 
-/// `expect version K 3`: a serial read of the register finds it so.
+/// Parses `expect version K 3`, which checks a register's version with a SERIAL read.
 fn version(words: &mut LineWords<'_>, table: Option<String>) -> Parsed<ClusterCheck> {
     let (key, version) = (words.bytes("a key")?, words.read("a version", count)?);
     let via = words.via()?;
@@ -231,7 +231,8 @@ fn version(words: &mut LineWords<'_>, table: Option<String>) -> Parsed<ClusterCh
     }))
 }
 
-/// `expect member n3 dead via n1`; without `via`, every other node that is up must see it so.
+/// Parses `expect member n3 dead via n1`, which checks how n1 sees n3. Without `via`, the check applies to every other
+/// node that is up.
 fn member(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
     const LIVENESS: &[(&str, &str)] =
         &[("alive", "alive"), ("suspect", "suspect"), ("dead", "dead")];
@@ -253,7 +254,7 @@ fn member(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
     }))
 }
 
-/// Whether one node sees another so.
+/// Checks that the failure detector on node `via` reports node `of` with the given `liveness`.
 fn sees(
     cluster: &Cluster,
     via: NodeId,
@@ -274,7 +275,7 @@ fn sees(
     })
 }
 
-/// A bound on a figure.
+/// A comparison of a statistic with a fixed number.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum FigureBound {
     Below(f64),
@@ -283,7 +284,7 @@ enum FigureBound {
 }
 
 impl FigureBound {
-    /// Whether a figure is within it; otherwise these words say what it is.
+    /// Checks that `found` satisfies the bound. If not, returns `words` as the failure message.
     fn holds(self, found: f64, words: String) -> core::result::Result<(), Refutation> {
         let holds = match self {
             Self::Below(bound) => found < bound,
@@ -296,7 +297,7 @@ impl FigureBound {
 
 type MakeBound = fn(f64) -> FigureBound;
 
-/// `<`, `>` or `is`, which makes a bound of a number.
+/// Parses the operator `<`, `>` or `is`, and returns the constructor of the matching bound.
 fn sign(words: &mut LineWords<'_>) -> Parsed<MakeBound> {
     const SIGNS: &[(&str, MakeBound)] = &[
         ("<", FigureBound::Below),
@@ -306,7 +307,7 @@ fn sign(words: &mut LineWords<'_>) -> Parsed<MakeBound> {
     words.read("<, > or is", |text| one_of(text, SIGNS))
 }
 
-/// `expect stat NAME < 5`: of all nodes together, or of one.
+/// Parses `expect stat NAME < 5`, which checks a statistic of the whole cluster or, with `via`, of one node.
 fn stat(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
     let word = words.word("a statistic")?;
     let counted = Stats::default();

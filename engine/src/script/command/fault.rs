@@ -1,4 +1,4 @@
-//! Faults: what befalls nodes, links, clocks and disks.
+//! Parses the commands that inject faults into nodes, links, clocks and disks.
 
 use super::super::values::{duration, name, share, span_range};
 use super::words::{LineWords, Parsed, one_of};
@@ -73,7 +73,8 @@ pub(super) fn fault(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     })
 }
 
-/// To one node after the other. Where one is refused, those before it have been struck.
+/// Parses a list of nodes and returns an action that applies `strike` to each in turn. If it fails for one node, the
+/// earlier nodes stay affected.
 fn each(
     words: &mut LineWords<'_>,
     strike: fn(&mut Cluster, NodeId) -> Result<()>,
@@ -92,7 +93,7 @@ fn between(
     Ok(done(move |cluster| strike(cluster, from, to)))
 }
 
-/// `m12`.
+/// Parses a message id, such as `m12`.
 fn message(text: &str) -> core::result::Result<MessageId, String> {
     let number = text
         .strip_prefix('m')
@@ -112,7 +113,8 @@ fn link(words: &LineWords<'_>) -> Parsed<LinkConfig> {
     })
 }
 
-/// `5ms`, `1ms..5ms`, `exp:1ms..10ms` (floor and mean), `tail:1ms..1s` (floor and cap).
+/// Parses a delay distribution: `5ms` (fixed), `1ms..5ms` (uniform), `exp:1ms..10ms` (minimum and mean) or
+/// `tail:1ms..1s` (minimum and maximum).
 fn delay(text: &str) -> core::result::Result<Delay, String> {
     let (kind, range) = text.split_once(':').unwrap_or(("", text));
     let (floor, most) = span_range(range)?;
@@ -130,7 +132,7 @@ fn delay(text: &str) -> core::result::Result<Delay, String> {
     }
 }
 
-/// `+30s`, `-1s`, `drift=200ppm`, `fine`.
+/// Parses a clock fault, such as `+30s`, `-1s`, `drift=200ppm` or `fine`.
 fn clock(words: &mut LineWords<'_>) -> Parsed<ClockFault> {
     let drift = words.setting("drift", |text| {
         let ppm = text.strip_suffix("ppm").unwrap_or(text).parse();
@@ -153,7 +155,7 @@ fn clock(words: &mut LineWords<'_>) -> Parsed<ClockFault> {
     })
 }
 
-/// `slow=20ms`, or a word.
+/// Parses a disk fault: either `slow=20ms` or a keyword such as `full`.
 fn disk(words: &mut LineWords<'_>) -> Parsed<DiskFault> {
     const FAULTS: &[(&str, DiskFault)] = &[
         ("full", DiskFault::Full),

@@ -1,4 +1,4 @@
-//! `lease acquire`, `lease renew`, `lease release`.
+//! Parses the `lease acquire`, `lease renew` and `lease release` commands.
 
 use core::time::Duration;
 
@@ -6,7 +6,7 @@ use super::request::options;
 use super::words::{LineWords, Parsed};
 use crate::blocking::PutOptions;
 
-/// What a holder does.
+/// An operation on a lease. `Acquire` and `Renew` carry the requested TTL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::script) enum LeaseStep {
     Acquire(Duration),
@@ -14,7 +14,7 @@ pub(in crate::script) enum LeaseStep {
     Release,
 }
 
-/// A lease's line.
+/// A parsed `lease` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::script) struct LeaseLine {
     pub(in crate::script) step: LeaseStep,

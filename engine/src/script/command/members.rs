@@ -1,4 +1,4 @@
-//! Members that come and go, and what that would move.
+//! Parses the topology change commands, and the `plan` command that estimates how much data a change would move.
 
 use core::time::Duration;
 
@@ -12,9 +12,10 @@ use crate::{NodeId, Result, Zone};
 
 type MakeReshape = Box<dyn FnOnce(&mut Cluster) -> Result<Reshape>>;
 
-/// A change of members, with the node that is told and how long that has.
+/// A parsed topology change, with the node to send it to and its timeout.
 pub(in crate::script) struct ReshapeLine {
-    /// Makes the change of the cluster as it stands; a node that joins and has no machine yet gets one.
+    /// Builds the topology change from the cluster's current state. This also creates the machine for a joining node
+    /// that doesn't have one yet.
     pub(in crate::script) reshape: MakeReshape,
     pub(in crate::script) via: Option<NodeId>,
     pub(in crate::script) timeout: Option<Duration>,

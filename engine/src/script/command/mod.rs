@@ -1,4 +1,5 @@
-//! From a line to what it does: each verb's words and settings, checked before anything runs.
+//! Converts a parsed script line into an instruction, validating the verb's arguments and settings before anything
+//! runs.
 
 mod at;
 mod cluster;
@@ -29,12 +30,12 @@ pub(super) use members::ReshapeLine;
 pub(super) use request::{Action, RequestLine, Variable};
 use words::{LineWords, Parsed};
 
-/// Keys that figures are sampled over, where the line does not say.
+/// The default number of keys to sample when estimating balance or data movement.
 const SAMPLE_KEYS_USUAL: u64 = 100_000;
 
-/// What a line does.
+/// The executable form of a script line.
 pub(super) enum Instruction {
-    /// Builds a cluster, on which later lines run.
+    /// Creates the cluster that later lines run on.
     Cluster(Box<ClusterConfig>),
     Request(Box<RequestLine>),
     Lease(Box<LeaseLine>),
@@ -42,27 +43,27 @@ pub(super) enum Instruction {
     Wait(String),
     Load(LoadPlan),
     Run(Duration),
-    /// Something else to the cluster.
+    /// Performs any other action on the cluster, such as injecting a fault.
     Act(ClusterAct),
     Expect(Expectation),
     Show(ClusterAct),
 }
 
-/// Does something with a cluster, and says what a line prints of it.
+/// A function that acts on a cluster and returns the output of its script line.
 pub(super) type ClusterAct = Box<dyn FnOnce(&mut Cluster) -> Result<Printed>>;
 
-/// What prints `ok` when it is done.
+/// Wraps `act` in an action that prints `ok` on success.
 fn done(act: impl FnOnce(&mut Cluster) -> Result<()> + 'static) -> ClusterAct {
     Box::new(move |cluster| act(cluster).map(|()| Printed::text("ok")))
 }
 
-/// Understands a line.
+/// Validates a script line and converts it into an instruction.
 pub(super) fn command(place: SourcePlace<'_>, line: &ScriptLine) -> Parsed<Instruction> {
     let name = line.verb.text();
     let Some(verb) = verbs::find(&name) else {
         return Err(place.error(line.verb.column, unknown("verb", &name, &verbs::names())));
     };
-    // Those of `at` belong to what it plans.
+    // The settings on an `at` line belong to the scheduled command, which validates them itself.
     for setting in line.settings.iter().filter(|_| name != "at") {
         if !verb.options.contains(&setting.name.as_str()) {
             let message = if verb.options.is_empty() {
@@ -140,13 +141,13 @@ fn act(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     })
 }
 
-/// An expected error has a name that some error bears.
+/// If the line expects an error, checks that the error name exists.
 fn check_expected(place: SourcePlace<'_>, line: &ScriptLine) -> Parsed<()> {
     let expected = line.expected.as_deref().unwrap_or_default();
     let Some(name) = expected.strip_prefix("error ") else {
         return Ok(());
     };
-    // Of several keys the first one's answer comes first.
+    // A multi-key request has one result per key, separated by `;`. Check only the first.
     let name = name.split(';').next().unwrap_or(name);
     let names = Code::ALL.map(Code::name);
     if names.contains(&name.trim()) {

@@ -1,4 +1,4 @@
-//! What clients ask.
+//! Parses the commands that send client requests.
 
 use bytes::Bytes;
 
@@ -10,10 +10,10 @@ use crate::blocking::PutOptions;
 use crate::crdt::Change;
 use crate::node::{Condition, Level};
 
-/// How many keys a scan reads where the line does not say.
+/// The default page size of a scan, in keys.
 const SCAN_KEYS_USUAL: usize = 100;
 
-/// A variable's name, without the dollar sign, and where it stands.
+/// A variable's name without the dollar sign, and its column in the script line.
 pub(in crate::script) type Variable = (String, usize);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,22 +31,22 @@ pub(in crate::script) enum Action {
     PutMany(Vec<(Vec<u8>, Vec<u8>)>),
 }
 
-/// What a client asks, and on which terms.
+/// A parsed client request with its options.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::script) struct RequestLine {
     pub(in crate::script) action: Action,
-    /// The level of a read stands where that of a write does.
+    /// The request options. For a read, the `write` field holds the read consistency level.
     pub(in crate::script) options: PutOptions,
-    /// `context=$c`.
+    /// The variable named by `context=$c`, which supplies the causal context.
     pub(in crate::script) context: Option<Variable>,
-    /// `if=`, on a register; none where the line has none.
+    /// The compare-and-set conditions from `if=`, or `None` if the line has none.
     pub(in crate::script) conditions: Option<Vec<If>>,
-    /// `as $c`.
+    /// The variable named by `as $c`, which receives the response's context or version.
     pub(in crate::script) bind: Option<String>,
 }
 
 impl RequestLine {
-    /// Whether it may be started and waited for later.
+    /// Returns whether the request can be sent asynchronously with `start`.
     pub(super) fn can_start(&self) -> bool {
         matches!(
             self.action,
@@ -54,7 +54,7 @@ impl RequestLine {
         )
     }
 
-    /// The variables that it builds on.
+    /// Returns the variables that the request reads.
     pub(in crate::script) fn variables(&self) -> impl Iterator<Item = &Variable> {
         let versions = self.conditions.iter().flatten();
         let versions = versions.filter_map(|condition| match condition {
@@ -100,7 +100,7 @@ pub(super) fn request(words: &mut LineWords<'_>) -> Parsed<RequestLine> {
     })
 }
 
-/// On which terms a request is carried out, from `via` on.
+/// Parses the request options: the optional `via` clause and the `name=value` settings.
 pub(super) fn options(words: &mut LineWords<'_>) -> Parsed<PutOptions> {
     let read = words.setting("read", level)?;
     Ok(PutOptions {
@@ -147,7 +147,7 @@ fn single(key: Vec<u8>, words: &mut LineWords<'_>) -> Parsed<Action> {
     Ok(Action::Update(key, change))
 }
 
-/// The words up to `via` or `as`, as many as make whole groups.
+/// Parses the arguments up to `via` or `as`. Their number must be a nonzero multiple of `group`.
 fn plain(words: &mut LineWords<'_>, group: usize) -> Parsed<Vec<Vec<u8>>> {
     let mut all = Vec::new();
     while words.goes_on() {
@@ -159,7 +159,7 @@ fn plain(words: &mut LineWords<'_>, group: usize) -> Parsed<Vec<Vec<u8>>> {
     Ok(all)
 }
 
-/// `scan`, `scan FROM..TO`, `scan prefix=P`; `limit=`.
+/// Parses `scan`, `scan FROM..TO` or `scan prefix=P`, with an optional `limit=`.
 fn scan(words: &mut LineWords<'_>) -> Parsed<Action> {
     let (mut from, mut to) = (Vec::new(), None);
     if words.goes_on() {
@@ -183,7 +183,7 @@ fn scan(words: &mut LineWords<'_>) -> Parsed<Action> {
     Ok(Action::Scan { from, to, limit })
 }
 
-/// The first key behind all that begin with `prefix`; none when there is none.
+/// Returns the smallest key greater than every key that starts with `prefix`, or `None` if there is no such key.
 fn after_prefix(prefix: &[u8]) -> Option<Vec<u8>> {
     let mut end = prefix.to_vec();
     while let Some(last) = end.pop() {

@@ -1,4 +1,4 @@
-//! `show`: pictures and tables.
+//! The `show` command, which prints diagrams and tables.
 
 use super::super::Picture;
 use super::super::printed::{Printed, joined};
@@ -17,11 +17,11 @@ use crate::draw::{
 use crate::node::{Ballot, client_key};
 use crate::{Error, NodeId, Result};
 
-/// Columns of text pictures.
+/// The width of text diagrams, in characters.
 const TEXT_COLUMNS: usize = 80;
-/// Length of the longest bar of a balance table, characters.
+/// The length of the longest bar in `show balance`, in characters.
 const BAR_CHARS: usize = 40;
-/// Requests that `show history` lists.
+/// The maximum number of requests that `show history` lists.
 const HISTORY_LINES_MAX: usize = 200;
 
 pub(super) fn show(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
@@ -59,7 +59,7 @@ fn text(show: impl FnOnce(&Cluster) -> Result<String> + 'static) -> ClusterAct {
     Box::new(move |cluster| show(cluster).map(Printed::text))
 }
 
-/// A picture, and the same in characters.
+/// Builds the output for a diagram from its text and SVG forms.
 fn drawn(text: &str, title: impl Into<String>, svg: String) -> Printed {
     let title = title.into();
     Printed {
@@ -103,8 +103,8 @@ fn timeline(cluster: &Cluster) -> Printed {
     drawn(&text, "Timeline of client requests", svg)
 }
 
-/// What each owner of a register has promised and accepted, and what it holds: what a majority has accepted under one
-/// ballot is chosen.
+/// Lists each replica's Paxos state for a register: its promised and accepted ballots, version and value. A value that
+/// a majority accepted under the same ballot is marked as chosen.
 fn register(cluster: &Cluster, key: &[u8], table: Option<&str>) -> Result<String> {
     let acceptors = cluster.acceptors(key, table)?;
     let is_chosen = |accepted: Ballot| {
@@ -151,7 +151,7 @@ fn members(cluster: &Cluster) -> String {
     let waited_for = cluster.move_waits_for();
     let members = cluster.topology().everybody();
     let members = members.filter(|member| {
-        // Who comes is no member yet; it is named where all wait for it.
+        // A joining node is not a member yet, so list it only if the topology change is waiting for it.
         cluster.topology().has(member.node) || waited_for.contains(&member.node)
     });
     let rows = members.map(|member| {
@@ -173,7 +173,7 @@ fn members(cluster: &Cluster) -> String {
     rows.collect::<Vec<_>>().join("\n")
 }
 
-/// How one node sees the others.
+/// Lists the liveness of each member as seen by `node`'s failure detector.
 fn view(cluster: &Cluster, node: NodeId) -> Result<String> {
     let view = cluster.view(node).ok_or_else(|| Error::Unavailable {
         detail: format!("{node} is down, so it has no view of the members"),
@@ -198,7 +198,7 @@ fn hints(cluster: &Cluster) -> String {
     joined(rows, "\n")
 }
 
-/// What the nodes have counted, without what is zero; and the hot keys.
+/// Lists the cluster's nonzero counters and its hot keys.
 fn stats(cluster: &Cluster) -> String {
     let stats = cluster.stats();
     let counted = stats.total.named().filter(|(_, count)| *count > 0);
@@ -221,7 +221,8 @@ fn faults(cluster: &Cluster) -> String {
     )
 }
 
-/// The roots of each node's Merkle trees, one a group of owners: equal roots, equal replicas.
+/// Lists the root hashes of each node's Merkle trees, one per replica set. Equal roots mean that the replicas are in
+/// sync.
 fn tree(cluster: &Cluster) -> Result<String> {
     let mut rows = Vec::new();
     for node in cluster.nodes() {

@@ -1,4 +1,4 @@
-//! A cursor over a line's words, and how single values are read.
+//! A cursor over the arguments of a script line, and parsers for individual values.
 
 use super::super::ScriptError;
 use super::super::nearest::unknown;
@@ -7,7 +7,7 @@ use super::super::values::name;
 use super::super::verbs::Verb;
 use crate::NodeId;
 
-/// A cursor over a line's words, with its settings beside it.
+/// A cursor over the arguments of a script line that also gives access to its `name=value` settings.
 pub(super) struct LineWords<'a> {
     pub(super) place: SourcePlace<'a>,
     pub(super) line: &'a ScriptLine,
@@ -51,7 +51,7 @@ impl<'a> LineWords<'a> {
         read(&word.text()).map_err(|message| self.place.error(word.column, message))
     }
 
-    /// One of the verb's fixed words.
+    /// Consumes the next word, which must be one of the verb's subcommands, such as `ring` for `show`.
     pub(super) fn fixed(&mut self, what: &str) -> Parsed<&'static str> {
         let words = self.verb.words;
         self.read(what, |text| {
@@ -60,20 +60,20 @@ impl<'a> LineWords<'a> {
         })
     }
 
-    /// Takes the next word when it is this one.
+    /// Consumes the next word if it is `keyword`, and returns whether it did.
     fn take(&mut self, keyword: &str) -> bool {
         let found = self.next_is(keyword);
         self.next += usize::from(found);
         found
     }
 
-    /// Whether the next word is this one.
+    /// Returns whether the next word is the unquoted `keyword`.
     pub(super) fn next_is(&self, keyword: &str) -> bool {
         let next = self.line.arguments.get(self.next);
         matches!(next, Some(Argument::Word(word)) if !word.quoted && word.bytes == keyword.as_bytes())
     }
 
-    /// Whether a word of the request itself comes next, and not `via` or `as`.
+    /// Returns whether another request argument follows, rather than `via`, `as` or the end of the line.
     pub(super) fn goes_on(&self) -> bool {
         self.left() > 0 && !self.next_is("via") && !self.next_is("as")
     }
@@ -97,12 +97,12 @@ impl<'a> LineWords<'a> {
         self.read("a node", name)
     }
 
-    /// The nodes of a link.
+    /// Parses the two nodes at the ends of a link.
     pub(super) fn link(&mut self) -> Parsed<(NodeId, NodeId)> {
         Ok((self.node()?, self.node()?))
     }
 
-    /// A node, if one is named.
+    /// Parses an optional node. `None` means all nodes.
     pub(super) fn node_or_all(&mut self) -> Parsed<Option<NodeId>> {
         match self.left() {
             0 => Ok(None),
@@ -118,7 +118,7 @@ impl<'a> LineWords<'a> {
         Ok(nodes)
     }
 
-    /// `n1 n2 | n3`.
+    /// Parses groups of nodes separated by `|`, such as `n1 n2 | n3`.
     pub(super) fn groups(&mut self) -> Parsed<Vec<Vec<NodeId>>> {
         let mut groups = vec![Vec::new()];
         while self.left() > 0 {
@@ -144,13 +144,14 @@ impl<'a> LineWords<'a> {
         bound.then(|| self.read("a variable", variable)).transpose()
     }
 
-    /// `name=value`, of which the last one counts.
+    /// Returns the line's `name=value` setting. If the setting is repeated, the last one wins.
     pub(super) fn assignment(&self, name: &str) -> Option<&'a Assignment> {
         let mut settings = self.line.settings.iter().rev();
         settings.find(|setting| setting.name == name)
     }
 
-    /// A setting's value, where the line has it; what is wrong is told with its name.
+    /// Parses the value of setting `name` with `read`, if the line has that setting. Error messages include the
+    /// setting's name.
     pub(super) fn setting<T>(
         &self,
         name: &str,
@@ -174,7 +175,7 @@ pub(super) fn value<T>(
     read(&setting.value.text()).map_err(told)
 }
 
-/// One of these words.
+/// Returns the value that `choices` pairs with `text`, or an error that suggests valid choices.
 pub(super) fn one_of<T: Copy>(text: &str, choices: &[(&str, T)]) -> Result<T, String> {
     let names: Vec<&str> = choices.iter().map(|(name, _)| *name).collect();
     let found = choices.iter().find(|(name, _)| *name == text);
@@ -183,7 +184,7 @@ pub(super) fn one_of<T: Copy>(text: &str, choices: &[(&str, T)]) -> Result<T, St
         .ok_or_else(|| unknown("choice", text, &names))
 }
 
-/// `$c`.
+/// Parses a variable such as `$c`, and returns its name without the dollar sign.
 pub(super) fn variable(text: &str) -> Result<String, String> {
     match text.strip_prefix('$') {
         Some(name) if !name.is_empty() => Ok(name.to_owned()),

@@ -1,5 +1,5 @@
-//! One node whose disk or clock fails: its peers' quorum serves every request, whichever node is asked, and nobody is
-//! shown what is not durable.
+//! Tests with one node whose disk or clock is faulty. A quorum of its peers must serve every request, whichever node
+//! coordinates it, and no client may see data that is not durable.
 
 use super::*;
 
@@ -12,7 +12,8 @@ fn goes(text: &str) -> Report {
     report
 }
 
-/// A kind of table: how `K` is written through node `N` first and then once more, and what a read shows after each.
+/// A test case for one table type. `first` and `then` are two writes to key `K` through node `N`; `once` and `both` are
+/// the expected reads after each.
 struct Kind {
     conflict: &'static str,
     first: &'static str,
@@ -75,7 +76,7 @@ fn one_node_shows_what_is_durable_and_a_restart_takes_nothing_back() {
         ..
     } in &KINDS
     {
-        // Of a register its owners' votes are awaited, and one with such a disk gives none.
+        // A register write waits for its replicas' votes, and a replica whose fsync fails doesn't vote.
         let told = match *conflict {
             "cas" => "",
             _ => "-> error io",
@@ -99,7 +100,7 @@ fn one_node_shows_what_is_durable_and_a_restart_takes_nothing_back() {
             )
             .replace("via N", "via n1"),
         );
-        // The write that failed may be on the disk, and is there for good then.
+        // The failed write may have reached the disk. If so, it must survive the next restart too.
         let [.., found, _, _, again] = &report.steps[..] else {
             unreachable!("the script has more steps");
         };
@@ -129,7 +130,8 @@ fn what_a_failed_sync_has_lost_is_in_no_digest_no_scan_and_no_tree() {
     );
 }
 
-/// n1 cannot take what read repair brings it: as it was not shown, nothing is taken back.
+/// n1 can't store the value that read repair sends it. The read must fail rather than return a value that could later
+/// disappear.
 #[test]
 fn a_read_counts_no_copy_that_a_disk_has_refused() {
     for fault in ["full", "failsync"] {
@@ -153,7 +155,7 @@ fn a_read_counts_no_copy_that_a_disk_has_refused() {
 
 #[test]
 fn a_write_has_a_healthy_quorum_without_the_node_whose_disk_refuses_it() {
-    // A sync that fails leaves the write that it was for in doubt; after it the disk refuses all.
+    // A failed fsync leaves its own write in doubt. After that, the disk rejects all writes.
     let faults = [
         "disk n2 full",
         "disk n2 failsync
@@ -211,7 +213,7 @@ fn where_no_other_disk_will_do_a_full_one_says_so_at_once() {
     );
 }
 
-/// Clocks that are wrong by more than a stamp may be.
+/// Uses clock errors that exceed the maximum skew allowed for a timestamp.
 #[test]
 fn a_node_whose_clock_is_off_fails_no_write_and_no_later_one() {
     for Kind {
@@ -263,7 +265,8 @@ fn a_node_that_comes_back_with_a_wrong_clock_asks_before_it_stamps() {
     }
 }
 
-/// Cut off, n2 cannot know that its clock is wrong. Its stamps stay behind when the clock is right again.
+/// While isolated, n2 can't detect that its clock is wrong. The bad timestamps that it wrote remain after the clock is
+/// corrected.
 #[test]
 fn stamps_of_a_clock_that_was_wrong_do_not_fail_the_writes_of_the_next_hour() {
     goes(
@@ -285,7 +288,7 @@ fn stamps_of_a_clock_that_was_wrong_do_not_fail_the_writes_of_the_next_hour() {
     );
 }
 
-/// Of two nodes nobody can say whose clock is right.
+/// With only two nodes, neither can tell whose clock is right.
 #[test]
 fn a_write_that_is_refused_for_a_clock_is_told_so() {
     let refused = last(

@@ -1,10 +1,10 @@
-//! Every verb has a line that works, and one that is refused with a message that helps.
+//! Tests that every verb has a line that works and a line that is rejected with a helpful message.
 
 use std::collections::BTreeSet;
 
 use super::*;
 
-/// The script's last step; every step before it went well.
+/// Runs a script and returns its last step. Returns an error if any earlier step failed.
 fn tried(text: &str) -> Result<Step, String> {
     let report = run("verbs.kv", text, &RunOptions::default())
         .map_err(|error| format!("{text}\n{error}"))?;
@@ -22,7 +22,7 @@ fn ran(text: &str) -> Step {
     tried(text).unwrap_or_else(|wrong| panic!("{wrong}"))
 }
 
-/// What a reader is told of a script whose last line is refused, before anything runs or when its turn comes.
+/// Returns the error message for a script whose last line is rejected, either during validation or when it runs.
 fn refusal(text: &str) -> String {
     match run("verbs.kv", text, &RunOptions::default()) {
         Err(error) => error.to_string(),
@@ -38,7 +38,7 @@ fn refusal(text: &str) -> String {
     }
 }
 
-/// Scripts whose last line is of the verb, and goes as it says.
+/// Scripts that must pass. The last line of each one exercises the verb under test.
 const WORK: &[&str] = &[
     "put k v\njoin n6 zone=z1 weight=2 timeout=2s via n2\nexpect moved within=30s -> ok",
     "expect topology -> ok",
@@ -130,7 +130,8 @@ const WORK: &[&str] = &[
     "put k v\nshow tree",
 ];
 
-/// Scripts whose last line is refused, their lines divided by `;`, and part of what its writer is told.
+/// Scripts whose last line must be rejected. Each row has the script's lines separated by `;`, then `!!`, then part of
+/// the expected message.
 const REFUSED: &str = r#"
 cluster nodes=5 write=6 !! write=6: it must be from 1 to 3, the replication
 cluster nodes=5 replication=6 !! replication=6: it must be from 1 to 5, the number of nodes
@@ -316,7 +317,7 @@ fn every_word_of_expect_and_show_is_run_here() {
     }
 }
 
-/// Settings of `cluster` with values that each takes; then one that it does not, and what is told.
+/// One row per `cluster` setting, in the form `name valid-values !! invalid-value !! expected message`.
 const VALUES: &str = r#"
 nodes 1 128 !! 129 !! nodes=129: it must be from 1 to 128
 zones 1 5 !! 6 !! zones=6: it must be from 1 to 5

@@ -1,4 +1,4 @@
-//! Moves beside members that have died.
+//! Tests of topology changes while some members are down.
 
 use super::registers::goes;
 use super::*;
@@ -28,7 +28,7 @@ fn what_the_dead_member_alone_was_given_is_handed_over_when_it_is_back() {
     for settings in ["", "hints=off"] {
         let mut text = format!("cluster nodes=5 write=1 {settings} seed=1\nisolate n2\n");
         for key in 0..40 {
-            // Where n2 is no owner the write has nobody to go to.
+            // n2 is isolated, so the write reaches no replica unless n2 itself is one.
             text.push_str(&format!("put k{key} v{key} via n2 write=1\n"));
         }
         text.push_str(
@@ -55,27 +55,27 @@ fn a_move_that_waits_says_for_whom_and_what_to_do() {
         step.printed
     };
     for (text, whom) in [
-        // It leaves, and has what others are to get.
+        // The leaving node is down, and it has the data that others must receive.
         (
             "cluster nodes=5 seed=1\nput k a\nleave n2 -> ok\nkill n2",
             "n2",
         ),
-        // It comes.
+        // The joining node is down.
         (
             "cluster nodes=5 seed=1\nput k a\njoin n6 -> ok\nkill n6",
             "n6",
         ),
-        // Two of three owners are away.
+        // Two of the three replicas are down.
         (
             "cluster nodes=6 seed=1\nput k a\njoin n7 -> ok\nkill n2 n3",
             "n2, n3",
         ),
-        // There is one copy.
+        // The only replica is down.
         (
             "cluster nodes=5 replication=1 read=1 write=1 seed=1\njoin n6 -> ok\nkill n2",
             "n2",
         ),
-        // Others gain, too, and nobody knows what.
+        // With modulo placement, existing nodes also gain keys, and which ones is unknown.
         (
             "cluster nodes=5 placement=modulo seed=1\njoin n6 -> ok\nkill n2",
             "n2",

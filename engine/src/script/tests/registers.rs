@@ -1,8 +1,8 @@
-//! Scripts on registers: conditions, versions, sums, and what is refused.
+//! Script tests for compare-and-set registers: conditions, versions, increments and rejected requests.
 
 use super::*;
 
-/// Runs lines on a table of registers; each must go as it says.
+/// Runs `lines` on a cluster of compare-and-set registers, and asserts that every line passes.
 fn runs(lines: &str) {
     goes(&format!("cluster conflict=cas seed=7\n{lines}"));
 }
@@ -18,7 +18,7 @@ pub(super) fn goes(text: &str) {
     }
 }
 
-/// What the last line's writer is told.
+/// Asserts that the script's last line fails with `invalid-argument`, and returns the error message.
 fn refused(text: &str) -> String {
     let step = last(text);
     assert_eq!(step.printed, "error invalid-argument", "{text}");
@@ -244,7 +244,7 @@ fn a_register_that_was_deleted_is_forgotten_by_all_its_owners() {
     };
     forgets(&shown(""), 0);
     forgets(&shown("run 10s"), 3);
-    // One that is away has to take the tombstone first.
+    // Garbage collection must wait until the replica that is down has received the tombstone.
     forgets(&shown("kill n2\nrun 10s"), 0);
     forgets(&shown("kill n2\nrun 10s\nrestart n2\nrun 10s"), 3);
     forgets(&shown("run 10s\nput k b if=absent via n2"), 0);
@@ -252,7 +252,7 @@ fn a_register_that_was_deleted_is_forgotten_by_all_its_owners() {
 
 #[test]
 fn nobody_waits_for_a_register_that_cannot_be_forgotten_yet() {
-    // n3 is its first owner: it tries again and again, and needs n2.
+    // n3 is the primary replica. It keeps retrying garbage collection, which needs n2.
     goes(
         "cluster nodes=3 conflict=cas grace=1s purge=safe purgeevery=1s seed=7
          put k a if=any

@@ -1,4 +1,4 @@
-//! Scans of registers, and what `expect scan` says.
+//! Tests of scans over compare-and-set registers, and of `expect scan`.
 
 use super::registers::goes;
 
@@ -54,8 +54,7 @@ fn a_table_of_registers_beside_others_is_scanned_by_itself() {
 
 #[test]
 fn a_scan_finishes_what_it_finds_half_done_or_voids_it() {
-    // n1 gets its change accepted by itself alone: nobody has agreed on it, and a scan must not show it and then
-    // take it back.
+    // Only n1 accepts its own write, so the write is not chosen. A scan must not return that value and later revert it.
     goes(
         "cluster nodes=3 conflict=cas timeout=300ms seed=3
          put a old if=absent via n1       -> ok

@@ -1,8 +1,8 @@
-//! What the checks say of real runs: faults that must be seen, and sound runs that must not be blamed.
+//! End-to-end tests of the checkers: real violations must be detected, and correct runs must pass.
 
 use super::*;
 
-/// Runs a script whose lines all hold, and returns what else the last one says.
+/// Runs a script, asserts that every line passes, and returns the detail text of the last line.
 fn holds(text: &str) -> Option<String> {
     let report = run("verdict.kv", text, &RunOptions::default()).unwrap();
     for step in &report.steps {
@@ -71,7 +71,7 @@ fn whatever_was_written_and_is_gone_is_lost() {
         ("siblings", "put k v", "ok"),
         ("lww", "put k v", "ok"),
     ] {
-        // A planted bug: what is acknowledged was never synced, and the power goes everywhere.
+        // With the injected bug, writes are acknowledged without an fsync, and then every node loses power.
         for (mutant, holds_not) in [("", ""), ("mutant=skip-fsync", "not ")] {
             holds(&format!(
                 "cluster nodes=3 conflict={conflict} {mutant} seed=1

@@ -1,13 +1,14 @@
-//! Lines in which a planted bug is likely to show: a crash at the wrong moment, and a read that would notice.
+//! Targeted script fragments ("ambushes") that are likely to expose an injected bug, such as a badly timed crash
+//! followed by a read that would notice.
 
 use super::settings::{is_of_moves, is_of_registers};
 use crate::base::mutant::Mutant;
 use crate::base::rng::Rng;
 
-/// The share of turns that are ambushes, where a planted bug is hunted.
+/// The fraction of scenario steps that run a targeted fragment, when a bug is injected.
 const AMBUSHES: f64 = 0.15;
 
-/// An ambush, now and then, while all nodes are up.
+/// With probability `AMBUSHES`, returns the script fragment that targets `mutant`. Returns `None` if any node is down.
 pub(super) fn draw(
     rng: &mut Rng,
     mutant: Option<Mutant>,
@@ -44,8 +45,10 @@ pub(super) fn draw(
     Some(lines.map(str::to_owned).collect())
 }
 
-/// The victim is `V`, another node `O`, a third one `T`; of the first four `L` and `H` are beside `V` and `T`. `K` is a key,
-/// and `N` the number of the turn, so that no name and no value comes twice.
+/// Returns the script template that targets `mutant`, if there is one.
+///
+/// `V` is the victim node, `O` another node and `T` a third. `L` and `H` are the nodes among the first four that are
+/// neither `V` nor `T`. `K` is a key, and `N` is the step number, which makes names and values unique.
 fn script(mutant: Mutant) -> Option<&'static str> {
     Some(match mutant {
         Mutant::EarlyAck => {
@@ -92,7 +95,7 @@ fn script(mutant: Mutant) -> Option<&'static str> {
              add t0 aNb table=tags write=1 via V
              heal"
         }
-        // Two of three acknowledge, of which one crashes with its disk behind.
+        // Two of three replicas acknowledge the write, and one of them crashes before its slow disk has stored it.
         Mutant::EagerAccept => {
             "put K a if=any table=reg via O
              isolate T
@@ -106,7 +109,7 @@ fn script(mutant: Mutant) -> Option<&'static str> {
              get K table=reg via T
              heal"
         }
-        // A change that only its proposer has accepted is seen, and then is not.
+        // A write that only its proposer accepted is visible to one read and missing from the next.
         Mutant::LeaveProposal => {
             "put K a if=any table=reg via V
              isolate V
@@ -119,7 +122,7 @@ fn script(mutant: Mutant) -> Option<&'static str> {
              get K table=reg via O
              heal"
         }
-        // Its former life has accepted a state under the ballot that its next life takes.
+        // The node restarts and reuses a ballot under which its previous incarnation had accepted a value.
         Mutant::ReuseBallot => {
             "kill V
              restart V
@@ -136,7 +139,7 @@ fn script(mutant: Mutant) -> Option<&'static str> {
              get K table=reg via V
              heal"
         }
-        // Its change is accepted, and another's after it, before it hears of that.
+        // The victim's increment is accepted, and then another node's, before the victim learns the result.
         Mutant::ApplyTwice => {
             "incr K 1 table=reg via V
              oneway O V
@@ -148,8 +151,8 @@ fn script(mutant: Mutant) -> Option<&'static str> {
              run 300ms
              get K table=reg via O"
         }
-        // Whoever leaves gives what it owns to the one of four that did not own it. What only it and one more hold is to be
-        // found while it leaves, and after.
+        // With four nodes, a leaving node streams each key to the one node that was not a replica. A write held only by
+        // the leaving node and one other must stay readable during and after the change.
         Mutant::NewQuorumOnly | Mutant::StreamWithoutTail => {
             "heal
              hold V T
@@ -166,7 +169,7 @@ fn script(mutant: Mutant) -> Option<&'static str> {
              join V timeout=2s via O
              run 2s"
         }
-        // It does not know that it was given up, and goes on as if it were an owner.
+        // The victim doesn't know that it was removed as dead, and keeps acting as a replica.
         Mutant::SkipEpoch => {
             "heal
              isolate V

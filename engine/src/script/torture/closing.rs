@@ -1,21 +1,21 @@
-//! What follows every scenario: all faults end, what is under way settles, the cluster comes to rest, and the
-//! promises are checked.
+//! The epilogue appended to every random scenario. It heals all faults, waits for in-flight requests and for
+//! convergence, and then runs the checkers.
 
 use std::collections::BTreeSet;
 
 use super::registers::{self, REGISTERS};
 
-/// How long after the last fault the replicas may take to agree. Any message of an exchange may have been lost,
-/// so that repair needs several turns with each peer, and a node that lost its disk is filled first.
+/// The time allowed for replicas to converge after the last fault. Any repair message may have been lost, so repair
+/// needs several rounds with each peer, and a node that lost its disk must be rebuilt first.
 const REST: &str = "180s";
 
-/// A scenario's lines, and those that follow it.
+/// Returns the scenario's lines followed by the epilogue that heals all faults and runs the checks.
 pub(super) fn closed(lines: &[String]) -> Vec<String> {
     [lines, &closing(lines)].concat()
 }
 
 fn closing(lines: &[String]) -> Vec<String> {
-    // Those that join later have no link of their own, and may have a clock.
+    // Include up to three nodes that join later. They have no link settings of their own, but may have clock faults.
     let nodes = setting(lines, "nodes").unwrap_or(5) + 3;
     let (mut touched, mut spoiled, mut poisoned) =
         (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
@@ -26,7 +26,7 @@ fn closing(lines: &[String]) -> Vec<String> {
             | (Some("disk"), Some(node), Some("restore")) => {
                 touched.insert(node);
             }
-            // What a disk that lied, or lost a bit, still holds cannot be trusted: its machine gets a new one.
+            // A disk that ignored fsync or flipped a bit can't be trusted, so it is wiped below.
             (Some("disk"), Some(node), Some("lie" | "flip")) => {
                 spoiled.insert(node);
             }
@@ -58,10 +58,11 @@ fn closing(lines: &[String]) -> Vec<String> {
         .is_some_and(|line| line.contains(" repair=off"))
         && !poisoned.is_empty()
     {
-        // Hints that waited for room are written first: nothing else would tell their owners.
+        // Repair is off, so let hints that were waiting for disk space be written before any node is killed. Nothing
+        // else would deliver those writes.
         closing.extend(["run 3s".to_owned(), "settle".to_owned()]);
     }
-    // Who is up is killed, who is down started: a line that does not apply is passed over.
+    // The kill and restart lines are added unconditionally, because the runner skips those that don't apply.
     closing.extend(
         poisoned
             .difference(&spoiled)
@@ -99,7 +100,7 @@ fn closing(lines: &[String]) -> Vec<String> {
         closing.extend(
             registers::keys().map(|key| format!("expect available {key} table={REGISTERS}")),
         );
-        // What these reads were told counts, too.
+        // Check linearizability last, so that it covers the reads just above.
         closing.push(format!("expect linearizable table={REGISTERS}"));
     }
     closing.extend((0..5).map(|key| format!("expect available k{key}")));
@@ -107,7 +108,7 @@ fn closing(lines: &[String]) -> Vec<String> {
     closing
 }
 
-/// Whether a line asks for a change of members.
+/// Returns whether a script line requests a topology change.
 fn is_reshape(line: &str) -> bool {
     let wish = line.split_once(": ").map_or(line, |(_, wish)| wish);
     [
@@ -117,7 +118,7 @@ fn is_reshape(line: &str) -> bool {
     .any(|verb| wish.starts_with(verb))
 }
 
-/// A number that the cluster's line sets.
+/// Returns the numeric value of setting `name` on the scenario's `cluster` line.
 fn setting(lines: &[String], name: &str) -> Option<u32> {
     let words = lines.first()?.split(' ');
     let mut values = words.filter_map(|word| word.strip_prefix(name)?.strip_prefix('='));

@@ -1,4 +1,4 @@
-//! How many changes of registers met another one.
+//! Measures contention between compare-and-set requests in a history.
 
 use std::collections::BTreeMap;
 
@@ -7,11 +7,11 @@ use bytes::Bytes;
 use crate::NodeId;
 use crate::check::{Asked, History, Moment};
 
-/// A change under way: its node and, where it ended, when.
+/// The call time, the return time (if any) and the coordinator of one compare-and-set request.
 type ChangeSpan = (Moment, Option<Moment>, NodeId);
 
-/// The changes of registers in a history, and those of them that overlapped another change of the same register
-/// through another node. What never ended overlaps all that came later.
+/// Returns the number of compare-and-set requests in `history`, and how many of them overlapped another one on the same
+/// key through a different node. A request that never completed overlaps all later ones.
 pub(super) fn count(history: &History) -> (u64, u64) {
     let mut changes: BTreeMap<&Bytes, Vec<ChangeSpan>> = BTreeMap::new();
     for (place, operation) in history.operations().iter().enumerate() {

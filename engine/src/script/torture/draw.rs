@@ -1,4 +1,4 @@
-//! Draws a scenario: requests that overlap, through any node that is up, among faults.
+//! Generates a random scenario: concurrent requests sent to any live node, interleaved with faults.
 
 use core::fmt::Write as _;
 
@@ -10,17 +10,17 @@ use super::{Plan, ambush, types};
 use crate::base::mutant::Mutant;
 use crate::base::rng::Rng;
 
-/// Turns between two copies of a disk that may be put back.
+/// The number of scenario steps between disk backups, which a later fault may restore.
 const COPIED_EVERY: usize = 15;
 
-/// The script's lines, without those that follow every scenario.
+/// Generates the script lines for `seed`, without the closing checks.
 pub(super) fn scenario(seed: u64, plan: &Plan) -> Vec<String> {
     let plan = &match plan.mutant {
-        // Where every node owns every key, an ambush knows whom to ask.
+        // With three nodes, every node replicates every key, so a targeted fragment knows which nodes to ask.
         Some(Mutant::EagerRebuild | Mutant::HastyRemove | Mutant::ForgetDeleted) => {
             Plan { nodes: 3, ..*plan }
         }
-        // And where one leaves, it is known who gains.
+        // With four nodes, it is known which node gains a key when one of its replicas leaves.
         Some(Mutant::SkipEpoch | Mutant::NewQuorumOnly | Mutant::StreamWithoutTail) => {
             Plan { nodes: 4, ..*plan }
         }
@@ -32,7 +32,7 @@ pub(super) fn scenario(seed: u64, plan: &Plan) -> Vec<String> {
     lines(&mut rng, plan, cluster, &mix)
 }
 
-/// The lines of a scenario on this cluster, with these faults.
+/// Generates the lines of a scenario that starts with the `cluster` line and uses the faults enabled in `mix`.
 pub(super) fn lines(rng: &mut Rng, plan: &Plan, cluster: String, mix: &Mix) -> Vec<String> {
     let mut lines = vec![cluster];
     if mix.counters {
@@ -62,7 +62,7 @@ pub(super) fn lines(rng: &mut Rng, plan: &Plan, cluster: String, mix: &Mix) -> V
             lines.extend(registers.burst(rng, mix, &down));
             continue;
         }
-        // A mix may have no fault to draw.
+        // The chosen fault may be disabled in this mix, in which case this step adds no line.
         let line = match rng.below(20) {
             0 if mix.moves => moves.draw(rng, mix, &mut down),
             0..=4 => fault(rng, mix, &mut down, &mut full),
@@ -75,10 +75,11 @@ pub(super) fn lines(rng: &mut Rng, plan: &Plan, cluster: String, mix: &Mix) -> V
     lines
 }
 
-/// One of the faults that the mix allows. At most one disk is `full` at a time, so that most requests have a quorum.
+/// Generates a line for a random fault that `mix` enables. `full` tracks the one disk that is currently full; allowing
+/// only one lets most requests reach a quorum.
 fn fault(rng: &mut Rng, mix: &Mix, down: &mut [bool], full: &mut Option<usize>) -> Option<String> {
     let node = match mix.wiped_only {
-        // What befalls its disk takes several steps.
+        // Favor the one node that may lose its disk, because losing or restoring a disk takes several steps.
         Some(only) if rng.chance(0.3) => only,
         _ => rng.index(down.len()),
     };
@@ -90,7 +91,7 @@ fn fault(rng: &mut Rng, mix: &Mix, down: &mut [bool], full: &mut Option<usize>) 
             down[node] = true;
             Some(format!("kill n{name}"))
         }
-        // Without a copy there is nothing to put back, and the line is passed over.
+        // If the disk has no backup to restore, the runner skips this line.
         0 if down[node] && loses_disk => Some(format!("disk n{name} restore")),
         0..=2 if down[node] => {
             down[node] = false;

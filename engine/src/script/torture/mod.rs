@@ -1,10 +1,10 @@
-//! Random scenarios with faults, judged by the checkers: one seed, one scenario.
+//! Randomized fault testing. Each seed generates one scenario, and the checkers verify the result.
 //!
-//! A scenario is a script like any other, so a failure can be read, replayed, and shrunk by leaving out
-//! lines as long as it still fails. Each seed draws its own mix of faults and settings (swarm testing: Groce et
-//! al. 2012), since a run with every fault at once hides what a run with few would show. When its last line has
-//! run everything heals, and the cluster must come to rest: replicas agree, every request at ALL is answered,
-//! and no promise was broken on the way.
+//! A scenario is an ordinary script, so a failure can be read, replayed and minimized by removing lines while it still
+//! fails. Each seed enables its own random subset of faults and settings (swarm testing; Groce et al. 2012), because
+//! enabling every fault at once hides bugs that a few faults would expose. After the last line, all faults are healed.
+//! The replicas must then converge, every request at ALL must succeed, and no guarantee may have been violated during
+//! the run.
 
 mod ambush;
 mod closing;
@@ -30,17 +30,17 @@ use crate::{Code, Error, Result};
 
 pub use ordeal::Ordeal;
 
-/// The most runs that shrinking one failure may take.
+/// The maximum number of runs spent on minimizing one failure.
 const SHRINK_RUNS_MAX: usize = 2_000;
 
-/// What every scenario of a torture has in common.
+/// The parameters shared by all scenarios of a torture run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Plan {
-    /// Nodes of the cluster.
+    /// The number of nodes in the cluster.
     pub nodes: u32,
-    /// Lines of requests and faults.
+    /// The number of request and fault steps in each scenario.
     pub steps: usize,
-    /// A planted bug to hunt: scenarios are drawn where it can show.
+    /// A bug to inject. The generated scenarios are biased toward exposing it.
     pub mutant: Option<Mutant>,
 }
 
@@ -54,46 +54,46 @@ impl Default for Plan {
     }
 }
 
-/// What one scenario did.
+/// The statistics and the result of running one scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Outcomes {
-    /// Requests asked.
+    /// The number of client requests sent.
     pub operations: u64,
-    /// Requests that succeeded.
+    /// The number of client requests that succeeded.
     pub acknowledged: u64,
-    /// Changes of registers asked for.
+    /// The number of compare-and-set requests sent.
     pub cas: u64,
-    /// Those of them that overlapped another change of the same register through another node.
+    /// The number of compare-and-set requests that overlapped another one on the same key through a different node.
     pub contended: u64,
-    /// Moves of ranges that ended with their members owning them.
+    /// The number of topology changes that completed.
     pub moves: u64,
-    /// How often each kind of fault struck.
+    /// How many times each kind of fault took effect.
     pub faults: FaultCounts,
-    /// Messages sent.
+    /// The number of messages sent between nodes.
     pub messages: u64,
-    /// Virtual time that passed.
+    /// The virtual time at the end of the run.
     pub virtual_time: Mono,
-    /// The hash of what happened.
+    /// The hash of the run's trace.
     pub trace_hash: String,
-    /// What a checker found, with the smallest script that still shows it.
+    /// The violation that a checker found, if any, with a minimized script that reproduces it.
     pub failure: Option<Failure>,
 }
 
-/// A scenario that broke a promise.
+/// A scenario that violated a guarantee.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failure {
-    /// Its seed.
+    /// The seed that generated the scenario.
     pub seed: u64,
-    /// The checker's words.
+    /// The checker's description of the violation.
     pub message: String,
-    /// The shrunk scenario.
+    /// The minimized script that reproduces the violation.
     pub script: String,
 }
 
-/// Runs the scenario of one seed.
+/// Generates and runs the scenario for `seed`, and minimizes it if it fails.
 ///
 /// # Errors
-/// [`Error::InvalidArgument`] for a plan past its limits.
+/// Returns [`Error::InvalidArgument`] if the plan's node or step count is out of range.
 pub fn run_seed(seed: u64, plan: &Plan) -> Result<Outcomes> {
     check(plan)?;
     let lines = draw::scenario(seed, plan);
@@ -104,7 +104,7 @@ pub fn run_seed(seed: u64, plan: &Plan) -> Result<Outcomes> {
     } = judge(&lines)?;
     if let Some(message) = broken {
         let still = |fewer: &[String]| Ok::<bool, Error>(judge(fewer)?.broken.is_some());
-        // The first line makes the cluster.
+        // Always keep the first line, which creates the cluster.
         let script = as_script(&leave_out(lines, 1, SHRINK_RUNS_MAX, still)?)?;
         outcomes.failure = Some(Failure {
             seed,
@@ -115,19 +115,20 @@ pub fn run_seed(seed: u64, plan: &Plan) -> Result<Outcomes> {
     Ok(outcomes)
 }
 
-/// What the clients of one seed's scenario asked and were told.
+/// Runs the scenario for `seed` and returns its history of client requests and responses.
 ///
 /// # Errors
-/// As [`run_seed`].
+/// Returns the same errors as [`run_seed`].
 pub fn history(seed: u64, plan: &Plan) -> Result<History> {
     check(plan)?;
     Ok(judge(&draw::scenario(seed, plan))?.history)
 }
 
-/// The script of a seed, as text that [`run`](super::run()) takes: it passes where the seed holds.
+/// Returns the scenario for `seed` as a script for [`run`](super::run()). The script passes if the seed finds no
+/// violation.
 ///
 /// # Errors
-/// As [`run_seed`].
+/// Returns the same errors as [`run_seed`].
 pub fn script(seed: u64, plan: &Plan) -> Result<String> {
     check(plan)?;
     as_script(&draw::scenario(seed, plan))
@@ -149,7 +150,7 @@ fn check(plan: &Plan) -> Result<()> {
     Ok(())
 }
 
-/// A scenario with what follows it, as a script of its own.
+/// Converts a scenario and its closing checks into a standalone script.
 fn as_script(lines: &[String]) -> Result<String> {
     let script = run_lines(&closing::closed(lines), &hash_alone())?.script;
     Ok(script.iter().map(|line| format!("{line}\n")).collect())
@@ -162,25 +163,25 @@ fn hash_alone() -> RunOptions {
     }
 }
 
-/// A run of a scenario up to the first line that shows a broken promise.
+/// The result of running a scenario to its end or to the first line that reveals a violation.
 #[derive(Debug)]
 pub struct Ran {
-    /// The line that shows it, and the checker's words; none where all promises were kept.
+    /// The line that revealed a violation, with the checker's message, or `None` if all guarantees held.
     pub broken: Option<String>,
-    /// The lines that ran. One that does not apply, like the restart of a node that is up, changes nothing and is left
-    /// out; an error that a fault brings stands as what the line must return.
+    /// The lines that ran. Lines that didn't apply, such as restarting a live node, are omitted. If a fault made a line
+    /// fail, the error is appended as its expected result.
     pub script: Vec<String>,
-    /// When the last line was done that asks for something to happen: all after it only look.
+    /// The virtual time at which the last action completed. All later lines are `expect` checks.
     pub acted_until: Mono,
-    /// The cluster as it stood then.
+    /// The cluster in its state at the end of the run.
     pub cluster: Cluster,
 }
 
-/// Runs the lines of a scenario. One that cannot be understood is passed over: shrinking leaves out lines that others
-/// name. A cluster that is stopped has kept no promise.
+/// Runs the lines of a scenario. Invalid lines are skipped, because minimization removes lines that others refer to. If
+/// the cluster is stopped during the run, that is reported as a violation.
 ///
 /// # Errors
-/// As [`Cluster::simulated`].
+/// Returns the same errors as [`Cluster::simulated`].
 pub fn run_lines(lines: &[String], options: &RunOptions) -> Result<Ran> {
     let error = |code: Code| format!("error {}", code.name());
     let (passed_over, stopped) = (error(Code::InvalidArgument), error(Code::Closed));
@@ -214,14 +215,14 @@ pub fn run_lines(lines: &[String], options: &RunOptions) -> Result<Ran> {
     })
 }
 
-/// What came of a scenario.
+/// The statistics, the violation (if any) and the request history of one scenario run.
 struct JudgedScenario {
     outcomes: Outcomes,
     broken: Option<String>,
     history: History,
 }
 
-/// Runs a scenario with what follows it, and says what it did, and what broke.
+/// Runs a scenario with its closing checks, and returns its statistics and any violation.
 fn judge(lines: &[String]) -> Result<JudgedScenario> {
     let Ran {
         broken, cluster, ..

@@ -1,20 +1,21 @@
-//! Members that come and go in a scenario.
+//! Generates the topology changes of a random scenario.
 
 use super::registers::REGISTERS;
 use super::settings::Mix;
 use crate::base::rng::Rng;
 
-/// Machines that may join, beyond those that a cluster is founded with.
+/// The maximum number of new machines that may join the initial cluster.
 const NEWCOMERS: usize = 3;
-/// Members below which none leaves: N, and one that may be down.
+/// The minimum cluster size after a node leaves: the replication factor, plus one node that may be down.
 const MEMBERS_MIN: usize = 4;
 
-/// What a scenario knows of its members: what it has asked for, not what was agreed on.
+/// The scenario generator's model of cluster membership. It reflects the changes requested, which the cluster may not
+/// have committed.
 pub(super) struct Moves {
     founded: usize,
-    /// By number from 0: whether it was asked to be a member.
+    /// For each node, by zero-based index, whether the requested changes make it a member.
     members: Vec<bool>,
-    /// Machines that there are, founded or added.
+    /// The number of machines, including those added after the cluster started.
     machines: usize,
     number: u64,
 }
@@ -29,7 +30,7 @@ impl Moves {
         }
     }
 
-    /// A line that asks for a change. Machines that are added are up from then on.
+    /// Generates a line that requests a random topology change. A new machine is appended to `down` as being up.
     pub(super) fn draw(
         &mut self,
         rng: &mut Rng,
@@ -70,7 +71,8 @@ impl Moves {
                 1 + rng.below(2)
             ),
             7 => "cancel".to_owned(),
-            // What is checked of other tables knows of one N.
+            // Change the replication factor only for the register table, because the checks of other tables assume a
+            // constant one.
             8 if mix.registers => {
                 format!("copies {} table={REGISTERS}", 3 + rng.below(3))
             }
@@ -86,7 +88,7 @@ impl Moves {
         ))
     }
 
-    /// One of those that left comes back, or a new one comes.
+    /// Generates a `join` command, for either a node that left earlier or a new node.
     fn join(&mut self, rng: &mut Rng, down: &mut Vec<bool>) -> Option<String> {
         let away = self.members.iter().position(|member| !member);
         let node = match away {

@@ -1,30 +1,31 @@
-//! Scenarios for a cluster of which one part is not built in.
+//! Random scenarios for testing a custom implementation of one node component.
 
 use super::settings::Mix;
 use super::{Plan, closing, draw};
 use crate::base::rng::Rng;
 
-/// What a part has to stand: five nodes, plain requests for a few keys, and the faults that matter to it.
+/// A fault profile for testing a custom component: five nodes, simple requests on a few keys, and the faults relevant
+/// to that component.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Ordeal {
-    /// More settings of the cluster: `conflict=lww`.
+    /// Additional settings for the `cluster` line, such as `conflict=lww`.
     pub settings: &'static str,
-    /// Lines of requests and faults.
+    /// The number of request and fault steps in each scenario.
     pub steps: usize,
-    /// Whether nodes die and come back.
+    /// Whether nodes crash and restart.
     pub kills: bool,
-    /// Whether the network falls apart.
+    /// Whether network partitions occur.
     pub cuts: bool,
-    /// Whether messages are lost, late or doubled.
+    /// Whether messages are lost, delayed or duplicated.
     pub loss: bool,
-    /// Whether clocks are wrong.
+    /// Whether clocks jump or drift.
     pub clocks: bool,
-    /// Whether members come and go.
+    /// Whether nodes join and leave the cluster.
     pub moves: bool,
 }
 
 impl Ordeal {
-    /// The scenario of a seed, with what follows it: all faults end, and every promise is checked.
+    /// Generates the scenario for `seed`, including the closing lines that heal all faults and check every guarantee.
     #[must_use]
     pub fn scenario(&self, seed: u64) -> Vec<String> {
         let plan = Plan {

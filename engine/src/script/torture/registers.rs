@@ -1,38 +1,38 @@
-//! Requests for registers: bursts that meet at few keys through several nodes at once.
+//! Generates bursts of compare-and-set requests that contend for a few keys through several nodes.
 
 use super::settings::Mix;
 use crate::base::rng::Rng;
 
-/// The table of registers.
+/// The name of the table that holds the compare-and-set registers.
 pub(super) const REGISTERS: &str = "reg";
-/// The share of turns that are bursts, in a scenario with registers.
+/// The fraction of steps that are bursts of register requests, in a scenario that has registers.
 pub(super) const BURSTS: f64 = 0.45;
-/// Keys that hold words, and keys that hold numbers.
+/// The number of register keys that hold strings (`WORDS`) and that hold integers (`NUMBERS`).
 const WORDS: u64 = 3;
 const NUMBERS: u64 = 2;
-/// Values of a word: few, so that a guess is often right.
+/// The number of distinct string values. It is small so that a randomly guessed condition often holds.
 const VALUES: u64 = 4;
-/// Requests after which a change is not tried again.
+/// A write is retried only within this many requests of its first attempt.
 const RETRIED_WITHIN: u64 = 20;
 
-/// Every key.
+/// Returns the names of all register keys.
 pub(super) fn keys() -> impl Iterator<Item = String> {
     let words = (0..WORDS).map(|key| format!("w{key}"));
     words.chain((0..NUMBERS).map(|key| format!("c{key}")))
 }
 
-/// What the clients know so far.
+/// The state of the generator of compare-and-set requests.
 #[derive(Debug, Default)]
 pub(super) struct Registers {
     number: u64,
-    /// By key, about how often it was changed.
+    /// The estimated version of each key, used to guess version conditions.
     versions: [u64; (WORDS + NUMBERS) as usize],
-    /// The last change under a token, to be tried again, and the number that it had.
+    /// The most recent write with an idempotency key, saved for a retry, and its request number.
     retry: Option<(String, u64)>,
 }
 
 impl Registers {
-    /// Some requests for one or two keys. Most are started and not waited for, so that they overlap.
+    /// Generates a burst of requests on one or two keys. Most are sent without waiting, so that they overlap.
     pub(super) fn burst(&mut self, rng: &mut Rng, mix: &Mix, down: &[bool]) -> Vec<String> {
         let up: Vec<usize> = (0..down.len()).filter(|node| !down[*node]).collect();
         if up.is_empty() {
@@ -51,7 +51,7 @@ impl Registers {
             let request = self
                 .retry(rng)
                 .unwrap_or_else(|| self.request(rng, mix, key));
-            // The last one of a burst is often waited for, so that the next finds it done.
+            // Usually wait for the last request of a burst, so that the next burst starts after it completes.
             let waits = rng.chance(0.1) || number + 1 == count && rng.chance(0.7);
             let start = match waits {
                 true => String::new(),
@@ -65,7 +65,8 @@ impl Registers {
         lines
     }
 
-    /// The last change under a token once more, now and then. A register remembers its latest changes only.
+    /// Randomly returns a retry of the most recent write with an idempotency key. An old write is never retried,
+    /// because a register only deduplicates its latest writes.
     fn retry(&mut self, rng: &mut Rng) -> Option<String> {
         let number = self.retry.as_ref()?.1;
         if self.number - number > RETRIED_WITHIN {
@@ -86,7 +87,7 @@ impl Registers {
             return format!("get {}{level}", name(key));
         }
         let about = self.versions[key] + rng.below(2);
-        // About half of the changes take place.
+        // Assume that about half of the writes succeed.
         self.versions[key] += u64::from(rng.chance(0.5));
         let change = match key >= WORDS as usize {
             true => number(rng, &name(key), kind, about),
@@ -122,7 +123,7 @@ fn word(rng: &mut Rng, key: &str, kind: u64, about: u64) -> String {
         13..=15 => format!("put {key} {new} if=any"),
         16 => format!("delete {key} if=value:{new}"),
         17 => format!("delete {key} if=any"),
-        // Of a word there is no sum.
+        // Incrementing a string is invalid, so this exercises the rejection.
         18 if rng.chance(0.3) => format!("incr {key} 1"),
         _ => format!("put {key} {new} if=value:{}", value(rng)),
     }

@@ -1,20 +1,20 @@
-//! What a scenario's clients ask.
+//! Generates the client requests of a random scenario.
 
 use super::settings::{Mix, ScenarioKind};
 use super::types;
 use crate::base::rng::Rng;
 
-/// Keys that a scenario writes: few, so that writes meet.
+/// The number of keys that a scenario writes. It is small so that writes conflict.
 const KEYS: usize = 5;
-/// Clients, each of which asks one thing after the other.
+/// The number of clients. Each client issues one request at a time.
 const CLIENTS: u64 = 4;
 
-/// What the clients know so far.
+/// The state of the request generator. `bound` records which keys have a context variable.
 #[derive(Debug, Default)]
 pub(super) struct Requests {
     bound: [bool; KEYS],
     number: u64,
-    /// The last tokened write, to be tried again.
+    /// The most recent write with an idempotency key, saved for a retry.
     retry: Option<String>,
 }
 
@@ -44,7 +44,8 @@ impl Requests {
         Some(line)
     }
 
-    /// Half of the requests wait for their answer, so that they order; half overlap with what follows.
+    /// Returns a `start` prefix half of the time, and otherwise an empty string. Started requests overlap later ones,
+    /// while the others are ordered before them.
     fn start(&self, rng: &mut Rng) -> String {
         match rng.chance(0.5) {
             true => format!("start r{}: ", self.number),
@@ -71,12 +72,13 @@ impl Requests {
                     false => String::new(),
                 };
                 if mix.tokens && ttl.is_empty() && rng.chance(0.4) {
-                    // A retry is the same request: with a context it would have to be the same one, too.
+                    // Omit the context. A retry must be identical to the original, and the context variable may change
+                    // in between.
                     let put = format!("put k{key} v{number} token={number}");
                     self.retry = Some(put.clone());
                     return format!("{start}{put} via n{via}");
                 }
-                // A client may go on with what its own put returned, without a get between.
+                // A client may reuse the context that its own put returned, without a get in between.
                 let bind = match rng.chance(0.3) {
                     true => format!(" as $k{key}"),
                     false => String::new(),
@@ -93,7 +95,7 @@ impl Requests {
         }
     }
 
-    /// A change of a data type, or a removal.
+    /// Generates a request on a CRDT table: an update, a removal or a read.
     fn typed(&mut self, rng: &mut Rng, mix: &Mix, via: usize) -> String {
         let (request, again) = types::request(rng, mix, self.number);
         if again {
@@ -110,7 +112,8 @@ impl Requests {
         format!("{start}{request} via n{via}{bind}")
     }
 
-    /// One writer a key, which goes on with the context of its own last write; readers overlap with it.
+    /// Generates a request for a single-writer workload. Each put uses the context of the key's previous put, and reads
+    /// may overlap the writes.
     fn register(&mut self, rng: &mut Rng, via: usize) -> String {
         let key = rng.index(KEYS);
         let number = self.number;

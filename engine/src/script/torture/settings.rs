@@ -1,50 +1,51 @@
-//! What one seed's cluster is, and which faults its scenario may use.
+//! Randomly chooses the cluster settings and the enabled faults for one seed.
 
 use super::Plan;
 use crate::base::mutant::Mutant;
 use crate::base::rng::Rng;
 
-/// A kind of scenario.
+/// The category of a random scenario, which constrains its settings and faults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum ScenarioKind {
-    /// Any settings, any faults.
+    /// Any settings and faults are allowed.
     #[default]
     Any,
-    /// Repair is off: hints alone must bring replicas together, so nothing that loses a coordinator's memory.
+    /// Repair is off, so hinted handoff alone must make the replicas converge. Faults that lose a coordinator's memory
+    /// are disabled.
     HintsAlone,
-    /// One writer a key, reads that repair before they answer, no message lost: every key is a register.
+    /// Each key has a single writer, read repair is blocking and no message is lost, so every key must be linearizable.
     Register,
 }
 
-/// The faults of one scenario, each on or off.
+/// The faults and request types that are enabled in one scenario.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Mix {
     pub(super) kind: ScenarioKind,
     pub(super) kill: bool,
     pub(super) pause: bool,
     pub(super) wipe: bool,
-    /// The only node that may lose its disk, where losing more would lose what a majority has agreed on.
+    /// If set, the only node that may lose its disk. Losing more disks could lose state that a majority committed.
     pub(super) wiped_only: Option<usize>,
     pub(super) cut: bool,
     pub(super) hold: bool,
     pub(super) clock: bool,
-    /// A disk without room, and room again.
+    /// Whether disks may fill up and later have free space again.
     pub(super) full: bool,
-    /// Disks that are slow, fail a sync, lie or lose a bit.
+    /// Whether disks may be slow, fail an fsync, ignore an fsync or flip a bit.
     pub(super) disk: bool,
     pub(super) network: bool,
-    /// Whether members come and go.
+    /// Whether nodes join and leave the cluster.
     pub(super) moves: bool,
-    /// Whether no replica answers a read or a write alone.
+    /// Whether every read and write quorum has more than one replica.
     pub(super) majorities: bool,
-    /// Sessions, tokens, changes and scans among the requests.
+    /// Whether requests use sessions. `tokens` enables idempotency keys, and `counters` enables the CRDT tables.
     pub(super) sessions: bool,
     pub(super) tokens: bool,
     pub(super) counters: bool,
-    /// A table of registers, and bursts of changes of it.
+    /// Whether the scenario has a table of compare-and-set registers, with bursts of requests on it.
     pub(super) registers: bool,
     pub(super) ttl: bool,
-    /// Whether replicas agree without being asked to: repair or hints are on.
+    /// Whether the requests include deletes.
     pub(super) deletes: bool,
 }
 
@@ -53,8 +54,8 @@ fn pick<'a>(rng: &mut Rng, choices: &[&'a str]) -> &'a str {
 }
 
 impl Mix {
-    /// Draws the mix, each fault by itself. Wrong clocks, full disks, removes and deletes are in every scenario; where a
-    /// planted bug is hunted they are drawn like the others, since too much at once hides it.
+    /// Randomly enables each fault independently. Clock faults, full disks, CRDT requests and deletes are normally
+    /// always on. With an injected bug (`hunts`), they are random too, because too many faults at once hide the bug.
     fn draw(rng: &mut Rng, kind: ScenarioKind, hunts: bool) -> Self {
         let mut on = |p: f64| rng.chance(p);
         let (clock, full, counters, deletes) = match hunts {
@@ -81,7 +82,7 @@ impl Mix {
         }
     }
 
-    /// Leaves out what the kind of scenario does not bear.
+    /// Disables the faults that this kind of scenario can't tolerate.
     fn tamed(mut self) -> Self {
         if self.kind != ScenarioKind::Any {
             (self.kill, self.wipe, self.disk, self.ttl) = (false, false, false, false);
@@ -93,9 +94,11 @@ impl Mix {
         self
     }
 
-    /// Draws whether there are registers, and whether members come and go; and leaves out what agreement does not bear,
-    /// that a majority loses its disks. Bugs of other parts are hunted without either, where they show; registers share
-    /// no time with requests that may wait for ever.
+    /// Decides whether the scenario has registers and topology changes. Both use consensus, which can't tolerate a
+    /// majority losing its disks, so disk loss is then limited to one node.
+    ///
+    /// Both are left off when the injected bug is in an unrelated component. Registers are also left off in scenarios
+    /// whose requests can wait almost indefinitely.
     fn with_agreement(mut self, rng: &mut Rng, plan: &Plan) -> Self {
         self.registers |=
             plan.mutant.is_none() && self.kind != ScenarioKind::Register && rng.chance(0.6);
@@ -109,18 +112,18 @@ impl Mix {
         self
     }
 
-    /// Whether any disk may lose what it holds.
+    /// Returns whether every node's disk may lose data, which is allowed only if the scenario doesn't use consensus.
     pub(super) fn spoils_disks(&self) -> bool {
         !self.registers && !self.moves
     }
 
-    /// Whether a member may be given up for dead, with what it holds. It may be up again before it hears of that, and
-    /// what one replica may answer alone it would answer as if it were an owner still.
+    /// Returns whether a member may be removed as dead, along with its data. Such a node may restart before it learns
+    /// of its removal. With a quorum of one, it would then answer requests as if it were still a replica.
     pub(super) fn gives_up_members(&self) -> bool {
         !self.wipe && self.majorities
     }
 
-    /// Turns on what a planted bug needs to show.
+    /// Enables the faults and request types that are needed to expose the injected bug.
     fn baited(mut self, mutant: Option<Mutant>) -> Self {
         match mutant {
             Some(Mutant::SkipFsync | Mutant::EarlyAck) => {
@@ -129,7 +132,8 @@ impl Mix {
             Some(Mutant::EagerRebuild | Mutant::ReuseDot) => {
                 (self.kill, self.wipe, self.disk, self.hold) = (true, true, false, true);
             }
-            // A coordinator without a majority: one that was started there does not know the time, and takes no write.
+            // This bug needs a coordinator that can't reach a majority. Disable crashes, because a node restarted in
+            // that state can't verify its clock and rejects writes.
             Some(Mutant::SloppyAsStrict) => {
                 (self.cut, self.kill, self.wipe, self.disk) = (true, false, false, false)
             }
@@ -167,7 +171,7 @@ impl Mix {
     }
 }
 
-/// Whether a planted bug breaks the agreement of owners.
+/// Returns whether the injected bug is in the consensus protocol for registers.
 pub(super) fn is_of_registers(mutant: Mutant) -> bool {
     matches!(
         mutant,
@@ -179,7 +183,7 @@ pub(super) fn is_of_registers(mutant: Mutant) -> bool {
     )
 }
 
-/// Draws a cluster line, and the mix of faults that goes with it.
+/// Randomly generates a `cluster` line and the matching set of enabled faults.
 pub(super) fn settings(rng: &mut Rng, seed: u64, plan: &Plan) -> (String, Mix) {
     let kind = match plan.mutant {
         Some(Mutant::DropHints) => ScenarioKind::HintsAlone,
@@ -195,7 +199,8 @@ pub(super) fn settings(rng: &mut Rng, seed: u64, plan: &Plan) -> (String, Mix) {
         .baited(plan.mutant)
         .with_agreement(rng, plan);
     let quorums = match (kind, plan.mutant) {
-        // With a full disk no write has three copies in time, and who was refused does not know what to go on from.
+        // Avoid W=3: with one full disk no write would reach three replicas in time, and a writer whose put failed has
+        // no context for its next put.
         (ScenarioKind::Register, _) => "read=2 write=2",
         (_, Some(_)) => "read=2 write=2",
         _ => pick(
@@ -212,7 +217,7 @@ pub(super) fn settings(rng: &mut Rng, seed: u64, plan: &Plan) -> (String, Mix) {
             ],
         ),
     };
-    // A quorum of a zone is one owner where the zone has no other.
+    // A local quorum is a single replica if the zone has only one.
     mix.majorities = !quorums.contains("=1") && !quorums.contains("local");
     let conflict = match (kind, plan.mutant) {
         (ScenarioKind::Register, _) => "siblings",
@@ -239,7 +244,7 @@ pub(super) fn settings(rng: &mut Rng, seed: u64, plan: &Plan) -> (String, Mix) {
     (format!("{line} seed={seed}"), mix)
 }
 
-/// Whether a planted bug shows only while ranges move.
+/// Returns whether the injected bug only appears during a topology change.
 pub(super) fn is_of_moves(mutant: Mutant) -> bool {
     matches!(
         mutant,

@@ -1,9 +1,10 @@
-//! Requests for replicated data types: changes, removals and deletes of every kind, at few keys.
+//! Generates updates, removals and deletes for every CRDT type, on a small number of keys.
 
 use super::settings::Mix;
 use crate::base::rng::Rng;
 
-/// Each type's table, how its values are changed, and what takes a part away; `#` is a small number, `%` a new one.
+/// For each CRDT type: the table name, the conflict policy, the update templates and the removal template. In a
+/// template, `#` becomes a small random number and `%` a unique one.
 const TYPES: [(&str, &str, &[&str], Option<&str>); 5] = [
     ("count", "counter", &["incr K #", "incr K -#"], None),
     ("likes", "gcounter", &["incr K #"], None),
@@ -11,20 +12,21 @@ const TYPES: [(&str, &str, &[&str], Option<&str>); 5] = [
     ("user", "map", &["set K f#:v%"], Some("unset K f#")),
     ("flag", "register", &["set K v%"], None),
 ];
-/// Keys of a table.
+/// The number of keys in each CRDT table.
 const KEYS: u64 = 2;
-/// Elements of a set, and fields of a map.
+/// The number of distinct set elements and map fields.
 const PARTS: u64 = 4;
 
-/// The lines that make the tables.
+/// Returns the script lines that create the CRDT tables.
 pub(super) fn tables() -> impl Iterator<Item = String> {
     let types = TYPES.into_iter();
     types.map(|(name, conflict, ..)| format!("table {name} conflict={conflict}"))
 }
 
-/// What a client asks of one of them, and whether it may be asked again under its token.
+/// Generates a request on a random CRDT table. The flag is true if the request has an idempotency key and so may be
+/// retried.
 pub(super) fn request(rng: &mut Rng, mix: &Mix, number: u64) -> (String, bool) {
-    // Counters come most often: more can go wrong with a sum.
+    // Choose counters most often, because a sum has more ways to go wrong.
     let (table, _, changes, removal) = TYPES[rng.index(TYPES.len() + 2).saturating_sub(2)];
     let key = format!("{}{}", &table[..1], rng.below(KEYS));
     let (line, context) = match (rng.below(10), removal) {
@@ -38,7 +40,8 @@ pub(super) fn request(rng: &mut Rng, mix: &Mix, number: u64) -> (String, bool) {
         .replace('K', &key)
         .replace('#', &part.to_string())
         .replace('%', &number.to_string());
-    // A retry is the same request: with a context it would have to be the same one, too.
+    // Don't combine a context with an idempotency key. A retry must be identical, and the context variable may change
+    // in between.
     if context {
         return (format!("{line} table={table} context=${key}"), false);
     }

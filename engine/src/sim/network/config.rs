@@ -1,4 +1,4 @@
-//! How the network behaves, as a whole and on each link.
+//! Delay and fault settings for the simulated network and its individual links.
 
 use core::time::Duration;
 
@@ -7,22 +7,24 @@ use crate::base::limits::RUN_SECONDS_MAX;
 use crate::base::time::nanos;
 use crate::{Error, Result};
 
-/// How the network behaves, on every link that nothing else is said of.
+/// The delay and fault settings that apply to every link without an override.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct NetworkConfig {
-    /// Shortest delay of a message, where `delay` names no distribution.
+    /// The minimum message delay, used if `delay` is `None`.
     pub delay_min: Duration,
-    /// Longest delay; each message draws its own, so messages overtake each other.
+    /// The maximum message delay, used if `delay` is `None`. Each message gets an independent delay, so messages can
+    /// overtake each other.
     pub delay_max: Duration,
-    /// The distribution of delays; none: any from `delay_min` to `delay_max`, each as likely.
+    /// The distribution of message delays. `None` means uniform between `delay_min` and `delay_max`.
     pub delay: Option<Delay>,
-    /// Share of messages lost, 0.0 to 1.0.
+    /// The fraction of messages that are lost, from 0.0 to 1.0.
     pub loss: f64,
-    /// Share of messages that come twice, 0.0 to 1.0. The copy draws its own delay.
+    /// The fraction of messages that are delivered twice, from 0.0 to 1.0. The duplicate gets an independent delay.
     pub duplicate: f64,
-    /// Share of messages held up by `reorder_by`, 0.0 to 1.0, so that later ones overtake them.
+    /// The fraction of messages, from 0.0 to 1.0, that are delayed by an extra `reorder_by` so that later messages
+    /// overtake them.
     pub reorder: f64,
-    /// How long these are held up beside their delay.
+    /// The extra delay added to messages that are selected for reordering.
     pub reorder_by: Duration,
 }
 
@@ -40,27 +42,27 @@ impl Default for NetworkConfig {
     }
 }
 
-/// How one link behaves in one direction: what is given here goes before what [`NetworkConfig`] says. The
-/// default gives nothing, and so takes the link's own behaviour away.
+/// Overrides of [`NetworkConfig`] for one direction of one link. The default value overrides nothing, so setting it
+/// restores the network-wide settings.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct LinkConfig {
-    /// The distribution of delays.
+    /// The distribution of message delays on this link.
     pub delay: Option<Delay>,
-    /// Share of messages lost, 0.0 to 1.0.
+    /// The fraction of messages that are lost, from 0.0 to 1.0.
     pub loss: Option<f64>,
-    /// Share of messages that come twice, 0.0 to 1.0.
+    /// The fraction of messages that are delivered twice, from 0.0 to 1.0.
     pub duplicate: Option<f64>,
-    /// Share of messages held up, 0.0 to 1.0.
+    /// The fraction of messages that are delayed by an extra `reorder_by`, from 0.0 to 1.0.
     pub reorder: Option<f64>,
-    /// How long these are held up.
+    /// The extra delay added to messages that are selected for reordering.
     pub reorder_by: Option<Duration>,
 }
 
 impl NetworkConfig {
-    /// Checks that every share and every delay can be.
+    /// Checks that every fraction and delay is within its valid range.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] that names the setting and what it may be.
+    /// Returns [`Error::InvalidArgument`] with the name of the invalid setting and its valid range.
     pub fn check(&self) -> Result<()> {
         self.delays().check()?;
         for (name, share) in [
@@ -82,7 +84,8 @@ impl NetworkConfig {
 }
 
 impl NetworkConfig {
-    /// Any delay between these two, each as likely, and this share of messages lost.
+    /// Creates a configuration with delays uniformly distributed between `min` and `max`, and with the fraction `loss`
+    /// of messages lost.
     #[must_use]
     pub fn uniform(min: Duration, max: Duration, loss: f64) -> Self {
         Self {
@@ -93,7 +96,7 @@ impl NetworkConfig {
         }
     }
 
-    /// The same, but for what `link` says.
+    /// Returns a copy of this configuration with the overrides from `link` applied.
     #[must_use]
     pub fn with(&self, link: &LinkConfig) -> Self {
         Self {
@@ -108,10 +111,10 @@ impl NetworkConfig {
 }
 
 impl LinkConfig {
-    /// Checks what is given.
+    /// Checks that every override that is set is within its valid range.
     ///
     /// # Errors
-    /// As [`NetworkConfig::check`].
+    /// Returns the same errors as [`NetworkConfig::check`].
     pub fn check(&self) -> Result<()> {
         self.delay.as_ref().map_or(Ok(()), Delay::check)?;
         for (name, share) in [
@@ -143,7 +146,7 @@ fn check_held_up(span: Duration) -> Result<()> {
     )))
 }
 
-/// How messages fare in one direction between two nodes.
+/// The effective settings for one direction of a link: the network-wide settings with the link's overrides applied.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LinkBehaviour {
     pub(super) delay: Delay,

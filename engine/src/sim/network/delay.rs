@@ -1,5 +1,5 @@
-//! How long a message takes, in whole nanoseconds: a draw is the same on every machine, so no logarithm and
-//! no power comes into it.
+//! Message delay distributions, in whole nanoseconds. Sampling uses only integer arithmetic, with no logarithms or
+//! powers, so it gives the same results on every machine.
 
 use core::time::Duration;
 
@@ -8,44 +8,45 @@ use crate::base::rng::Rng;
 use crate::base::time::nanos;
 use crate::{Error, Result};
 
-/// An exponential draw ends at this many means: one in 10^17 would be longer.
+/// The cap on an exponential sample, as a multiple of the mean. Only about 1 in 10^17 samples would exceed it.
 const EXPONENTIAL_MEANS_MAX: u64 = 40;
 
-/// A distribution of delays.
+/// A probability distribution of message delays.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Delay {
-    /// Always the same.
+    /// Every message has the same delay.
     Fixed(Duration),
-    /// Any from `min` to `max`, each as likely as the other.
+    /// Delays are uniformly distributed between `min` and `max`.
     Uniform {
-        /// Shortest.
+        /// The minimum delay.
         min: Duration,
-        /// Longest.
+        /// The maximum delay.
         max: Duration,
     },
-    /// At least `floor`, and `mean` on average; what is above the floor is exponential: most messages are
-    /// quick, one in seven takes twice what is usual above the floor, one in fifty four times.
+    /// Delays are `floor` plus an exponentially distributed part, with an overall average of `mean`. The exponential
+    /// part exceeds twice its average for about 1 in 7 messages, and four times its average for about 1 in 50.
     Exponential {
-        /// Shortest.
+        /// The minimum delay.
         floor: Duration,
-        /// On average; `floor` or more.
+        /// The average delay, which must be at least `floor`.
         mean: Duration,
     },
-    /// From `floor` to `cap`, a bounded Pareto distribution with the exponent 1: one message in ten takes ten
-    /// times the floor or more, one in a hundred a hundred times, as far as the cap allows.
+    /// Delays follow a bounded Pareto distribution with exponent 1, from `floor` to `cap`. About 1 in 10 messages takes
+    /// at least 10 times `floor`, and 1 in 100 takes at least 100 times `floor`, if the cap allows.
     HeavyTail {
-        /// Shortest.
+        /// The minimum delay.
         floor: Duration,
-        /// Longest.
+        /// The maximum delay.
         cap: Duration,
     },
 }
 
 impl Delay {
-    /// Checks that the bounds are in order.
+    /// Checks that the distribution's bounds are valid.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] where they are not, or where a delay is longer than [`RUN_SECONDS_MAX`].
+    /// Returns [`Error::InvalidArgument`] if the lower bound exceeds the upper bound, or if a delay exceeds
+    /// [`RUN_SECONDS_MAX`].
     pub fn check(&self) -> Result<()> {
         let (low, high) = match *self {
             Self::Fixed(delay) => (delay, delay),
@@ -66,7 +67,7 @@ impl Delay {
         Ok(())
     }
 
-    /// One delay, nanoseconds.
+    /// Samples one delay, in nanoseconds.
     pub(super) fn draw(&self, rng: &mut Rng) -> u64 {
         match *self {
             Self::Fixed(delay) => nanos(delay),
@@ -79,9 +80,9 @@ impl Delay {
     }
 }
 
-/// An exponential draw by comparisons alone (von Neumann, "Various techniques used in connection with random
-/// digits", 1951): the length of a falling run of uniform draws is odd with probability e^-x, where x is the
-/// first of them. Each even run adds one mean.
+/// Samples an exponential distribution using only comparisons (von Neumann, "Various techniques used in connection with
+/// random digits", 1951). A decreasing run of uniform samples that starts at x has odd length with probability e^-x. An
+/// odd run accepts x, and each even run adds one `mean` to the result.
 fn exponential(mean: u64, rng: &mut Rng) -> u64 {
     for whole in 0..EXPONENTIAL_MEANS_MAX {
         let first = rng.next_u64();
@@ -100,12 +101,13 @@ fn exponential(mean: u64, rng: &mut Rng) -> u64 {
     EXPONENTIAL_MEANS_MAX * mean
 }
 
-/// `span` times `fraction` / 2^64.
+/// Returns `span * fraction / 2^64`.
 fn scaled(span: u64, fraction: u64) -> u64 {
     ((u128::from(span) * u128::from(fraction)) >> 64) as u64
 }
 
-/// The inverse of F(x) = (1 - low/x) / (1 - low/high), at a uniform draw: low * high / (high - u * (high - low)).
+/// Samples a bounded Pareto distribution by inverting its CDF, `F(x) = (1 - low/x) / (1 - low/high)`. For a uniform
+/// sample `u`, the result is `low * high / (high - u * (high - low))`.
 fn pareto(low: u64, high: u64, rng: &mut Rng) -> u64 {
     let drawn = rng.between(0, high - low);
     (u128::from(low) * u128::from(high) / u128::from(high - drawn)) as u64
@@ -142,7 +144,7 @@ mod tests {
         assert!(drawn[0] >= 2_000_000);
         let mean = drawn.iter().sum::<u64>() as f64 / DRAWS as f64;
         assert!((mean - 5_000_000.0).abs() < 30_000.0, "{mean}");
-        // e^-1, e^-3 and e^-5 of the draws lie so many means above the floor.
+        // The fractions e^-1, e^-3 and e^-5 of the samples should be more than 1, 3 and 5 means above the minimum.
         for (means, share) in [(1, 0.3679), (3, 0.0498), (5, 0.0067)] {
             let found = share_above(&drawn, 2_000_000 + means * 3_000_000);
             assert!((found - share).abs() < 0.004, "{means}: {found}");

@@ -1,4 +1,4 @@
-//! Links that are held: what arrives on one waits until it is released.
+//! Held links, which queue their messages until the link is released.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use crate::base::limits::HELD_MESSAGES_MAX;
 use crate::node::Message;
 use crate::sim::trace::MessageId;
 
-/// A message that waits on a held link.
+/// A message that is queued on a held link.
 #[derive(Debug)]
 pub(in crate::sim) struct HeldMessage {
     pub(in crate::sim) message: MessageId,
@@ -18,7 +18,7 @@ pub(in crate::sim) struct HeldMessage {
     pub(in crate::sim) is_copy: bool,
 }
 
-/// The held links and what waits there: [`HELD_MESSAGES_MAX`] messages in all.
+/// The held links and their queued messages, limited to [`HELD_MESSAGES_MAX`] messages in total.
 #[derive(Debug, Default)]
 pub(in crate::sim) struct Holds {
     links: BTreeMap<(NodeId, NodeId), Vec<HeldMessage>>,
@@ -38,14 +38,15 @@ impl Holds {
         self.messages < HELD_MESSAGES_MAX
     }
 
-    /// Keeps a message of a held link.
+    /// Queues a message on its held link.
     pub(in crate::sim) fn keep(&mut self, held: HeldMessage) {
         let link = self.links.entry((held.from, held.to)).or_default();
         link.push(held);
         self.messages += 1;
     }
 
-    /// Ends a hold; what waited, in the order in which it was sent. None where the link was not held.
+    /// Releases a link and returns its queued messages in the order they were sent. Returns `None` if the link was not
+    /// held.
     pub(in crate::sim) fn release(&mut self, from: NodeId, to: NodeId) -> Option<Vec<HeldMessage>> {
         let mut waited = self.links.remove(&(from, to))?;
         self.messages -= waited.len();
@@ -53,7 +54,7 @@ impl Holds {
         Some(waited)
     }
 
-    /// Ends every hold, in the order of the links' nodes.
+    /// Releases every held link and returns all queued messages in the order they were sent.
     pub(in crate::sim) fn release_all(&mut self) -> Vec<HeldMessage> {
         let links: Vec<_> = self.links.keys().copied().collect();
         let waited = links
@@ -64,7 +65,7 @@ impl Holds {
         waited
     }
 
-    /// How many messages wait.
+    /// Returns the number of messages queued on all held links.
     pub(in crate::sim) fn len(&self) -> usize {
         self.messages
     }

@@ -1,9 +1,8 @@
-//! The network: how long a message takes, how often it arrives, and whether it can.
+//! The simulated network, which delays, drops and duplicates messages.
 //!
-//! In comes a message from one node to another; out comes its fate: when it arrives, whether it is lost on
-//! its way, and when a second copy arrives. What is on its way is judged again where it arrives: it may be
-//! cut off by then, or kept back. Every draw comes from the network's own generator, so that nothing that
-//! happens elsewhere shifts it.
+//! When a message is sent, the network decides when it arrives, whether it is lost, and whether a duplicate follows.
+//! The message is checked again on arrival, because its link may be partitioned or held by then. The network has its
+//! own random number generator, so activity elsewhere in the simulation doesn't change its decisions.
 
 mod config;
 mod delay;
@@ -25,16 +24,16 @@ pub(super) use reach::Reach;
 
 use config::LinkBehaviour;
 
-/// What will become of a message, drawn where it leaves.
+/// The delay, loss and duplication of one message, chosen randomly when it is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct MessageFate {
-    /// Nanoseconds until it arrives, or is known to be lost.
+    /// The time until the message arrives or is reported lost, in nanoseconds.
     pub(super) takes_ns: u64,
-    /// How much of that is there to let later messages overtake it.
+    /// The part of `takes_ns` that was added to let later messages overtake this one, in nanoseconds.
     pub(super) held_up_ns: u64,
-    /// What takes it on its way.
+    /// The fault that drops the message in transit, if any.
     pub(super) lost: Option<FaultKind>,
-    /// Nanoseconds until a second copy arrives.
+    /// The time until a duplicate arrives, in nanoseconds, or `None` if the message is not duplicated.
     pub(super) copy_ns: Option<u64>,
 }
 
@@ -79,7 +78,8 @@ impl Network {
         }
     }
 
-    /// Draws the fate of a message that leaves now. One that leaves where there is no way is lost.
+    /// Decides the delay, loss and duplication of a message that is sent now. A message sent across a network partition
+    /// is always lost.
     pub(super) fn send(&mut self, from: NodeId, to: NodeId) -> MessageFate {
         let link = match self.links.is_empty() {
             true => self.whole,
@@ -104,7 +104,7 @@ impl Network {
     }
 }
 
-/// A fault that is switched off costs no draw.
+/// Returns true with probability `share`. A disabled fault, with probability 0, doesn't consume a random number.
 fn chance(share: f64, rng: &mut Rng) -> bool {
     share > 0.0 && rng.chance(share)
 }

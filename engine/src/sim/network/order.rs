@@ -1,5 +1,5 @@
-//! Which messages were overtaken because they were held up: a fault that is set and changes no order has not
-//! struck.
+//! Detects messages that were overtaken because of an injected delay. A reordering fault only counts if it actually
+//! changed the delivery order.
 
 use std::collections::BTreeMap;
 
@@ -7,8 +7,8 @@ use crate::NodeId;
 use crate::base::time::Mono;
 use crate::sim::trace::MessageId;
 
-/// The youngest message that has arrived on each link, and when; watched from the first time on that messages
-/// are held up.
+/// The most recently sent message that has arrived on each link, with its arrival time. Tracking starts when reordering
+/// is first enabled.
 #[derive(Debug, Default)]
 pub(in crate::sim) struct Order {
     watched: bool,
@@ -20,8 +20,8 @@ impl Order {
         self.watched |= held_up;
     }
 
-    /// Takes note of an arrival. True when a younger message of the link came in the time by which this one
-    /// was held up.
+    /// Records the arrival of `message`. Returns true if a later message on the same link arrived during this message's
+    /// injected delay of `held_up_ns` nanoseconds.
     pub(in crate::sim) fn arrived(
         &mut self,
         link: (NodeId, NodeId),

@@ -1,24 +1,24 @@
-//! Which node can reach which.
+//! Tracks which nodes can reach each other.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::NodeId;
 use crate::sim::counts::FaultKind;
 
-/// Every cut in the network. They add up: two nodes reach each other where none stands between them. A node
-/// always reaches itself.
+/// The active network partitions, isolated nodes and one-way link failures. A message gets through only if none of them
+/// blocks it. A node can always reach itself.
 #[derive(Debug, Default)]
 pub(in crate::sim) struct Reach {
-    /// The side of each node; empty while there is no partition.
+    /// The index of each node's partition group. Empty if there is no partition.
     sides: BTreeMap<NodeId, usize>,
     isolated: BTreeSet<NodeId>,
-    /// What stands in the way from one node to another: a oneway link or a bridge.
+    /// The blocked `(from, to)` pairs, each with its cause: a one-way link failure or a bridged partition.
     ways: BTreeMap<(NodeId, NodeId), FaultKind>,
     is_cut: bool,
 }
 
 impl Reach {
-    /// What cuts the way from one node to another.
+    /// Returns the fault that blocks messages sent by `from` to `to`, if any.
     pub(in crate::sim) fn cut(&self, from: NodeId, to: NodeId) -> Option<FaultKind> {
         if !self.is_cut || from == to {
             return None;
@@ -32,7 +32,7 @@ impl Reach {
         self.ways.get(&(from, to)).copied()
     }
 
-    /// Splits the network; it replaces an earlier split.
+    /// Partitions the network into `groups`, replacing any earlier partition.
     pub(in crate::sim) fn split(&mut self, groups: &[Vec<NodeId>]) {
         self.is_cut = true;
         self.sides.clear();
@@ -51,7 +51,7 @@ impl Reach {
         self.isolated.insert(node);
     }
 
-    /// Cuts each node of one group from each of the other.
+    /// Blocks messages in both directions between every node in `left` and every node in `right`.
     pub(in crate::sim) fn part(&mut self, left: &[NodeId], right: &[NodeId]) {
         self.is_cut = true;
         for &a in left {
@@ -62,7 +62,7 @@ impl Reach {
         }
     }
 
-    /// Ends every cut.
+    /// Restores connectivity between all nodes.
     pub(in crate::sim) fn heal(&mut self) {
         *self = Self::default();
     }

@@ -1,9 +1,9 @@
-//! Wall clocks that jump and drift.
+//! Tests of wall clock jumps and drift.
 
 use super::*;
 use crate::sim::{ClockFault, DRIFT_PPM_MAX};
 
-/// The wall time in the stamp of a write that goes through a node.
+/// Writes through `node`, and returns the wall-clock part of the write's timestamp, in milliseconds.
 fn stamp_ms(world: &mut World, node: NodeId) -> u64 {
     let key = key_of(world, node);
     let told = put(world, node, &key, "milk", 1).unwrap();

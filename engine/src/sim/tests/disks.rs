@@ -1,4 +1,4 @@
-//! Disks that are slow, full, lying, failing, damaged.
+//! Tests of disk faults: slow and full disks, ignored and failed fsyncs, and corruption.
 
 use super::*;
 use crate::Error;
@@ -24,7 +24,7 @@ fn a_slow_disk_makes_its_nodes_operations_late() {
     assert!(world.disk(N1, DiskFault::Slow(Duration::MAX)).is_err());
 }
 
-/// At n1, and nowhere else.
+/// Writes `value` to n1 only, with no other replica involved.
 fn put_here(world: &mut World, key: &Bytes, value: &str) -> Result<Answer> {
     let kind = RequestKind::Put {
         value: Bytes::copy_from_slice(value.as_bytes()),
@@ -93,7 +93,7 @@ fn a_lying_disk_shows_it_at_the_next_crash_and_not_before() {
     put(&mut world, N1, &key, "milk", 3).unwrap();
     world.settle().unwrap();
     world.disk(N1, DiskFault::Lie).unwrap();
-    // Many small writes: a crash leaves what it likes of their bytes, but not all.
+    // Make many small writes. A crash keeps a random part of their bytes, but almost certainly not all.
     for number in 0..50 {
         let key = beside(&key, number);
         put(&mut world, N1, &key, "eggs", 1).unwrap();
@@ -203,7 +203,7 @@ fn a_crash_in_the_middle_of_a_sync_leaves_any_part_of_it() {
             let key = beside(&key, number);
             start_put(&mut world, N1, &key, "eggs", 1);
         }
-        // The first is being synced, the others wait; then the others are.
+        // The first write is fsynced alone while the others queue. After 320 µs, the fsync of the others has started.
         run_for(&mut world, Duration::from_micros(320));
         world.kill(N1).unwrap();
         world.restart(N1).unwrap();

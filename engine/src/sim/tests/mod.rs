@@ -1,4 +1,4 @@
-//! What each fault does, on a cluster of five nodes.
+//! Tests of each simulated fault on a five-node cluster.
 
 mod clocks;
 mod disks;
@@ -36,7 +36,7 @@ pub(super) fn ms(number: u64) -> Duration {
     Duration::from_millis(number)
 }
 
-/// One table of three copies; no repair, and no purging.
+/// Returns settings for one table with a replication factor of 3, with repair and tombstone purging disabled.
 fn settings() -> Settings {
     let table = Table {
         name: String::new(),
@@ -65,7 +65,8 @@ fn settings() -> Settings {
     }
 }
 
-/// Five nodes, three copies, no repair, nobody probes; every message takes a millisecond.
+/// Returns a configuration with five nodes, a replication factor of 3, no repair, no failure detector and a fixed
+/// message delay of 1 ms.
 pub(super) fn config(seed: u64) -> WorldConfig {
     let member = |node| Member {
         node: NodeId(node),
@@ -95,12 +96,12 @@ pub(super) fn world() -> World {
     World::new(config(7)).unwrap()
 }
 
-/// A full key of the default table.
+/// Returns `key` prefixed with the id of the default table.
 pub(super) fn full(key: &str) -> Bytes {
     full_key(0, key.as_bytes())
 }
 
-/// A full key that a node owns, as the first of its owners.
+/// Returns a key, with its table prefix, for which `node` is the primary replica.
 pub(super) fn key_of(world: &World, node: NodeId) -> Bytes {
     let owned = |key: &Bytes| world.config.placement.owners(client_key(key), 3)[0] == node;
     (0..)
@@ -109,7 +110,7 @@ pub(super) fn key_of(world: &World, node: NodeId) -> Bytes {
         .unwrap()
 }
 
-/// One of many keys beside `key`.
+/// Derives a distinct key by appending `number` to `key`.
 pub(super) fn beside(key: &Bytes, number: usize) -> Bytes {
     [key, format!("-{number}").as_bytes()].concat().into()
 }
@@ -124,7 +125,7 @@ pub(super) fn submit(
     ask(world, via, request(key, kind, quorum))
 }
 
-/// Hands a request to a node.
+/// Submits a request to the node `via` without waiting for the response.
 pub(super) fn ask(world: &mut World, via: NodeId, request: Request) -> Result<RequestId> {
     world.submit(via, request, |_| "asked".to_owned(), |_| "told".to_owned())
 }
@@ -156,7 +157,7 @@ pub(super) fn start_put(
     submit(world, via, key, kind, quorum).unwrap()
 }
 
-/// Lets the world go on until a request has ended.
+/// Runs the simulation until `request` completes, and returns its result.
 pub(super) fn finish(world: &mut World, request: RequestId) -> Result<Answer> {
     loop {
         for (id, ended) in world.take_ended() {
@@ -184,14 +185,14 @@ pub(super) fn get(world: &mut World, via: NodeId, key: &[u8], quorum: usize) -> 
     Ok(finish(world, request)?.values)
 }
 
-/// Sends messages that nobody waits for.
+/// Sends `count` dummy messages that the receiver ignores.
 pub(super) fn send(world: &mut World, from: NodeId, to: NodeId, count: usize) {
     for _ in 0..count {
         world.send(from, to, 1, WriteMessage::Ack(RequestId(u64::MAX)).into());
     }
 }
 
-/// What arrived at a node, in its order.
+/// Returns the ids of the messages delivered to `node`, in delivery order.
 pub(super) fn arrived(world: &World, node: NodeId) -> Vec<MessageId> {
     let events = world.trace().events().iter();
     let arrived = events.filter_map(|event| match &event.what {

@@ -1,4 +1,4 @@
-//! Losses, copies, late messages, held links.
+//! Tests of message loss, duplication, reordering and held links.
 
 use super::*;
 use crate::base::limits::HELD_MESSAGES_MAX;
@@ -48,7 +48,7 @@ fn a_message_that_is_held_up_is_overtaken_and_only_then_counted() {
         ..*world.network_config()
     };
     world.network(network).unwrap();
-    // Alone on its link nothing is overtaken.
+    // A message that is alone on its link can't be overtaken.
     send(&mut world, N3, N4, 1);
     world.settle().unwrap();
     assert_eq!(struck(&world, FaultKind::Reorder), 0);

@@ -1,4 +1,4 @@
-//! Nodes that stop, for a while or for good.
+//! Tests of paused, killed and wiped nodes.
 
 use super::*;
 use crate::base::limits::PAUSED_INPUTS_MAX;
@@ -13,7 +13,7 @@ fn a_paused_node_gets_all_that_waited_late_at_once_and_in_order() {
         run_for(&mut world, ms(3));
     }
     assert!(arrived(&world, N2).is_empty());
-    // This one arrives at the very moment at which the pause ends.
+    // The next message arrives at exactly the moment when the pause ends.
     run_for(&mut world, ms(69));
     send(&mut world, N1, N2, 1);
     run_for(&mut world, ms(1));
@@ -80,13 +80,13 @@ fn a_wiped_node_comes_back_empty_in_a_new_incarnation() {
     ));
     assert!(world.cell(N1, &key).unwrap().is_empty());
     world.restart(N1).unwrap();
-    // It coordinates again once its peers have filled its disk.
+    // Wait for the peers to rebuild n1's disk, after which n1 can coordinate writes again.
     run_for(&mut world, ms(5_000));
     let second = put(&mut world, N1, &key, "eggs", 1).unwrap();
     let (first, second) = (first.dot.unwrap().actor, second.dot.unwrap().actor);
     assert_eq!(first.node, second.node);
     assert!(first.incarnation < second.incarnation, "no dot comes twice");
-    // And a disk that is lost while its node is down.
+    // A disk can also be wiped while its node is down.
     world.kill(N1).unwrap();
     world.wipe(N1).unwrap();
     assert!(world.cells(N1).unwrap().is_empty());

@@ -1,8 +1,8 @@
-//! Who reaches whom.
+//! Tests of network partitions, isolated nodes and one-way link failures.
 
 use super::*;
 
-/// The pairs of nodes between which a message does not get through.
+/// Sends a message between every pair of nodes, and returns the `(from, to)` pairs for which it didn't arrive.
 fn unreached(world: &mut World) -> Vec<(u32, u32)> {
     let nodes = world.nodes();
     let mut cut = Vec::new();
@@ -86,7 +86,7 @@ fn cuts_add_up_and_a_message_under_way_is_judged_where_it_arrives() {
     );
     assert_eq!(struck(&world, FaultKind::Partition), 1);
     assert_eq!(struck(&world, FaultKind::Isolate), 1);
-    // What left into a cut is lost, even where it heals before it would have arrived.
+    // A message sent during a partition is lost, even if the partition heals before the message would have arrived.
     send(&mut world, N1, N2, 1);
     world.heal();
     world.settle().unwrap();

@@ -1,4 +1,4 @@
-//! How fast a world runs, for whoever changes it: `cargo test --release -p kvorum --lib sim::tests::speed --
+//! A throughput benchmark for the simulator. Run it with `cargo test --release -p kvorum --lib sim::tests::speed --
 //! --ignored --nocapture`.
 
 use std::collections::{BTreeMap, VecDeque};

@@ -1,4 +1,4 @@
-//! All faults at once: a run is its seed's, and every kind of fault strikes.
+//! Tests with all faults enabled: a run must be determined by its seed, and every kind of fault must occur.
 
 use super::*;
 use crate::base::rng::Rng;
@@ -27,7 +27,8 @@ impl Ordeal {
         Duration::from_micros(self.rng.below(50_000))
     }
 
-    /// One fault, or the end of one. What cannot be now is refused, and is none.
+    /// Injects or clears one random fault. If the fault doesn't apply in the current state, this returns an error and
+    /// has no effect.
     fn strike(&mut self) -> Result<()> {
         let (node, (from, to), span) = (self.node(), self.link(), self.span());
         let world = &mut self.world;

@@ -1,4 +1,4 @@
-//! An event as the bytes that the trace's hash is made of: the same on every machine.
+//! Encodes trace events into the platform-independent bytes from which the trace hash is computed.
 //!
 //! ```text
 //! event     := at:u64 kind:u8 fields, in the order below
@@ -9,8 +9,8 @@
 //! groups    := count:u32 nodes*
 //! ```
 //!
-//! Every number is little endian. Texts of calls and answers are no part of it: they are made for pictures
-//! only, and the digest stands for them.
+//! All numbers are little-endian. The display text of calls and responses is only for diagrams, so their digest is
+//! encoded instead.
 
 use super::what::{EventKind, Lost, MessagePurpose};
 use crate::NodeId;
@@ -115,7 +115,8 @@ impl Encoder<'_> {
     }
 
     fn count(&mut self, count: usize) -> &mut Self {
-        // More than 2^32 of anything fits into no trace; a longer text would be told from it by its bytes.
+        // No list in a trace can reach 2^32 elements. A longer text is still distinguished by its bytes, so saturating
+        // is safe.
         self.u32(u32::try_from(count).unwrap_or(u32::MAX))
     }
 

@@ -1,7 +1,8 @@
-//! A run as a player shows it: its events, what messages carry, and what nodes hold in between.
+//! The recording of a run that the player shows: its events, the contents of its messages, and snapshots of node state.
 //!
-//! A trace keeps the beginning of a long run. A film keeps the beginning of each of its takes, and counts the rest: an
-//! hour of heartbeats, or a thousand equal puts, leave room for the read that follows. Nothing here goes into the hash.
+//! A trace keeps only the beginning of a long run. A recording is divided into segments ("takes"), keeps the beginning
+//! of each one, and only counts the rest. An hour of heartbeats or a thousand similar puts therefore can't crowd out
+//! the read that follows. The recording doesn't affect the trace hash.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,99 +14,99 @@ use crate::base::limits::{FILM_FRAMES_MAX, TAKE_ALIKE_MAX, TAKE_CALLS_MAX, TAKE_
 use crate::base::time::Mono;
 use crate::membership::Liveness;
 
-/// What was filmed of a run.
+/// The recording of a run, for playback in the player.
 #[derive(Clone, Debug, Default)]
 pub struct Film {
     frames: Vec<(Mono, FilmFrame)>,
-    /// The full keys that are followed.
+    /// The keys whose versions are tracked, each with its table prefix.
     keys: Vec<Bytes>,
     keys_max: usize,
-    /// The key of each request in the film.
+    /// The key of each recorded request.
     requests: BTreeMap<RequestId, Bytes>,
     cargo: BTreeMap<MessageId, Cargo>,
-    /// How each node was seen last.
+    /// The most recent snapshot of each node.
     sights: BTreeMap<NodeId, NodeSight>,
-    /// How often each kind of thing has happened in this take.
+    /// The number of items of each kind in the current segment, used to enforce the per-segment limits.
     counts: BTreeMap<&'static str, usize>,
-    /// Nodes whose disks have changed since they were seen.
+    /// The nodes whose stored data may have changed since their last snapshot.
     changed: BTreeSet<NodeId>,
     folded: u64,
 }
 
-/// One moment of a film.
+/// One entry in a recording.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FilmFrame {
-    /// A take begins, such as a line of a script: its number.
+    /// The start of a segment with this number. For a script, each line is a segment.
     Take(usize),
-    /// Something happened.
+    /// An event from the trace.
     Event(EventKind),
-    /// A node holds, or believes, something else than before.
+    /// A new snapshot of a node whose data, hints or view of its peers changed.
     Sight(NodeId, NodeSight),
-    /// So many events of the take that ends here are left out.
+    /// The number of events omitted from the segment that ends here.
     Folded(u64),
 }
 
-/// What a node holds and believes.
+/// A snapshot of a node's stored versions, its hints and its view of the other members.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeSight {
-    /// Its versions of each of [`Film::keys`].
+    /// The node's versions of each key in [`Film::keys`], in the same order.
     pub holds: Vec<Vec<ShownVersion>>,
-    /// The hints that it keeps: for whom, and how many.
+    /// The number of hints that the node holds for each target node.
     pub hints: Vec<(NodeId, u64)>,
-    /// The members that it does not take for alive.
+    /// The members that the node considers suspect or dead.
     pub doubts: Vec<(NodeId, Liveness)>,
 }
 
-/// A version in words.
+/// One version of a key, formatted for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShownVersion {
-    /// None: a tombstone.
+    /// The formatted value, or `None` for a tombstone.
     pub value: Option<String>,
-    /// Its dot, or a register's number.
+    /// The version's dot or, for a register, its version number.
     pub name: String,
-    /// When it expires, if its node's clock runs on as it does.
+    /// The virtual time at which the version expires, assuming that the node's clock doesn't change.
     pub deadline: Option<Mono>,
 }
 
-/// What a message carries.
+/// The contents of a message, formatted for display.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cargo {
-    /// What it asks or tells.
+    /// A short description of the message's request or response.
     pub text: String,
-    /// The versions in it.
+    /// The versions that the message carries.
     pub versions: Vec<ShownVersion>,
-    /// Nodes send it whether or not anything is amiss: heartbeats, and roots that agree.
+    /// Whether nodes send this message even when nothing is wrong, as with heartbeats and matching Merkle roots.
     pub is_routine: bool,
-    /// It brings a replica what that has missed.
+    /// Whether the message brings a replica data that the replica missed.
     pub repairs: bool,
 }
 
 impl Film {
-    /// What happened, in order.
+    /// Returns the recorded frames with their times, in order.
     #[must_use]
     pub fn frames(&self) -> &[(Mono, FilmFrame)] {
         &self.frames
     }
 
-    /// The full keys that are followed, each from its first request on.
+    /// Returns the tracked keys, with their table prefixes. Each key is tracked from its first request onward.
     #[must_use]
     pub fn keys(&self) -> &[Bytes] {
         &self.keys
     }
 
-    /// What a message of the film carries.
+    /// Returns the contents of `message`, if it was recorded.
     #[must_use]
     pub fn cargo(&self, message: MessageId) -> Option<&Cargo> {
         self.cargo.get(&message)
     }
 
-    /// The full key of a request of the film.
+    /// Returns the key of `request`, with its table prefix, if the request was recorded.
     #[must_use]
     pub fn key_of(&self, request: RequestId) -> Option<&Bytes> {
         self.requests.get(&request)
     }
 
-    /// Whether it ends before the run does, at [`FILM_FRAMES_MAX`].
+    /// Returns whether the recording has reached [`FILM_FRAMES_MAX`] frames, after which it omits the rest of the run.
     #[must_use]
     pub fn is_full(&self) -> bool {
         self.frames.len() >= FILM_FRAMES_MAX
@@ -130,14 +131,15 @@ impl Film {
         }
     }
 
-    /// Counts one more of a kind, and says whether the take has room for it.
+    /// Counts one more item of `kind`, and returns whether the current segment, limited to `most` such items, has room
+    /// for it.
     fn admits(&mut self, kind: &'static str, most: usize) -> bool {
         let count = self.counts.entry(kind).or_default();
         *count += 1;
         *count <= most && !self.is_full()
     }
 
-    /// Takes a request in, if there is room. True where its key is followed from now on.
+    /// Records a request if the current segment has room. Returns true if this starts tracking the request's key.
     pub(in crate::sim) fn call(&mut self, request: RequestId, key: &Bytes, of_key: bool) -> bool {
         if !self.admits("a call", TAKE_CALLS_MAX) {
             return false;
@@ -188,7 +190,7 @@ impl Film {
         self.changed.insert(node);
     }
 
-    /// What a node was seen to hold, unless that may have changed.
+    /// Returns the versions from the node's last snapshot, or `None` if they may be out of date.
     pub(in crate::sim) fn still_held(&self, node: NodeId) -> Option<&[Vec<ShownVersion>]> {
         let holds = &self.sights.get(&node)?.holds;
         (holds.len() == self.keys.len() && !self.changed.contains(&node)).then_some(holds)

@@ -1,9 +1,8 @@
-//! What happened in a run, step by step. Pictures are drawn from it, and its hash says whether two runs
-//! were the same.
+//! The event trace of a run. Diagrams are drawn from the trace, and its hash shows whether two runs were identical.
 //!
-//! In comes one event after the other. Each goes into the hash, as a few bytes that are the same on every
-//! machine; the first [`TRACE_EVENTS_MAX`] are kept for pictures, or none, as [`TraceKeep`] says. Text comes
-//! into being where it is looked at.
+//! Every event is hashed using a compact, platform-independent encoding. Depending on [`TraceKeep`], the trace also
+//! stores either the first [`TRACE_EVENTS_MAX`] events, for diagrams, or none. Events are formatted as text only on
+//! demand.
 
 mod encode;
 mod film;
@@ -18,17 +17,17 @@ use crate::base::time::{Mono, clock};
 pub use film::{Cargo, Film, FilmFrame, NodeSight, ShownVersion};
 pub use what::{EventKind, Lost, MessageId, MessagePurpose, TraceEvent};
 
-/// Whether a trace keeps its events. Its hash and its count are the same either way.
+/// Whether a trace stores its events. The hash and the event count are the same either way.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum TraceKeep {
-    /// The first [`TRACE_EVENTS_MAX`] of the run, for pictures.
+    /// Store the first [`TRACE_EVENTS_MAX`] events of the run, for diagrams.
     #[default]
     All,
-    /// None: for runs that only their checks look at.
+    /// Store no events. Use this for runs that are only checked and never drawn.
     Nothing,
 }
 
-/// A run, as it happened.
+/// The sequence of events in a simulated run, with a running hash of them.
 #[derive(Clone, Debug)]
 pub struct Trace {
     nodes: Vec<NodeId>,
@@ -41,7 +40,7 @@ pub struct Trace {
 }
 
 impl Trace {
-    /// An empty trace of a cluster of `nodes`.
+    /// Creates an empty trace for a cluster of `nodes`.
     #[must_use]
     pub fn new(nodes: Vec<NodeId>) -> Self {
         Self {
@@ -55,25 +54,25 @@ impl Trace {
         }
     }
 
-    /// The nodes, in the order of their lines in a picture.
+    /// Returns the nodes, in the order that a diagram draws them.
     #[must_use]
     pub fn nodes(&self) -> &[NodeId] {
         &self.nodes
     }
 
-    /// The events kept: the first [`TRACE_EVENTS_MAX`] of the run, or none.
+    /// Returns the stored events: at most the first [`TRACE_EVENTS_MAX`] of the run, or none if storing is off.
     #[must_use]
     pub fn events(&self) -> &[TraceEvent] {
         &self.events
     }
 
-    /// How many events there were, kept or not.
+    /// Returns the total number of events, including those that were not stored.
     #[must_use]
     pub fn count(&self) -> u64 {
         self.count
     }
 
-    /// Says whether events are kept from now on. To keep nothing forgets those that were kept, too.
+    /// Sets whether future events are stored. `TraceKeep::Nothing` also discards the events stored so far.
     pub fn set_keep(&mut self, keep: TraceKeep) {
         self.keep = keep;
         if keep == TraceKeep::Nothing {
@@ -81,13 +80,14 @@ impl Trace {
         }
     }
 
-    /// Whether the next event will be kept: a text that only pictures show need not be made otherwise.
+    /// Returns whether the next event will be stored or recorded. If not, the caller can skip formatting its display
+    /// text.
     #[must_use]
     pub fn keeps(&self) -> bool {
         self.has_room() || self.film.is_some()
     }
 
-    /// What was filmed, where a take was begun.
+    /// Returns the recording for the player, if recording was started.
     #[must_use]
     pub fn film(&self) -> Option<&Film> {
         self.film.as_deref()
@@ -105,14 +105,14 @@ impl Trace {
         self.keep == TraceKeep::All && self.events.len() < TRACE_EVENTS_MAX
     }
 
-    /// Adds a node's line.
+    /// Adds a node to those that diagrams draw, unless it is already present.
     pub fn add_node(&mut self, node: NodeId) {
         if !self.nodes.contains(&node) {
             self.nodes.push(node);
         }
     }
 
-    /// The same events, with other words for the remarks that `retell` knows some for: for pictures.
+    /// Returns a copy of the trace for diagrams, with each note's text replaced if `retell` returns a new text for it.
     #[must_use]
     pub fn retold(&self, mut retell: impl FnMut(&str) -> Option<String>) -> Self {
         let mut trace = self.clone();
@@ -126,7 +126,7 @@ impl Trace {
         trace
     }
 
-    /// The last events that are no upkeep, at most so many, a line each.
+    /// Formats the last `count` notable events, one per line. Message sends, deliveries and disk writes are excluded.
     #[must_use]
     pub fn last(&self, count: usize) -> Vec<String> {
         let told = self
@@ -142,7 +142,8 @@ impl Trace {
         lines
     }
 
-    /// When the last so many events that are no upkeep begin.
+    /// Returns the time of the earliest of the last `count` notable events. Message sends, deliveries and disk writes
+    /// are excluded.
     #[must_use]
     pub fn since_last(&self, count: usize) -> Option<Mono> {
         let told = self
@@ -153,7 +154,7 @@ impl Trace {
         told.take(count).last().map(|event| event.at)
     }
 
-    /// Records an event: chained into the hash always, kept while there is room.
+    /// Records an event. The event is always added to the hash, and is stored if there is room.
     pub fn push(&mut self, at: Mono, what: EventKind) {
         self.bytes.clear();
         encode::event(at, &what, &mut self.bytes);
@@ -167,8 +168,8 @@ impl Trace {
         }
     }
 
-    /// The chained XXH3 of every event's bytes: 16 hexadecimal digits, equal for equal runs. The hash of an
-    /// event has the hash of all before it as its seed.
+    /// Returns the trace hash as 16 hexadecimal digits. Identical runs have the same hash. Each event is hashed with
+    /// XXH3, using the hash of all previous events as the seed.
     #[must_use]
     pub fn hash(&self) -> String {
         format!("{:016x}", self.hash)

@@ -1,4 +1,4 @@
-//! An event as a line of text.
+//! Formats trace events as lines of text.
 
 use core::fmt;
 
@@ -7,7 +7,7 @@ use super::what::{EventKind, TraceEvent};
 use crate::NodeId;
 use crate::base::time::Pretty;
 
-/// ` n1 n2`.
+/// Displays a list of nodes with a space before each one, for example `" n1 n2"`.
 struct NodeNames<'a>(&'a [NodeId]);
 
 impl fmt::Display for NodeNames<'_> {

@@ -1,4 +1,4 @@
-//! The kinds of things that happen.
+//! The types of events in a trace.
 
 use core::time::Duration;
 use std::borrow::Cow;
@@ -9,30 +9,29 @@ use crate::sim::clock::ClockFault;
 use crate::sim::counts::FaultKind;
 use crate::sim::disks::DiskFault;
 
-/// One message on its way, unique in one run.
+/// The id of a message, unique within one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct MessageId(pub u64);
 
-/// Whether a message serves a client's request or the store's own upkeep. Pictures leave upkeep out
-/// unless asked.
+/// Whether a message serves a client request or background maintenance. Diagrams hide maintenance messages by default.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MessagePurpose {
-    /// Part of a client's request.
+    /// The message is part of handling a client request.
     Request,
-    /// Repair and the like.
+    /// The message is part of background maintenance, such as repair.
     Upkeep,
 }
 
-/// Why a message never arrived.
+/// The reason that a message was not delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lost {
-    /// A partition, or another cut, stood between the two nodes.
+    /// A network partition or another link failure separated the two nodes.
     Partition,
-    /// The network dropped it.
+    /// The network dropped the message.
     Network,
     /// The receiver was down.
     Down,
-    /// A queue on its way was full.
+    /// A queue on the message's path was full.
     Full,
 }
 
@@ -47,17 +46,18 @@ impl From<FaultKind> for Lost {
     }
 }
 
-/// One thing that happened.
+/// One event in a trace, with the time at which it occurred.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TraceEvent {
-    /// When, on the virtual clock.
+    /// The virtual time of the event.
     pub at: Mono,
-    /// What.
+    /// The kind of event and its details.
     pub what: EventKind,
 }
 
 impl EventKind {
-    /// Whether it is told where there is room for little: what clients asked, and what went wrong.
+    /// Returns whether the event belongs in a short summary of a run. Client requests and faults do; message sends,
+    /// deliveries and disk writes don't.
     pub(super) fn is_told(&self) -> bool {
         !matches!(
             self,
@@ -66,29 +66,30 @@ impl EventKind {
     }
 }
 
-/// The kinds of things that happen.
+/// The kinds of events that a trace records.
 #[expect(
     missing_docs,
     reason = "a field is what its name says, and each variant tells the rest"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EventKind {
-    /// A client handed a request to a node: `put cart milk`. The digest is of its key and value; the text is
-    /// for pictures, empty where nothing is kept.
+    /// A client sent a request to a node. `digest` is a hash of the request's kind, key and value. `text` is its
+    /// display form, such as `put cart milk`, and is empty if the trace doesn't store events.
     Call {
         request: RequestId,
         node: NodeId,
         digest: u64,
         text: String,
     },
-    /// The client got its answer: `ok`, `milk`, `error ambiguous`. Digest and text as in a call.
+    /// A client received a response, such as `ok`, `milk` or `error ambiguous`. `digest` and `text` are its hash and
+    /// its display form.
     Answer {
         request: RequestId,
         node: NodeId,
         digest: u64,
         text: String,
     },
-    /// A message left.
+    /// A node sent a message.
     Send {
         message: MessageId,
         from: NodeId,
@@ -96,7 +97,7 @@ pub enum EventKind {
         label: Cow<'static, str>,
         purpose: MessagePurpose,
     },
-    /// A message arrived: once for each of its copies.
+    /// A message was delivered. A duplicated message produces one event per copy.
     Deliver {
         message: MessageId,
         from: NodeId,
@@ -114,36 +115,37 @@ pub enum EventKind {
         node: NodeId,
         text: Cow<'static, str>,
     },
-    /// A node stopped at once, its memory gone.
+    /// A node crashed and lost its in-memory state.
     Kill { node: NodeId },
-    /// A node came back from its disk.
+    /// A node restarted from the contents of its disk.
     Restart { node: NodeId },
-    /// A node stands still: what comes for it waits.
+    /// A node was paused for `span`. Its inputs are queued until it resumes.
     Pause { node: NodeId, span: Duration },
-    /// A node's disk was lost, and an empty one stands in its place.
+    /// A node's disk was replaced with an empty one.
     Wipe { node: NodeId },
-    /// Something befell a node's disk.
+    /// A fault was injected into, or cleared from, a node's disk.
     Disk { node: NodeId, fault: DiskFault },
-    /// Something befell a node's wall clock.
+    /// A fault was injected into, or cleared from, a node's wall clock.
     Clock { node: NodeId, fault: ClockFault },
-    /// Groups that cannot reach each other, from now to the next partition or heal.
+    /// The network was partitioned into `groups`, until the next partition or heal.
     Partition { groups: Vec<Vec<NodeId>> },
-    /// Nothing gets from one node to the other until the next heal; what it says gets through.
+    /// Messages sent by `from` to `to` are dropped until the next heal. The opposite direction still works.
     Oneway { from: NodeId, to: NodeId },
-    /// A node that reaches nobody, and that nobody reaches, until the next heal.
+    /// A node was disconnected from all other nodes, until the next heal.
     Isolate { node: NodeId },
-    /// Two groups that reach each other only through one node, until the next heal.
+    /// The groups `left` and `right` were partitioned from each other until the next heal, but both can still reach
+    /// `node`.
     Bridge {
         node: NodeId,
         left: Vec<NodeId>,
         right: Vec<NodeId>,
     },
-    /// What one node sends to the other is kept back.
+    /// Messages sent by `from` to `to` are now queued instead of delivered.
     Hold { from: NodeId, to: NodeId },
-    /// What was kept back comes now.
+    /// A held link was released, and its queued messages are delivered.
     Release { from: NodeId, to: NodeId },
-    /// Every link works again.
+    /// All network partitions ended and all held links were released.
     Heal,
-    /// A line of the scenario, for the reader of a picture.
+    /// A free-form annotation for diagrams, such as the script line being executed.
     Note { text: String },
 }

@@ -1,4 +1,4 @@
-//! Histories that are right or wrong, and the search against all permutations.
+//! Tests of the linearizability checker, on valid and invalid histories and against a brute-force search.
 
 mod permutations;
 mod plain;

@@ -1,4 +1,4 @@
-//! The search against a search of all permutations.
+//! Property tests that compare the linearizability checker with a brute-force search of all permutations.
 
 use bytes::Bytes;
 use proptest::prelude::*;
@@ -12,8 +12,9 @@ use crate::check::tests::{delete, failed, get, put};
 use crate::node::{Answer, Condition, Edit};
 use crate::seeded::cases;
 
-/// Whether some order of the operations that must have happened, and of some of those that may have, keeps to real time
-/// and explains every answer. It tries them all; `after` is the state after an operation, where it can come next.
+/// Decides linearizability by brute force. Tries every order of the operations that definitely happened, combined with
+/// every subset of those that may have happened. `after` returns the state after an operation, or `None` if the
+/// operation can't come next.
 fn has_order<S>(history: &History, first: &S, after: &dyn Fn(&S, &Operation) -> Option<S>) -> bool {
     let operations = history.operations().iter().enumerate();
     let mut left: Vec<usize> = operations
@@ -74,19 +75,19 @@ fn is_agreed(history: &History, rule: Rule) -> bool {
     })
 }
 
-/// One more than the greatest version that is tried.
+/// The exclusive upper bound on the versions that the brute-force search tries.
 const VERSIONS: u32 = 24;
 
-/// What a refusal says of a version that stands open.
+/// How a rejected write constrains the register's version when that version is not known exactly.
 #[derive(Clone, Copy)]
 enum Rule {
-    /// Nothing: what is right may be more than this, and nothing that is wrong is less.
+    /// The rejection adds no constraint. This lenient rule accepts every valid history, and possibly some invalid ones.
     Open,
-    /// That it was not the one that the condition names.
+    /// The rejection rules out the version named in the write's condition.
     Exact,
 }
 
-/// A value, and the versions that it may have, a bit each.
+/// A register value, with a bitmask of the versions that it may have.
 #[derive(Clone)]
 struct Possible {
     value: Option<Bytes>,
@@ -156,7 +157,8 @@ impl Possible {
         Self::new(value, before.versions << 1)
     }
 
-    /// The register after it refused a change. Exactly: without the one version that would not have refused it.
+    /// Returns the state after the register rejected a write, or `None` if the rejection is impossible. `Rule::Exact`
+    /// also rules out the one version at which the write would have succeeded.
     fn refusing(&self, conditions: &[Condition], rule: Rule) -> Option<Self> {
         let fails = conditions.iter().any(|one| self.may_fail(one));
         let certain = |one: &Condition| match one {
@@ -180,7 +182,7 @@ impl Possible {
         }
     }
 
-    /// The register after an operation; none where that does not go.
+    /// Returns the state after `operation`, or `None` if the operation's outcome is impossible in this state.
     fn after(&self, operation: &Operation, rule: Rule) -> Option<Self> {
         let (conditions, edit) = match &operation.asked {
             Asked::Cas { conditions, edit } => (conditions, edit),
@@ -234,7 +236,8 @@ fn accesses() -> impl Strategy<Value = Vec<Operation>> {
     prop::collection::vec(one, 0..=7)
 }
 
-/// What of the history had happened before `last`, the end of some get; without that get's own end, if so.
+/// Returns the prefix of `history` that ends just before the get at index `last` returns. That get is still pending in
+/// the result.
 fn until(history: &History, last: usize) -> History {
     let end = history.ended(last).unwrap();
     let mut before = History::default();
@@ -268,8 +271,8 @@ fn edit() -> impl Strategy<Value = Edit> {
     ]
 }
 
-/// Operations that a register answers one after the other, whose times are then stretched and some of whose answers
-/// are changed: so that about half of the histories are right.
+/// Generates a sequential register history, then widens the time intervals and corrupts some responses, so that about
+/// half of the histories are linearizable.
 fn changes() -> impl Strategy<Value = Vec<Operation>> {
     let kind = prop_oneof![3 => Just(0), 1 => Just(1)];
     let one = (
@@ -364,7 +367,7 @@ proptest! {
             Judgement::NotDecided(why) => prop_assert!(false, "{}", why),
             Judgement::Broken(violation) => {
                 prop_assert!(!is_plain(&whole));
-                // The get that is told of is the first whose end leaves no order.
+                // The reported get must be the first one whose return makes the history non-linearizable.
                 let reads = violation.operations.iter().filter(|place| !whole[**place].writes());
                 let last = *reads.max_by_key(|place| whole.ended(**place)).unwrap();
                 prop_assert!(is_plain(&until(&whole, last)), "{}", violation);
@@ -376,7 +379,8 @@ proptest! {
                     Asked::Delete { .. } => value.is_none(),
                     _ => false,
                 });
-                // With few writes of its value the operations that are shown are broken by themselves.
+                // If the value has at most three writes, none is omitted, so the reported operations alone must be
+                // non-linearizable.
                 if same.count() <= 3 {
                     prop_assert!(!is_plain(&shown), "{}", violation);
                 }

@@ -1,4 +1,4 @@
-//! Keys that are put over.
+//! Tests of the linearizability checker on read/write registers.
 
 use bytes::Bytes;
 
@@ -7,7 +7,8 @@ use crate::Code;
 use crate::check::tests::{by, delete, failed, get, put};
 use crate::crdt::Change;
 
-/// N=3, W=3, R=2: while the put is on its way to two replicas, A reads the one that has it, then B the others.
+/// Returns a stale-read history with N=3, W=3 and R=2. While the put is in flight to two replicas, one client reads
+/// from the replica that has it, and then another client reads from the other two.
 fn lesson() -> [Operation; 4] {
     [
         by(1, 1, put("old", 0, 5)),
@@ -136,7 +137,7 @@ fn several_values_are_no_register_s_answer() {
     let earlier = wrong([put("a", 0, 5), get(&[], 6, 7), get(&["a", "b"], 10, 15)]);
     assert!(
         earlier.words.contains("returned nothing"),
-        "what broke first is told: {earlier}"
+        "the earliest violation is reported: {earlier}"
     );
 }
 

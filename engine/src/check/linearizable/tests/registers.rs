@@ -1,4 +1,4 @@
-//! Registers on whose changes their owners agree.
+//! Tests of the linearizability checker on compare-and-set registers.
 
 use bytes::Bytes;
 
@@ -20,7 +20,7 @@ pub(super) fn put(text: &str) -> Edit {
     Edit::Put(value(text))
 }
 
-/// A change that made a version.
+/// Returns a successful compare-and-set that produced `version`.
 pub(super) fn made(
     conditions: &[Condition],
     edit: Edit,
@@ -42,7 +42,7 @@ pub(super) fn made(
     }
 }
 
-/// An addition that made a sum and a version.
+/// Returns a successful addition that produced `sum` and `version`.
 fn added(by: i64, sum: &str, version: u64, times: (u64, u64)) -> Operation {
     let mut operation = made(&[], Edit::Add(by), version, times);
     if let Outcome::Done(answer) = &mut operation.outcome {
@@ -51,17 +51,17 @@ fn added(by: i64, sum: &str, version: u64, times: (u64, u64)) -> Operation {
     operation
 }
 
-/// A change that a conflict refused.
+/// Returns a compare-and-set that was rejected with a conflict.
 fn refused(conditions: &[Condition], edit: Edit, times: (u64, u64)) -> Operation {
     failed(made(conditions, edit, 0, times), Code::Conflict)
 }
 
-/// A change of unknown end.
+/// Returns a compare-and-set whose outcome is unknown.
 fn perhaps(conditions: &[Condition], edit: Edit, times: (u64, u64)) -> Operation {
     failed(made(conditions, edit, 0, times), Code::Ambiguous)
 }
 
-/// A read that showed a value at a version.
+/// Returns a SERIAL read that saw the value `text` at `version`.
 pub(super) fn read(text: Option<&str>, version: u64, times: (u64, u64)) -> Operation {
     let values: Vec<&str> = text.into_iter().collect();
     let mut operation = get(&values, times.0, times.1);
@@ -116,7 +116,7 @@ fn a_conflict_needs_a_condition_that_did_not_hold() {
     wrong([first(), refused(&[], put("b"), (2, 3))]);
     wrong([first(), refused(&[Condition::Version(1)], put("b"), (2, 3))]);
     right([first(), refused(&[is("b")], put("c"), (2, 3))]);
-    // At its time there was something else, for a while.
+    // The conflict is valid because the register briefly held `x` while the rejected write was in flight.
     right([
         first(),
         refused(&[is("a")], put("b"), (2, 9)),
@@ -150,7 +150,7 @@ fn one_version_is_made_by_one_change_and_has_one_value() {
         read(Some("b"), 1, (2, 3)),
     ]);
     assert!(two.words.ends_with("a version has one value"), "{two}");
-    // What is not there has no version.
+    // The version of a read that finds no value is ignored.
     right([made(&[], put("a"), 1, (0, 9)), read(None, 1, (2, 3))]);
     wrong([made(&[], put("a"), 1, (0, 1)), read(None, 1, (2, 3))]);
 }
@@ -169,7 +169,7 @@ fn versions_never_go_back() {
     );
     assert_eq!(stale.operations, [1, 2]);
     wrong([read(Some("a"), 2, (0, 1)), made(&[], put("b"), 2, (2, 3))]);
-    // While they overlap either may come first.
+    // Reads that overlap a write may be ordered before or after it.
     right([
         made(&[], put("a"), 1, (0, 1)),
         made(&[], put("b"), 2, (2, 9)),
@@ -219,21 +219,21 @@ fn a_change_of_unknown_end_happens_once_or_never() {
         made(&[], put("a"), 3, (6, 7)),
         read(Some("b"), 4, (8, 9)),
     ]);
-    // Its condition has to hold: after version 2 it cannot take place any more.
+    // The unknown write requires the value `a`, so it can't take effect after version 2.
     wrong([
         first(),
         unknown(),
         made(&[is("a")], put("c"), 2, (4, 5)),
         read(Some("b"), 3, (6, 7)),
     ]);
-    // Two that nobody saw between.
+    // Two unknown writes can both take effect with no read between them.
     right([
         first(),
         unknown(),
         perhaps(&[is("b")], put("c"), (2, 3)),
         read(Some("c"), 3, (4, 5)),
     ]);
-    // An unseen change explains a conflict.
+    // An unknown write that no read observed can explain a conflict.
     right([first(), unknown(), refused(&[is("a")], put("c"), (4, 5))]);
 }
 
@@ -252,7 +252,7 @@ fn an_unknown_addition_counts_once_or_never() {
         unknown(),
         added(1, "4", 4, (4, 5)),
     ]);
-    // Who finds his addition done is told the version alone.
+    // A retry that finds its addition already applied returns only the version, without the sum.
     right([first(), made(&[], Edit::Add(1), 2, (2, 3))]);
 }
 
@@ -272,7 +272,7 @@ fn only_a_register_without_a_value_has_its_version_raised() {
         made(&[], Edit::Delete, 8, (2, 3)),
         made(&[], put("b"), 3, (4, 5)),
     ]);
-    // Raised before a change of unknown end, which made whatever is seen later.
+    // The version may jump before an unknown write, so that write can account for any version observed later.
     right([
         read(None, 0, (0, 1)),
         perhaps(&[ABSENT], put("a"), (2, 3)),
@@ -291,7 +291,7 @@ fn what_is_no_number_has_no_sum() {
         "{violation}"
     );
     wrong([no_sum((2, 3))]);
-    // Refused for what it is, at once.
+    // An instant rejection is a validation error, so it is valid for any stored value.
     right([no_sum((2, 2))]);
     let most = i64::MAX.to_string();
     right([made(&[], put(&most), 1, (0, 1)), no_sum((2, 3))]);
@@ -346,7 +346,7 @@ fn a_read_of_one_zone_may_be_old_and_shows_what_was_agreed_on() {
     right([first(), near(Some("b"), 2, (2, 6)), second()]);
     wrong([first(), near(Some("b"), 2, (2, 3)), second()]);
     wrong([first(), second(), near(Some("c"), 1, (6, 7))]);
-    // One that was seen is agreed on, also where its writer was not told.
+    // A value that a LOCAL_SERIAL read saw is committed, even if its write was never acknowledged.
     let unknown = || perhaps(&[], put("b"), (4, 5));
     right([
         first(),
