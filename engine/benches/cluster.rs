@@ -1,7 +1,8 @@
-//! What a replicated put costs in process, beside what it is made of: `cargo bench -p kvorum --bench cluster`.
+//! Measures the in-process cost of a replicated put, and compares it with a single-node put and a put into a bare
+//! store. Run it with `cargo bench -p kvorum --bench cluster`.
 //!
-//! Rounds of each are interleaved, and the median round counts, so that a noisy machine disturbs the ratio less
-//! than the figures. Everything runs on one thread, on disks in memory, with no trace kept.
+//! The cases run in interleaved rounds and report the median round, so noise affects the ratios less than the absolute
+//! times. Everything runs on one thread, with in-memory disks and no trace.
 #![expect(
     clippy::disallowed_methods,
     reason = "a benchmark reads the real clock"
@@ -27,7 +28,8 @@ fn key(number: u64) -> Vec<u8> {
     format!("key-{:012}", number * 7_919 % KEYS).into_bytes()
 }
 
-/// Five nodes, N=3, W=2; with or without what a cluster does beside its requests.
+/// Creates a cluster with N=3 and R=W=2, capped at the node count. `upkeep` enables anti-entropy repair and failure
+/// detection.
 fn cluster(nodes: u32, upkeep: bool) -> Cluster {
     let copies = nodes.min(3) as usize;
     let mut config = ClusterConfig {
@@ -35,7 +37,7 @@ fn cluster(nodes: u32, upkeep: bool) -> Cluster {
         replication: copies,
         read: Level::Count(copies.min(2)),
         write: Level::Count(copies.min(2)),
-        // One value a key: what is measured is the path, not a growing set of siblings.
+        // Last-write-wins keeps one value per key, so that a growing set of siblings doesn't distort the measurement.
         conflict: kvorum::blocking::Conflict::Lww,
         seed: 7,
         ..ClusterConfig::default()
@@ -49,7 +51,8 @@ fn cluster(nodes: u32, upkeep: bool) -> Cluster {
     cluster
 }
 
-/// Nanoseconds of one put, each through an owner of its key, with all that follows from it.
+/// Returns the mean time per put, in nanoseconds, including the replication that finishes after the put returns. Each
+/// key's primary replica coordinates its put.
 fn put_round(cluster: &mut Cluster) -> f64 {
     let begin = Instant::now();
     for number in 0..PUTS {
@@ -79,7 +82,7 @@ fn get_round(cluster: &mut Cluster) -> f64 {
     begin.elapsed().as_nanos() as f64 / PUTS as f64
 }
 
-/// A put into a store by itself, durable when it returns: no node, no cluster.
+/// Returns the mean time per fsynced put, in nanoseconds, on a bare store without a node or a cluster.
 fn store_round(store: &Store) -> f64 {
     let begin = Instant::now();
     for number in 0..PUTS {

@@ -1,8 +1,9 @@
-//! What a compare-and-set costs in process, beside a put at QUORUM in the same run, and how contention slows it:
-//! `cargo bench -p kvorum --bench registers`.
+//! Measures the in-process cost of a compare-and-set against a put at QUORUM, and its throughput under contention. Run
+//! it with `cargo bench -p kvorum --bench registers`.
 //!
-//! Rounds are interleaved, and the median counts. The contended part is in virtual time, so it is the same on every
-//! machine: links take 1 to 5 ms, and each client asks for the next increment when it has heard of the last.
+//! The cases run in interleaved rounds and report the median. The contention test uses virtual time, so its results are
+//! the same on every machine. Messages take 1 to 5 ms, and each client sends its next increment when the previous one
+//! completes.
 #![expect(
     clippy::disallowed_methods,
     reason = "a benchmark reads the real clock"
@@ -22,14 +23,14 @@ const ROUNDS: usize = 15;
 const REQUESTS: u64 = 4_000;
 const KEYS: u64 = 500;
 const VALUE: &[u8] = &[b'v'; 100];
-/// How long clients contend, in virtual time.
+/// The duration of the contention test, in virtual time.
 const CONTEND: Duration = Duration::from_secs(20);
 
 fn key(number: u64) -> Vec<u8> {
     format!("key-{:012}", number * 7_919 % KEYS).into_bytes()
 }
 
-/// Five nodes, N=3, without upkeep.
+/// Creates a five-node cluster with N=3, with anti-entropy repair and failure detection turned off.
 fn cluster(conflict: Conflict) -> Cluster {
     let config = ClusterConfig {
         conflict,
@@ -46,7 +47,7 @@ fn cluster(conflict: Conflict) -> Cluster {
     cluster
 }
 
-/// Nanoseconds of one request, each through the first owner of its key.
+/// Returns the mean time per request, in nanoseconds. Each key's primary replica coordinates its request.
 fn round(cluster: &mut Cluster, ask: impl Fn(&mut Cluster, &[u8], NodeId)) -> f64 {
     let begin = Instant::now();
     for number in 0..REQUESTS {
@@ -95,7 +96,8 @@ fn serial_get(cluster: &mut Cluster, key: &[u8], via: NodeId) {
     cluster.get(key, &options).unwrap();
 }
 
-/// Changes of one key a virtual second, by so many clients through so many nodes; and proposals lost a change.
+/// Runs `clients` clients that increment one key through `nodes` coordinators. Returns the increments per virtual
+/// second, and the number of lost Paxos proposals per increment.
 fn contended(clients: usize, nodes: usize) -> (f64, f64) {
     let mut cluster = cluster(Conflict::Cas);
     let mut via = cluster.owners(b"hot");

@@ -1,7 +1,8 @@
-//! What a lookup in a ring costs from its tables, beside the walk from token to token that they stand for, and
-//! what a ring and a join cost: `cargo bench -p kvorum --bench ring`.
+//! Compares a replica lookup in the ring's precomputed tables with a walk over its tokens. Also measures the cost of
+//! building a ring and of adding a node. Run it with `cargo bench -p kvorum --bench ring`.
 //!
-//! Rounds of each are interleaved, and the median round counts. 100 nodes of 128 tokens, in one zone and in three.
+//! The cases run in interleaved rounds and report the median. The ring has 100 nodes with 128 virtual nodes each, in
+//! one zone or in three.
 #![expect(
     clippy::disallowed_methods,
     reason = "a benchmark reads the real clock"
@@ -31,7 +32,8 @@ fn members(zones: u32) -> Vec<Member> {
     (1..=NODES).map(|node| member(node, zones)).collect()
 }
 
-/// The list by a binary search in all tokens and a walk over them, as lookups were made before there were tables.
+/// Computes a key's preference list without the lookup tables, by binary searching the tokens and walking clockwise.
+/// This is the benchmark's baseline.
 fn walked(ring: &Ring, key: &[u8], copies: usize) -> Vec<NodeId> {
     let (mut list, mut zones) = (Vec::new(), Vec::new());
     let of = |node: NodeId| {
@@ -54,7 +56,7 @@ fn walked(ring: &Ring, key: &[u8], copies: usize) -> Vec<NodeId> {
     list
 }
 
-/// Nanoseconds for each of `count` calls.
+/// Calls `call` `count` times and returns the mean time per call, in nanoseconds.
 fn each(count: u32, mut call: impl FnMut(u32)) -> f64 {
     let begin = Instant::now();
     (0..count).for_each(&mut call);

@@ -1,4 +1,4 @@
-//! What two sides of a partition hold, and what they become: lesson 7's data types that merge by themselves.
+//! Shows how the CRDTs of lesson 7 diverge during a network partition and merge afterward.
 //!
 //! `cargo run --release -p kvorum --example crdt`
 
@@ -7,7 +7,7 @@ use kvorum::causal::{Actor, Dot, Stamp, Token};
 use kvorum::crdt::{Change, Kind, Origin, State, join};
 use kvorum::{NodeId, Result};
 
-/// One replica: its state of one key, and the dots that it has given.
+/// One replica, with its CRDT state for a single key and the counter that numbers its writes.
 struct Side {
     node: NodeId,
     state: State,
@@ -44,7 +44,7 @@ impl Side {
     }
 }
 
-/// A change of one side: when, what, and under which token.
+/// One update on a replica: the wall-clock time in milliseconds, the change, and an optional idempotency key.
 type Step = (u64, Change, Option<Token>);
 
 fn shown(state: &State) -> String {
@@ -56,7 +56,8 @@ fn shown(state: &State) -> String {
     format!("{{{}}} in {} bytes", texts.join(", "), state.encode().len())
 }
 
-/// Both sides start from what n1 did before the cut, and meet after it.
+/// Simulates a network partition and prints the states. Both replicas start with the `before` updates, n1 applies
+/// `left` and n2 applies `right`, and then their states are merged.
 fn partition(
     title: &str,
     kind: Kind,

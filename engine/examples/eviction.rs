@@ -1,4 +1,5 @@
-//! The figures of lesson 9: what each policy keeps of a hot set, and what sampling leaves of the expired.
+//! Prints the figures for lesson 9: how well each eviction policy retains the hot keys, and how many expired keys
+//! sampling leaves in the cache.
 //!
 //! `cargo run --release -p kvorum --example eviction`
 
@@ -11,23 +12,23 @@ use kvorum::expiry::policy::{
 };
 use kvorum::expiry::trace::{Replay, Zipf};
 
-/// Entries that the cache holds.
+/// The capacity of the cache, in entries.
 const CAPACITY: u32 = 5_000;
-/// Keys of the Zipf part of the trace.
+/// The number of distinct keys in the Zipf-distributed part of the access trace.
 const KEYS: u32 = 50_000;
 const EXPONENT: f64 = 0.9;
 const ACCESSES: usize = 500_000;
 const SEED: u64 = 9;
 
-/// The share of accesses that are scans, in the second trace.
+/// The fraction of accesses in the second trace that are scans, which touch a key only once.
 const SCAN_SHARE: f64 = 0.3;
-/// The hottest keys that are looked for before and after a scan.
+/// The number of hottest keys whose presence in the cache is checked before and after a scan.
 const HOT: u64 = 1_000;
-/// After which cycles of active expiry the rest is counted.
+/// The active expiry cycles after which the remaining expired keys are counted.
 const CYCLES_SHOWN: [u32; 4] = [1, 10, 50, 200];
 const SEEDS: u64 = 20;
 
-/// Where the keys of a scan begin: none of them is a Zipf key.
+/// The first key of a scan. It is far above the Zipf keys, so the two sets never overlap.
 const SCAN_START: u64 = 1 << 40;
 
 fn policies() -> Vec<(&'static str, Box<dyn EvictionPolicy>)> {
@@ -56,7 +57,8 @@ fn policies() -> Vec<(&'static str, Box<dyn EvictionPolicy>)> {
     ]
 }
 
-/// Zipf draws, among them keys that never come back: `scan_share` of all.
+/// Generates a trace of Zipf-distributed accesses, in which a fraction `scan_share` goes to keys that are used only
+/// once.
 fn accesses(zipf: &Zipf, scan_share: f64, seed: u64) -> Vec<u64> {
     let mut rng = Rng::from_seed(seed);
     let mut next_scan = SCAN_START * 2;
@@ -93,20 +95,21 @@ fn hit_ratios() {
     }
 }
 
-/// Hits of the second half, percent.
+/// Warms the cache with the first half of `keys`, and returns the hit ratio of the second half as a percentage.
 fn steady_ratio(cache: &mut Replay, keys: &[u64]) -> f64 {
     let (warm, steady) = keys.split_at(ACCESSES);
     cache.hit_ratio(warm.iter().copied(), 0);
     100.0 * cache.hit_ratio(steady.iter().copied(), ACCESSES as u64)
 }
 
-/// The share of the hottest keys that the cache holds, percent.
+/// Returns the percentage of the `HOT` hottest keys that are in the cache.
 fn hot_share(cache: &Replay) -> f64 {
     let held = (0..HOT).filter(|key| cache.holds(*key)).count();
     100.0 * held as f64 / HOT as f64
 }
 
-/// Expired keys left after 1, 10, 50 and 200 calls, of 50,000 that lived a second beside 50,000 that live an hour.
+/// Returns how many expired keys remain after 1, 10, 50 and 200 expiry cycles. The cache starts with 50,000 expired
+/// keys (TTL of one second) and 50,000 live keys (TTL of one hour).
 fn stale_left(way: ActiveExpiry, seed: u64) -> Result<[u64; 4]> {
     let mut cache = ByteCache::new(CacheConfig {
         policy: MaxmemoryPolicy::NoEviction,

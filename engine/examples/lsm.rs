@@ -1,10 +1,11 @@
-//! Loads a store on the real disk, reads it, and prints what it counted: the figures of lesson 5.
+//! Loads a store on the real disk, reads from it, and prints the statistics used in lesson 5.
 //!
 //! ```text
 //! cargo run --release -p kvorum --example lsm -- [ENTRIES] [VALUE_BYTES] [leveled|tiered|lazy] [BITS] [MEMTABLE_KIB] [FOLDER]
 //! ```
 //!
-//! The store is made in `FOLDER` and stays there, for `kvorum store` to look at; without one it is removed.
+//! If `FOLDER` is given, the store is created there and kept, so that you can inspect it with `kvorum store`. Otherwise
+//! the store is temporary.
 
 use std::path::PathBuf;
 use std::time::Instant;
@@ -14,7 +15,7 @@ use kvorum::live;
 use kvorum::storage::compact::{LazyLeveledOptions, LeveledOptions, SizeTieredOptions};
 use kvorum::storage::{Compaction, Durability, FilterBits, Options};
 
-/// Keys that are read and not there.
+/// The number of reads of nonexistent keys, which measure the Bloom filter's false positive rate.
 const ABSENT: u64 = 10_000;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {

@@ -1,4 +1,5 @@
-//! What the player rests on: a film changes nothing of its run, and what is planned changes nothing before its time.
+//! Tests two properties that the replay player depends on: recording a run does not change it, and a scheduled fault
+//! has no effect before its scheduled time.
 #![expect(clippy::unwrap_used, reason = "a test may panic")]
 
 use kvorum::NodeId;

@@ -1,4 +1,5 @@
-//! The agreement protocols, explored through every state of small models; see `README.md` here. `FULL=1` goes deeper.
+//! Model checks the consensus protocols by exploring every state of small models. The `README.md` in this directory
+//! describes the models. Set `FULL=1` to check larger ones.
 
 mod models;
 
@@ -23,7 +24,8 @@ const ONE: &[Op] = &[Op::Change(1)];
 const TWO: &[Op] = &[Op::Change(1), Op::Change(2)];
 const OTHER: &[Op] = &[Op::Change(4)];
 
-/// Two changes beside a round that changes nothing and one that does; owners are told what is chosen.
+/// Returns a model in which replicas are notified of chosen values. One client makes two updates, while another runs a
+/// conditional create, which may change nothing, and then an update.
 fn told(rounds: u8) -> Register {
     Register {
         tells: true,
@@ -240,7 +242,8 @@ fn a_register_is_linearizable_when_an_owner_loses_its_disk() {
     }
 }
 
-/// What the epochs make needless, in the bounds of the models above; see `README.md`.
+/// Checks that, within these models' bounds, epoch checks keep a register linearizable even if a new replica does not
+/// import Paxos promises. `README.md` explains why.
 #[test]
 fn an_import_may_leave_out_promises() {
     use moving::Bug::{PromiseForgotten, StaleKept};
@@ -303,7 +306,8 @@ const DELETE: &[collecting::Op] = &[collecting::Op::Change(9)];
 const DELETE_AND_READ: &[collecting::Op] = &[collecting::Op::Change(9), collecting::Op::Read];
 const CHANGE: &[collecting::Op] = &[collecting::Op::Change(1)];
 
-/// Changes are old ones, tried at a low ballot first.
+/// Returns a garbage collection model in which updates are first proposed at a low ballot, as a long-delayed request
+/// would be.
 fn collecting(clients: &[&[collecting::Op]], tries: u8) -> Collecting {
     Collecting {
         bug: None,
@@ -316,7 +320,7 @@ fn collecting(clients: &[&[collecting::Op]], tries: u8) -> Collecting {
     }
 }
 
-/// Changes are new ones, tried once.
+/// Returns a garbage collection model in which every update is proposed once, at a fresh ballot.
 fn deleted_then(clients: &[&[collecting::Op]]) -> Collecting {
     Collecting {
         low: false,
@@ -390,7 +394,8 @@ fn a_deleted_register_stays_deleted_when_it_is_collected() {
     }
 }
 
-/// What the rest makes needless, in the bounds of the models above; see `README.md`.
+/// Checks that, within these models' bounds, two of the safeguards for erasing a deleted register are redundant with
+/// the rest of the protocol. `README.md` explains why.
 #[test]
 fn an_erasing_may_ask_less() {
     use collecting::Bug::{NextUnasked, PromiseKept};

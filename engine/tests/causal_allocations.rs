@@ -1,4 +1,5 @@
-//! A plain put or get takes no memory in `causal` beyond the value itself: an allocator that counts.
+//! Uses a counting allocator to check that a plain put or get allocates nothing in the `causal` module apart from the
+//! value itself.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 #![expect(
     unsafe_code,
@@ -22,16 +23,16 @@ thread_local! {
     static COUNT: Slot<u64> = const { Slot::new(0) };
 }
 
-// SAFETY: the system's allocator does the work, with the arguments as they came.
+// SAFETY: Every call is forwarded to the system allocator with its arguments unchanged.
 unsafe impl GlobalAlloc for Counting {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         COUNT.with(|count| count.set(count.get() + 1));
-        // SAFETY: as above.
+        // SAFETY: The caller upholds the contract of `GlobalAlloc::alloc`, and `layout` is passed on unchanged.
         unsafe { System.alloc(layout) }
     }
 
     unsafe fn dealloc(&self, at: *mut u8, layout: Layout) {
-        // SAFETY: as above.
+        // SAFETY: The caller guarantees that `at` came from this allocator, and thus from `System`, with this `layout`.
         unsafe { System.dealloc(at, layout) }
     }
 }
@@ -39,7 +40,7 @@ unsafe impl GlobalAlloc for Counting {
 #[global_allocator]
 static ALLOCATOR: Counting = Counting;
 
-/// How often this thread allocated while it did `what`.
+/// Runs `what` and returns the number of allocations that this thread made during the call.
 fn allocations<T>(what: impl FnOnce() -> T) -> u64 {
     let before = COUNT.with(Slot::get);
     black_box(what());
@@ -88,7 +89,8 @@ fn plain_puts_and_gets_allocate_nothing() {
 fn a_blind_put_allocates_nothing() {
     let value = Bytes::from_static(b"milk");
     let mut cell = Cell::default();
-    // Its writer saw the second write, and not the first: a single dot beyond the counter.
+    // The measured write has a context that covers n1's second write but not its first, so the version vector holds one
+    // dot above its counter.
     write(&mut cell, 1, &VersionVector::default(), &value, &KeepLatest);
     let mut seen = VersionVector::default();
     let count = allocations(|| {
@@ -113,7 +115,8 @@ fn bytes_of_a_cell_are_written_into_a_buffer_and_shared_out_of_it() {
     let mut buffer = Vec::with_capacity(cell.encoded_len());
     assert_eq!(allocations(|| cell.encode_into(&mut buffer)), 0);
     let bytes = Bytes::from(buffer);
-    // The first clone of bytes makes them shared; the next ones count.
+    // The first clone of a `Bytes` allocates its shared header, so do that before measuring. Later clones only
+    // increment a reference count.
     let _shared = bytes.clone();
     assert_eq!(allocations(|| Cell::decode_shared(&bytes).unwrap()), 0);
 }

@@ -1,4 +1,4 @@
-//! Nodes on the real disk: what they were told outlives their cluster.
+//! Tests that nodes on a real disk keep acknowledged writes when the whole cluster is shut down and started again.
 #![cfg(feature = "live")]
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

@@ -1,5 +1,5 @@
-//! The shared vectors: every script in `tests/conformance` gives the trace hash that stands beside it, here
-//! as in Python and Java. `BLESS=1` writes the hashes anew, after a change that is meant to alter runs.
+//! Runs the test vectors that Rust, Python and Java share. Every script in `tests/conformance` must produce its
+//! recorded trace hash. After a change that is meant to alter runs, set `BLESS=1` to update the hashes.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 #![expect(
     clippy::disallowed_methods,
@@ -27,7 +27,7 @@ fn scripts() -> Vec<String> {
     names
 }
 
-/// The seed that a script names, and the hash of its run; every expectation in it must hold.
+/// Runs a conformance script and returns its seed and trace hash. Panics if any expectation in the script fails.
 fn seed_and_hash(name: &str) -> (u64, String) {
     let text = fs::read_to_string(folder().join(name)).unwrap();
     let report = run(name, &text, &RunOptions::default()).unwrap();
@@ -61,7 +61,8 @@ fn every_script_gives_the_hash_that_stands_beside_it() {
     assert!(expected.lines().count() > 5, "the vectors are there");
 }
 
-/// The shared scripts run in every language, so what these lines say can be said in each.
+/// The conformance scripts run in every language binding, so covering every command here shows that each binding
+/// supports them all.
 #[test]
 fn a_shared_script_has_every_verb_and_every_word_that_one_takes() {
     let read = |name| fs::read_to_string(folder().join(name)).unwrap();
@@ -85,7 +86,8 @@ fn a_shared_script_has_every_verb_and_every_word_that_one_takes() {
     }
 }
 
-/// Python and Java give each of them to a cluster, and find it in the cluster's script.
+/// The Python and Java tests pass each setting in `settings.tsv` to a cluster, and check that it appears in the
+/// cluster's replay script. The file must therefore list every setting.
 #[test]
 fn the_shared_table_has_every_setting() {
     let text = fs::read_to_string(folder().join("settings.tsv")).unwrap();

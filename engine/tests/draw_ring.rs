@@ -1,4 +1,4 @@
-//! Pictures of a ring say what the ring says, for any size and any key.
+//! Tests that ring diagrams match the ring, for any ring size and any key.
 
 use kvorum::draw::{ring_svg, ring_text};
 use kvorum::ring::{Jump, Member, Modulo, Placement, Rendezvous, Ring};

@@ -1,4 +1,4 @@
-//! Space-time diagrams show what a trace holds, say what they leave out, and survive any trace.
+//! Tests that space-time diagrams show a trace's events, report the events that they omit, and handle arbitrary traces.
 
 use core::time::Duration;
 
@@ -226,7 +226,7 @@ fn a_message_delivered_twice_is_drawn_twice() {
     assert_eq!(count(&text, "▶"), 2);
 }
 
-/// What befalls nodes and links.
+/// Generates random node, disk, clock and network fault events.
 fn fault() -> impl Strategy<Value = EventKind> {
     let node = || (1_u32..6).prop_map(NodeId);
     let nodes = || prop::collection::vec(node(), 0..3);

@@ -1,4 +1,5 @@
-//! Timelines show what a history holds, say what they leave out, and survive any history.
+//! Tests that timeline diagrams show a history's operations, report the operations that they omit, and handle arbitrary
+//! histories.
 
 use bytes::Bytes;
 use kvorum::base::time::Mono;
@@ -71,7 +72,8 @@ fn history(operations: impl IntoIterator<Item = Operation>) -> History {
     history
 }
 
-/// New, then old, as in the lesson, and a put of unknown end.
+/// Returns the non-linearizable history from the lesson, in which one read returns the new value and a later read
+/// returns the old one. It also has a put whose outcome is unknown.
 fn lesson() -> History {
     history([
         done(put(1, "old", 0), &[], 5),

@@ -1,4 +1,4 @@
-//! Modules import only from floors below their own; the table in `lib.rs` says which floor is whose.
+//! Tests that each engine module imports only from lower layers. The table in `lib.rs` assigns modules to layers.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::collections::BTreeMap;
@@ -16,7 +16,8 @@ fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
     }
 }
 
-/// The table of `lib.rs`: lines like ``//! | 2 | [`ring`], [`causal`] |``.
+/// Parses the layer table in `lib.rs` into a map from module name to layer. A row looks like ``//! | 2 | [`ring`],
+/// [`causal`] |``.
 fn floors(lib: &str) -> BTreeMap<String, u32> {
     let mut floors = BTreeMap::new();
     for line in lib.lines().filter_map(|line| line.strip_prefix("//! | ")) {
@@ -29,7 +30,7 @@ fn floors(lib: &str) -> BTreeMap<String, u32> {
     floors
 }
 
-/// The modules that a source names as `crate::module`, comments and tests left out.
+/// Returns the modules that a source file refers to as `crate::module`, ignoring comments and tests.
 fn imports(text: &str) -> Vec<String> {
     let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
     let code = code
@@ -77,10 +78,11 @@ fn imports_go_down_only() {
     assert!(checked > 50, "only {checked} imports were found");
 }
 
-/// The doors to the operating system: these alone are for what lies behind the feature `live`.
+/// The source paths that may call the operating system. They contain the code behind the `live` feature.
 const DOORS: [&str; 4] = ["live/", "live.rs", "vfs/os/", "vfs/os.rs"];
 
-/// What a sans-IO core has no use for. The lint in `clippy.toml` names single calls; this names whole doors.
+/// The standard library modules and types that the sans-IO core must not use. The lint in `clippy.toml` bans individual
+/// functions, whereas this list bans whole modules.
 const OUTSIDE: [&str; 9] = [
     "std::fs",
     "std::net",

@@ -1,4 +1,4 @@
-//! Replays the seeds of the fuzz targets in `engine/fuzz` as plain tests.
+//! Runs the seed corpus of each fuzz target in `engine/fuzz` as an ordinary test.
 
 mod fuzz_seeds;
 
@@ -13,7 +13,7 @@ fn folder(target: &str) -> PathBuf {
         .join(target)
 }
 
-/// Hands every seed of `target` to `read`.
+/// Passes every corpus file of the fuzz target to `read`, and checks that there are at least `seeds_min` files.
 #[expect(
     clippy::disallowed_methods,
     reason = "seeds are files of the repository"

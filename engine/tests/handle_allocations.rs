@@ -1,7 +1,7 @@
-//! What one node allocates for a plain put and a plain get, once it is warm: an allocator that counts.
+//! Uses a counting allocator to check what a warmed-up node allocates while handling a plain put and a plain get.
 //!
-//! `BACKTRACE=1 cargo test --release -p kvorum --test handle_allocations -- --nocapture` prints where what is left
-//! comes from.
+//! To print a backtrace for each remaining allocation, run `BACKTRACE=1 cargo test --release -p kvorum --test
+//! handle_allocations -- --nocapture`.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 #![expect(
     unsafe_code,
@@ -40,29 +40,29 @@ thread_local! {
 
 fn count() {
     COUNT.with(|count| count.set(count.get() + 1));
-    // Printing allocates itself.
+    // Turn tracing off while printing, because printing a backtrace allocates and would recurse.
     if TRACED.with(|traced| traced.replace(false)) {
         eprintln!("{}", Backtrace::force_capture());
         TRACED.with(|traced| traced.set(true));
     }
 }
 
-// SAFETY: the system's allocator does the work, with the arguments as they came.
+// SAFETY: Every call is forwarded to the system allocator with its arguments unchanged.
 unsafe impl GlobalAlloc for Counting {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         count();
-        // SAFETY: as above.
+        // SAFETY: The caller upholds the contract of `GlobalAlloc::alloc`, and `layout` is passed on unchanged.
         unsafe { System.alloc(layout) }
     }
 
     unsafe fn realloc(&self, at: *mut u8, layout: Layout, bytes: usize) -> *mut u8 {
         count();
-        // SAFETY: as above.
+        // SAFETY: The caller upholds the contract of `GlobalAlloc::realloc`, and `at` was allocated by `System`.
         unsafe { System.realloc(at, layout, bytes) }
     }
 
     unsafe fn dealloc(&self, at: *mut u8, layout: Layout) {
-        // SAFETY: as above.
+        // SAFETY: The caller guarantees that `at` came from this allocator, and thus from `System`, with this `layout`.
         unsafe { System.dealloc(at, layout) }
     }
 }
@@ -70,7 +70,8 @@ unsafe impl GlobalAlloc for Counting {
 #[global_allocator]
 static ALLOCATOR: Counting = Counting;
 
-/// n1 of five on a ring, each key on three, with the usual settings but for what goes on by itself.
+/// A test harness for node n1 of a five-node ring with replication factor 3. It uses the default settings, with
+/// background tasks turned off.
 struct One {
     node: Node,
     key: Bytes,
@@ -78,7 +79,7 @@ struct One {
     value: Bytes,
     at: u64,
     out: Outbox,
-    /// By kind of input: how often the node allocated while it took one.
+    /// The number of allocations that the node made while handling each kind of input.
     counts: BTreeMap<&'static str, u64>,
     traced: bool,
 }
@@ -128,7 +129,8 @@ impl One {
         }
     }
 
-    /// Gives the node an input and returns what it wants done. Only what the node itself allocates is counted.
+    /// Feeds one input to the node and returns its outputs. Only the node's own allocations are counted, under the
+    /// label `what`.
     fn tell(&mut self, what: &'static str, input: Input) -> Vec<Output> {
         self.at += 1;
         let now = Now {
@@ -141,7 +143,7 @@ impl One {
         TRACED.with(|traced| traced.set(false));
         let count = COUNT.with(Slot::get) - before;
         *self.counts.entry(what).or_default() += count;
-        // The driver gives the outbox its memory back; a copy is for the test to look at.
+        // Return the buffer to the outbox for reuse, as the real driver does, and give the test a copy.
         let mut outputs = self.out.take();
         let copy = outputs.clone();
         outputs.clear();
@@ -162,7 +164,7 @@ impl One {
         }
     }
 
-    /// A put over what stands there, from the client's request to the last acknowledgement.
+    /// Drives a put that overwrites the current value, from the client's request to the last replica's acknowledgment.
     fn put(&mut self, id: u64, cell: &mut Cell) {
         let id = RequestId(id);
         let kind = RequestKind::Put {
@@ -195,7 +197,7 @@ impl One {
         );
     }
 
-    /// A get of which this node gives the cell and another owner the digest.
+    /// Drives a get in which this node reads the full value and another replica returns a digest.
     fn get(&mut self, id: u64, cell: &Cell) {
         let id = RequestId(id);
         let asked = self.tell(
@@ -223,7 +225,7 @@ impl One {
         assert_eq!(values.unwrap(), [&self.value]);
     }
 
-    /// What it does for requests that another node coordinates.
+    /// Drives the node as a replica, for a put and a read that another node coordinates.
     fn serve(&mut self, id: u64, cell: &Cell) {
         let (id, from, left) = (RequestId(id), self.owners[1], Duration::from_millis(500));
         let put = Message::Write(WriteMessage::Put(id, 0, self.key.clone(), cell.clone()));
@@ -284,7 +286,7 @@ fn settings() -> Settings {
     }
 }
 
-/// The storage operation among the outputs.
+/// Returns the ID of the first storage operation in `outputs`. Panics if there is none.
 fn operation(outputs: &[Output]) -> OpId {
     let mut stores = outputs.iter().filter_map(|output| match output {
         Output::Store(op, _) => Some(*op),
@@ -295,7 +297,7 @@ fn operation(outputs: &[Output]) -> OpId {
         .unwrap_or_else(|| panic!("no operation: {outputs:?}"))
 }
 
-/// Does to `cell` what the disk is asked to do.
+/// Simulates the storage layer by applying the write requested in `outputs` to `cell`.
 fn written(outputs: &[Output], cell: &mut Cell) -> (OpId, Wrote) {
     let found = outputs.iter().find_map(|output| match output {
         Output::Store(
@@ -345,7 +347,7 @@ fn a_warm_node_allocates_the_list_of_values_of_a_get_and_nothing_else() {
         one.traced = true;
         round(&mut one);
     }
-    // A put takes no memory, whichever part a node has in it. Of a get it is the list of values that its client is
-    // shown.
+    // A put allocates nothing, on the coordinator or on a replica. A get allocates only the list of values that it
+    // returns to the client.
     assert_eq!(left, BTreeMap::from([("get: digest", REQUESTS)]));
 }

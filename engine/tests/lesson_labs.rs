@@ -1,4 +1,4 @@
-//! The lessons' demonstrations, run: what each says happens, happens.
+//! Runs the lessons' demonstration scripts and checks that every result that they state is correct.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 
 use kvorum::script::{RunOptions, check, run};
 
-/// The lessons whose demonstrations are scripts.
+/// The numbers of the lessons that must have a demonstration script.
 const LESSONS: [u32; 10] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
 
-/// Every script in a lesson's folder, by the lesson's number, in the order of names.
+/// Returns the paths of each lesson's scripts, keyed by lesson number and sorted by name.
 fn scripts() -> BTreeMap<u32, Vec<PathBuf>> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../lessons");
     let mut found: BTreeMap<u32, Vec<PathBuf>> = BTreeMap::new();
@@ -31,7 +31,7 @@ fn scripts() -> BTreeMap<u32, Vec<PathBuf>> {
     found
 }
 
-/// As a message names it: `03-replication/latency.kv`.
+/// Returns a script's path as shown in messages, such as `lessons/03-replication/latency.kv`.
 fn named(path: &Path) -> String {
     let parts: Vec<_> = path
         .iter()
@@ -87,7 +87,7 @@ fn a_demonstration_starts_a_cluster_and_says_what_happens() {
     for path in scripts().values().flatten() {
         let (name, text) = (named(path), std::fs::read_to_string(path).unwrap());
         check(&name, &text).unwrap_or_else(|wrong| panic!("{wrong}"));
-        // One that names no seed runs under the usual one, which is fixed too.
+        // A `cluster` line need not set a seed, because the default seed is fixed too.
         let clusters = text.lines().filter(|line| line.starts_with("cluster "));
         assert!(clusters.count() > 0, "{name} starts no cluster");
         let states = |line: &str| line.starts_with("expect ") || line.contains(" -> ");

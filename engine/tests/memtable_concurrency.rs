@@ -1,7 +1,7 @@
-//! The memtable under a model checker: its own sources, compiled with loom's atomics in place of the standard
-//! library's, so that loom runs every order of one writer and one reader that the memory model allows (up to a
-//! bound on preemptions). Bytes are watched too: a read of a word that a write has not been ordered before is
-//! reported as a race.
+//! Model checks the memtable with loom. The memtable's own sources are compiled against loom's atomics instead of the
+//! standard library's. Loom then runs every interleaving of one writer and one reader that the memory model allows, up
+//! to a preemption bound. Plain byte accesses are tracked too: a read that is not ordered after a write to the same
+//! word is reported as a data race.
 #![allow(dead_code, reason = "the sources are whole, the models use a part")]
 #![allow(unsafe_code, reason = "stand-ins for cells that threads share")]
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
@@ -17,7 +17,7 @@ mod storage {
     }
 }
 
-/// What `engine/src/storage/memtable/sync.rs` takes from the standard library.
+/// Loom replacements for the primitives that `engine/src/storage/memtable/sync.rs` imports from the standard library.
 mod sync {
     use std::fmt;
 
@@ -25,7 +25,7 @@ mod sync {
     pub use loom::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
     pub use loom::sync::{Mutex, MutexGuard};
 
-    /// Set once. What it holds is leaked: a model is short.
+    /// A `OnceLock` built on loom's atomics. It leaks its value, which is acceptable in a short-lived model.
     pub struct OnceLock<T>(AtomicPtr<T>);
 
     impl<T> OnceLock<T> {
@@ -35,7 +35,7 @@ mod sync {
 
         pub fn get(&self) -> Option<&T> {
             let held = self.0.load(Ordering::Acquire);
-            // SAFETY: it is null or leaked by `set`, and nothing changes it.
+            // SAFETY: The pointer is either null or points to a value that `set` leaked and that is never modified.
             unsafe { held.as_ref() }
         }
 
@@ -47,7 +47,7 @@ mod sync {
                 .compare_exchange(null, fresh, Ordering::AcqRel, Ordering::Acquire)
             {
                 Ok(_) => Ok(()),
-                // SAFETY: nobody else has seen it.
+                // SAFETY: The exchange failed, so `fresh` was never published and this thread still owns it.
                 Err(_) => Err(*unsafe { Box::from_raw(fresh) }),
             }
         }
@@ -60,14 +60,14 @@ mod sync {
     }
 }
 
-/// What `engine/src/storage/memtable/words.rs` offers, with a watch on each word's bytes.
+/// A replacement for `engine/src/storage/memtable/words.rs` that lets loom detect data races on each word's bytes.
 mod words {
     use std::cell::UnsafeCell;
 
     use super::sync::AtomicU64;
 
     pub const WORD_BYTES: usize = 8;
-    /// Short, so that a model crosses into a second chunk.
+    /// The size of the arena's first chunk, in words. It is small so that the models spill into a second chunk.
     pub const FIRST_CHUNK_WORDS: usize = 32;
 
     #[derive(Debug)]
@@ -77,9 +77,9 @@ mod words {
         bytes: Box<[UnsafeCell<u8>]>,
     }
 
-    // SAFETY: the watches panic on what would be a race.
+    // SAFETY: Every byte access first goes through a loom cell in `watches`, which panics on a data race.
     unsafe impl Sync for WordChunk {}
-    // SAFETY: as above.
+    // SAFETY: The chunk owns its memory, and the loom cells in `watches` panic on any data race.
     unsafe impl Send for WordChunk {}
 
     impl WordChunk {
@@ -111,25 +111,30 @@ mod words {
             &self.watches[at..at + len.div_ceil(WORD_BYTES)]
         }
 
+        /// Returns `len` bytes starting at word `at`.
+        ///
         /// # Safety
-        /// As the original's; the watches check it.
+        /// The requirements are those of the real `WordChunk::bytes`. Loom panics if a write races with this read.
         pub unsafe fn bytes(&self, at: usize, len: usize) -> &[u8] {
             for watch in self.watched(at, len) {
                 watch.with(|_| ());
             }
             let bytes = &self.bytes[at * WORD_BYTES..at * WORD_BYTES + len];
-            // SAFETY: a cell of a byte is a byte, and the watches saw no write beside this read.
+            // SAFETY: `UnsafeCell<u8>` has the same layout as `u8`, and loom found no write that races with this read.
             unsafe { std::slice::from_raw_parts(bytes.as_ptr().cast::<u8>(), len) }
         }
 
+        /// Writes `bytes` starting at word `at`.
+        ///
         /// # Safety
-        /// As the original's; the watches check it.
+        /// The requirements are those of the real `WordChunk::write_bytes`. Loom panics if another access races with
+        /// this write.
         pub unsafe fn write_bytes(&self, at: usize, bytes: &[u8]) {
             for watch in self.watched(at, bytes.len()) {
                 watch.with_mut(|_| ());
             }
             for (cell, byte) in self.bytes[at * WORD_BYTES..].iter().zip(bytes) {
-                // SAFETY: the watches saw no other use beside this write.
+                // SAFETY: Loom found no other access that races with this write.
                 unsafe { *cell.get() = *byte };
             }
         }
@@ -168,13 +173,13 @@ use storage::cursor::EntryCursor as _;
 use storage::entry::{EntryKind, NEVER_MS};
 use table::Memtable;
 
-/// How often the checker may take a thread off the processor where it would not have to yield. Two find nearly
-/// all that more would find (Musuvathi and Qadeer, "Iterative Context Bounding", PLDI 2007).
+/// The maximum number of times that loom may preempt a running thread in one execution. Even a bound of two finds
+/// nearly all the bugs that higher bounds find (Musuvathi and Qadeer, "Iterative Context Bounding", PLDI 2007).
 const PREEMPTIONS: usize = 6;
-/// An end to a model that grew too large; the models here end by themselves.
+/// A time limit in case a model grows too large. The current models finish before reaching it.
 const MODEL_MAX: Duration = Duration::from_secs(60);
 
-/// A model that looked at fewer orders of events checks nothing.
+/// The minimum number of interleavings that a model must explore. Fewer would mean that it tests no real concurrency.
 const ORDERS_MIN: usize = 10;
 
 fn check(model: impl Fn() + Send + Sync + 'static) {
@@ -200,7 +205,9 @@ fn put(table: &Memtable, key: &[u8], sequence: u64) {
         .insert(key, hash64(key), sequence, EntryKind::Put, NEVER_MS, &value);
 }
 
-/// A writer puts `writes` in turn and says how far it is; a reader looks meanwhile.
+/// Model checks `reader` against a concurrent writer. The memtable starts with the keys in `before`. The writer inserts
+/// the keys in `writes` and publishes its sequence number after each, and `reader` receives one such number as its
+/// snapshot.
 fn one_writer_and(
     before: &'static [&'static [u8]],
     writes: &'static [&'static [u8]],

@@ -1,4 +1,4 @@
-//! What the memtable costs beside crossbeam's skip list: figures, not a test.
+//! Benchmarks the memtable against crossbeam's skip list. It prints timings and has no pass/fail threshold.
 //!
 //! `cargo test --release -p kvorum --test memtable_speed -- --ignored --nocapture`
 
@@ -20,7 +20,7 @@ use kvorum::storage::memtable::Memtable;
 
 const VALUE: [u8; 100] = [7; 100];
 
-/// How the keys look: 16 bytes each.
+/// The format of the 16-byte benchmark keys: decimal digits or random bytes.
 #[derive(Clone, Copy, Debug)]
 enum Keys {
     Decimal,
@@ -42,7 +42,7 @@ fn key(keys: Keys, number: u64) -> [u8; 16] {
     }
 }
 
-/// `count` numbers, each once, in random order.
+/// Returns the numbers `0..count` in pseudorandom order.
 fn shuffled(count: u64) -> Vec<u64> {
     let mut numbers: Vec<u64> = (0..count).collect();
     numbers.sort_unstable_by_key(|number| mix(number ^ 0x5eed));

@@ -1,4 +1,4 @@
-//! A cluster runs on parts that are not built in, and the checkers see what is wrong with them.
+//! Tests that a cluster can run with user-supplied components, and that the checkers catch the bugs in faulty ones.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use core::time::Duration;
@@ -16,7 +16,8 @@ use kvorum::script::torture::{Ordeal, run_lines};
 use kvorum::script::{RunOptions, run};
 use kvorum::sim::OwnParts;
 
-/// Rings whose tokens each node draws for itself, or all draw alike.
+/// Supplies a hash ring to each node. If `agree` is false, each node uses a different seed, so the nodes disagree on
+/// key placement.
 #[derive(Debug)]
 struct Rings {
     agree: bool,
@@ -29,7 +30,7 @@ impl OwnParts for Rings {
     }
 }
 
-/// Clocks that believe in the time that they are shown.
+/// Supplies clocks that use the raw wall-clock time and ignore timestamps from other nodes.
 #[derive(Debug)]
 struct WallClocks;
 
@@ -39,7 +40,7 @@ impl OwnParts for WallClocks {
     }
 }
 
-/// The engine's own parts, made by another.
+/// Supplies the engine's built-in components through the interface for user-supplied ones.
 #[derive(Debug)]
 struct BuiltIn;
 
@@ -76,7 +77,7 @@ fn the_engine_s_own_parts_make_the_same_run_as_parts_from_outside() {
     }
 }
 
-/// Keeps no hint, and finds no difference.
+/// Supplies a hint store that drops every hint, and a Merkle tree comparison that never finds a difference.
 #[derive(Debug)]
 struct Blind;
 
@@ -156,7 +157,7 @@ fn rings_that_disagree_break_a_promise_and_others_do_not() {
     }
 }
 
-/// The second write comes later, and through a slower clock.
+/// A script in which the second write happens later, but its coordinator's clock is behind that of the first write.
 const LATER: &str = "cluster nodes=3 conflict=lww delay=1ms seed=7
 clock n1 +30s
 put x 1 write=all via n1
@@ -175,7 +176,7 @@ fn a_clock_that_does_not_look_at_others_loses_a_write() {
     }
 }
 
-/// Siblings as this part tells them.
+/// Supplies the wrapped `Causality` implementation, which decides which versions are siblings.
 #[derive(Debug)]
 struct Siblings(Arc<dyn Causality>);
 
@@ -185,7 +186,7 @@ impl OwnParts for Siblings {
     }
 }
 
-/// Takes no version away that the writer had seen.
+/// A faulty `Causality` that keeps the versions that a write should have replaced.
 #[derive(Debug)]
 struct KeepAll;
 
@@ -228,7 +229,7 @@ fn the_engines_own_siblings_leave_the_same_trace_as_a_part_and_others_break_a_pr
     }
 }
 
-/// Has seen nothing, and lets nothing stand.
+/// A faulty `Causality` that records no writes as seen and discards every version.
 #[derive(Debug)]
 struct Forgets;
 

@@ -1,5 +1,5 @@
-//! What a cluster promises to who calls it, as scripts that `kvorum run` takes, too: every line of every file in
-//! `promises/` goes as it says.
+//! Tests the guarantees that a cluster gives its clients. Every expectation in every script in `promises/` must hold.
+//! You can also run the scripts with `kvorum run`.
 
 use std::fs;
 use std::path::Path;

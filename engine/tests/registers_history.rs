@@ -1,5 +1,6 @@
-//! Two hundred registers, a thousand requests each, through any node, while nodes are killed and cut off and messages
-//! lost: what the clients were told is exported, read back from the rows alone, and judged. `SEED=n` replays one.
+//! Runs about 1,000 requests on each of 200 registers through random coordinators, with node crashes, network
+//! partitions and message loss. The client history is exported, rebuilt from the exported rows alone, and checked for
+//! linearizability. Set `SEED=n` to replay a run.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -17,10 +18,10 @@ use kvorum::{Code, NodeId};
 const KEYS: u64 = 200;
 const REQUESTS: u64 = KEYS * 1_000;
 const NODES: u64 = 5;
-/// Requests under way at once.
+/// The number of requests kept in flight at once.
 const OPEN: usize = 150;
 
-/// A run: its cluster, and who of it is down.
+/// The state of one test run: the cluster, the node that is currently down, and the requests in flight.
 struct Run {
     rng: Rng,
     cluster: Cluster,
@@ -156,7 +157,7 @@ fn edit(text: &str) -> Edit {
     }
 }
 
-/// The operation of a row, as a checker from outside reads it.
+/// Rebuilds an operation from an exported history row, as an external checker would.
 fn read_back(row: Row) -> Operation {
     let outcome = match row.result.as_str() {
         "ok" => Outcome::Done(Answer {
@@ -200,7 +201,7 @@ fn of(operations: &[Operation]) -> History {
     history
 }
 
-/// Breaks one operation in the middle, the first that `take` changes.
+/// Returns a copy of the history with one corrupted operation: the first one in the second half that `take` modifies.
 fn broken(operations: &[Operation], take: impl Fn(&mut Operation) -> bool) -> History {
     let mut operations = operations.to_vec();
     let middle = operations.len() / 2;

@@ -1,4 +1,5 @@
-//! An acknowledged removal takes effect, whoever coordinates it, and nothing comes back from before it.
+//! Tests that an acknowledged delete or remove takes effect regardless of which node coordinates it, and that the
+//! removed data never reappears.
 
 use kvorum::script::{RunOptions, run};
 
@@ -8,7 +9,8 @@ fn holds(name: &str, script: &str) {
     assert!(report.passed(), "{name}: {failed:#?}");
 }
 
-/// `to=` keeps the copy from the coordinator of the removal, and from whoever it need not ask.
+/// The `to=` option keeps the initial write away from the node that coordinates the removal, and from as many other
+/// replicas as the quorum allows.
 #[test]
 fn a_coordinator_that_has_seen_nothing_removes_what_a_quorum_holds() {
     for (conflict, add, remove) in [
@@ -119,7 +121,7 @@ fn a_removal_that_is_tried_again_leaves_alone_what_came_since() {
         ("siblings", "put k v", "delete k token=7", "v"),
         ("lww", "put k v", "delete k token=7", "v"),
     ] {
-        // The retry goes to a node that knows of neither try.
+        // The retry goes to n3, which has seen neither the first attempt nor the write that followed it.
         holds(
             &format!("{conflict}, {remove}"),
             &format!(
@@ -149,7 +151,8 @@ fn an_increment_that_was_deleted_does_not_return_with_a_late_retry() {
     );
 }
 
-/// What a context has seen goes, on a node that has not, without a read; what came since stays.
+/// A removal with a causal context deletes exactly the writes that the context covers, and later writes survive. This
+/// needs no read, and works even on a coordinator that has not seen those writes.
 #[test]
 fn a_context_says_what_goes() {
     for (conflict, first, later, remove, left) in [

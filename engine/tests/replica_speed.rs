@@ -1,4 +1,5 @@
-//! What a replica's operations cost beside the bare store on the same disk: figures, not a test.
+//! Benchmarks a replica's storage operations against the bare store on the same kind of disk. It prints timings and has
+//! no pass/fail threshold.
 //!
 //! `cargo test --release -p kvorum --test replica_speed -- --ignored --nocapture`
 

@@ -1,4 +1,5 @@
-//! Allocated tokens keep shares even while nodes join one by one, and a join moves what the joiner takes.
+//! Tests that token allocation keeps the load balanced as nodes join one at a time, and that a join moves only the data
+//! that the new node takes over.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +10,8 @@ use kvorum::{NodeId, Zone};
 const COPIES: usize = 3;
 const TOKENS: u32 = 16;
 
-/// A cluster that grows: its zones dealt in turn, its weights alike or drawn from 1 to 4.
+/// The parameters of a growing cluster. Nodes are assigned to zones round-robin, and their weights are either equal or
+/// random from 1 to 4.
 #[derive(Clone, Copy, Debug)]
 struct Growth {
     zones: u32,
@@ -49,7 +51,7 @@ impl Growth {
             .expect("these members are good")
     }
 
-    /// The rings of 2 to `nodes` nodes.
+    /// Adds nodes one at a time and yields the ring after each join, from 2 nodes up to `nodes`.
     fn rings(self, nodes: u32) -> impl Iterator<Item = Ring> {
         let joins = 2..=nodes;
         joins.scan(self.first(), move |ring, node| {
@@ -68,12 +70,12 @@ fn furthest(shares: &BTreeMap<NodeId, f64>, due: &BTreeMap<NodeId, f64>) -> f64 
     off.fold(0.0, f64::max)
 }
 
-/// How far the node that is furthest off holds more or less of all copies than its due, as a part of that.
+/// Returns the largest relative deviation of any node from its fair share of all replicas.
 fn copies_off(ring: &Ring) -> f64 {
     furthest(&ring.copy_shares(COPIES), &ring.fair_shares(COPIES))
 }
 
-/// The same of the keys that it is the first owner of.
+/// Returns the largest relative deviation of any node from its fair share of the primary ranges.
 fn primaries_off(ring: &Ring) -> f64 {
     let weight = |member: &Member| f64::from(member.weight);
     let all: f64 = ring.members().iter().map(weight).sum();
@@ -84,7 +86,7 @@ fn primaries_off(ring: &Ring) -> f64 {
     furthest(&ring.shares(), &due.collect())
 }
 
-/// `FULL=1` grows more clusters.
+/// Set `FULL=1` to test more seeds.
 #[test]
 fn no_share_is_off_by_a_tenth_while_a_cluster_grows() {
     let seeds = if std::env::var_os("FULL").is_some() {
@@ -96,7 +98,8 @@ fn no_share_is_off_by_a_tenth_while_a_cluster_grows() {
         (1, Weights::Alike, 3, 1..=seeds),
         (3, Weights::Alike, 3, 1..=seeds),
         (3, Weights::Mixed, 3, 2..=2),
-        // Four to seven nodes of such weights and three copies in one zone leave the search too little choice.
+        // Start at 8 nodes. With mixed weights and three replicas in one zone, 4 to 7 nodes leave the allocator too few
+        // choices to balance the load.
         (1, Weights::Mixed, 8, 1..=1),
     ] {
         let (mut copies, mut primaries) = (0.0_f64, 0.0_f64);
@@ -152,7 +155,8 @@ fn a_join_moves_the_joiners_due_and_no_token_of_another() {
                     .iter()
                     .all(|range| range.to == joiner.node || zones > 1)
             );
-            // While a zone is new, or copies are few, others must take some too.
+            // Skip small clusters. While zones are still being added, or there are few nodes per replica, existing
+            // nodes must take on data too.
             if after.members().len() > 2 * COPIES {
                 let due = after.fair_shares(COPIES)[&joiner.node];
                 assert!(
@@ -167,7 +171,7 @@ fn a_join_moves_the_joiners_due_and_no_token_of_another() {
     }
 }
 
-/// The figures of the documentation of `Ring::without`, on 100 nodes.
+/// Checks the imbalance figures quoted in the documentation of `Ring::without`, on a ring of 100 nodes.
 #[test]
 fn a_leave_moves_the_leavers_keys_and_joins_mend_what_it_leaves_uneven() {
     for (zones, one_gone_max, mended_max) in [(1, 0.1, 0.1), (3, 0.4, 0.1)] {

@@ -1,6 +1,6 @@
-//! A ring answers from tables what a walk from token to token would find.
+//! Tests that the ring's precomputed lookup tables give the same replicas as a clockwise walk over its tokens.
 //!
-//! `SEED=n cargo test` replays a failing run; the seed stands in the failure's output.
+//! To replay a failure, run `SEED=n cargo test` with the seed printed in its output.
 
 use kvorum::ring::{Allocation, Member, Placement, Ring, Token};
 use kvorum::{NodeId, Zone};
@@ -9,7 +9,7 @@ use proptest::prelude::*;
 mod seeded;
 use seeded::cases;
 
-/// The preference list as `Placement::owners` defines it, by the plainest code.
+/// A simple reference implementation of the preference list that `Placement::owners` specifies.
 fn walked(ring: &Ring, position: Token, copies: usize) -> Vec<NodeId> {
     let after = ring.tokens().iter().filter(|(token, _)| *token >= position);
     let before = ring.tokens().iter().filter(|(token, _)| *token < position);
@@ -95,6 +95,6 @@ fn what_is_kept_is_what_the_documentation_says() {
         weight: 1,
     };
     let ring = Ring::new((1..=100).map(member).collect(), 128, 7).unwrap();
-    // 12,800 tokens of 16 bytes; 16,385 buckets of 4; five owners of 1 for each token.
+    // 12,800 tokens of 16 bytes each, 16,385 buckets of 4 bytes each, and five 1-byte replica entries per token.
     assert_eq!(ring.table_bytes(), 12_800 * 16 + 16_385 * 4 + 12_800 * 5);
 }

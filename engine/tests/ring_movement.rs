@@ -1,6 +1,6 @@
-//! What moves when members come and go, by placement.
+//! Tests how much data each placement strategy moves when nodes join or leave.
 //!
-//! `SEED=n cargo test` replays a failing run; the seed stands in the failure's output.
+//! To replay a failure, run `SEED=n cargo test` with the seed printed in its output.
 
 use kvorum::ring::{
     Jump, Member, Modulo, Movement, Placement, Rendezvous, Ring, Token, balance, movement, plan,

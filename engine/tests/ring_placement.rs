@@ -1,6 +1,7 @@
-//! What every placement promises, whatever the members: distinct nodes, zones spread, shares by weight.
+//! Tests the guarantees of every placement strategy: a key's replicas are distinct and spread across zones, and each
+//! node's load is proportional to its weight.
 //!
-//! `SEED=n cargo test` replays a failing run; the seed stands in the failure's output.
+//! To replay a failure, run `SEED=n cargo test` with the seed printed in its output.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +22,8 @@ fn member(node: u32, zone: u32, weight: u32) -> Member {
     }
 }
 
-/// All of them, but for slots: they are a table as partitions are, and a large one.
+/// Returns one instance of every placement strategy except `Slots`, which works like `Partitions` with a much larger
+/// table.
 fn placements(members: &[Member], tokens: u32) -> Vec<Box<dyn Placement>> {
     let mut all = by_members(members, tokens);
     let partitions = Partitions::new(members.to_vec(), 256, 3);
@@ -29,11 +31,12 @@ fn placements(members: &[Member], tokens: u32) -> Vec<Box<dyn Placement>> {
     all
 }
 
-/// Those that are a function of the members there are, and not of how they came.
+/// Returns the placement strategies that depend only on the current members, and not on the history of joins and
+/// leaves.
 fn by_members(members: &[Member], tokens: u32) -> Vec<Box<dyn Placement>> {
     vec![
         Box::new(Ring::new(members.to_vec(), tokens, 7).expect("these members are good")),
-        // A few tokens will do, and are found soon.
+        // A few tokens per node are enough for this test, and keep allocation fast.
         Box::new(
             Ring::allocated(members.to_vec(), tokens.min(4), 3, 7).expect("these members are good"),
         ),

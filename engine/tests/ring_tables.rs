@@ -1,6 +1,7 @@
-//! Partitions and slots: each node has its due, and as little changes hands as can.
+//! Tests the fixed-partition and hash-slot placements. Each node must get its fair share, and a membership change must
+//! move as little data as possible.
 //!
-//! `SEED=n cargo test` replays a failing run; the seed stands in the failure's output.
+//! To replay a failure, run `SEED=n cargo test` with the seed printed in its output.
 
 use std::collections::BTreeSet;
 
@@ -153,7 +154,8 @@ fn clusters() -> impl Strategy<Value = Vec<Member>> {
     })
 }
 
-/// What a table promises in any state.
+/// Checks the invariants of a partition table: a key's replicas are distinct, span as many zones as possible, and form
+/// a prefix of its longer preference lists.
 fn check(placement: &dyn Placement, copies: usize) -> Result<(), TestCaseError> {
     let zone_of = |node: &NodeId| {
         let found = placement

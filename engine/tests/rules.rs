@@ -1,5 +1,5 @@
-//! Rules that other stores learnt the hard way, each as a scenario that fails where it is broken. Where there is a
-//! planted bug that breaks a rule, or a setting that gives it up, the same scenario is shown failing with it.
+//! Tests design rules learned from bugs in other data stores, with a scenario for each rule. Where an injected bug or a
+//! setting breaks the rule, the test also shows the resulting failure.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -16,7 +16,7 @@ use kvorum::node::full_key;
 use kvorum::script::{Report, RunOptions, Session, run};
 use kvorum::{Code, NodeId, Result};
 
-/// Runs a scenario, in which every expectation must hold.
+/// Runs a scenario script and panics if any of its expectations fails.
 fn holds(text: &str) -> Report {
     let report = run("rule.kv", text, &RunOptions::default()).unwrap();
     for step in &report.steps {
@@ -30,7 +30,7 @@ fn holds(text: &str) -> Report {
     report
 }
 
-/// A scenario that goes on line by line, with looks at the disks in between.
+/// A scenario that runs incrementally, so that a test can inspect the nodes' stored data between lines.
 struct Scenario {
     session: Session,
     line: usize,
@@ -46,7 +46,7 @@ impl Scenario {
         scenario
     }
 
-    /// Every expectation must hold.
+    /// Runs more script lines and panics if any of their expectations fails.
     fn goes_on(&mut self, text: &str) {
         for line in text.lines() {
             self.line += 1;
@@ -60,7 +60,7 @@ impl Scenario {
         self.session.cluster().unwrap()
     }
 
-    /// What each of the three nodes holds of the key `cart`.
+    /// Returns the stored state of the key `cart` on each of the three nodes.
     fn held(&self) -> [Cell; 3] {
         let key = full_key(0, b"cart");
         [1, 2, 3].map(|node| self.cluster().world().cell(NodeId(node), &key).unwrap())
@@ -79,9 +79,10 @@ fn all_equal<T: PartialEq>(all: &[T; 3]) -> bool {
     all[0] == all[1] && all[1] == all[2]
 }
 
-// A write that times out is ambiguous, not failed.
+// Rule: a write that times out is ambiguous, not failed.
 
-/// Nothing but hints brings n3 up to date.
+/// Times out a write while n3 is partitioned away, heals the network, and runs the lines in `then`. Repair is off, so
+/// only hinted handoff can update n3.
 fn silent_replica(mutant: &str, then: &str) -> Report {
     holds(&format!(
         "cluster nodes=3 write=3 repair=off readrepair=off seed=1 {mutant}
@@ -111,9 +112,10 @@ fn a_write_that_times_out_is_ambiguous_and_its_silent_replica_gets_a_hint() {
     );
 }
 
-// A tombstone is purged when every owner has confirmed that nothing older is left. Time alone is never the gate.
+// Rule: a tombstone is purged only after every replica confirms that it has no older data. Age alone is never enough.
 
-/// A value is deleted while one owner is away, for six times the grace, and comes back.
+/// Deletes a value while one replica is unreachable for six times the grace period. Runs the lines in `away` before
+/// that replica returns, and the lines in `back` afterward.
 fn away_for_longer_than_the_grace(purge: &str, away: &str, back: &str) -> Report {
     holds(&format!(
         "cluster nodes=3 grace=10s purgeevery=2s hints=off repair=off readrepair=off seed=2 purge={purge}
@@ -153,9 +155,9 @@ fn with_the_grace_as_the_only_gate_a_deleted_value_comes_back() {
     );
 }
 
-// A time to live is fixed once, as a deadline that travels as data.
+// Rule: a TTL is converted to an expiry time once, and that time is replicated with the value.
 
-/// n2's clock runs 30 s ahead of n1's, n3's as much behind.
+/// Writes a value with a 60-second TTL through n1, while n2's clock is 30 seconds ahead and n3's is 30 seconds behind.
 fn clocks_apart(mutant: &str) -> Scenario {
     Scenario::new(&format!(
         "cluster nodes=3 write=3 repair=1s seed=3 {mutant}
@@ -184,7 +186,7 @@ fn a_deadline_is_fixed_once_and_all_replicas_agree_on_it_whatever_their_clocks_s
         deadlines(&scenario),
         BTreeSet::from([Some(Wall(written.wall_ms + 60_000))])
     );
-    // Each reader's own clock says whether it has come; nobody's moves it.
+    // Each coordinator compares the expiry time with its own clock, but no node changes the stored expiry time.
     scenario.goes_on("run 29s\nget cart via n2 read=1 -> milk");
     scenario.goes_on("run 2s\nget cart via n2 read=1 -> (nothing)\nget cart via n1 read=3 -> milk");
     agree(&scenario);
@@ -202,9 +204,10 @@ fn a_deadline_that_each_replica_fixes_by_its_own_clock_is_never_agreed_on() {
     assert!(deadlines(&scenario).len() > 1);
 }
 
-// A dot names one write for ever, also where a node has forgotten what it wrote.
+// Rule: a dot identifies exactly one write forever, even if a node loses the record of its own writes.
 
-/// n1 writes, loses its disk, comes back, and writes again.
+/// Runs a scenario in which n1 coordinates a write, loses its disk, restarts, and coordinates another write to the same
+/// key.
 fn wiped(mutant: &str, wait: &str) -> Scenario {
     Scenario::new(&format!(
         "cluster nodes=3 write=3 repair=1s seed=4 {mutant}
@@ -263,9 +266,10 @@ fn a_node_that_is_being_refilled_lets_others_write_for_it() {
     );
 }
 
-// Last write wins by hybrid logical clocks; a stamp too far ahead is refused.
+// Rule: last-write-wins uses hybrid logical clocks, and rejects timestamps that are too far in the future.
 
-/// n2's clock runs 30 s behind. It has seen `milk`, and writes over it.
+/// Runs a scenario in which n2, whose clock is 30 seconds behind, reads `milk` and then overwrites it. The final value
+/// must be `winner`.
 fn behind(conflict: &str, winner: &str) -> Report {
     holds(&format!(
         "cluster nodes=3 seed=5 repair=off conflict={conflict}
@@ -301,7 +305,7 @@ fn by_raw_wall_clocks_the_write_that_saw_the_other_is_lost() {
 #[test]
 fn a_stamp_from_a_clock_more_than_a_minute_ahead_is_refused() {
     assert_eq!(HLC_AHEAD_MS_MAX, 60_000);
-    // Cut off since its start, n1 hears from nobody that its clock is wrong.
+    // n1 restarts while partitioned, so no peer can tell it that its clock is wrong.
     holds(
         "cluster nodes=3 seed=6 repair=off readrepair=off conflict=lww
          clock n1 +59s
@@ -320,7 +324,8 @@ fn a_stamp_from_a_clock_more_than_a_minute_ahead_is_refused() {
     );
 }
 
-// Repair names keys before it sends values: what is streamed is bounded by what differs.
+// Rule: repair identifies the differing keys before it sends values, so the data streamed is bounded by the size of the
+// difference.
 
 #[test]
 fn of_a_thousand_keys_of_which_one_differs_repair_streams_that_one() {
@@ -351,7 +356,7 @@ fn of_a_thousand_keys_of_which_one_differs_repair_streams_that_one() {
     ));
 }
 
-// After a failed fsync a store is poisoned: it says so, and never retries.
+// Rule: after a failed fsync, a store is poisoned. It reports the error and never retries the fsync.
 
 #[test]
 fn after_a_failed_fsync_reads_go_on_and_writes_are_refused_until_the_restart() {
@@ -373,7 +378,7 @@ fn after_a_failed_fsync_reads_go_on_and_writes_are_refused_until_the_restart() {
     );
 }
 
-// On a full disk reads go on and writes are refused; space that is freed revives it.
+// Rule: a store on a full disk serves reads and rejects writes, and recovers when space is freed.
 
 #[test]
 fn a_full_disk_refuses_writes_serves_reads_and_revives() {
@@ -395,7 +400,7 @@ fn a_full_disk_refuses_writes_serves_reads_and_revives() {
     );
 }
 
-// Every key, value, context and queue has a limit.
+// Rule: every key, value, context and queue has a size limit.
 
 fn three() -> Cluster {
     Cluster::simulated(ClusterConfig {

@@ -1,8 +1,8 @@
-//! A store whose power is cut at every call to its disk. After each cut every write that was acknowledged at
-//! `fsync` is there, and what is there is a prefix of the order of writes.
+//! Simulates a power failure at every disk call of a store. After recovery, the store must hold a prefix of the
+//! sequence of writes that includes every write acknowledged at the `fsync` durability level.
 //!
-//! `FULL=1` cuts at every call, in every way; without it a stride is taken. `SEED=` draws another workload and other
-//! crashes, `POINT=` replays one cut of it.
+//! `FULL=1` tests every call with every kind of data loss; by default only a sample is tested. `SEED=` selects a
+//! different workload and different crashes, and `POINT=` replays the power failure at one call.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod store_support;
@@ -18,7 +18,8 @@ use store_support::*;
 
 const ACTIONS: usize = 620;
 
-/// One cut: where, and what it leaves.
+/// One simulated power failure: the disk call at which it happens (`point`), and the unsynced data that it loses
+/// (`crash`).
 #[derive(Clone, Copy, Debug)]
 struct Cut {
     seed: u64,
@@ -39,7 +40,8 @@ impl Cut {
         Rng::from_seed(self.seed ^ self.point.wrapping_mul(0x9E37_79B9_7F4A_7C15))
     }
 
-    /// Runs the workload into the cut. Whether the power was cut before it ended.
+    /// Runs the workload until the power fails. Returns the crashed disk, the record of writes, and whether the power
+    /// failed before the workload finished.
     fn run(&self, actions: &[Action]) -> (MemoryDisk, Ledger, bool) {
         let memory = MemoryDisk::new();
         let disk = FaultDisk::over_memory(&memory);
@@ -53,7 +55,7 @@ impl Cut {
         let opened = Store::open(Arc::new(disk.clone()), self.options(&clock));
         if let Ok(store) = &opened {
             let errors = ledger.run(actions, store, &clock, OnError::Stop);
-            // The last calls may be ones whose failure does not matter, such as removing what is obsolete.
+            // The power can fail without any error being reported, for example while the store deletes obsolete files.
             assert!(errors.is_empty() || disk.is_down(), "{errors:?}");
         }
         memory.crash_with(self.crash, &mut self.rng());
@@ -67,7 +69,8 @@ impl Cut {
         Store::open(vfs, self.options(&clock))
     }
 
-    /// Opens what is left, twice, and writes to it.
+    /// Checks recovery from the crashed disk. The store must recover the same valid prefix of writes twice in a row,
+    /// and then accept a new write that survives another crash.
     fn check(&self, memory: &MemoryDisk, ledger: &Ledger) -> Result<(), String> {
         let open = || {
             let store = self.open(Arc::new(memory.clone()), ledger.now_ms);
@@ -76,7 +79,8 @@ impl Cut {
         let store = open()?;
         let first = ledger.prefix(&store)?;
         if self.crash.unsynced == Unsynced::Percent(100) && self.crash.names == Names::Kept {
-            // Nothing was lost but what was still in the process: the same as a kill.
+            // The disk lost nothing, so this is equivalent to a process kill. Every write handed to the OS must
+            // survive.
             if first < ledger.handed_over {
                 let handed_over = ledger.handed_over;
                 return Err(format!(
@@ -84,7 +88,7 @@ impl Cut {
                 ));
             }
         }
-        // What opening did must itself be crash-proof.
+        // Crash again right after recovery, to check that recovery's own changes are crash-safe.
         memory.crash_with(worst(), &mut self.rng());
         drop(store);
         let store = open()?;
@@ -126,7 +130,8 @@ impl Cut {
     }
 }
 
-/// How often the workload meets what is worth a crash.
+/// Runs the workload without faults, and checks that it exercises flushes, compactions, manifest rewrites and WAL
+/// recycling. Returns the number of calls that modify the disk.
 fn survey(seed: u64, actions: &[Action]) -> u64 {
     let memory = MemoryDisk::new();
     let disk = FaultDisk::over_memory(&memory);
@@ -155,7 +160,7 @@ fn survey(seed: u64, actions: &[Action]) -> u64 {
         .unwrap();
     assert!(
         manifest.as_str() > "000001.kvm",
-        "the manifest was never written anew"
+        "the manifest was never rewritten"
     );
     assert!(
         names.iter().any(|name| name.ends_with(".kvr")),
@@ -171,7 +176,7 @@ fn what_a_power_cut_at_any_call_leaves_is_a_prefix_with_every_promised_write() {
     let actions = workload(seed, ACTIONS);
     let calls = survey(seed, &actions);
     let only = number("POINT");
-    // A stride that is no multiple of the number of ways takes every way in turn.
+    // The stride is not a multiple of the number of data loss modes, so the sample rotates through all of them.
     let stride = count(23, 1) as usize;
     let cuts = (1..=calls + 1).flat_map(|point| ways().map(move |crash| (point, crash)));
     let cuts = cuts.enumerate().filter(|(number, (point, _))| {
@@ -204,7 +209,7 @@ fn what_a_power_cut_at_any_call_leaves_is_a_prefix_with_every_promised_write() {
 fn a_log_that_is_written_ahead_loses_no_promised_write() {
     let watch = Watch::start();
     let seed = seed(2);
-    // Half a megabyte of zeros for every segment: fewer actions will do.
+    // Preallocation writes half a megabyte of zeros for each WAL segment, so use a shorter workload.
     let actions = workload(seed, 120);
     let mut points = 0;
     'points: for point in (1..).step_by(count(7, 1) as usize) {
@@ -231,12 +236,12 @@ fn a_log_that_is_written_ahead_loses_no_promised_write() {
     );
 }
 
-/// The number of a way.
+/// Returns the index of a data loss mode in `ways()`.
 fn way(crash: Crash) -> u64 {
     ways().position(|other| other == crash).unwrap() as u64
 }
 
-/// A second power cut while the store is opened after the first.
+/// Cuts the power a second time while the store is recovering from the first power failure.
 #[test]
 fn a_power_cut_while_the_store_recovers_loses_nothing_more() {
     let watch = Watch::start();
@@ -272,7 +277,7 @@ fn a_power_cut_while_the_store_recovers_loses_nothing_more() {
                 );
             }
             let store = cut.open(Arc::new(memory), ledger.now_ms).unwrap();
-            // `check` wrote one batch more.
+            // `check` wrote one more batch, of two operations.
             let sequence = ledger.state(wanted).sequence + 2;
             assert_eq!(
                 store.visible(),
@@ -291,7 +296,7 @@ fn a_power_cut_while_the_store_recovers_loses_nothing_more() {
     );
 }
 
-/// A write to a file that was cut off somewhere inside: what was there before and after it.
+/// A file's contents before and after one write, from which torn (partially written) versions are built.
 struct Torn<'a> {
     name: &'a str,
     before: &'a [u8],
@@ -299,11 +304,12 @@ struct Torn<'a> {
 }
 
 impl Torn<'_> {
-    /// The file after the first `bytes` bytes of it that changed were written.
+    /// Returns the file as if the write had stopped at offset `bytes`. If `zeros` is set, the file is padded with zeros
+    /// to its new length.
     fn at(&self, bytes: usize, zeros: bool) -> Vec<u8> {
         let mut torn = self.after[..bytes].to_vec();
         if zeros {
-            // The length came to the disk before the bytes.
+            // Simulate a crash in which the new file length reached the disk but the data did not.
             torn.resize(self.after.len(), 0);
         }
         if torn.len() < self.before.len() {
@@ -312,7 +318,7 @@ impl Torn<'_> {
         torn
     }
 
-    /// From the first byte that changed to the last.
+    /// Returns the byte range from the first to the last byte that the write changed.
     fn changed(&self) -> core::ops::Range<usize> {
         let same = self
             .before
@@ -329,14 +335,14 @@ impl Torn<'_> {
     }
 }
 
-/// Of a range up to `count` numbers, from both its ends.
+/// Returns up to `count` numbers from `range`, half from its start and half from its end.
 fn ends(range: core::ops::Range<usize>, count: usize) -> impl Iterator<Item = usize> {
     let first = (range.start + count / 2).min(range.end);
     let last = range.end.saturating_sub(count / 2).max(first);
     (range.start..first).chain(last..range.end)
 }
 
-/// Writes of the workload to files of each kind are torn at every byte in turn, long ones near both ends.
+/// Tears writes to each type of file at every byte offset. Long writes are torn only near their two ends.
 #[test]
 fn a_write_that_is_torn_at_any_byte_is_there_whole_or_not_at_all() {
     let watch = Watch::start();
@@ -364,7 +370,8 @@ fn a_write_that_is_torn_at_any_byte_is_there_whole_or_not_at_all() {
         }
         (cut, image(&memory), ledger)
     };
-    // Where the later writes are, recycled segments are written over.
+    // A short run skips the first third of the calls, because it is the later writes that overwrite recycled WAL
+    // segments.
     let from = count(calls / 3, 1);
     let stride = count(3, 1) as usize;
     for point in (from..calls).step_by(stride) {

@@ -1,7 +1,8 @@
-//! A small closed store of which every byte is damaged in turn, and every file cut, removed or swapped: what is read is
-//! right or refused, never wrong; the scrub names the file; the repair saves the rest.
+//! Corrupts a small, closed store by flipping bits in every byte and by truncating, removing or swapping every file. A
+//! read must return the correct value or an error, `scrub` must name the damaged file, and `repair` must save the rest
+//! of the data.
 //!
-//! `FULL=1` flips every bit of every byte; without it one bit of each.
+//! `FULL=1` flips every bit of every byte. By default, one bit per byte is flipped.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod store_support;
@@ -37,7 +38,8 @@ fn open(disk: &MemoryDisk) -> Result<Store, Error> {
     Store::open(Arc::new(disk.clone()), options(&clock))
 }
 
-/// A closed store with all there can be: two levels, range deletes, deadlines, a log with writes in it, a spare.
+/// Builds a small, closed store that uses every on-disk feature: two levels, range deletes, TTLs, a non-empty WAL and a
+/// recycled WAL file. Returns its files and the record of its writes.
 fn small_store() -> (Image, Ledger) {
     let disk = MemoryDisk::new();
     let store = open(&disk).unwrap();
@@ -79,7 +81,7 @@ fn small_store() -> (Image, Ledger) {
     );
     drop(store);
     let mut files = image(&disk);
-    // A spare, as a store that was not closed leaves one.
+    // Add a recycled WAL file, such as a store leaves behind after an unclean shutdown.
     let log = files.iter().find(|(name, _)| name.ends_with(".kvl"));
     let stale = log.unwrap().1.iter().map(|byte| !byte).collect();
     files.insert("000001.kvr".to_owned(), stale);
@@ -93,7 +95,7 @@ fn small_store() -> (Image, Ledger) {
     (files, ledger)
 }
 
-/// What was ever written to each key.
+/// Returns the set of all values ever written to each key.
 fn ever_written(ledger: &Ledger) -> BTreeMap<Vec<u8>, BTreeSet<Vec<u8>>> {
     let mut ever: BTreeMap<Vec<u8>, BTreeSet<Vec<u8>>> = BTreeMap::new();
     for change in ledger.writes.iter().flatten() {
@@ -104,16 +106,16 @@ fn ever_written(ledger: &Ledger) -> BTreeMap<Vec<u8>, BTreeSet<Vec<u8>>> {
     ever
 }
 
-/// What became of a damaged store.
+/// The result of opening and reading a damaged store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Outcome {
-    /// All reads are right.
+    /// Every read returns the latest value.
     Harmless,
-    /// All reads are those of an earlier state.
+    /// Reads are consistent with an earlier state, so the most recent writes were lost.
     Prefix,
-    /// The store does not open.
+    /// Opening the store fails with an error.
     OpenRefused,
-    /// It opens, and some reads are refused.
+    /// The store opens, but some reads fail with a corruption error.
     ReadRefused,
 }
 
@@ -121,7 +123,7 @@ struct Case<'a> {
     what: String,
     files: Image,
     ledger: &'a Ledger,
-    /// The file that was damaged.
+    /// The name of the damaged file.
     name: &'a str,
 }
 
@@ -134,7 +136,8 @@ impl Case<'_> {
             return Err("the scrub changes files".into());
         }
         let outcome = self.open_and_read(&disk)?;
-        // A manifest that is cut between two edits is whole: then it is the log that misses what it should know.
+        // A manifest truncated between two edits still looks valid. In that case the error names the WAL, which no
+        // longer matches the manifest.
         let names_it = match &scrubbed {
             Ok(report) => report.damage.iter().any(|line| line.contains(self.name)),
             Err(Error::Corruption { detail }) => {
@@ -168,7 +171,7 @@ impl Case<'_> {
                 (_, Some(why)) => Err(format!("a read gives: {why}")),
             },
             Err(Error::Corruption { .. } | Error::InvalidArgument { .. }) => {
-                // Who opens it anyway changes nothing.
+                // A failed attempt to open the store must not modify any file.
                 if image(disk) == self.files {
                     Ok(Outcome::OpenRefused)
                 } else {
@@ -179,7 +182,8 @@ impl Case<'_> {
         }
     }
 
-    /// The repair gives a store that opens and reads, in which nothing is that was never written.
+    /// Repairs the damaged store, and checks that the result opens, accepts writes, and contains only values that were
+    /// actually written.
     fn repaired(&self) -> Result<(), String> {
         let disk = disk_of(&self.files);
         let vfs: Arc<dyn Vfs> = Arc::new(disk.clone());
@@ -303,7 +307,7 @@ fn a_file_that_is_cut_short_gives_no_wrong_value() {
                 let file = files.get_mut(name).unwrap();
                 file.truncate(len);
                 if zeros {
-                    // What a file system may leave: the length, without the bytes.
+                    // Simulate a file system that persisted the file's length but not its data.
                     file.resize(bytes.len(), 0);
                 }
                 if file == bytes {
@@ -368,7 +372,7 @@ fn a_file_that_is_missing_or_another_one_gives_no_wrong_value() {
 }
 
 impl Case<'_> {
-    /// A check of the reads and of the repair.
+    /// Checks the reads and, if the store reports damage, the repair, without running `scrub`. Panics if a check fails.
     fn must_without_scrub(&self) -> Outcome {
         let disk = disk_of(&self.files);
         let outcome = self
@@ -382,7 +386,7 @@ impl Case<'_> {
     }
 }
 
-/// The files of a store with a damaged manifest, or with a damaged table.
+/// Returns the files of a store in which one bit is flipped in the first file whose name ends in `suffix`.
 fn damaged(suffix: &str) -> (Image, Ledger) {
     let (mut files, ledger) = small_store();
     let name = files
@@ -429,7 +433,7 @@ fn a_repair_that_is_cut_off_can_be_done_again_and_loses_nothing() {
             drop(opened);
             let mut found = content(&open(&memory).unwrap());
             if found.is_err() {
-                // It opened as it was before the repair: the damaged table is still in it.
+                // The store opened in its pre-repair state and still contains the damaged SSTable, so repair it again.
                 repair(&vfs).unwrap();
                 found = content(&open(&memory).unwrap());
             }

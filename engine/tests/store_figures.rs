@@ -1,7 +1,7 @@
-//! Lesson 5's figures, from the counters of stores that really did the work: what filters save, what each way to
-//! compact costs in writes and in space, what a crash in the middle of a merge loses, what stays in memory.
+//! Produces the figures for lesson 5 from the counters of real stores: the searches that Bloom filters save, the write
+//! and space amplification of each compaction strategy, the effect of a crash during compaction, and memory use.
 //!
-//! Every test prints its figures: `cargo test --release -p kvorum --test store_figures -- --nocapture`.
+//! To see the figures, run `cargo test --release -p kvorum --test store_figures -- --nocapture`.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::sync::Arc;
@@ -20,12 +20,13 @@ use kvorum::vfs::{FaultDisk, MemoryDisk, Vfs};
 const KEY_BYTES: u64 = 16;
 const VALUE_BYTES: u64 = 100;
 const ENTRY_BYTES: u64 = KEY_BYTES + VALUE_BYTES;
-/// Keys that are loaded: the lesson's number.
+/// The number of keys to load, which matches the lesson.
 const ENTRIES: u64 = 200_000;
-/// Keys that are read and not there: the lesson's number.
+/// The number of reads of nonexistent keys, which matches the lesson.
 const ABSENT: u64 = 10_000;
 
-/// Keys in the order of their numbers. Stored keys have even numbers, so that odd ones lie between them.
+/// Returns a key that sorts by `number`. Stored keys use even numbers, so odd numbers give missing keys that fall
+/// between them.
 fn key(number: u64) -> [u8; KEY_BYTES as usize] {
     let mut key = [b'0'; KEY_BYTES as usize];
     key[..8].copy_from_slice(&number.to_be_bytes());
@@ -36,7 +37,7 @@ fn stored(entry: u64) -> [u8; KEY_BYTES as usize] {
     key(2 * entry + 2)
 }
 
-/// A value that says which entry it belongs to, and which of its versions it is.
+/// Returns a pseudorandom value that is determined by the entry number and the version.
 fn value(entry: u64, version: u64) -> [u8; VALUE_BYTES as usize] {
     let mut rng = Rng::from_seed(entry ^ (version << 40));
     core::array::from_fn(|_| rng.next_u64() as u8)
@@ -47,7 +48,7 @@ fn put(store: &Store, entry: u64, version: u64) {
     store.put_with(&key, &value, Durability::Memory).unwrap();
 }
 
-/// The numbers below `count` in random order.
+/// Returns the numbers `0..count` in random order.
 fn shuffled(count: u64, rng: &mut Rng) -> Vec<u64> {
     let mut numbers: Vec<u64> = (0..count).collect();
     for at in (1..numbers.len()).rev() {
@@ -56,7 +57,8 @@ fn shuffled(count: u64, rng: &mut Rng) -> Vec<u64> {
     numbers
 }
 
-/// A store in which every flush stays a run of its own.
+/// Builds a store with exactly `runs` overlapping sorted runs. It uses FIFO compaction with no size limit, so the runs
+/// are never compacted.
 fn store_of_runs(runs: u64, filter_bits: FilterBits) -> Store {
     let options = Options {
         compaction: Compaction::Fifo(FifoOptions {
@@ -77,11 +79,11 @@ fn store_of_runs(runs: u64, filter_bits: FilterBits) -> Store {
     store
 }
 
-/// What reading [`ABSENT`] keys that are not there met.
+/// Reads [`ABSENT`] nonexistent keys and returns the store's SSTable read counters.
 fn read_absent(store: &Store) -> TableCounts {
     let mut rng = Rng::from_seed(5);
     for _ in 0..ABSENT {
-        // Between the keys of every run: above the first key of each and below the last.
+        // Pick a key inside the key range of every sorted run, so that no run can be skipped by its bounds.
         let between = 2 * (100 + rng.below(ENTRIES - 200)) + 1;
         assert_eq!(store.get(&key(between)).unwrap(), None);
     }
@@ -117,7 +119,7 @@ fn a_filter_saves_all_but_one_in_a_hundred_searches_for_an_absent_key() {
             counts.searches, counts.filter_false_positives,
             "only a filter that errs lets a run be searched"
         );
-        // Four standard deviations of as many independent draws.
+        // Allow four standard deviations, treating each filter check as an independent trial.
         let tolerance = 4.0 * (expected * (1.0 - rate)).sqrt();
         let difference = counts.searches as f64 - expected;
         assert!(difference.abs() < tolerance, "{difference} of {expected}");
@@ -142,17 +144,19 @@ fn a_present_key_costs_one_search_and_the_errors_of_the_runs_above_it() {
     }
     let counts = store.stats().reads;
     let searches = counts.searches as f64 / ABSENT as f64;
-    // On average half of the other seven runs are newer than the key's own.
+    // On average, half of the other seven runs are newer than the run that holds the key, and each can give a false
+    // positive.
     let expected = 1.0 + 3.5 * expected_rate(10.0);
     println!("{searches:.4} searches a read over 8 runs, expected {expected:.4}");
     assert!((searches - expected).abs() < 0.01);
 }
 
-/// What every way to compact is given: nothing is compressed, so that bytes can be compared.
+/// The memtable size used with every compaction strategy. Compression is off in these tests, so byte counts are
+/// comparable.
 const MEMTABLE_BYTES: usize = 256 << 10;
-/// How much larger a leveled store's level is than the one above: its default.
+/// The size ratio between adjacent levels in leveled compaction. This is the default value.
 const LEVEL_RATIO: u64 = 10;
-/// How many runs the other two merge into one: their default.
+/// The number of sorted runs that size-tiered and lazy leveled compaction merge at a time. This is the default value.
 const RUNS: u64 = 4;
 
 fn options(compaction: Compaction) -> Options {
@@ -190,18 +194,18 @@ fn tiered() -> Compaction {
     })
 }
 
-/// What writing every entry, and then every entry again, came to.
+/// The measured cost of writing every entry twice under one compaction strategy.
 struct Cost {
     stats: StoreStats,
-    /// Keys and values in tables for each byte that a reader finds: the mean over the second pass.
+    /// The measured space amplification (key and value bytes in SSTables per live byte), averaged over the second pass.
     space: f64,
-    /// The same as the store itself estimates it.
+    /// The store's own estimate of its space amplification, averaged over the second pass.
     space_estimated: f64,
-    /// Runs in tables: the mean over the second pass.
+    /// The number of sorted runs on disk, averaged over the second pass.
     runs: f64,
 }
 
-/// Every entry in random order, then each again, with compaction that always keeps up.
+/// Writes every entry twice in random order, never letting compaction fall behind, and returns the measured cost.
 fn write_twice(compaction: Compaction) -> Cost {
     const PUTS_BETWEEN: usize = 500;
     const LIVE_BYTES: f64 = (ENTRIES * ENTRY_BYTES) as f64;
@@ -265,35 +269,37 @@ fn each_way_to_compact_costs_what_its_formula_says() {
     });
     let writes = |cost: &Cost| cost.stats.table_write_amplification();
     let deepest = |cost: &Cost| cost.stats.levels.len() as f64 - 1.0;
-    // Fewer bytes written are paid for in runs to search and in space.
+    // Lower write amplification comes at the cost of more sorted runs to search and more disk space.
     assert!(writes(&tiered) < writes(&lazy) && writes(&lazy) < writes(&leveled));
     assert!(leveled.runs < lazy.runs && lazy.runs < tiered.runs);
     assert!(leveled.space < lazy.space && lazy.space < tiered.space);
-    // What these hold at this size: 273 flushes, so levels that are far from all full.
+    // These write amplification ranges apply to this data size (273 flushes), at which many levels are far from full.
     assert!((8.0..12.0).contains(&writes(&leveled)));
     assert!((5.0..7.0).contains(&writes(&lazy)));
     assert!((3.5..5.0).contains(&writes(&tiered)));
-    // What a table holds besides keys and values: filter, index, lengths.
+    // Allow 5% for SSTable overhead: the Bloom filter, the index and length fields.
     let framing = 1.05;
     let (level_ratio, merged) = (LEVEL_RATIO as f64, RUNS as f64);
-    // Flushed once, then once for each growth by the number of runs that are merged.
+    // Size-tiered: each byte is flushed once, then rewritten each time its run grows by a factor of `RUNS`.
     let growths = (tiered.stats.flushes as f64).log(merged).ceil();
     assert!(writes(&tiered) < framing * (1.0 + growths));
     assert!(writes(&tiered) > growths - 1.0);
-    // Flushed once, once in each level, and in the last at most ratio + 1 times.
+    // Lazy leveled: each byte is flushed once, written once per upper level, and written at most `ratio + 1` times in
+    // the last level.
     assert!(writes(&lazy) < framing * (1.0 + deepest(&lazy) - 1.0 + merged + 1.0));
-    // Flushed once, then at most ratio + 1 times in each level.
+    // Leveled: each byte is flushed once, then written at most `ratio + 1` times per level.
     assert!(writes(&leveled) < framing * (1.0 + deepest(&leveled) * (level_ratio + 1.0)));
-    // A level over the next is a geometric series; level 0 holds some memtables more.
+    // The level sizes form a geometric series, which bounds space amplification. Level 0 adds up to four memtables on
+    // top.
     let series = |ratio: f64| 1.0 + 1.0 / (ratio - 1.0);
     let level0 = 4.0 * MEMTABLE_BYTES as f64 / (ENTRIES * ENTRY_BYTES) as f64;
     assert!(leveled.space < series(level_ratio) + level0);
     assert!(lazy.space < series(merged) + level0);
-    // Of the largest runs there may be as many as set off their merge.
+    // Size-tiered compaction can accumulate up to `RUNS` runs of the largest size before it compacts them.
     assert!(tiered.space < merged);
 }
 
-/// Files of tables in the folder.
+/// Returns the names of the SSTable files on the disk.
 fn table_files(disk: &MemoryDisk) -> Vec<String> {
     let mut names = disk.list().unwrap();
     names.retain(|name| name.ends_with(".kvt"));
@@ -329,7 +335,7 @@ fn a_kill_in_the_middle_of_a_merge_loses_no_key() {
                 break;
             }
         }
-        // What a merge has written and not yet committed is in no level.
+        // A compaction is in progress if the disk has SSTable files that are not yet part of any level.
         in_the_middle += u64::from(table_files(&disk).len() as u64 > tables(&store));
         disk.crash(&mut rng);
         drop(store);
@@ -364,7 +370,7 @@ fn an_open_store_of_a_million_small_entries_holds_little_in_memory() {
     for first in (0..MANY).step_by(BATCH as usize) {
         let mut batch = WriteBatch::new();
         for entry in first..first + BATCH {
-            // In an order that is neither that of the keys nor random: every flush spans all keys.
+            // Step through the keys with a prime stride, so that every flush covers the whole key range.
             let number = entry * 7_919 % MANY;
             batch.put(stored(number), number.to_be_bytes());
         }
@@ -430,7 +436,7 @@ fn the_counters_are_what_the_disk_saw() {
         stats.log_bytes < stats.user_bytes * 4 / 3,
         "and little else"
     );
-    // What is not counted: the manifest, and the marks that begin and end log segments.
+    // The counters omit the manifest and the start and end markers of WAL segments, so allow 2% extra.
     assert!((counted..counted + counted / 50).contains(&written));
     let table_bytes: u64 = table_files(&memory)
         .iter()

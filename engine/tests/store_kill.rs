@@ -1,7 +1,8 @@
-//! A process that is killed while its threads write to a store on the real disk. Every write that it acknowledged before
-//! it died, at `os` durability or above, is there when the store is opened again.
+//! Kills a process while its threads write to a store on the real disk. Every write acknowledged at `os` durability or
+//! higher must be present when the store is reopened.
 //!
-//! The child is this test binary, told by the environment to write until it is killed. `FULL=1` kills it 200 times.
+//! The child process is this test binary, which an environment variable tells to write until it is killed. `FULL=1`
+//! repeats the kill 200 times.
 #![cfg(unix)]
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -18,10 +19,11 @@ use kvorum::storage::compact::LeveledOptions;
 use kvorum::storage::{Compaction, Durability, Options, WriteBatch};
 use store_support::{Watch, count, seed};
 
-/// Where the child finds its store; only it has this.
+/// The environment variable that holds the store's directory. It is set only in the child process.
 const FOLDER: &str = "KVORUM_KILL_FOLDER";
 const WRITERS: u64 = 4;
-/// Writes after which a writer deletes what it wrote, so that the store does not grow without end.
+/// The number of recent entries that each writer keeps. Older entries are deleted, so that the store's size stays
+/// bounded.
 const KEPT: u64 = 300;
 
 fn options() -> Options {
@@ -56,7 +58,7 @@ fn value(writer: u64, n: u64) -> String {
     format!("{writer} wrote {n} ").repeat(1 + (n % 20) as usize)
 }
 
-/// The child's life: write, and say so once it is acknowledged.
+/// The body of the child process, which writes batches forever and prints a line after each one is acknowledged.
 #[test]
 fn child_that_writes_until_it_is_killed() {
     let Some(folder) = env::var_os(FOLDER) else {
@@ -79,7 +81,8 @@ fn child_that_writes_until_it_is_killed() {
                         batch.delete(entry(writer, n - KEPT));
                     }
                     store.write(&batch, durability(writer)).unwrap();
-                    // One call, so that a kill leaves no half line but the last.
+                    // Print the line in a single call, so that lines never interleave and a kill can truncate only the
+                    // last one.
                     std::io::stdout()
                         .write_all(format!("acknowledged {writer} {n}\n").as_bytes())
                         .unwrap();
@@ -89,7 +92,8 @@ fn child_that_writes_until_it_is_killed() {
     });
 }
 
-/// Starts the child, lets it write for a while, kills it; the last write of each writer that it acknowledged.
+/// Starts the child process, lets it write for `span`, and kills it. Returns the number of each writer's last
+/// acknowledged write.
 fn life(folder: &Path, span: Duration) -> [u64; WRITERS as usize] {
     let mut child = Command::new(env::current_exe().unwrap())
         .args([
@@ -121,7 +125,7 @@ fn life(folder: &Path, span: Duration) -> [u64; WRITERS as usize] {
             last
         });
         thread::sleep(span);
-        // SIGKILL, on unix.
+        // On Unix, this sends SIGKILL.
         child.kill().unwrap();
         reader.join().unwrap()
     });
@@ -134,7 +138,8 @@ fn life(folder: &Path, span: Duration) -> [u64; WRITERS as usize] {
     reader
 }
 
-/// What must be there after a life. Returns the last write of each writer that is there.
+/// Reopens the store after a kill. Checks that each writer's data is a prefix of its writes, and that no write
+/// acknowledged at `os` durability or higher is missing.
 fn check(folder: &Path, acknowledged: [u64; WRITERS as usize]) {
     let store = kvorum::live::open(folder, options()).unwrap();
     for writer in 0..WRITERS {
@@ -147,7 +152,7 @@ fn check(folder: &Path, acknowledged: [u64; WRITERS as usize]) {
                 "writer {writer}: {promised} was acknowledged, {last} is there"
             );
         }
-        // A prefix: everything up to it, each batch whole, and nothing behind it.
+        // The recovered writes must be a prefix: every retained entry up to `last` is intact, and none follows it.
         let first = last.saturating_sub(KEPT - 1).max(1);
         let mut range = store.prefix(format!("entry{writer}/").as_bytes()).unwrap();
         for n in first..=last {
@@ -168,7 +173,7 @@ fn check(folder: &Path, acknowledged: [u64; WRITERS as usize]) {
         store.verify(|_, _| true).unwrap().damage,
         Vec::<String>::new()
     );
-    // Every other time it is closed, and every other time it is only dropped.
+    // Close the store cleanly about half of the time, and otherwise just drop it.
     if acknowledged[0].is_multiple_of(2) {
         store.close().unwrap();
     }

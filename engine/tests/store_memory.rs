@@ -1,4 +1,4 @@
-//! What a store holds in memory is set by its options, not by its data.
+//! Tests that a store's memory use is bounded by its options, regardless of how much data it holds.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::path::Path;
@@ -21,7 +21,8 @@ fn fill(store: &Store, count: u32, value_bytes: impl Fn(u32) -> usize) {
     }
 }
 
-/// A store of so many KiB that was never closed, opened again with so many threads: its memtable's entries, and its flushes.
+/// Writes `count` values of 1 KiB, drops the store without closing it, and reopens it with `threads` background
+/// threads. Returns the resulting numbers of memtable entries and flushes.
 fn reopened(folder: &Path, count: u32, threads: usize) -> (u64, u64) {
     let disk = Arc::new(OsDisk::open(folder).unwrap());
     fill(
@@ -38,7 +39,8 @@ fn reopened(folder: &Path, count: u32, threads: usize) -> (u64, u64) {
         let found = store.get(&number.to_be_bytes()).unwrap().unwrap();
         assert_eq!(found, value(number, 1024));
     }
-    // The pool has to do it: this thread takes no step. The bound only ends a test that has failed.
+    // Wait for the background pool to flush, since this thread runs no background steps. The time limit only prevents a
+    // failing test from hanging.
     let is_flushing = |stats: StoreStats| count > 1_000 && stats.flushes == 0;
     let waits = (0..threads * 30_000).take_while(|_| is_flushing(store.stats()));
     waits.for_each(|_| std::thread::sleep(Duration::from_millis(1)));
@@ -94,7 +96,7 @@ fn data_of_three_caches_is_read_right_while_blocks_of_every_size_take_each_other
         fill(&store, COUNT, value_bytes);
         store.flush().unwrap();
         let get = |number: u32| (number, store.get(&number.to_be_bytes()).unwrap().unwrap());
-        // What a reader was given stays as it is, whatever becomes of its block.
+        // Hold on to some values. They must stay unchanged even after their blocks are evicted from the cache.
         let kept: Vec<_> = (0..COUNT).step_by(100).map(get).collect();
         let mut range = store.prefix(b"").unwrap();
         let (_, first) = range.prev().unwrap().unwrap();

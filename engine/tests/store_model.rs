@@ -1,8 +1,9 @@
-//! Long random histories of every operation against a sorted map, under many sets of options.
+//! Runs long random histories of store operations under many sets of options, and compares the results with a sorted
+//! map.
 //!
-//! The tests are metamorphic: one history, and every set of options must give the same answers to it, down to
-//! the sequence of each write. What options change is how fast and in how many bytes, never what is read. A history
-//! that fails is shrunk; `SEED=` replays it, `CASES=` and `LENGTH=` scale the search.
+//! The tests are metamorphic: for a given history, every set of options must produce the same results, including the
+//! sequence number of each write. Options may affect speed and size, but never the data that is read. A failing history
+//! is shrunk. `SEED=` replays it, and `CASES=` and `LENGTH=` set the number and length of the histories.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod seeded;
@@ -71,7 +72,7 @@ fn what_is_dropped_for_its_age_or_size_is_gone_and_nothing_older_comes_back() {
         for (name, options) in lossy_sets() {
             let mut rng = Rng::from_seed(seed);
             let mut life = Life::new(options);
-            // Keys that were dropped and have not been written since.
+            // The keys that compaction has dropped and that have not been written since. They must not reappear.
             let mut gone = BTreeSet::new();
             for number in 0..500_u16 {
                 let op = match rng.below(100) {

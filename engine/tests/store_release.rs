@@ -1,5 +1,5 @@
-//! Stores that an earlier release wrote open whole. `engine/tests/stores` holds them, with what each must show: one
-//! that was closed, and one whose process was killed.
+//! Tests that stores written by an earlier release open with all their data. `engine/tests/stores` holds one store that
+//! was closed cleanly and one whose process was killed, each with its expected contents.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 #![expect(
     clippy::disallowed_methods,
@@ -16,7 +16,7 @@ use kvorum::storage::{Durability, inspect, scrub};
 use kvorum::vfs::Vfs;
 use store_support::*;
 
-/// The files of a store, and the lines that it must show.
+/// Loads the files of a saved store and the text listing of its expected contents.
 fn kept(name: &str) -> (Image, String) {
     let stores = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stores");
     let files = fs::read_dir(stores.join(name)).unwrap().map(|entry| {

@@ -1,5 +1,5 @@
-//! What a scan leaves behind: a cursor for the next, which must change no answer and hold no file, and a debt, for which
-//! runs are merged.
+//! Tests the two side effects of a scan. The cursor that it caches for the next scan must not change any result or keep
+//! obsolete files alive. The cost of its seeks accumulates until it triggers a compaction.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use core::ops::Bound;
@@ -19,7 +19,7 @@ fn options() -> Options {
     }
 }
 
-/// Adds three runs that each span all keys.
+/// Writes and flushes three sorted runs, each of which spans the whole key range.
 fn write_three_runs(store: &Store) {
     for run in 0..3 {
         for number in (run..KEYS).step_by(3) {
@@ -37,7 +37,7 @@ fn three_runs(disk: &MemoryDisk, options: Options) -> Store {
     store
 }
 
-/// The first ten keys from `from` on.
+/// Returns the first ten keys at or after `from`.
 fn scan(store: &Store, from: u32) -> Vec<u32> {
     let from = from.to_be_bytes();
     let range = store.range(Bound::Included(&from), Bound::Unbounded);
@@ -50,7 +50,8 @@ fn scan(store: &Store, from: u32) -> Vec<u32> {
     (0..10).map_while(|_| next()).collect()
 }
 
-/// Scans until one run is left, at most `limit` times; how often it did.
+/// Repeats a scan until compaction leaves a single sorted run, up to `limit` times. Returns the number of scans after
+/// which several runs still remained.
 fn scans_until_merged(store: &Store, limit: u64) -> u64 {
     let scans = (0..limit).take_while(|_| {
         assert_eq!(scan(store, 100), Vec::from_iter(100..110));
@@ -63,7 +64,7 @@ fn scans_until_merged(store: &Store, limit: u64) -> u64 {
 #[test]
 fn runs_are_merged_when_scans_have_paid_for_it_and_not_before() {
     let store = three_runs(&MemoryDisk::new(), options());
-    // Two runs too many for each scan; the first one reads from the files, and counts as sixteen.
+    // Each scan is charged for seeking in two extra runs. The first scan misses the cache, so it counts as 16 scans.
     let price = store.stats().table_bytes().div_ceil(2 * SEEK_BYTES);
     assert_eq!(scans_until_merged(&store, 10_000), price - 16);
     assert_eq!(store.stats().compactions, 1);
@@ -112,7 +113,7 @@ fn gets_merge_nothing_nor_do_scans_where_that_was_not_asked_for() {
 fn a_scan_in_the_cursor_of_the_last_one_sees_what_was_written_since() {
     let store = three_runs(&MemoryDisk::new(), Options::small());
     assert_eq!(scan(&store, KEYS - 1), [KEYS - 1]);
-    // The memtable was empty, and so no part of that cursor.
+    // The cached cursor does not include the memtable, because the memtable was empty when the cursor was built.
     store.put(&KEYS.to_be_bytes(), b"new").unwrap();
     assert_eq!(scan(&store, KEYS - 1), [KEYS - 1, KEYS]);
     let before = store.snapshot().unwrap();

@@ -1,4 +1,4 @@
-//! A store under threads: writers, readers and upkeep at once, on a disk in memory whose syncs take their time.
+//! Tests a store with concurrent writers, readers, flushes and compactions, on an in-memory disk with slow fsyncs.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod store_support;
@@ -13,14 +13,15 @@ use kvorum::storage::{Condition, Durability, ManualClock, Options, Step, Store, 
 use kvorum::vfs::{FaultDisk, MemoryDisk, Vfs};
 use store_support::{Watch, count, tiny};
 
-/// A disk whose syncs take a while, as on a real one: writers come together at them.
+/// Wraps `disk` so that each fsync takes 200 microseconds. As on a real disk, this lets concurrent writers share a
+/// group commit.
 fn slow(disk: &MemoryDisk) -> Arc<dyn Vfs> {
     let slow = FaultDisk::over_memory(disk);
     slow.before_sync(|_| thread::sleep(Duration::from_micros(200)));
     Arc::new(slow)
 }
 
-/// Where the syncs of the log wait until they are let through.
+/// A gate that blocks WAL fsyncs while it is closed.
 #[derive(Default)]
 struct Gate {
     closed: Mutex<bool>,
@@ -29,7 +30,7 @@ struct Gate {
 }
 
 impl Gate {
-    /// Stands before the log's syncs on `disk`.
+    /// Creates an open gate that every WAL fsync on `disk` must pass through.
     fn before(disk: &FaultDisk) -> Arc<Self> {
         let gate = Arc::new(Self::default());
         let passed = Arc::clone(&gate);
@@ -58,7 +59,7 @@ impl Gate {
     }
 }
 
-/// Opens the gate when it goes, so that a test that fails ends.
+/// A guard that opens the gate on drop, so that a failing test does not leave threads blocked forever.
 struct Opens<'a>(&'a Gate);
 
 impl Drop for Opens<'_> {
@@ -67,18 +68,18 @@ impl Drop for Opens<'_> {
     }
 }
 
-/// Waits until `holds` does.
+/// Spins until `holds` returns true.
 fn until(holds: impl Fn() -> bool) {
     while !holds() {
         thread::yield_now();
     }
 }
 
-/// Keys that every batch of a writer writes together.
+/// The number of keys that each writer updates together in every batch, to test atomicity.
 const GROUP: u64 = 5;
 
 fn group_key(writer: u64, place: u64) -> Vec<u8> {
-    // The groups of the writers lie between one another, so that tables hold parts of all.
+    // Interleave the writers' keys, so that each SSTable holds keys from all of the writers.
     format!("group{place}/{writer}").into_bytes()
 }
 
@@ -102,7 +103,7 @@ struct Shared {
     store: Store,
     writers: u64,
     done: AtomicBool,
-    /// The last write of each writer that was acknowledged.
+    /// The number of each writer's last acknowledged batch.
     acknowledged: Vec<AtomicU64>,
 }
 
@@ -120,7 +121,8 @@ impl Shared {
         !self.done.load(Ordering::Acquire)
     }
 
-    /// Writes its group, all keys to one number, and a key of its own.
+    /// Writes `writes` batches. Each sets all of the writer's group keys to the batch number, adds one new key, and
+    /// deletes the key from 50 batches earlier.
     fn write(&self, writer: u64, writes: u64) {
         for n in 1..=writes {
             let mut batch = WriteBatch::new();
@@ -141,7 +143,8 @@ impl Shared {
         }
     }
 
-    /// Reads groups: whole, never older than what was acknowledged, never going back.
+    /// Repeatedly reads each writer's group of keys. Checks that batches are atomic, that acknowledged writes are
+    /// visible, and that values never go backward.
     fn read_groups(&self) {
         let mut seen = vec![0; self.writers as usize];
         while self.goes_on() {
@@ -162,7 +165,8 @@ impl Shared {
         }
     }
 
-    /// Scans at a snapshot, forward and backward, twice the same; the groups in it are whole.
+    /// Repeatedly takes a snapshot and scans it forward, backward and forward again. All three scans must match, and no
+    /// batch may be partially visible.
     fn scan(&self) {
         while self.goes_on() {
             let before: Vec<u64> = self
@@ -215,7 +219,7 @@ impl Shared {
                 assert!(n >= before[writer as usize]);
                 let got = self.store.get_at(&snapshot, &group_key(writer, 2)).unwrap();
                 assert_eq!(got.as_deref().map(number), Some(n));
-                // The last fifty of its own keys and no others.
+                // The snapshot must hold only the 50 most recent of the writer's per-batch keys.
                 let own = first
                     .iter()
                     .filter(|(key, _)| key.starts_with(format!("own{writer}/").as_bytes()));
@@ -232,7 +236,7 @@ impl Shared {
         }
     }
 
-    /// Compacts, flushes and takes checkpoints all the time.
+    /// Runs manual compactions, flushes and checkpoints in a loop until the test ends.
     fn disturb(&self) {
         let mut copies = 0;
         while self.goes_on() {
@@ -247,7 +251,7 @@ impl Shared {
         }
     }
 
-    /// Everything is there in the end.
+    /// Checks that the store holds every writer's final values and passes verification.
     fn check(&self, writes: u64) {
         let store = &self.store;
         for writer in 0..self.writers {
@@ -269,7 +273,7 @@ impl Shared {
     }
 }
 
-/// Ends the other threads when it goes, panic or not.
+/// A guard that tells the other threads to stop when it is dropped, even during a panic.
 struct Done<'a>(&'a AtomicBool);
 
 impl Drop for Done<'_> {
@@ -407,7 +411,7 @@ fn nobody_sees_a_write_that_a_power_cut_could_take_back() {
                 .unwrap()
         });
         until(|| gate.waiting.load(Ordering::Acquire) == 1);
-        // A write that asks for less comes behind it in the order, so it is not seen before it either.
+        // This write needs no fsync, but it is ordered after the blocked write, so it must not become visible first.
         let second = scope.spawn(|| store.put_with(b"promised", b"w", Durability::Os).unwrap());
         until(|| store.stats().writes == 3);
         thread::sleep(Duration::from_millis(20));

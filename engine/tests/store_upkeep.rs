@@ -1,4 +1,4 @@
-//! What flushes and merges leave behind: files, open tables, and the size of blocks.
+//! Tests the effects of flushes and compactions on files, open SSTables and block sizes.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::sync::{Arc, Mutex};
@@ -17,7 +17,7 @@ fn open(options: Options) -> (Store, MemoryDisk) {
     (Store::open(Arc::new(disk.clone()), options).unwrap(), disk)
 }
 
-/// Nothing is compressed.
+/// Returns small store options with compression disabled.
 fn plain() -> Options {
     Options {
         compress_from_level: u8::MAX,
@@ -25,12 +25,12 @@ fn plain() -> Options {
     }
 }
 
-/// The numbers below `count`, in no order.
+/// Returns the numbers `0..count` in a scrambled order.
 fn shuffled(count: u32) -> impl Iterator<Item = u32> {
     (0..count).map(move |at| at * 7_919 % count)
 }
 
-/// Writes them, with all upkeep done after each.
+/// Writes one key per number, finishing all pending flushes and compactions after each write.
 fn fill(store: &Store, numbers: impl Iterator<Item = u32>, durability: Durability) {
     for number in numbers {
         let key = number.to_be_bytes();
@@ -39,7 +39,7 @@ fn fill(store: &Store, numbers: impl Iterator<Item = u32>, durability: Durabilit
     }
 }
 
-/// Waits for what another thread does. The bound only ends a test that has failed.
+/// Polls until another thread makes `holds` true. The one-minute limit only prevents a failing test from hanging.
 fn eventually(holds: impl Fn() -> bool) {
     let waits = (0..60_000).take_while(|_| !holds());
     let slept = waits.map(|_| std::thread::sleep(Duration::from_millis(1)));
@@ -56,7 +56,7 @@ fn a_log_that_is_never_synced_keeps_no_segment_whose_writes_are_in_tables() {
     fill(&store, shuffled(3_000), Durability::Os);
     assert!(store.stats().flushes > 10);
     assert_eq!(wal::spares(&disk).unwrap(), [""; 0]);
-    // A segment that was still held, though removed, would be synced now.
+    // If the store still held a deleted WAL segment open, this call would fsync it too, and the count would exceed 1.
     store.sync().unwrap();
     assert_eq!(store.stats().log_syncs, 1);
 }
@@ -90,7 +90,7 @@ fn keys_in_order_come_to_rest_compressed_and_are_written_once() {
     let (store, _) = open(Options::small());
     fill(&store, 0..20_000, Durability::Os);
     assert_eq!(store.stats().compaction_write_bytes, 0);
-    // The first megabyte went to level 1, which is not compressed.
+    // The limit allows for the first megabyte, which went to level 1 and is not compressed.
     assert!(table_bytes(&store) < 3 << 20, "{}", table_bytes(&store));
 }
 
@@ -134,7 +134,7 @@ fn a_large_store_of_more_than_twice_its_cache_reads_half_as_much_for_a_get() {
         let last = mebibytes << 10;
         fill(&store, 0..=last, Durability::Os);
         store.flush().unwrap();
-        // Not the last block, which is short.
+        // Read a key that is not in the last block, because that block is shorter than the rest.
         store.get(&(last - 20).to_be_bytes()).unwrap().unwrap();
         store.stats().reads.block_bytes_read.div_ceil(1 << 10)
     };
@@ -164,7 +164,7 @@ fn memtables_are_flushed_while_merges_wait_for_their_rate() {
     assert!(store.stats().flushes > 5);
 }
 
-/// Holds up whoever flushes, as long as it is locked.
+/// A compaction filter that blocks the flushing thread while the test holds the `open` lock.
 #[derive(Debug, Default)]
 struct Gate {
     open: Mutex<()>,
@@ -196,7 +196,7 @@ fn a_writer_waits_for_a_slow_flush_before_the_second_memtable_is_full() {
         eventually(|| *gate.reached.lock().unwrap());
         scope.spawn(|| (300..700).for_each(|number| _ = put(number)));
         eventually(|| percent() >= 175);
-        // Time to go too far.
+        // Give the writer time to overshoot the limit if the write stall is broken.
         std::thread::sleep(Duration::from_millis(100));
         assert!(percent() < 180, "{}%", percent());
         drop(closed);

@@ -1,5 +1,7 @@
-//! Random puts, gets, deletes, kills and partitions lose no acknowledged write, and converge after heal.
-//! `SEED=n` replays one; `cargo run --release -- torture --seeds 1000` runs more of them.
+//! Runs random puts, gets, deletes, node crashes and network partitions. The cluster must not lose an acknowledged
+//! write, and must converge once the faults end.
+//!
+//! `SEED=n` replays one seed, and `cargo run --release -- torture --seeds 1000` runs more seeds.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::num::NonZero;
@@ -33,7 +35,7 @@ fn one_seed_gives_one_run() {
     }
 }
 
-/// Seeds within which each planted bug shows.
+/// The number of seeds within which every injected bug must be detected.
 const MUTANT_SEEDS: u64 = 500;
 
 #[test]

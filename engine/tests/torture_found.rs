@@ -1,4 +1,5 @@
-//! What torture once found, as the scripts that it shrank: each holds now, and stays so.
+//! Regression tests for the bugs that `kvorum torture` has found. Each test runs the shrunk script that exposed the
+//! bug.
 
 use kvorum::script::{RunOptions, run};
 
@@ -8,8 +9,8 @@ fn holds(name: &str, script: &str) {
     assert!(report.passed(), "{name}: {failed:#?}");
 }
 
-/// A full disk failed the sync of the first attempt. The retry found the change in the store's memory, and vouched
-/// for a copy that no disk had: it was gone with the next restart.
+/// Regression test: a full disk made the fsync of a write's first attempt fail. The retry found the write in memory and
+/// acknowledged it, although it was not on disk, so the next restart lost it.
 #[test]
 fn a_retry_does_not_vouch_for_what_a_full_disk_could_not_sync() {
     holds(
@@ -35,8 +36,8 @@ fn a_retry_does_not_vouch_for_what_a_full_disk_could_not_sync() {
     );
 }
 
-/// A delete took the first attempt of a write along; the retry, asked for after it, was told that the write had been
-/// applied, and the checker missed it.
+/// Regression test: a delete removed the first attempt of a write, and a later retry was correctly told that the write
+/// had been applied. The checker wrongly reported the write as lost.
 #[test]
 fn a_retry_may_find_its_write_applied_and_deleted() {
     holds(
@@ -62,8 +63,8 @@ fn a_retry_may_find_its_write_applied_and_deleted() {
     );
 }
 
-/// The key was deleted by somebody who was not told so, purged, and written anew: a reader of the new value has not
-/// seen the old one, and need not.
+/// Regression test: an unacknowledged delete removed a key, the tombstone was purged, and the key was written again.
+/// The causality checker must not require a read of the new value to have seen the old one.
 #[test]
 fn a_key_purged_and_written_anew_need_not_show_what_an_unanswered_delete_removed() {
     holds(
@@ -93,7 +94,8 @@ fn a_key_purged_and_written_anew_need_not_show_what_an_unanswered_delete_removed
     );
 }
 
-/// A session's next write names the deletes that the session saw, though they are purged: that is no trace of them.
+/// Regression test: a session's write carries a causal context that covers deletes whose tombstones were already
+/// purged. The causality checker must not treat that context as evidence that the tombstones still exist.
 #[test]
 fn a_write_in_the_context_of_a_purged_delete_is_not_behind() {
     holds(
@@ -117,9 +119,12 @@ fn a_write_in_the_context_of_a_purged_delete_is_not_behind() {
     );
 }
 
-/// A change was proposed, and accepted by one owner; its proposer lost the next round, found that the condition no
-/// longer held, and said so. A reader found the proposal and finished it: refused, and it took effect. Now the
-/// proposer has the state that refused it accepted, which voids the proposal, before it tells its client.
+/// Regression test: a compare-and-set took effect after its client had received a conflict. One replica had
+/// accepted the proposal, but the proposer lost the next round, found that the condition no longer held, and reported a
+/// conflict. A reader then found the proposal and completed it.
+///
+/// Before it reports a conflict, the proposer must get the conflicting state accepted, which invalidates its earlier
+/// proposal.
 #[test]
 fn a_change_that_was_refused_after_a_first_proposal_does_not_take_effect() {
     holds(
@@ -156,8 +161,9 @@ fn a_change_that_was_refused_after_a_first_proposal_does_not_take_effect() {
     );
 }
 
-/// A node that left kept a hint, and was no longer asked whether it did when tombstones were purged: it handed the hint
-/// over after that, and the deleted value was back. Now a node that has left is asked until it keeps nothing.
+/// Regression test: a node left the cluster while holding a hint, and tombstone purging no longer checked with it. The
+/// node delivered the hint after the purge, which resurrected the deleted value. Purging must keep checking with a
+/// departed node until it holds no hints.
 #[test]
 fn a_node_that_has_left_keeps_no_hint_past_a_purge() {
     holds(
@@ -178,8 +184,9 @@ fn a_node_that_has_left_keeps_no_hint_past_a_purge() {
     );
 }
 
-/// A node was accused of being dead by one that was let in and given up again; the accused did not know the accuser, and
-/// never took a higher incarnation. Now whoever passes the accusation on accuses it himself.
+/// Regression test: a node was declared dead by a node whose join was later canceled. The accused node did not know its
+/// accuser, so it never refuted the claim with a higher incarnation number. A node that forwards such a claim must make
+/// the claim in its own name.
 #[test]
 fn an_accusation_by_a_node_that_has_left_is_refuted() {
     holds(
@@ -206,8 +213,9 @@ fn an_accusation_by_a_node_that_has_left_is_refuted() {
     );
 }
 
-/// A put reached an owner to come while that was still removing what it no longer owned. It refused the put and said
-/// nothing, and its coordinator, which waited for all, waited until the deadline. Now the put waits for the removal.
+/// Regression test: a put reached a pending replica that was still deleting ranges it no longer owned. The replica
+/// dropped the put without replying, so the coordinator, which needed all replicas, timed out. The put must instead
+/// wait for the cleanup to finish.
 #[test]
 fn a_put_waits_for_what_a_gaining_owner_removes() {
     holds(
@@ -271,9 +279,9 @@ fn a_put_waits_for_what_a_gaining_owner_removes() {
     );
 }
 
-/// A write was handed to an owner that had entered the next epoch meanwhile, which refused it as any message of an earlier
-/// one; nobody was told, and its client waited for the deadline. Now an owner coordinates by its own epoch what it is
-/// handed, or says that it owns the key no longer, and another is asked.
+/// Regression test: a write was forwarded to a replica that had already moved to the next epoch. The replica silently
+/// dropped the stale message, so the client timed out. The replica must instead coordinate the write in its own epoch,
+/// or reply that it no longer owns the key so that another replica is tried.
 #[test]
 fn a_write_that_is_handed_over_between_two_epochs_is_carried_out() {
     holds(
@@ -306,9 +314,9 @@ fn a_write_that_is_handed_over_between_two_epochs_is_carried_out() {
     );
 }
 
-/// A change and the one before it, which its condition wants, were proposed together, and one owner accepted them. The
-/// retry found that owner away and the condition not to hold, and its client was told of a conflict; then whoever heard
-/// that owner finished the proposal, and the change took effect.
+/// Regression test: a conditional update was proposed together with the update that satisfied its condition, and only
+/// one replica accepted them. A retry could not reach that replica, found the condition false, and reported a conflict.
+/// A later request reached the replica and completed the proposal, so the rejected update took effect.
 #[test]
 fn a_retry_that_is_told_a_conflict_does_not_take_effect_later() {
     holds(
@@ -333,8 +341,9 @@ fn a_retry_that_is_told_a_conflict_does_not_take_effect_later() {
     );
 }
 
-/// A round that found nothing to change told the other zones that its ballot was chosen. Its next round's change had the
-/// same ballot and came first: an owner took it for chosen, and showed it to a reader at LOCAL_SERIAL. It was lost.
+/// Regression test: a Paxos round with nothing to write announced its ballot to the other zones as chosen. The
+/// proposer's next update reused that ballot and overtook the announcement. A replica then treated the update as chosen
+/// and returned it to a `LOCAL_SERIAL` read, but the update was later lost.
 #[test]
 fn a_ballot_of_a_round_without_a_change_is_not_told_as_chosen() {
     holds(
@@ -360,8 +369,9 @@ fn a_ballot_of_a_round_without_a_change_is_not_told_as_chosen() {
     );
 }
 
-/// A write that was told nothing expired and was purged. A session had seen that it expired; later it read a new value
-/// from owners that held the old one no more, and the checker missed the old one in it.
+/// Regression test: an unacknowledged write expired and was purged. A session that had seen it expire later read a new
+/// value from replicas that no longer held the old one. The session checker wrongly required that read to cover the old
+/// write.
 #[test]
 fn a_session_may_read_a_new_value_without_the_expired_one_before_it() {
     holds(
@@ -387,8 +397,8 @@ fn a_session_may_read_a_new_value_without_the_expired_one_before_it() {
     );
 }
 
-/// A write that was told nothing had an earlier stamp than the delete after it, and went with it; then the tombstone was
-/// purged between two reads of a session, and the checker missed that write in the second.
+/// Regression test: an unacknowledged write was overwritten by a delete with a later timestamp, and the tombstone was
+/// purged between two reads of one session. The session checker wrongly required the second read to cover that write.
 #[test]
 fn a_session_may_read_nothing_after_a_delete_that_took_along_what_was_told_nothing() {
     holds(

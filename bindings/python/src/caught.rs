@@ -1,4 +1,4 @@
-//! Work that may panic or take long, run so that neither reaches the host process.
+//! Helpers that run engine code without letting a panic or a slow call take down or block the Python interpreter.
 
 use core::any::Any;
 use core::time::Duration;
@@ -10,11 +10,11 @@ use pyo3::prelude::*;
 
 use crate::errors::Failure;
 
-/// How long Ctrl-C may have to wait for an answer, milliseconds.
+/// How often a waiting call checks for Ctrl-C, in milliseconds.
 const SIGNAL_POLL_MS: u64 = 50;
 
-/// Runs `work`; a panic is a [`Failure::Panic`]. The caller throws away what `work` may have left
-/// half-changed.
+/// Runs `work` and converts a panic into a [`Failure::Panic`]. After a panic, the caller must discard any state that
+/// `work` may have left inconsistent.
 pub fn caught<T>(work: impl FnOnce() -> Result<T, Failure>) -> Result<T, Failure> {
     catch_unwind(AssertUnwindSafe(work))
         .unwrap_or_else(|payload| Err(Failure::Panic(message(payload.as_ref()))))
@@ -32,7 +32,7 @@ fn message(payload: &(dyn Any + Send)) -> String {
         .unwrap_or_else(|| "a panic without a message".to_owned())
 }
 
-/// Runs `work` with Python's other threads running beside it.
+/// Runs `work` with the GIL released, so that other Python threads can run, and converts a panic into an exception.
 pub fn detached<T: Send>(
     py: Python<'_>,
     work: impl FnOnce() -> Result<T, Failure> + Send,
@@ -40,8 +40,9 @@ pub fn detached<T: Send>(
     Ok(py.detach(|| caught(work))?)
 }
 
-/// Runs `work` on a thread of its own, so that Ctrl-C raises `KeyboardInterrupt` here and now. The
-/// abandoned thread ends with its work, which must therefore be bounded and touch nothing shared.
+/// Runs `work` on a separate thread, so that Ctrl-C raises `KeyboardInterrupt` promptly in the caller. After an
+/// interrupt, the thread keeps running until `work` returns, so `work` must finish in bounded time and must not touch
+/// shared state.
 pub fn interruptible<T: Send + 'static>(
     py: Python<'_>,
     work: impl FnOnce() -> Result<T, Failure> + Send + 'static,
@@ -50,7 +51,7 @@ pub fn interruptible<T: Send + 'static>(
     thread::Builder::new()
         .name("kvorum".to_owned())
         .spawn(move || {
-            // Nobody waits any more after Ctrl-C.
+            // Ignore a failed send: after Ctrl-C, the receiver is gone.
             drop(answer.send(caught(work)));
         })?;
     loop {

@@ -1,4 +1,4 @@
-//! The `kvorum` command inside a Python process.
+//! Runs the `kvorum` command inside a Python process.
 
 use std::ffi::OsString;
 use std::io::{self, Write as _};
@@ -7,7 +7,7 @@ use pyo3::prelude::*;
 
 use crate::caught::detached;
 
-/// Runs the command on ``args``, the program's name first; returns its exit code.
+/// Runs the ``kvorum`` command and returns its exit code. ``args`` starts with the program name.
 #[pyfunction]
 pub fn cli_main(py: Python<'_>, args: Vec<OsString>) -> PyResult<u8> {
     if let Some(python) = py.import("sys")?.getattr("executable")?.extract()? {
@@ -15,7 +15,7 @@ pub fn cli_main(py: Python<'_>, args: Vec<OsString>) -> PyResult<u8> {
     }
     detached(py, || {
         let code = kvorum_cli::run(args);
-        // The process is Python's: its exit does not flush what Rust has buffered.
+        // Flush Rust's stdout buffer now, because Python does not flush it when the process exits.
         drop(io::stdout().flush());
         Ok(code)
     })

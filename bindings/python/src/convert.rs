@@ -1,4 +1,4 @@
-//! Python's values as the engine's, refused by the argument's name where they make no sense.
+//! Converts Python values to engine types. An invalid value raises an error that names the argument.
 
 use core::fmt::Display;
 use core::str::FromStr;
@@ -13,10 +13,10 @@ use pyo3::types::{PyBool, PyBytes, PyString};
 
 use crate::errors::{invalid, wrong_type};
 
-/// Characters of a refused argument that its message shows.
+/// The maximum number of characters of a rejected argument to show in an error message.
 const SHOWN_CHARS_MAX: usize = 40;
 
-/// A key or value: bytes as they are, a `str` as UTF-8.
+/// Extracts a key or value from `bytes`, or from a `str` encoded as UTF-8.
 pub fn octets<'a>(name: &str, given: &'a Bound<'_, PyAny>) -> PyResult<&'a [u8]> {
     if let Ok(bytes) = given.cast::<PyBytes>() {
         return Ok(bytes.as_bytes());
@@ -31,7 +31,7 @@ pub fn octets<'a>(name: &str, given: &'a Bound<'_, PyAny>) -> PyResult<&'a [u8]>
     }
 }
 
-/// A whole number of the engine's width.
+/// Extracts a non-negative integer that fits in `T`.
 pub fn whole<T: TryFrom<u64>>(name: &str, given: &Bound<'_, PyAny>) -> PyResult<T> {
     let refused = || {
         invalid(format!(
@@ -50,7 +50,7 @@ pub fn whole<T: TryFrom<u64>>(name: &str, given: &Bound<'_, PyAny>) -> PyResult<
     }
 }
 
-/// Any number of 64 bits; a negative one stands for the same bits.
+/// Extracts a 64-bit seed. A negative number is reinterpreted as the unsigned number with the same bits.
 pub fn seed(given: &Bound<'_, PyAny>) -> PyResult<u64> {
     match given.extract::<i64>() {
         Ok(number) => Ok(number.cast_unsigned()),
@@ -58,7 +58,7 @@ pub fn seed(given: &Bound<'_, PyAny>) -> PyResult<u64> {
     }
 }
 
-/// A whole number, negative or not.
+/// Extracts a signed 64-bit integer.
 pub fn signed(name: &str, given: &Bound<'_, PyAny>) -> PyResult<i64> {
     given.extract::<i64>().map_err(|error| {
         if error.is_instance_of::<PyOverflowError>(given.py()) {
@@ -76,12 +76,12 @@ pub fn signed(name: &str, given: &Bound<'_, PyAny>) -> PyResult<i64> {
     })
 }
 
-/// A number of seconds.
+/// Extracts a duration given in seconds, up to `RUN_SECONDS_MAX`.
 pub fn seconds(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Duration> {
     seconds_up_to(RUN_SECONDS_MAX, name, given)
 }
 
-/// How long a value lives, in seconds.
+/// Extracts a TTL given in seconds.
 pub fn lifetime(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Duration> {
     seconds_up_to(TTL_MS_MAX / 1_000, name, given)
 }
@@ -97,7 +97,7 @@ fn seconds_up_to(most: u64, name: &str, given: &Bound<'_, PyAny>) -> PyResult<Du
     }
 }
 
-/// A consistency level: a number of replicas, or a name like 'quorum'.
+/// Extracts a consistency level, given as a replica count or as a name such as 'quorum'.
 pub fn level(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Level> {
     if given.is_instance_of::<PyString>() {
         return word(name, given, Level::NAMED);
@@ -105,7 +105,7 @@ pub fn level(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Level> {
     whole(name, given).map(Level::Count)
 }
 
-/// One of these words.
+/// Looks up a `str` in `words` and returns its value. The error for an unknown word lists the valid ones.
 pub fn word<T: Copy>(name: &str, given: &Bound<'_, PyAny>, words: &[(&str, T)]) -> PyResult<T> {
     let Ok(text) = given.cast::<PyString>() else {
         return Err(wrong_type(name, "a str", given));
@@ -122,7 +122,7 @@ pub fn word<T: Copy>(name: &str, given: &Bound<'_, PyAny>, words: &[(&str, T)]) 
     })
 }
 
-/// True or False, and nothing that Python takes for one of them.
+/// Extracts `True` or `False`. Other truthy or falsy values are rejected.
 pub fn truth(name: &str, given: &Bound<'_, PyAny>) -> PyResult<bool> {
     given
         .cast::<PyBool>()
@@ -130,7 +130,7 @@ pub fn truth(name: &str, given: &Bound<'_, PyAny>) -> PyResult<bool> {
         .map_err(|_| wrong_type(name, "True or False", given))
 }
 
-/// A floating-point number, infinite where an integer is too large for one.
+/// Extracts a float. An integer that is too large for a float becomes infinity.
 pub fn float(name: &str, given: &Bound<'_, PyAny>) -> PyResult<f64> {
     match given.extract::<f64>() {
         Err(error) if error.is_instance_of::<PyOverflowError>(given.py()) => Ok(f64::INFINITY),
@@ -141,7 +141,7 @@ pub fn float(name: &str, given: &Bound<'_, PyAny>) -> PyResult<f64> {
     }
 }
 
-/// The head of what was given, for a message.
+/// Returns `str(given)`, truncated for use in an error message.
 fn shown(given: &Bound<'_, PyAny>) -> String {
     let Ok(text) = given.str() else {
         return "a value too long to print".to_owned();
@@ -153,7 +153,7 @@ fn shown(given: &Bound<'_, PyAny>) -> String {
     }
 }
 
-/// A `str` that the engine can read, such as a node's or a zone's name.
+/// Parses a `str` into an engine type, such as a node or zone name.
 pub fn named<T: FromStr<Err: Display>>(name: &str, given: &Bound<'_, PyAny>) -> PyResult<T> {
     let Ok(text) = given.cast::<PyString>() else {
         return Err(wrong_type(name, "a str", given));
@@ -163,7 +163,7 @@ pub fn named<T: FromStr<Err: Display>>(name: &str, given: &Bound<'_, PyAny>) -> 
         .map_err(|error| invalid(format!("{name}: {error}")))
 }
 
-/// A list of nodes; a bare `str` is no list, though Python could walk its letters.
+/// Extracts an iterable of node names. A bare `str` is rejected, even though Python can iterate over its characters.
 pub fn nodes(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Vec<NodeId>> {
     let wanted = "a list of nodes, like ['n1', 'n2']";
     if given.is_instance_of::<PyString>() || given.is_instance_of::<PyBytes>() {
@@ -176,7 +176,7 @@ pub fn nodes(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Vec<NodeId>> {
         .collect()
 }
 
-/// The names of nodes, as Python sees them.
+/// Converts node IDs to the names that Python code uses, such as "n1".
 pub fn names(nodes: &[NodeId]) -> Vec<String> {
     nodes.iter().map(ToString::to_string).collect()
 }

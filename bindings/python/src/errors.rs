@@ -1,4 +1,4 @@
-//! What went wrong, as an exception of `kvorum.errors`.
+//! Converts engine errors into the exceptions of `kvorum.errors`.
 
 use bytes::Bytes;
 use kvorum::blocking::FailedCheck;
@@ -11,17 +11,17 @@ use pyo3::types::{PyBytes, PyModule};
 
 use crate::convert::names;
 
-/// Why a call into the engine gave nothing.
+/// The ways in which a call into the engine can fail.
 pub enum Failure {
-    /// The engine said no.
+    /// The engine returned an error.
     Engine(kvorum::Error),
-    /// A script that cannot be understood.
+    /// A scenario script is invalid.
     Script(ScriptError),
-    /// A check that does not hold.
+    /// A consistency check or a script's expectation failed.
     Check(Box<FailedCheck>),
-    /// A cluster used after a fork, in the child.
+    /// A forked child process used a cluster that its parent created.
     Forked,
-    /// A panic, caught, and its message.
+    /// A panic was caught. Holds the panic message.
     Panic(String),
 }
 
@@ -80,12 +80,12 @@ impl From<Failure> for PyErr {
     }
 }
 
-/// An [`kvorum::Error::InvalidArgument`] as an exception.
+/// Returns the Python exception for a [`kvorum::Error::InvalidArgument`] with the given message.
 pub fn invalid(detail: impl Into<String>) -> PyErr {
     Failure::Engine(kvorum::Error::invalid(detail)).into()
 }
 
-/// A `TypeError` that says what `name` must be.
+/// Returns a `TypeError` that says that the argument `name` must be `wanted`.
 pub fn wrong_type(name: &str, wanted: &str, given: &Bound<'_, PyAny>) -> PyErr {
     let given = given.get_type().name().map_or_else(
         |_| "something else".to_owned(),
@@ -94,7 +94,7 @@ pub fn wrong_type(name: &str, wanted: &str, given: &Bound<'_, PyAny>) -> PyErr {
     PyTypeError::new_err(format!("{name} must be {wanted}, not {given}"))
 }
 
-/// An instance of the class of that name; whatever hinders it is an exception too.
+/// Creates an exception of the named class from `kvorum.errors`. If that fails, returns the error that prevented it.
 fn raise<'py>(py: Python<'py>, class: &str, arguments: impl PyCallArgs<'py>) -> PyErr {
     static ERRORS: PyOnceLock<Py<PyModule>> = PyOnceLock::new();
     let module = ERRORS.get_or_try_init(py, || py.import("kvorum.errors").map(Bound::unbind));

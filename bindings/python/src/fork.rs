@@ -1,4 +1,4 @@
-//! Which side of a fork this process is on.
+//! Counts forks, so that a child process can detect objects that its parent created.
 
 use core::sync::atomic::{AtomicU64, Ordering};
 
@@ -6,12 +6,12 @@ use pyo3::prelude::*;
 
 static FORKS: AtomicU64 = AtomicU64::new(0);
 
-/// How many forks lie between this process and the first that loaded the module.
+/// The number of forks between this process and the ancestor that first loaded the module.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Generation(u64);
 
 impl Generation {
-    /// This process's.
+    /// Returns the fork generation of the current process.
     pub fn current() -> Self {
         Self(FORKS.load(Ordering::Relaxed))
     }

@@ -1,13 +1,13 @@
-//! A lease, as its holder knows it.
+//! The Python `Lease` class, which is the holder's view of a lease.
 
 use core::time::Duration;
 
 use kvorum::blocking;
 use pyo3::prelude::*;
 
-/// A lease as its holder knows it: what acquire_lease() and renew_lease() return. Its holder may be wrong about it
-/// after a pause, or where clocks are; so what the lease protects must refuse a ``token`` that is lower than one that
-/// it has seen.
+/// The holder's view of a lease, returned by acquire_lease() and renew_lease(). After a pause, or with clock skew, the
+/// holder may wrongly believe that it still has the lease. The protected resource must therefore reject any fencing
+/// ``token`` lower than the highest one it has seen.
 #[pyclass(frozen, eq, module = "kvorum", name = "Lease")]
 #[derive(PartialEq, Eq)]
 pub struct PyLease {
@@ -16,31 +16,31 @@ pub struct PyLease {
 
 #[pymethods]
 impl PyLease {
-    /// What is held.
+    /// The name of the lease.
     #[getter]
     fn name(&self) -> &str {
         &self.lease.name
     }
 
-    /// Who holds it.
+    /// The name of the lease's holder.
     #[getter]
     fn holder(&self) -> &str {
         &self.lease.holder
     }
 
-    /// The fencing token: greater than that of every acquisition before; a renewal keeps it.
+    /// The fencing token. It increases with every acquisition and is unchanged by a renewal.
     #[getter]
     fn token(&self) -> u64 {
         self.lease.token
     }
 
-    /// The version of its register, which the next renewal builds on.
+    /// The version of the register that stores the lease. The next renewal starts from this version.
     #[getter]
     fn version(&self) -> u64 {
         self.lease.version
     }
 
-    /// Until when its holder may count on it, in seconds of ``cluster.now``.
+    /// The time until which the holder can rely on the lease, in seconds on the same clock as ``cluster.now``.
     #[getter]
     fn until(&self) -> f64 {
         Duration::from_nanos(self.lease.until.0).as_secs_f64()

@@ -4,14 +4,14 @@
 //!   kvorum (Python: names, errors, types)  ->  kvorum._native (here)  ->  kvorum::blocking, script, ring, draw
 //! ```
 //!
-//! Each function parses its arguments, makes one call into the engine and maps the result. What holds
-//! of every one of them:
+//! Each function parses its arguments, makes one call into the engine and converts the result. All functions follow
+//! these rules:
 //!
-//! - a call that may take longer than a microsecond or so lets Python's other threads run meanwhile;
-//! - no lock of ours is waited for while attached to the interpreter, and no Python code runs while
-//!   one is held;
-//! - a panic becomes `kvorum.InternalError`, and what it happened in is closed;
-//! - a bad argument raises before anything changes.
+//! - A call that may take longer than about a microsecond releases the GIL.
+//! - A thread never waits for one of this crate's locks while it holds the GIL, and no Python code runs while such a
+//!   lock is held.
+//! - A panic becomes `kvorum.InternalError`, and the object in which it happened is closed.
+//! - An invalid argument raises an exception before any state changes.
 
 mod caught;
 mod cli;
@@ -32,7 +32,7 @@ mod trace;
 
 use pyo3::prelude::*;
 
-/// The engine, for the package `kvorum`; use that.
+/// The native extension behind the `kvorum` package. Import `kvorum` instead of this module.
 #[pymodule]
 mod _native {
     use pyo3::prelude::*;
@@ -69,7 +69,7 @@ mod _native {
     }
 }
 
-/// The engine's table of errors: class, stable name, whether a retry helps.
+/// Returns the exception class name, stable name and retryable flag of each engine error code.
 #[pyfunction]
 fn error_codes() -> Vec<(&'static str, &'static str, bool)> {
     kvorum::Code::ALL
@@ -78,7 +78,8 @@ fn error_codes() -> Vec<(&'static str, &'static str, bool)> {
         .collect()
 }
 
-/// Panics inside a cluster's guard, or inside a bare one: the tests see what becomes of it.
+/// Panics inside a call on `cluster`, or on a worker thread if no cluster is given, so that tests can check panic
+/// handling.
 #[pyfunction]
 #[pyo3(signature = (cluster=None))]
 fn _panic_for_test(py: Python<'_>, cluster: Option<&cluster::Cluster>) -> PyResult<()> {

@@ -1,4 +1,4 @@
-//! The keyword arguments of requests, by the names of the script's settings.
+//! Parses the keyword arguments of client requests. They have the same names as the options in scenario scripts.
 
 use bytes::Bytes;
 use kvorum::blocking::{GetOptions, PutOptions};
@@ -11,10 +11,10 @@ use crate::convert::{level, lifetime, named, nodes, octets, seconds, truth, whol
 use crate::errors::wrong_type;
 use crate::read::Context;
 
-/// Keyword arguments as Python hands them over.
+/// The `**kwargs` dict of a Python call, or `None` if there were no keyword arguments.
 pub type Keywords<'a, 'py> = Option<&'a Bound<'py, PyDict>>;
 
-/// Those of put() and delete(); of the latter without `ttl`.
+/// Parses the keyword arguments of `put()` and `delete()`. `delete()` does not accept `ttl`.
 pub fn write(method: &str, keywords: Keywords<'_, '_>) -> PyResult<PutOptions> {
     let mut options = PutOptions::default();
     each(keywords, |name, value| {
@@ -23,7 +23,7 @@ pub fn write(method: &str, keywords: Keywords<'_, '_>) -> PyResult<PutOptions> {
     Ok(options)
 }
 
-/// Those of a change of a replicated data type: a write without `context` and `ttl`.
+/// Parses the keyword arguments of a CRDT update, which are the write options except `context` and `ttl`.
 pub fn change(method: &str, keywords: Keywords<'_, '_>) -> PyResult<PutOptions> {
     each(keywords, |name, _| match name {
         "context" => Err(unexpected(method, name)),
@@ -32,7 +32,7 @@ pub fn change(method: &str, keywords: Keywords<'_, '_>) -> PyResult<PutOptions> 
     write(method, keywords)
 }
 
-/// Those of incr(): of a change, and conditions.
+/// Parses the keyword arguments of `incr()`: the `if_*` conditions, and the write options except `context`.
 pub fn sum(method: &str, keywords: Keywords<'_, '_>) -> PyResult<(Vec<Condition>, PutOptions)> {
     let (mut conditions, mut options) = (Vec::new(), PutOptions::default());
     each(keywords, |name, value| match name {
@@ -43,7 +43,8 @@ pub fn sum(method: &str, keywords: Keywords<'_, '_>) -> PyResult<(Vec<Condition>
     Ok((conditions, options))
 }
 
-/// Those of cas() and cas_delete(): conditions, and what a write on which replicas agree can say.
+/// Parses the keyword arguments of `cas()` and `cas_delete()`: the `if_*` conditions, and the write options that apply
+/// to a consensus write.
 pub fn cas(method: &str, keywords: Keywords<'_, '_>) -> PyResult<(Vec<Condition>, PutOptions)> {
     each(keywords, |name, _| match name {
         "write" | "to" | "session" => Err(unexpected(method, name)),
@@ -52,7 +53,7 @@ pub fn cas(method: &str, keywords: Keywords<'_, '_>) -> PyResult<(Vec<Condition>
     sum(method, keywords)
 }
 
-/// Those of a lease's calls.
+/// Parses the keyword arguments of the lease methods, which accept only `via`, `timeout` and `table`.
 pub fn lease(method: &str, keywords: Keywords<'_, '_>) -> PyResult<PutOptions> {
     each(keywords, |name, _| match name {
         "via" | "timeout" | "table" => Ok(()),
@@ -84,7 +85,7 @@ fn put_option(
     Ok(())
 }
 
-/// A condition; one that is False is none.
+/// Parses one `if_*` argument and appends it to `conditions`. `if_absent=False` and `if_exists=False` add nothing.
 fn condition(
     conditions: &mut Vec<Condition>,
     method: &str,
@@ -103,7 +104,7 @@ fn condition(
     Ok(())
 }
 
-/// Those of get(); of scan() without `to` and `session`.
+/// Parses the keyword arguments of `get()` and `scan()`. `scan()` does not accept `to` or `session`.
 pub fn read(method: &str, keywords: Keywords<'_, '_>) -> PyResult<GetOptions> {
     let mut options = GetOptions::default();
     each(keywords, |name, value| {
@@ -121,7 +122,7 @@ pub fn read(method: &str, keywords: Keywords<'_, '_>) -> PyResult<GetOptions> {
     Ok(options)
 }
 
-/// Takes each argument that is not `None`, which stands for one that was not given.
+/// Calls `take` for each keyword argument. An argument set to `None` counts as omitted and is skipped.
 fn each(
     keywords: Keywords<'_, '_>,
     mut take: impl FnMut(&str, &Bound<'_, PyAny>) -> PyResult<()>,

@@ -1,4 +1,4 @@
-//! A learner's Python object as a part of a cluster's nodes.
+//! Plugs a learner's Python object into a cluster's nodes as a custom component (a "part").
 
 use core::cell::Cell;
 use core::time::Duration;
@@ -21,15 +21,16 @@ use crate::convert::octets;
 use crate::errors::{Failure, invalid};
 use crate::pieces::Vector;
 
-/// How long Ctrl-C may have to wait for an answer.
+/// How often a running cluster checks for Ctrl-C.
 const SIGNALS_EVERY: Duration = Duration::from_millis(20);
 
 thread_local! {
-    /// Whether this thread runs a part's method: from there the cluster cannot be asked, it waits for the answer.
+    /// Whether this thread is inside a method of a user-supplied component. That method must not call the cluster,
+    /// because the cluster is blocked waiting for it to return.
     static DECIDING: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Refuses a call of a cluster from inside of a part.
+/// Returns an error if this thread is inside a method of a user-supplied component, which must not call a cluster.
 pub fn refuse_inside_a_part() -> PyResult<()> {
     match DECIDING.get() {
         true => Err(invalid(
@@ -40,7 +41,7 @@ pub fn refuse_inside_a_part() -> PyResult<()> {
     }
 }
 
-/// The exception that broke off a run, with the learner's own traceback.
+/// A shared slot for the Python exception that aborted a run. Keeping the exception preserves the learner's traceback.
 #[derive(Clone, Debug, Default)]
 pub struct RaisedError(Arc<Mutex<Option<PyErr>>>);
 
@@ -54,7 +55,7 @@ impl RaisedError {
         kept.take()
     }
 
-    /// A switch that looks for Ctrl-C while the cluster runs.
+    /// Returns a stop signal that polls for Ctrl-C while the cluster runs.
     pub fn stop(&self) -> Stop {
         let (raised, looked) = (self.clone(), Mutex::new(None::<Instant>));
         Stop::watched(move || {
@@ -72,7 +73,8 @@ impl RaisedError {
         })
     }
 
-    /// What a call that failed raises: Ctrl-C as it is, and what a part raised as the cause of `PartFailed`.
+    /// Returns the exception to raise for a failed call. `KeyboardInterrupt` is raised unchanged. An exception from a
+    /// user-supplied component becomes the cause of `PartFailed`.
     pub fn explain(&self, py: Python<'_>, failure: Failure) -> PyErr {
         let Some(cause) = self.take() else {
             return failure.into();
@@ -86,10 +88,11 @@ impl RaisedError {
     }
 }
 
-/// The parts that a cluster was given, by their settings.
+/// The user-supplied components of a cluster, each with the name of the setting that it was passed as.
 pub type GivenParts = Vec<(&'static str, Py<PyAny>)>;
 
-/// The setting of a part that takes `given`, which is none of the values that settings have.
+/// Returns the component name if the keyword argument `name=given` supplies a custom component. Returns `None` if
+/// `name` is not a component or `given` is a plain setting value, such as a string or a number.
 pub fn taken_by(name: &str, given: &Bound<'_, PyAny>) -> Option<&'static str> {
     let plain = given.is_none()
         || given.is_instance_of::<PyString>()
@@ -100,7 +103,7 @@ pub fn taken_by(name: &str, given: &Bound<'_, PyAny>) -> Option<&'static str> {
     Some(kind.name)
 }
 
-/// These objects as parts of a cluster that goes by `stop`.
+/// Wraps the given Python objects as components of a cluster that uses `stop` as its stop signal.
 pub fn parts(
     py: Python<'_>,
     given: &GivenParts,
@@ -120,7 +123,7 @@ pub fn parts(
 #[derive(Debug)]
 struct PythonPart {
     object: Py<PyAny>,
-    /// What is called to make an object of it, where that is not the object itself.
+    /// The factory that creates instances of the component. If `None`, `object` itself is called.
     maker: Option<Py<PyAny>>,
     raised: RaisedError,
 }
@@ -140,7 +143,7 @@ impl PythonPart {
             )));
         }
         let maker = match name {
-            // Its class has a world of its own around it.
+            // Wrap a custom node class in the Python adapter that provides the node's environment.
             "node" => Some(module(py)?.getattr("_living")?.call1((object,))?.unbind()),
             _ => None,
         };
@@ -169,7 +172,7 @@ impl PartObject for PythonPart {
     fn has(&self, method: &str) -> bool {
         Python::attach(|py| {
             let object = self.object.bind(py);
-            // What a function makes is seen when it is made.
+            // A factory function passes this check, because the methods of its result are unknown until it is called.
             object.hasattr(method).unwrap_or(false)
                 || object.is_callable()
                     && !object.is_instance_of::<PyType>()
@@ -198,7 +201,7 @@ impl PartObject for PythonPart {
     }
 }
 
-/// `kvorum.parts`, with the records that parts are given.
+/// Returns the `kvorum.parts` module, which defines the record types passed to user-supplied components.
 fn module(py: Python<'_>) -> PyResult<&Bound<'_, PyModule>> {
     static MODULE: PyOnceLock<Py<PyModule>> = PyOnceLock::new();
     let module = MODULE.get_or_try_init(py, || py.import("kvorum.parts").map(Bound::unbind))?;
@@ -210,7 +213,7 @@ fn tuple<'py>(py: Python<'py>, values: &[PartValue]) -> PyResult<Bound<'py, PyTu
     PyTuple::new(py, values?)
 }
 
-/// A value as Python has it.
+/// Converts an engine value to a Python object.
 fn object<'py>(py: Python<'py>, value: &PartValue) -> PyResult<Bound<'py, PyAny>> {
     Ok(match value {
         PartValue::Nothing => py.None().into_bound(py),
@@ -239,7 +242,7 @@ fn vector_object(py: Python<'_>, vector: VersionVector) -> PyResult<Bound<'_, Py
     Ok(Bound::new(py, Vector { vector })?.into_any())
 }
 
-/// What a part answered.
+/// Converts the return value of a user-supplied component's method to an engine value.
 fn value(given: &Bound<'_, PyAny>) -> PyResult<PartValue> {
     if given.is_none() {
         return Ok(PartValue::Nothing);

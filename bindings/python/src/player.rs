@@ -1,4 +1,4 @@
-//! A run in the player.
+//! The Python `Player` class, an interactive HTML replay of a run.
 
 use std::path::PathBuf;
 
@@ -6,10 +6,11 @@ use pyo3::prelude::*;
 
 use crate::errors::invalid;
 
-/// A run to watch, and to change the past of: a notebook shows it, and ``save`` writes it for a browser.
+/// An interactive replay of a run, in which you can rewind and change what happens. A notebook displays it inline, and
+/// ``save`` writes it to an HTML file.
 #[pyclass(frozen, module = "kvorum")]
 pub struct Player {
-    /// The page, which needs no other file and no network.
+    /// The player as a self-contained HTML page that works offline.
     #[pyo3(get)]
     html: String,
 }
@@ -24,7 +25,7 @@ impl Player {
 
 #[pymethods]
 impl Player {
-    /// Writes the page to a file.
+    /// Writes the player's HTML page to a file.
     #[expect(clippy::disallowed_methods, reason = "the user has named a real file")]
     fn save(&self, path: PathBuf) -> PyResult<()> {
         Ok(std::fs::write(path, &self.html)?)

@@ -1,4 +1,4 @@
-//! What a get found, and the context that a later write hands back.
+//! The Python classes for the result of a read, and for the causal context that a later write passes back.
 
 use bytes::Bytes;
 use kvorum::base::hash::hash64_with;
@@ -9,8 +9,8 @@ use pyo3::types::{PyBytes, PyTuple};
 use crate::convert::octets;
 use crate::errors::{Failure, invalid};
 
-/// What a client has seen of a key: opaque bytes that it hands back with its next write of that key.
-/// ``bytes(context)`` and ``Context(data)`` carry one through a cookie or a file.
+/// The causal context of a key: opaque bytes that record which versions a client has seen. Pass it to the next write of
+/// that key. Use ``bytes(context)`` and ``Context(data)`` to store it in a cookie or a file.
 #[pyclass(frozen, eq, module = "kvorum", name = "Context")]
 #[derive(PartialEq, Eq)]
 pub struct Context {
@@ -51,24 +51,24 @@ impl Context {
     }
 }
 
-/// What a get found, or what a change told. A get is true when there is a value, a change always: one that did not take
-/// place raises. ``len()`` is 2 or more when concurrent writes left siblings; ``int()`` is the number that is there, or the
-/// sum that an incr() made.
+/// The result of a get() or of an update. A get() result is truthy if the key has a value. An update result is always
+/// truthy, because a failed update raises an exception. ``len()`` is 2 or more if concurrent writes left siblings.
+/// ``int()`` returns the stored number, or the new sum after incr().
 #[pyclass(frozen, module = "kvorum", name = "Read")]
 pub struct Read {
     read: blocking::Read,
-    /// Whether it tells of a change that took place.
+    /// Whether this is the result of a successful update rather than of a read.
     is_change: bool,
 }
 
 impl Read {
-    /// What a get found.
+    /// Wraps the result of a read.
     pub fn found(read: blocking::Read) -> Self {
         let is_change = false;
         Self { read, is_change }
     }
 
-    /// What a change told.
+    /// Wraps the result of a successful update.
     pub fn changed(read: blocking::Read) -> Self {
         let is_change = true;
         Self { read, is_change }
@@ -77,7 +77,7 @@ impl Read {
 
 #[pymethods]
 impl Read {
-    /// The value, or the siblings sorted by their bytes; empty when there is none.
+    /// The key's values: a single value, or the siblings in byte order. Empty if the key has no value.
     #[getter]
     fn values<'py>(&self, py: Python<'py>) -> Vec<Bound<'py, PyBytes>> {
         self.read
@@ -87,7 +87,8 @@ impl Read {
             .collect()
     }
 
-    /// Hand it back with the next write of the key: that write replaces what this read saw.
+    /// The causal context. Pass it to the next write of the key, so that the write replaces the versions that this read
+    /// saw.
     #[getter]
     fn context(&self) -> Context {
         Context {
@@ -95,14 +96,14 @@ impl Read {
         }
     }
 
-    /// Of a register, how often it was changed; 0 elsewhere, and for a key that never was.
+    /// The register's version, which counts its changes. It is 0 for a key that was never written or is not a register.
     #[getter]
     fn version(&self) -> u64 {
         self.read.version
     }
 
-    /// The one value, or None when there is none. Siblings raise Conflict: only the caller can say which
-    /// of ``values`` to keep or how to join them.
+    /// The key's single value, or None if it has none. Raises Conflict if there are siblings, because only the caller
+    /// can decide which of ``values`` to keep or how to merge them.
     #[getter]
     fn value<'py>(&self, py: Python<'py>) -> PyResult<Option<Bound<'py, PyBytes>>> {
         match self.read.values.as_slice() {
@@ -144,7 +145,7 @@ impl Read {
         })
     }
 
-    /// For pickle: the values, the context, the version, and whether it tells of a change.
+    /// Supports pickling by saving the values, the context, the version and the ``is_change`` flag.
     fn __reduce__<'py>(
         slf: &Bound<'py, Self>,
     ) -> PyResult<(Bound<'py, PyAny>, Bound<'py, PyTuple>)> {
@@ -165,7 +166,7 @@ impl Read {
     }
 }
 
-/// A [`Read`] that was pickled.
+/// Reconstructs a pickled [`Read`].
 #[pyfunction]
 pub fn _read(values: Vec<Vec<u8>>, context: &Context, version: u64, is_change: bool) -> Read {
     let read = blocking::Read {

@@ -1,4 +1,4 @@
-//! The hash ring by itself.
+//! The Python `Ring` class, a consistent hash ring that can be used without a cluster.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,21 +14,23 @@ use crate::convert::{self, named, octets, whole};
 use crate::errors::{Failure, invalid, wrong_type};
 use crate::trace::WIDTH_COLUMNS;
 
-/// Copies shown in a picture unless told otherwise.
+/// The default number of replicas to highlight in a ring diagram.
 const COPIES_SHOWN: usize = 3;
-/// Tokens of a node unless told otherwise.
+/// The default number of virtual nodes (tokens) per node.
 const TOKENS: u32 = 16;
-/// Keys counted for a movement unless told otherwise.
+/// The default number of keys that `moved` samples to estimate data movement.
 const KEYS_COUNTED: u64 = 100_000;
 
-/// A hash ring with tokens: which nodes hold a key, and what a change of nodes moves. ``nodes`` is a
-/// list of names, any that tell them apart, or a number of nodes; ``weights`` maps a node to its weight; ``zones`` is a number of
-/// zones, dealt in turn, or maps a node to its zone ("z1"). A ring never changes: add() and remove()
-/// give a new one.
+/// A consistent hash ring with virtual nodes (``tokens``). It shows which nodes store a key, and how much data a
+/// membership change moves.
+///
+/// ``nodes`` is a list of unique names, or a node count. ``weights`` maps nodes to weights. ``zones`` is either a zone
+/// count, with nodes assigned round-robin, or a map from nodes to zones such as "z1". A ring is immutable: add() and
+/// remove() return a new one.
 #[pyclass(frozen, module = "kvorum", name = "Ring")]
 pub struct PyRing {
     pub ring: Arc<ring::Ring>,
-    /// Of nodes that are not called like n1.
+    /// The custom names of any nodes that are not named `n1`, `n2` and so on.
     pub names: NodeNames,
 }
 
@@ -47,7 +49,7 @@ impl PyRing {
     }
 }
 
-/// `n1` to `nN` from a number, or the nodes of a list.
+/// Parses the `nodes` argument, which is either a list of names or a count N that stands for `n1` to `nN`.
 fn node_list(names: &mut NodeNames, given: &Bound<'_, PyAny>) -> PyResult<Vec<NodeId>> {
     if !given.is_instance_of::<PyInt>() {
         let wanted = "a number of nodes, or a list of names, like ['n1', 'n2']";
@@ -68,7 +70,7 @@ fn node_list(names: &mut NodeNames, given: &Bound<'_, PyAny>) -> PyResult<Vec<No
     Ok((1..=count).map(NodeId).collect())
 }
 
-/// The node of a name.
+/// Returns the node ID for a name, recording the name in `names` if it is new.
 fn id(names: &mut NodeNames, what: &str, given: &Bound<'_, PyAny>) -> PyResult<NodeId> {
     let Ok(name) = given.cast::<PyString>() else {
         return Err(wrong_type(what, "a str", given));
@@ -76,7 +78,8 @@ fn id(names: &mut NodeNames, what: &str, given: &Bound<'_, PyAny>) -> PyResult<N
     Ok(names.id(&name.to_string_lossy()).map_err(Failure::Engine)?)
 }
 
-/// A mapping from nodes to something; a name that is no node of the ring is refused.
+/// Converts a Python mapping keyed by node name, applying `convert` to each value. Rejects names that are not in
+/// `nodes`.
 fn by_node<'py, T>(
     name: &str,
     mapping: &Bound<'py, PyMapping>,
@@ -129,7 +132,7 @@ fn zones_of(
     by_node("zones", mapping, nodes, named)
 }
 
-/// A key and the number of its copies, for a picture.
+/// Parses the optional key to highlight in a ring diagram, and the number of its replicas to show.
 fn key_shown<'a>(
     key: Option<&'a Bound<'_, PyAny>>,
     n: Option<&Bound<'_, PyAny>>,
@@ -175,14 +178,14 @@ impl PyRing {
         Self::made(py, names, || ring::Ring::new(members, tokens, seed))
     }
 
-    /// The first node for a key.
+    /// Returns the primary replica of a key.
     fn owner(&self, key: &Bound<'_, PyAny>) -> PyResult<String> {
         let owners = self.ring.owners(octets("key", key)?, 1);
         Ok(self.names.name(owners[0]))
     }
 
-    /// The first ``n`` distinct nodes for a key, the preferred one first; a zone is used again only when
-    /// no other is left. Fewer when the ring has fewer nodes.
+    /// Returns the first ``n`` distinct replicas of a key, primary first. A zone is reused only after every zone has
+    /// been used. The list is shorter if the ring has fewer than ``n`` nodes.
     #[pyo3(signature = (key, n))]
     fn preference_list(
         &self,
@@ -193,7 +196,7 @@ impl PyRing {
         Ok(self.named(&owners))
     }
 
-    /// The ring after a node has joined; only the new node gains keys.
+    /// Returns a new ring that includes ``node``. Only the new node gains keys.
     #[pyo3(
         signature = (node, *, weight=None, zone=None),
         text_signature = "($self, node, *, weight=1, zone='z1')"
@@ -214,14 +217,14 @@ impl PyRing {
         Self::made(py, names, || self.ring.with(member))
     }
 
-    /// The ring after a node has left; only its keys find a new owner.
+    /// Returns a new ring without ``node``. Only that node's keys move.
     fn remove(&self, py: Python<'_>, node: &Bound<'_, PyAny>) -> PyResult<Self> {
         let mut names = self.names.clone();
         let node = id(&mut names, "node", node)?;
         Self::made(py, names, || self.ring.without(node))
     }
 
-    /// Each node's share of the ring as a first owner; they sum to 1.
+    /// Returns the fraction of the ring for which each node is the primary replica. The fractions sum to 1.
     fn shares<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
         let shares = detached(py, || Ok(self.ring.shares()))?;
         let named = PyDict::new(py);
@@ -231,8 +234,8 @@ impl PyRing {
         Ok(named)
     }
 
-    /// The share of copies that have to be sent when ``other`` replaces this ring, at ``n`` copies of
-    /// each key, counted over ``keys`` keys.
+    /// Returns the fraction of replicas that must move when ``other`` replaces this ring, at replication factor ``n``.
+    /// The result is estimated from a sample of ``keys`` keys.
     #[pyo3(
         signature = (other, keys=None, *, n=None),
         text_signature = "($self, other, keys=100000, *, n=1)"
@@ -261,14 +264,14 @@ impl PyRing {
         })
     }
 
-    /// The nodes, lowest first.
+    /// The names of the nodes, in node ID order.
     #[getter]
     fn nodes(&self) -> Vec<String> {
         let members = self.ring.members().iter();
         members.map(|member| self.names.name(member.node)).collect()
     }
 
-    /// Every token with its node, in ring order.
+    /// All (token, node) pairs, in ring order.
     #[getter]
     fn tokens(&self) -> Vec<(u64, String)> {
         let tokens = self.ring.tokens().iter();
@@ -277,7 +280,7 @@ impl PyRing {
             .collect()
     }
 
-    /// The ring as text, for a terminal of 40 to 240 columns; with a key, its ``n`` owners.
+    /// Draws the ring as text, 40 to 240 columns wide. With ``key``, also shows the key's ``n`` replicas.
     #[pyo3(
         signature = (key=None, n=None, *, width=None),
         text_signature = "($self, key=None, n=3, *, width=100)"
@@ -295,7 +298,8 @@ impl PyRing {
         Ok(self.names.told(text, str::to_owned))
     }
 
-    /// The ring as a standalone SVG document; with a key, the walk to its ``n`` owners.
+    /// Draws the ring as a standalone SVG document. With ``key``, also shows the clockwise walk to the key's ``n``
+    /// replicas.
     #[pyo3(signature = (key=None, n=None), text_signature = "($self, key=None, n=3)")]
     fn svg(
         &self,

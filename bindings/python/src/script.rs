@@ -1,4 +1,4 @@
-//! Scenario scripts.
+//! Runs scenario scripts from Python and reports their results.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -15,23 +15,23 @@ use crate::trace::PyTrace;
 /// One executed line of a script.
 #[pyclass(frozen, get_all, module = "kvorum", name = "Step")]
 pub struct Step {
-    /// Line in the script, from 1.
+    /// The line number in the script, starting at 1.
     line: usize,
     /// The line as written, without its expectation and comment.
     source: String,
-    /// The ``label:`` before it.
+    /// The ``label:`` prefix of the line, if it has one.
     label: Option<String>,
-    /// What happened, as it would stand after ``->``; ``show`` may print several lines.
+    /// The line's actual result, in the form used after ``->``. A ``show`` command may print several lines.
     printed: String,
-    /// What stood after ``->``.
+    /// The expected result written after ``->``, if any.
     expected: Option<String>,
-    /// False where ``expected`` differs from ``printed``, or an ``expect`` failed.
+    /// False if ``expected`` differs from ``printed``, or if an ``expect`` failed.
     ok: bool,
-    /// The error's text, where the line gave an error.
+    /// The error message, if the line produced an error.
     detail: Option<String>,
-    /// What the picture of a ``show`` line shows.
+    /// The title of the diagram that a ``show`` line drew.
     title: Option<String>,
-    /// The picture of a ``show`` line, a standalone SVG document.
+    /// The diagram that a ``show`` line drew, as a standalone SVG document.
     svg: Option<String>,
 }
 
@@ -71,7 +71,7 @@ impl From<&script::Step> for Step {
     }
 }
 
-/// A whole run of a script. A notebook shows its space-time diagram.
+/// The result of running a script. A notebook displays it as a space-time diagram.
 #[pyclass(frozen, module = "kvorum", name = "Report")]
 pub struct Report {
     report: Mutex<script::Report>,
@@ -105,7 +105,7 @@ impl Report {
         self.passed
     }
 
-    /// Raises CheckFailed, with each line that did not come true, unless every expectation held.
+    /// Raises CheckFailed if any expectation failed. The exception lists the failing lines.
     fn raise_for_failure(&self, py: Python<'_>) -> PyResult<()> {
         if self.passed {
             return Ok(());
@@ -132,13 +132,13 @@ impl Report {
         steps.get_slice(0, steps.len())
     }
 
-    /// The hash of the trace: equal for equal runs, in every language.
+    /// The hash of the trace. Identical runs have the same hash in every language binding.
     #[getter]
     fn trace_hash(&self) -> &str {
         &self.trace_hash
     }
 
-    /// What happened, step by step.
+    /// The trace of all events in the run.
     #[getter]
     fn trace(&self, py: Python<'_>) -> PyResult<PyTrace> {
         let trace = self.look(py, |report| Arc::new(report.cluster.trace().clone()))?;
@@ -164,11 +164,11 @@ impl Report {
     }
 }
 
-/// Parses and runs a scenario script. ``name`` stands before line and column in a ScriptError, which
-/// comes before anything runs; ``seed`` replaces the one of the script's ``cluster`` line. A line whose
-/// expectation fails does not stop the run: see ``Report.passed`` and ``Step.ok``.
+/// Parses and runs a scenario script. An invalid script raises ScriptError before anything runs, with ``name`` as the
+/// file name in front of the line and column. ``seed`` overrides the seed on the script's ``cluster`` line. A failed
+/// expectation does not stop the run; check ``Report.passed`` and ``Step.ok``.
 ///
-/// Ctrl-C raises KeyboardInterrupt at once and stops the run.
+/// Ctrl-C raises KeyboardInterrupt immediately and stops the run.
 #[pyfunction]
 #[pyo3(
     signature = (text, *, name="<script>", seed=None),
@@ -191,7 +191,7 @@ pub fn run_script(
         let trace_hash = report.trace_hash();
         Ok::<_, Failure>((report, trace_hash))
     })
-    // Nobody waits for the run any more after Ctrl-C.
+    // After Ctrl-C nothing will read the result, so tell the worker thread to stop.
     .inspect_err(|_| stop.stop())?;
     let steps = PyList::empty(py);
     for step in &report.steps {

@@ -1,4 +1,4 @@
-//! A cluster's settings from keyword arguments: those of the engine's table, with Python's types.
+//! Converts between Python keyword arguments and the cluster settings in the engine's `SETTINGS` table.
 
 use kvorum::base::mutant::Mutant;
 use kvorum::blocking::{ClusterConfig, Conflict, SETTINGS, SettingChoice, SettingValue};
@@ -14,7 +14,8 @@ use crate::parts::{GivenParts, taken_by};
 
 const HEDGES: [(&str, Hedge); 2] = [("off", Hedge::Off), ("p99", Hedge::Percentile99)];
 
-/// The settings given, the engine's defaults for the rest; and the parts.
+/// Builds a cluster configuration from keyword arguments, using the engine's defaults for omitted settings. Also
+/// returns any user-supplied components.
 pub fn config(
     nodes: Option<&Bound<'_, PyAny>>,
     settings: Option<&Bound<'_, PyDict>>,
@@ -28,7 +29,7 @@ pub fn config(
         let name = name.extract::<String>()?;
         match taken_by(&name, &value) {
             Some(part) => parts.push((part, value.unbind())),
-            // None stands for the part that is built in.
+            // Passing `None` for a component selects the built-in implementation.
             None if value.is_none() && is_part_alone(&name) => {}
             None => set(&mut config, &name, &value)?,
         }
@@ -39,13 +40,13 @@ pub fn config(
     Ok((config, parts))
 }
 
-/// Whether a part has this name, and no setting.
+/// Returns whether `name` is a pluggable component that is not also an ordinary setting.
 fn is_part_alone(name: &str) -> bool {
     PARTS.iter().any(|part| part.name == name) && !SETTINGS.iter().any(|it| it.name == name)
 }
 
 fn set(config: &mut ClusterConfig, name: &str, given: &Bound<'_, PyAny>) -> PyResult<()> {
-    // What a script writes as one range has two names here.
+    // Scripts have a single `delay` range, which Python splits into `delay_min` and `delay_max`.
     match name {
         "delay_min" => config.delay_min = seconds(name, given)?,
         "delay_max" => config.delay_max = seconds(name, given)?,
@@ -96,7 +97,7 @@ fn set_value(value: SettingValue<'_>, name: &str, given: &Bound<'_, PyAny>) -> P
     Ok(())
 }
 
-/// The settings of a cluster, as Python sees them.
+/// Returns a cluster's settings as a Python dict.
 pub fn described<'py>(py: Python<'py>, config: &ClusterConfig) -> PyResult<Bound<'py, PyDict>> {
     let settings = PyDict::new(py);
     let mut config = config.clone();
@@ -132,12 +133,12 @@ pub fn described<'py>(py: Python<'py>, config: &ClusterConfig) -> PyResult<Bound
     Ok(settings)
 }
 
-/// How concurrent writes are joined, by name.
+/// Parses the name of a conflict resolution mode.
 pub fn conflict(name: &str, value: &Bound<'_, PyAny>) -> PyResult<Conflict> {
     word(name, value, Conflict::NAMED)
 }
 
-/// `None`, or what `read` makes of it.
+/// Returns `None` if `given` is Python's `None`, and otherwise converts it with `read`.
 fn unless_none<'a, 'py, T>(
     given: &'a Bound<'py, PyAny>,
     read: impl FnOnce(&'a Bound<'py, PyAny>) -> PyResult<T>,
@@ -148,7 +149,8 @@ fn unless_none<'a, 'py, T>(
     read(given).map(Some)
 }
 
-/// One of a setting's words. Where `on` is one of them, True and False stand for `on` and `off`.
+/// Sets an enum-valued setting from one of its names. If `on` is one of the names, `True` and `False` select `on` and
+/// `off`.
 fn choose(
     mut choice: Box<dyn SettingChoice + '_>,
     name: &str,

@@ -1,4 +1,4 @@
-//! What happened in a run, and its picture.
+//! The Python `Trace` class, which holds the events of a run and draws them as a space-time diagram.
 
 use std::sync::Arc;
 
@@ -10,11 +10,11 @@ use pyo3::prelude::*;
 use crate::caught::{detached, interruptible};
 use crate::convert::{seconds, whole};
 
-/// Columns of a text picture unless told otherwise.
+/// The default width of a text diagram, in columns.
 pub const WIDTH_COLUMNS: usize = 100;
 
-/// What happened in a run, as it stood when it was taken: ``str()`` gives one line an event, a notebook
-/// shows the space-time diagram.
+/// An immutable copy of a run's events. ``str()`` gives one line per event, and a notebook displays the trace as a
+/// space-time diagram.
 #[pyclass(frozen, module = "kvorum", name = "Trace")]
 pub struct PyTrace {
     pub trace: Arc<trace::Trace>,
@@ -44,7 +44,7 @@ fn options(
 }
 
 impl PyTrace {
-    /// When the last so many events begin.
+    /// Returns the virtual time at which the final `last` events begin, or `None` if `last` is not given.
     fn since(&self, last: Option<&Bound<'_, PyAny>>) -> PyResult<Option<Mono>> {
         let last = last.map(|last| whole("last", last)).transpose()?;
         Ok(last.and_then(|last| self.trace.since_last(last)))
@@ -53,21 +53,21 @@ impl PyTrace {
 
 #[pymethods]
 impl PyTrace {
-    /// 16 hexadecimal digits, equal for equal runs in every language.
+    /// The hash of the trace, as 16 hexadecimal digits. Identical runs have the same hash in every language binding.
     #[getter]
     fn hash(&self) -> String {
         self.trace.hash()
     }
 
-    /// How many events there were; the first of them are kept (``len()``).
+    /// The total number of events in the run. The trace stores only the first ``len()`` of them.
     #[getter]
     fn count(&self) -> u64 {
         self.trace.count()
     }
 
-    /// The space-time diagram, a standalone SVG document: from ``start`` to ``end``, in seconds of
-    /// virtual time, and at most ``max_messages`` messages; ``upkeep`` adds the store's own (repair).
-    /// ``last=50`` draws the end: the last fifty things that clients asked or that went wrong.
+    /// Draws the space-time diagram as a standalone SVG document. It covers ``start`` to ``end``, in seconds of virtual
+    /// time, and shows at most ``max_messages`` messages. ``upkeep=True`` includes background messages, such as repair.
+    /// ``last=50`` draws only the last 50 client requests and faults.
     #[pyo3(
         signature = (*, upkeep=false, start=None, end=None, max_messages=None, last=None),
         text_signature = "($self, *, upkeep=False, start=None, end=None, max_messages=200, last=None)"
@@ -86,7 +86,7 @@ impl PyTrace {
         interruptible(py, move || Ok(draw::spacetime_svg(&trace, &options)))
     }
 
-    /// The space-time diagram for a terminal of 40 to 400 columns; as svg() otherwise.
+    /// Draws the space-time diagram as text, 40 to 400 columns wide. The other arguments are the same as for svg().
     #[pyo3(
         signature = (*, width=None, upkeep=false, start=None, end=None, max_messages=None, last=None),
         text_signature = "($self, *, width=100, upkeep=False, start=None, end=None, max_messages=200, last=None)"
@@ -114,7 +114,7 @@ impl PyTrace {
         self.svg(py, false, None, None, None, None)
     }
 
-    /// It never changes, so it is its own copy.
+    /// Returns the same object, because a trace is immutable.
     fn __copy__(slf: Bound<'_, Self>) -> Bound<'_, Self> {
         slf
     }

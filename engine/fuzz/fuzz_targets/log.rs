@@ -1,4 +1,5 @@
-//! A segment of the log, the payload of a batch, or frames around hostile payloads.
+//! Fuzzes the WAL decoder. The input is treated as a WAL segment, as a batch payload, or as malformed payloads inside
+//! valid frames.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

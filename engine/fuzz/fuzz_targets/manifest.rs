@@ -1,4 +1,4 @@
-//! A manifest, or an edit.
+//! Fuzzes the manifest decoder. The input is treated as a whole manifest or as a single edit.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,4 +1,4 @@
-//! A sorted table.
+//! Fuzzes the SSTable reader.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

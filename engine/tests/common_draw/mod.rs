@@ -1,4 +1,4 @@
-//! Placements and runs to draw.
+//! Sample rings and traces for the diagram tests.
 
 pub mod xml;
 
@@ -8,7 +8,7 @@ use kvorum::ring::{Member, Ring};
 use kvorum::sim::trace::{EventKind, Lost, MessageId, MessagePurpose, Trace};
 use kvorum::{NodeId, Zone};
 
-/// `count` members in `zones` zones.
+/// Returns `count` members, assigned round-robin to `zones` zones.
 pub fn members(count: u32, zones: u32) -> Vec<Member> {
     let member = |id| Member {
         node: NodeId(id),
@@ -23,7 +23,7 @@ pub fn ring(count: u32, zones: u32, tokens: u32) -> Ring {
     Ring::new(members(count, zones), tokens, 7).expect("these members are good")
 }
 
-/// Writes a run event by event, in microseconds.
+/// Builds a trace by hand, one event at a time. All times are in microseconds.
 pub struct Run {
     pub trace: Trace,
     messages: u64,
@@ -130,7 +130,8 @@ impl Run {
         );
     }
 
-    /// A write through `via` that `others` and `via` itself hold in the end; 4 ms from `at_us` on.
+    /// Adds a successful write that is coordinated by `via` and stored on `via` and both `others`. Its events span the
+    /// 4 ms starting at `at_us`.
     pub fn write(&mut self, at_us: u64, request: u64, via: u32, others: [u32; 2], text: &str) {
         self.call(at_us, request, via, text);
         let out: Vec<u64> = others
@@ -150,7 +151,8 @@ impl Run {
     }
 }
 
-/// A write, a partition with a write on either side, a kill, repair after the heal, and a read.
+/// Returns a trace with a successful write, a network partition with a timed-out write, a node crash, a read, and
+/// repair after the partition heals.
 pub fn story() -> Trace {
     let mut run = Run::new(5);
     run.note(0, "Both sides of a partition take a write");
@@ -190,7 +192,7 @@ pub fn story() -> Trace {
     run.trace
 }
 
-/// Nine nodes, two writes at once to every node.
+/// Returns a nine-node trace in which two concurrent writes are sent to every node.
 pub fn crowd() -> Trace {
     let mut run = Run::new(9);
     run.call(0, 1, 5, "put cart milk");
@@ -216,7 +218,7 @@ pub fn crowd() -> Trace {
     run.trace
 }
 
-/// Everything a hostile client may put into a picture.
+/// Returns a trace full of malicious client text: markup, control characters and very long strings.
 pub fn hostile() -> Trace {
     let mut run = Run::new(2);
     run.note(

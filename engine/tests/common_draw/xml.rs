@@ -1,7 +1,7 @@
-//! A reader strict enough to refuse what a browser would stumble over.
+//! A strict XML checker that rejects SVG that a browser might not render correctly.
 
-/// Panics unless `svg` is one well-formed element that carries nothing but shapes and text, and survives
-/// being put into a Markdown page.
+/// Panics unless `svg` is a single well-formed element that contains only shapes and text and can be embedded in a
+/// Markdown page.
 pub fn assert_clean(svg: &str) {
     let mut open: Vec<String> = Vec::new();
     let mut rest = svg.trim_end();

@@ -1,4 +1,4 @@
-//! Seeds for the fuzz targets: whole files, and files that were cut and flipped.
+//! Generates the seed corpus for the fuzz targets: valid files, plus copies that are truncated or have flipped bits.
 
 use std::sync::Arc;
 
@@ -16,20 +16,20 @@ use kvorum::vfs::{MemoryDisk, Vfs};
 
 type Seeds = Vec<(String, Vec<u8>)>;
 
-/// What the first byte of a seed says.
+/// The values of a seed's first byte, which tells the fuzz target how to interpret the remaining bytes.
 const FILE: u8 = 0;
 const PAYLOAD: u8 = 1;
 const FRAMES: u8 = 2;
 const EDIT: u8 = 1;
 
-/// How many cut or flipped variants each whole seed has.
+/// The number of corrupted variants generated from each valid seed.
 const VARIANTS: usize = 3;
 
 fn seed(mode: u8, bytes: &[u8]) -> Vec<u8> {
     [&[mode], bytes].concat()
 }
 
-/// The seeds, and variants of each that are cut or have flipped bits.
+/// Returns the given seeds, plus variants of each that are truncated or have flipped bits.
 fn with_variants(whole: Seeds) -> Seeds {
     let mut rng = Rng::from_seed(5);
     let mut seeds = Seeds::new();
@@ -94,7 +94,8 @@ fn create(disk: &MemoryDisk, options: &SegmentOptions) -> SegmentWriter {
     SegmentWriter::create(disk, options).expect("a memory disk has no faults")
 }
 
-/// Segment 1 with so many batches, closed or not, with `tail` behind it.
+/// Returns a seed containing WAL segment 1 with `batches` batches, optionally closed, and followed by the bytes in
+/// `tail`.
 fn log_file(batches: u64, close: bool, tail: &[u8]) -> Vec<u8> {
     let disk = MemoryDisk::new();
     let mut writer = create(&disk, &segment(1, 1));
@@ -107,7 +108,7 @@ fn log_file(batches: u64, close: bool, tail: &[u8]) -> Vec<u8> {
     seed(FILE, &bytes)
 }
 
-/// Seeds for the target `log`.
+/// Returns the seeds for the `log` (WAL) fuzz target.
 pub fn log() -> Seeds {
     let frames: Vec<u8> = (0..3)
         .flat_map(|number| {
@@ -135,7 +136,7 @@ pub fn log() -> Seeds {
     ])
 }
 
-/// Where table `id` goes.
+/// Returns the level and sorted run in which the seeds place SSTable `id`.
 fn place(id: u64) -> RunPlace {
     RunPlace {
         level: (id % 3) as u8,
@@ -171,7 +172,7 @@ fn manifest_file(edits: &[VersionEdit]) -> Vec<u8> {
     seed(FILE, &read(&disk, &manifest_file_name(1)))
 }
 
-/// Seeds for the target `manifest`.
+/// Returns the seeds for the `manifest` fuzz target.
 pub fn manifest() -> Seeds {
     let leaves = VersionEdit {
         removed: vec![(place(1), 1)],
@@ -235,7 +236,7 @@ fn table_file(keys: u32, options: TableOptions) -> Vec<u8> {
     seed(FILE, &read(&disk, &name))
 }
 
-/// Seeds for the target `table`.
+/// Returns the seeds for the `table` (SSTable) fuzz target.
 pub fn table() -> Seeds {
     let small = TableOptions {
         block_bytes: 256,

@@ -1,8 +1,9 @@
-//! What the models of the register share: ballots, and the state that is agreed on.
+//! Types shared by the register models: Paxos ballots, and the register state that the acceptors agree on.
 
 use core::fmt;
 
-/// A proposal's number: unique, since no two lives of a node share a `life` and no life uses a round twice.
+/// A Paxos ballot number. Ballots are unique, because each incarnation of a node has a different `life` and never uses
+/// a round twice.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ballot {
     pub round: u8,
@@ -16,18 +17,20 @@ impl fmt::Debug for Ballot {
     }
 }
 
-/// A register's state as the ids of the changes that made it, oldest first, four bits each. The version is the number
-/// of changes (and of those that were erased before), the value is what the last one wrote; so whoever compares two
-/// states compares all that led to them.
+/// A register's state, represented as the IDs of the updates that produced it, oldest first and four bits each.
+///
+/// The version is the number of updates, including erased ones, and the value is whatever the last update wrote.
+/// Comparing two states therefore compares their whole histories.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Log {
-    /// Versions that were erased with their ids.
+    /// The version at which the register was last erased. The IDs of the updates up to this version are no longer
+    /// stored.
     pub base: u8,
     ops: u32,
 }
 
 impl Log {
-    /// What is left of a register that was erased at `version`.
+    /// Returns the state of a register that was erased at `version`, which holds no update IDs.
     pub const fn erased(version: u8) -> Self {
         Self {
             base: version,
@@ -49,7 +52,7 @@ impl Log {
         self.base + self.ids().count() as u8
     }
 
-    /// The version that the change `id` made, if the state knows of it.
+    /// Returns the version that update `id` created, or `None` if this state does not include that update.
     pub fn version_of(self, id: u8) -> Option<u8> {
         let place = self.ids().position(|other| other == id)?;
         Some(self.base + 1 + place as u8)

@@ -1,4 +1,4 @@
-//! Runs a model through the checker and says what was explored.
+//! Helpers that run the model checker on a model and print how many states it explored.
 
 use core::fmt::Debug;
 use core::hash::Hash;
@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use stateright::{Checker, Model};
 
-/// Whether `FULL=1` asks for the deeper bounds.
+/// Returns whether `FULL=1` is set, which enables the models with larger bounds.
 pub fn full() -> bool {
     std::env::var_os("FULL").is_some_and(|value| value != "0")
 }
@@ -19,7 +19,8 @@ fn now() -> Instant {
     Instant::now()
 }
 
-/// Explores every reachable state: what must always hold does, and what must be possible is.
+/// Explores every reachable state of `model`. Panics unless each `always` property holds in all states and each
+/// `sometimes` property holds in at least one.
 pub fn holds<M>(name: &str, model: M)
 where
     M: Model + Send + Sync + 'static,
@@ -46,7 +47,7 @@ where
     }
 }
 
-/// A model with a planted bug: its one property fails. Prints the shortest way there.
+/// Checks that a model with an injected bug violates its only property, and prints the shortest counterexample.
 pub fn finds<M>(name: &str, model: M)
 where
     M: Model + Send + Sync + 'static,

@@ -1,19 +1,22 @@
-//! Deleting and collecting a register. The idea is CASPaxos's (Rystsov 2018), the steps are not.
+//! A model of deleting a register and garbage collecting its tombstone. The idea comes from CASPaxos (Rystsov 2018),
+//! but the steps differ.
 //!
-//! ```text
-//! delete     a change to a tombstone
-//! collector  (a) Prepare(b) at a majority; what it finds must be a tombstone, which ALL owners accept again at b, with
-//!            a promise of next(b)
-//!            (b) Erase(b): an owner that holds just that, promise and all, erases it, and raises its floor with the
-//!            same write: to the ballot promised, and to the tombstone's version and a gap
-//! blank      an owner without a record: promised is the floor's ballot, nothing is accepted, the version is the floor's
-//! proposer   above the greatest version told, where nothing is accepted. Whoever has sent its change in an Accept and
-//!            does not find it later, a gap above, cannot tell whether it was applied: ambiguous
-//! read       a majority with the same accepted ballot, none being one. A read of nothing tells no version
-//! ```
+//! - **Delete.** A delete is an update that writes a tombstone.
+//! - **Collection, phase 1.** The collector sends `Prepare(b)` to a majority and must find a tombstone. ALL replicas
+//!   then accept the tombstone again at ballot `b`, and promise `next(b)`.
+//! - **Collection, phase 2.** The collector sends `Erase(b)`. A replica whose record is unchanged since phase 1,
+//!   including its promise, erases the record. In the same write it raises its low-water mark (`Floor`) to the promised
+//!   ballot, and to the tombstone's version plus a gap.
+//! - **Missing record.** A replica without a record has accepted nothing, and takes its promise and version from its
+//!   low-water mark.
+//! - **Proposer.** If no replica has accepted anything, the proposer continues from the highest reported version.
+//!   Suppose that it has already sent its update in an Accept, and later finds a state that lacks the update and is at
+//!   least a gap higher. It cannot tell whether the update was applied, so the result is ambiguous.
+//! - **Read.** A read needs a majority with the same accepted ballot, where "nothing accepted" also counts as a match.
+//!   A read that finds nothing returns no version.
 //!
-//! The floor is the node's: collections of other registers raise it too. The gap is larger than the number of changes
-//! that a state remembers.
+//! The low-water mark is per node, so collecting other registers raises it too. The gap is larger than the number of
+//! updates that a state remembers.
 
 use stateright::{Model, Property};
 
@@ -22,15 +25,15 @@ use super::history::History;
 use super::messages::{Answer, Request, Step, is_awaited, send};
 use state::{Held, OWNERS, Proposer, State};
 
-/// A change from id 8 on is a delete.
+/// A client operation. In this model, an update with an ID of 8 or higher is a delete.
 pub use super::register::Op;
 
 mod proposer;
 pub mod state;
 
-/// Between an erased version and those of what comes after.
+/// The number of versions skipped between an erased tombstone and the register's next value.
 pub const GAP: u8 = 10;
-/// What collections of other registers raise a floor to.
+/// The ballot and version to which garbage collecting other registers raises a replica's low-water mark.
 const OTHERS: state::Floor = state::Floor {
     ballot: Ballot {
         round: 1,
@@ -42,36 +45,40 @@ const OTHERS: state::Floor = state::Floor {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Bug {
-    /// A majority has accepted the tombstone when it is erased.
+    /// The collector erases the tombstone once a majority has accepted it, instead of waiting for all replicas.
     ErasedAtOnce,
-    /// The floor's ballot is not raised.
+    /// Erasing a tombstone does not raise the ballot in the replica's low-water mark.
     FloorForgotten,
-    /// The floor's version is not raised.
+    /// Erasing a tombstone does not raise the version in the replica's low-water mark.
     VersionForgotten,
-    /// A change that was sent before and is not found begins anew, a gap above.
+    /// A proposer applies its update again, instead of reporting an ambiguous result, when the register was erased
+    /// after its first attempt.
     BegunAnew,
-    /// An owner erases though it has promised more, and the promise goes too.
+    /// A replica erases the tombstone even though it has since promised a higher ballot, and it forgets that promise.
     PromiseIgnored,
-    /// The same, but the floor keeps the promise.
+    /// A replica erases the tombstone even though it has since promised a higher ballot, but its low-water mark
+    /// preserves that promise.
     PromiseKept,
-    /// The collector's Accept asks for no promise beyond its ballot, so another copy of it is accepted after the erasing.
+    /// The collector's Accept does not request a promise for the next ballot, so a duplicate of that Accept can succeed
+    /// after the tombstone is erased.
     NextUnasked,
-    /// A read of nothing tells the greatest version of the floors.
+    /// A read that finds no value returns the highest version among the replicas' low-water marks.
     FloorShown,
 }
 
-/// The bounds of one exploration.
+/// The configuration and bounds for one run of the tombstone collection model.
 #[derive(Clone)]
 pub struct Collecting {
     pub bug: Option<Bug>,
     pub clients: Vec<Vec<Op>>,
     pub collectors: usize,
-    /// Prepares that a change's proposer sends at most.
+    /// The maximum number of Prepare attempts for each update.
     pub tries: u8,
-    /// Whether its first is at a low ballot, as one that has long been under way; else as if refused before.
+    /// Whether an update's first Prepare uses a low ballot, like a long-delayed request. Otherwise it starts above
+    /// every promised ballot, as it would after a rejection.
     pub low: bool,
     pub asks_next: bool,
-    /// Floors that collections of other registers raise, at most.
+    /// The maximum number of times that garbage collecting other registers raises a replica's low-water mark.
     pub others: u8,
 }
 
@@ -158,7 +165,7 @@ impl Collecting {
         Some(())
     }
 
-    /// Whether the planted bug is one that shows.
+    /// Returns whether the model has an injected bug that is expected to cause a violation.
     const fn is_hunted(&self) -> bool {
         !matches!(self.bug, None | Some(Bug::PromiseKept | Bug::NextUnasked))
     }
@@ -245,7 +252,8 @@ impl Model for Collecting {
                 },
             ));
         }
-        // By whoever is refused after the collection, and has sent an Accept before.
+        // An ambiguous result requires a retry: the proposer sends an Accept, and is rejected after the tombstone has
+        // been collected.
         if self.tries > 1 {
             properties.push(Property::<Self>::sometimes(
                 "a change is ambiguous",

@@ -1,16 +1,19 @@
-//! The log of epochs: each document decided by Paxos among the members of the one before.
+//! A model of the topology log. Each epoch's topology (a `Document`) is decided by Paxos among the members of the
+//! previous epoch.
 //!
-//! ```text
-//! document   of an epoch: its members, an open change or none, and how often each member has lost its disk
-//! ballot     Prepare(e, b) and Accept(e, b, document) are voted on by whoever has adopted document e - 1, and no later
-//!            one; a majority of the members of document e - 1 decides, for a rejoin ALL of them but the node itself
-//! proposer   proposes what document e - 1 asks for: begin, or commit or cancel of what is open; whoever finds another
-//!            document accepted proposes that one
-//! blank      has lost its disk and its votes: it does not vote before it has adopted a document with a rejoin of its
-//!            own, which names the life that asked for it: an earlier life may have voted since
-//! ```
+//! - **Topology.** An epoch's topology lists its members, the membership change in progress if there is one, and the
+//!   rejoins of members that lost their disks.
+//! - **Voting.** A node votes on `Prepare(e, b)` and `Accept(e, b, document)` only if the latest epoch it has adopted
+//!   is `e - 1`. A majority of the members of epoch `e - 1` decides. A rejoin needs ALL members except the rejoining
+//!   node.
+//! - **Proposer.** A proposer begins a change, or commits or cancels the change in progress in epoch `e - 1`. If it
+//!   finds that another topology was already accepted, it proposes that one instead.
+//! - **Blank node.** A node that lost its disk has also lost its votes. It does not vote until it adopts a topology
+//!   that contains its own rejoin. The rejoin names the incarnation that requested it, because an earlier incarnation
+//!   may have voted since its own rejoin.
 //!
-//! That all gaining nodes have moved before a commit is `moving.rs`'s to show; here it may be proposed at any time.
+//! In this model a commit can be proposed at any time. `moving.rs` covers the rule that all new replicas must have
+//! received their data before a commit.
 
 use super::ballot::Ballot;
 
@@ -23,25 +26,26 @@ pub const NODES: usize = 3;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Bug {
-    /// A proposer sends its own document though it has found another accepted.
+    /// A proposer sends its own topology even though it found that another one was already accepted.
     FoundIgnored,
-    /// A node that has lost its disk votes at once.
+    /// A node that lost its disk votes immediately, without rejoining first.
     BlankVotes,
 }
 
-/// The bounds of one exploration.
+/// The configuration and bounds for one run of the topology log model.
 #[derive(Clone)]
 pub struct Epochs {
     pub bug: Option<Bug>,
-    /// Epochs decided beyond the first.
+    /// The number of epochs to decide after the initial one.
     pub epochs: u8,
-    /// Ballots of each node for each epoch, in each of its lives.
+    /// The maximum number of ballots that each incarnation of a node may use per epoch.
     pub rounds: u8,
-    /// How often the third node loses its disk.
+    /// The maximum number of times that the third node loses its disk.
     pub wipes: u8,
 }
 
-/// The node that loses its disk. It asks to rejoin, the others to leave or to let leave.
+/// The index of the node that can lose its disk. It then proposes to rejoin, while the other nodes propose to remove a
+/// member.
 const WIPED: usize = 2;
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
@@ -54,12 +58,12 @@ pub struct Vote {
 pub struct Node {
     life: u8,
     blank: bool,
-    /// Documents adopted.
+    /// The topologies that this node has adopted, indexed by epoch.
     log: Vec<Document>,
-    /// Its vote on the next.
+    /// This node's Paxos acceptor state for the next epoch.
     vote: Vote,
     round: u8,
-    /// What it proposes for the next.
+    /// The progress of this node's own proposal for the next epoch.
     step: Step,
 }
 
@@ -105,7 +109,7 @@ pub enum Message {
 pub struct State {
     nodes: [Node; NODES],
     messages: Vec<Message>,
-    /// What was decided, by epoch, as its proposer saw it.
+    /// The topology decided for each epoch, as first observed by a proposer.
     decided: Vec<Document>,
     disagree: bool,
 }
@@ -120,7 +124,7 @@ pub enum Action {
         node: usize,
         message: Message,
     },
-    /// Enough have promised; the votes of `from` are counted.
+    /// The proposer `node` completes the Prepare phase, using the promises of the nodes in the bit set `from`.
     Promised {
         node: usize,
         from: u8,
@@ -128,7 +132,7 @@ pub enum Action {
     Decided {
         node: usize,
     },
-    /// Learns the next document.
+    /// The node learns the decided topology of its next epoch.
     Adopt {
         node: usize,
     },
@@ -281,7 +285,8 @@ impl Epochs {
                 }
                 _ => votes,
             });
-        // A blank node needs all the others for whatever it proposes: its own vote is lost.
+        // A node that lost its disk needs the votes of all other members for any proposal, because its own earlier vote
+        // is lost.
         let rule = if node.blank {
             Change::Rejoin {
                 node: index as u8,
@@ -307,7 +312,8 @@ impl Epochs {
         Some(())
     }
 
-    /// What it knew is lost, all but the first document, by which it finds the others.
+    /// Simulates a disk loss. The node restarts as a new incarnation and keeps only the initial topology, which it uses
+    /// to find the other nodes.
     fn wipe(&self, state: &mut State) -> Option<()> {
         let node = &mut state.nodes[WIPED];
         if node.life > self.wipes {
@@ -323,7 +329,7 @@ impl Epochs {
         Some(())
     }
 
-    /// Takes out what can have no effect any more.
+    /// Shrinks the state space by dropping messages that can no longer have any effect.
     fn tidy(&self, state: &mut State) {
         let nodes = &state.nodes;
         let waits = |of: u8, to: Ballot| {

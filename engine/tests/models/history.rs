@@ -1,25 +1,26 @@
-//! What clients saw of one register, and whether it is linearizable.
+//! Records the results that clients saw for one register, and checks that they are linearizable.
 //!
-//! Every answer names a version, and the state's log tells which change made each version. The register is linearizable
-//! by its versions if a version is made by one change, a change makes one version, and an answer's version is no lower
-//! than any that had been answered when its operation began.
+//! Every result has a version, and the register's state says which update created each version. The history is
+//! linearizable if each version is created by one update, each update creates one version, and no result has a lower
+//! version than a result that was returned before its operation began.
 
 use super::ballot::Log;
 
-/// Clients at most.
+/// The maximum number of clients.
 pub const CLIENTS: usize = 3;
-/// Changes have ids below this.
+/// The exclusive upper bound on update IDs.
 const IDS: usize = 16;
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct History {
-    /// Which version each change made, as far as answers have told.
+    /// The version that each update created, indexed by update ID, or 0 if no result has revealed it yet.
     made: [u8; IDS],
-    /// The highest version answered.
+    /// The highest version returned to any client so far.
     top: u8,
-    /// The highest version answered when each client's operation began.
+    /// For each client, the highest version that had been returned when its current operation began. Its result must
+    /// not be lower.
     floor: [u8; CLIENTS],
-    /// What is wrong with it.
+    /// A description of the linearizability violation, if one was found.
     pub wrong: Option<&'static str>,
 }
 
@@ -28,8 +29,8 @@ impl History {
         self.floor[client] = self.top;
     }
 
-    /// The client's operation is answered: it took place at `version` (a change made it, a read found it), and the
-    /// state was `log`.
+    /// Records the result of a client's operation and checks it. `version` is the version that the update created or
+    /// the read found, and `log` is the register's state.
     pub fn answer(&mut self, client: usize, version: u8, log: Log) {
         if version < self.floor[client] {
             self.wrong = Some("an answer is older than one before its operation began");
@@ -39,7 +40,8 @@ impl History {
         self.floor[client] = 0;
     }
 
-    /// Somebody finds `log` agreed on, which may be older than what others were told.
+    /// Records that `log` was observed as a chosen state, and checks its versions against earlier observations. `log`
+    /// may be older than results that clients have already received.
     pub fn saw(&mut self, log: Log) {
         for (place, id) in log.ids().enumerate() {
             let version = log.base + 1 + place as u8;

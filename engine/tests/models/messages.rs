@@ -1,5 +1,5 @@
-//! What the models of the register share: a proposer's steps, what it sends, and what owners answer. Where owners never
-//! change, the epoch is 0.
+//! The proposer phases, requests and responses shared by the register models. Models with a fixed replica set always
+//! use epoch 0.
 
 use super::ballot::{Ballot, Log};
 
@@ -13,9 +13,10 @@ pub enum Step {
         next: Ballot,
     },
     Querying,
-    /// A collector: every owner has accepted the tombstone, so each may erase it.
+    /// A collector's final phase. Every replica has accepted the tombstone, so each may now erase it.
     Erasing,
-    /// A collector has found no tombstone, or a client was told that its change may have taken effect.
+    /// The proposer has stopped, either because a collector found no tombstone or because a client's update ended with
+    /// an ambiguous result.
     Over,
 }
 
@@ -31,31 +32,33 @@ pub enum Request {
         log: Log,
         next: Ballot,
     },
-    /// Of a proposer's operation.
+    /// Asks for a replica's accepted state. `node` and `operation` identify the proposer and its read.
     Query {
         epoch: u8,
         node: u8,
         operation: u8,
     },
-    /// A majority has accepted this.
+    /// Notifies a replica that a majority has accepted the proposal at this ballot.
     Chosen(Ballot),
-    /// What was accepted at `ballot`, with a promise of `next`, may be erased.
+    /// Tells a replica that it may erase the tombstone that it accepted at `ballot` with a promise for `next`.
     Erase {
         ballot: Ballot,
         next: Ballot,
     },
 }
 
-/// What an owner tells of the register.
+/// The accepted ballot and register state that a replica reports in response to a Prepare or a Query.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Report {
     pub accepted: Ballot,
     pub log: Log,
-    /// The version of the tombstone that it erased last. Not part of the protocol: where a read of nothing took place.
+    /// The version of the tombstone that the replica erased last. This is not part of the protocol. The checker uses it
+    /// to position a read that found no value in the history.
     pub gone: u8,
 }
 
-/// A ballot belongs to one epoch, so an answer to a ballot need not name it.
+/// A replica's response to a proposer. Responses to a ballot omit the epoch, because each ballot belongs to only one
+/// epoch.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Answer {
     Promised {
@@ -73,13 +76,14 @@ pub enum Answer {
     },
 }
 
-/// A proposer, by its step, its epoch, and how many operations were answered.
+/// Exposes a proposer's current phase, its epoch and its number of completed operations, which together determine the
+/// responses that it is waiting for.
 pub trait Waiting {
     fn waiting(&self) -> (Step, u8, u8);
 }
 
 impl Answer {
-    /// Whether the proposer of this number waits for it.
+    /// Returns whether `proposer`, whose index is `number`, is waiting for this response.
     fn is_for(&self, number: usize, proposer: &impl Waiting) -> bool {
         let (step, now, done) = proposer.waiting();
         match (*self, step) {
@@ -99,20 +103,21 @@ impl Answer {
     }
 }
 
-/// Puts a message among those under way, each once.
+/// Adds a message to the sorted set of in-flight messages, unless it is already there.
 pub fn send<M: Ord>(messages: &mut Vec<M>, message: M) {
     if let Err(place) = messages.binary_search(&message) {
         messages.insert(place, message);
     }
 }
 
-/// Whether any proposer waits for an answer.
+/// Returns whether any proposer is waiting for the given response.
 pub fn is_awaited(answer: &Answer, proposers: &[impl Waiting]) -> bool {
     let mut numbered = proposers.iter().enumerate();
     numbered.any(|(number, proposer)| answer.is_for(number, proposer))
 }
 
-/// What an owner that has sent these answers tells a proposer. The first one counts: later ones are duplicates.
+/// Returns the report addressed to proposer `number` among the responses that one replica has `sent`. Only the first
+/// match counts, because later ones are duplicates.
 pub fn report(sent: &[Answer], number: usize, proposers: &[impl Waiting]) -> Option<Report> {
     let mut answers = sent.iter();
     answers.find_map(|answer| match *answer {
@@ -125,9 +130,11 @@ pub fn report(sent: &[Answer], number: usize, proposers: &[impl Waiting]) -> Opt
     })
 }
 
-/// Takes out requests that can have no effect any more; of those that change what an owner has accepted, `reaches` says
-/// which may. A Prepare that nobody waits for could only make acceptors refuse more; what happens with it happens without
-/// it too.
+/// Drops requests that can no longer have any effect. For a request that changes a replica's accepted state, `reaches`
+/// says whether it still can.
+///
+/// A Prepare that no proposer is waiting for is dropped too. It could only make acceptors reject more requests, so
+/// every outcome that is possible with it is also possible without it.
 pub fn tidy(
     requests: &mut Vec<Request>,
     proposers: &[impl Waiting],

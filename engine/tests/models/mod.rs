@@ -1,8 +1,9 @@
-//! The agreement protocols as models, each explored through every state that its bounds allow.
+//! Models of the consensus protocols. The model checker explores every state that a model's bounds allow.
 //!
-//! The network is a set of what was sent: a message may arrive late, twice, or never. What can have no effect any more
-//! is taken out of the set, so that states that differ in nothing else are one. Acceptors that differ in their names
-//! alone are put in order, for the same reason; not where a planted bug is hunted, whose trace shall keep its names.
+//! The network is modeled as the set of all messages sent, so a message may arrive late, twice or never. Two reductions
+//! keep the state space small. Messages that can no longer have any effect are removed from the set. Interchangeable
+//! acceptors are sorted, so that symmetric states compare equal. Sorting is disabled when searching for an injected
+//! bug, so that acceptors keep their identities in the counterexample.
 
 pub mod ballot;
 pub mod check;

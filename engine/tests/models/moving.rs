@@ -1,18 +1,19 @@
-//! The register while its owners change.
+//! A model of a Paxos register whose replica set changes.
 //!
-//! ```text
-//! documents  Stable(A) -> Moving(A, B) -> Stable(B), or Stable(A) again; Stable(A) -> Stable(A) with a node rejoining.
-//!            Decided elsewhere, adopted one by one
-//! message    carries its sender's epoch, and is handled in that epoch only
-//! proposer   in a newer epoch: Preparing again, at a new ballot; in Moving a quorum is a majority of A and one of B
-//! gaining    drops what it holds, takes part, and imports from every node of A, each in this epoch: the higher promise,
-//!            and what was accepted at the higher ballot. All gaining nodes have: the commit may be decided
-//! losing     erases the register when it adopts Stable(B)
-//! blank      has lost its disk: takes no part before it has imported from every other owner, each in the epoch of the
-//!            document with which it rejoins
-//! ```
+//! - **Topologies.** A move goes from `Stable(A)` to `Moving(A, B)`, and then to `Stable(B)` or back to `Stable(A)`. A
+//!   rejoin goes from `Stable(A)` to `Stable(A)`. Topologies are decided outside this model, and nodes adopt them one
+//!   at a time.
+//! - **Messages.** A message carries its sender's epoch, and only a node in the same epoch handles it.
+//! - **Proposer.** After adopting a newer epoch, a proposer runs Prepare again at a new ballot. During a move, a quorum
+//!   is a majority of A plus a majority of B.
+//! - **New replica.** A node that gains the register drops any old state and starts acting as an acceptor. It imports
+//!   from every node of A, each of which must be in the same epoch, and keeps the highest promise and the state
+//!   accepted at the highest ballot. The move can commit once all new replicas have imported.
+//! - **Old replica.** A node that loses the register erases it when it adopts `Stable(B)`.
+//! - **Blank node.** A node that lost its disk does not act as an acceptor until it has imported from every other
+//!   replica, each of which must be in the epoch of the rejoin.
 //!
-//! Proposers have epochs of their own, which matter when they send: they adopt on the way there what they like.
+//! Each proposer has its own epoch, which matters only when it sends. It may adopt any newer epoch before sending.
 
 use super::ballot::{Ballot, Log};
 use super::history::History;
@@ -26,46 +27,47 @@ pub mod state;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Bug {
-    /// In Moving a majority of the new owners is enough.
+    /// During a move, a majority of the new replicas alone counts as a quorum.
     NewOwnersOnly,
-    /// An acceptor handles messages of older epochs.
+    /// An acceptor handles messages from older epochs instead of ignoring them.
     OlderEpochTaken,
-    /// A gaining node imports nothing.
+    /// A new replica does not import any state from the old replicas.
     NothingImported,
-    /// It imports the state without the ballot at which it was accepted.
+    /// A new replica imports the register's state without the ballot at which that state was accepted.
     AcceptedForgotten,
-    /// It imports what was accepted, and no promise beyond that.
+    /// A new replica imports the accepted state and ballot, but not any higher promise.
     PromiseForgotten,
-    /// An old owner answers an import before it is in the epoch.
+    /// An old replica serves an import before it has adopted the importer's epoch.
     ImportedEarly,
-    /// A gaining node keeps what it held in an epoch before.
+    /// A new replica keeps the state that it held in an earlier epoch instead of dropping it.
     StaleKept,
-    /// A node that has lost its disk takes part at once.
+    /// A node that lost its disk acts as an acceptor immediately, without rejoining.
     BlankTakesPart,
-    /// A node that rejoins takes part before it has imported.
+    /// A rejoining node acts as an acceptor before it has imported the other replicas' state.
     RejoinTakesPart,
 }
 
-/// The bounds of one exploration.
+/// The configuration and bounds for one run of the model of a register with changing replicas.
 #[derive(Clone)]
 pub struct Moving {
     pub bug: Option<Bug>,
     pub clients: Vec<Vec<Op>>,
-    /// Whether a client begins only after those before it are answered.
+    /// Whether clients run sequentially, each starting only after the previous clients have finished.
     pub in_turn: bool,
-    /// Rounds that a proposer uses at most.
+    /// The maximum number of Paxos rounds that a proposer may use.
     pub rounds: u8,
-    /// Whether an Accept asks for a promise of the next ballot.
+    /// Whether an Accept also requests a promise for the proposer's next ballot.
     pub asks_next: bool,
-    /// The owners at first, and where each move goes.
+    /// The initial replica set, followed by the target replica set of each move.
     pub owners: Vec<Nodes>,
-    /// Moves that are cancelled, at most.
+    /// The maximum number of moves that can be canceled.
     pub cancels: u8,
-    /// Whether the third node loses its disk once, in an epoch without a move.
+    /// The number of times (0 or 1) that the third node can lose its disk. This happens only while no move is in
+    /// progress.
     pub wipes: u8,
 }
 
-/// The node that loses its disk.
+/// The index of the node that can lose its disk.
 const WIPED: usize = 2;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -78,7 +80,8 @@ pub enum Action {
     Adopt {
         node: usize,
     },
-    /// What `from` holds, or held when it entered the epoch.
+    /// Node `to` imports the state of node `from`. If `late` is set, the import was delayed and carries the state that
+    /// `from` had when it entered the epoch.
     Import {
         from: usize,
         to: usize,
@@ -99,7 +102,7 @@ pub enum Action {
     Chosen {
         proposer: usize,
     },
-    /// A proposer was refused, waited too long, or adopted a newer epoch.
+    /// A proposer retries because it was rejected, timed out, or adopted a newer epoch.
     Again {
         proposer: usize,
         epoch: u8,
@@ -154,7 +157,7 @@ impl Moving {
         Some(())
     }
 
-    /// Whether the node has imported from all that it must.
+    /// Returns whether `node` has imported the register from every replica that this epoch requires.
     fn imported(&self, node: &Node, document: Document) -> bool {
         match self.bug {
             Some(Bug::NothingImported) => true,
@@ -231,7 +234,8 @@ impl Moving {
         Some(())
     }
 
-    /// Whether the node takes part as an acceptor.
+    /// Returns whether the node may act as an acceptor. It must be a replica and, if it lost its disk, must have
+    /// finished rejoining.
     fn takes_part(&self, node: &Node, index: usize, document: Document) -> bool {
         let rejoining = has(document.rejoins, index) && !self.imported(node, document);
         document.owns(index)
@@ -297,7 +301,8 @@ impl Moving {
         }
     }
 
-    /// Two nodes that own the register in the same epochs differ in their names alone.
+    /// Sorts interchangeable nodes, so that symmetric states compare equal. Two nodes are interchangeable if they are
+    /// replicas in the same epochs.
     fn order_twins(&self, state: &mut State) {
         let twins = |node: usize| {
             let alike = |owners: &Nodes| has(*owners, node) == has(*owners, node + 1);
@@ -314,7 +319,7 @@ impl Moving {
         }
     }
 
-    /// Whether the planted bug is one that shows.
+    /// Returns whether the model has an injected bug that is expected to cause a violation.
     const fn is_hunted(&self) -> bool {
         !matches!(
             self.bug,

@@ -1,20 +1,24 @@
-//! Plain quorum data through a move of its owners.
+//! A model of ordinary quorum reads and writes while a key moves to a new replica set.
 //!
-//! ```text
-//! documents  Stable(A) -> Moving(A, B) -> Stable(B), or Stable(A) again: decided elsewhere, adopted one by one
-//! put        W of the owners; in Moving W of A and W of B. A replica takes it in the epoch of its coordinator only.
-//!            A coordinator that adopts the next document sends again, computes its need anew, and keeps the
-//!            acknowledgements of those that are owners (A) in it; one that skips a document keeps none
-//! get        R of the owners; in Moving R of A and R of B. One that adopts a newer epoch starts again
-//! move       a node that gains drops what it holds, merges a stream from every node of A, each in this epoch, and
-//!            what is written to it meanwhile; it is then Moved. All Moved: the commit may be decided
-//! ```
+//! - **Topologies.** A move goes from `Stable(A)` to `Moving(A, B)`, and then to `Stable(B)` or back to `Stable(A)`.
+//!   Topologies are decided outside this model, and nodes adopt them one at a time.
+//! - **Put.** A put needs W replicas, or during a move W of A and W of B. A replica accepts it only in the
+//!   coordinator's epoch. A coordinator that adopts the next topology resends the put and recomputes the required
+//!   quorum. It keeps the acknowledgments of the nodes in that topology's set A, but keeps none if it skipped a
+//!   topology.
+//! - **Get.** A get needs R replicas, or during a move R of A and R of B. It starts over if its coordinator adopts a
+//!   newer epoch.
+//! - **Move.** A new replica drops any old data, then merges concurrent writes and a stream from every node of A, each
+//!   sent in the current epoch. The move can commit once all new replicas have done so.
 //!
-//! There is one writer, whose versions rise, and readers of one read each. Coordinators have epochs of their own. The
-//! writer's adopts one document after the other here: what it would drop by skipping one, or because an acknowledgement
-//! is more than one epoch late, could only make it wait longer. A read
-//! that adopts a newer epoch forgets what it heard, so it is the read that begins in the epoch in which it ends; and the
-//! last one need not repair.
+//! The model has one writer with increasing versions, and readers that each read once. Every coordinator has its own
+//! epoch. The model makes three simplifications:
+//!
+//! - The writer's coordinator never skips a topology. Dropping acknowledgments, whether after a skip or because they
+//!   are more than one epoch late, could only make it wait longer.
+//! - A read stays in one epoch. A restarted read discards its responses, so it is equivalent to one that began in the
+//!   newer epoch.
+//! - The last read does not perform read repair, because no later read could observe it.
 
 use state::{Document, Get, NODES, Node, Reader, State, Writer, has, quorum};
 
@@ -23,45 +27,46 @@ mod state;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Bug {
-    /// A replica takes a put of an older epoch.
+    /// A replica accepts a put that was sent in an older epoch.
     EpochUnchecked,
-    /// A coordinator that adopts a newer epoch keeps to the need of the epoch in which it began.
+    /// A coordinator that adopts a newer epoch keeps using the quorum requirement of the epoch in which the put began.
     NeedKept,
-    /// In Moving a put needs its quorum in the new owners only.
+    /// During a move, a put needs a quorum of only the new replicas.
     NewOwnersOnly,
-    /// An old owner streams what it had before it entered the epoch.
+    /// An old replica streams the data that it had before it adopted the move's epoch.
     StreamedEarly,
-    /// In Moving a get needs its quorum in the old owners only.
+    /// During a move, a get needs a quorum of only the old replicas.
     OldOwnersRead,
-    /// The acknowledgement of a node that has dropped its data since stays counted.
+    /// The coordinator keeps counting an acknowledgment from a node that has since dropped its data.
     LeaverCounted,
-    /// A coordinator that skips documents keeps the acknowledgements of the owners in the one that it adopts.
+    /// A coordinator that skips epochs keeps the acknowledgments of the nodes that are replicas in the epoch it adopts.
     SkipperCounted,
-    /// A get answers before its repair.
+    /// A get returns before its read repair has finished.
     RepairSkipped,
-    /// In Moving a get repairs the old owners only.
+    /// During a move, read repair updates a quorum of only the old replicas.
     OldOwnersRepaired,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reads {
-    /// A read sees what was acknowledged before it began.
+    /// A read must see every write that was acknowledged before the read began.
     Regular,
-    /// With read repair before the answer, while a write is under way that is never acknowledged: nor does it see less than a read that was answered before it began.
+    /// Reads use blocking read repair, and overlap a write that is never acknowledged. A read must not return an older
+    /// version than any read that finished before it began.
     Repaired,
 }
 
-/// Sets of nodes, one bit each.
+/// A set of nodes, stored as one bit per node.
 pub type Nodes = u8;
 
-/// The bounds of one exploration.
+/// The configuration and bounds for one run of the quorum read and write model.
 #[derive(Clone)]
 pub struct Plain {
     pub bug: Option<Bug>,
     pub reads: Reads,
-    /// The owners at first, and where each move goes.
+    /// The initial replica set, followed by the target replica set of each move.
     pub owners: Vec<Nodes>,
-    /// Moves that are cancelled, at most.
+    /// The maximum number of moves that can be canceled.
     pub cancels: u8,
     pub writes: u8,
     pub readers: usize,
@@ -75,7 +80,7 @@ pub enum Action {
     Adopt {
         node: usize,
     },
-    /// A stream of what `from` held when it stood at `version`, late or not, arrives.
+    /// Node `to` receives a data stream that node `from` sent when it held `version`. The stream may have been delayed.
     Merge {
         from: usize,
         to: usize,
@@ -86,7 +91,7 @@ pub enum Action {
         node: usize,
         version: u8,
     },
-    /// With the need of `epoch`, which the coordinator has adopted.
+    /// The coordinator, having adopted `epoch`, acknowledges the write to the client if that epoch's quorum is met.
     Acknowledge {
         epoch: u8,
     },
@@ -214,7 +219,8 @@ impl Plain {
         Some(())
     }
 
-    /// Whether the node that acknowledged in `epoch` still holds the write, as its coordinator knows it.
+    /// Returns whether a coordinator in epoch `until` may count the acknowledgment that `node` sent in `epoch`. The
+    /// node must have remained a replica in between, because otherwise it dropped the write.
     fn counts(&self, state: &State, node: usize, epoch: u8, until: u8) -> bool {
         let skips = self.bug == Some(Bug::SkipperCounted);
         let first = if skips { until } else { 0 };
@@ -250,7 +256,8 @@ impl Plain {
     }
 
     fn begin_read(&self, state: &mut State, index: usize, epoch: u8) -> Option<()> {
-        // A read that may see anything proves nothing, unless a later one must see as much.
+        // Skip the last read if nothing has been acknowledged or read yet. It could return any version, and no later
+        // read depends on it.
         let vain = index + 1 == state.readers.len() && state.answered == 0;
         if state.readers[index].get != Get::Idle || vain {
             return None;
@@ -277,7 +284,7 @@ impl Plain {
             return None;
         };
         let document = state.documents[usize::from(epoch) - 1];
-        // One more answer than it needs could only raise what it sees.
+        // Ignore responses beyond the quorum. They could only raise the version that the read returns.
         let enough = quorum(document.old, *heard) && quorum(document.new, *heard);
         if answering.epoch != epoch || !document.owns(node) || has(*heard, node) || enough {
             return None;
@@ -293,7 +300,7 @@ impl Plain {
         Some(())
     }
 
-    /// A node takes what a read repairs.
+    /// Delivers reader `index`'s read repair write to `node`.
     fn repair(&self, state: &mut State, index: usize, node: usize) -> Option<()> {
         let epoch = state.readers[index].epoch;
         let Get::Repairing { version, holders } = &mut state.readers[index].get else {

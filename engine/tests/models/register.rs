@@ -1,20 +1,22 @@
-//! The register: Paxos per key, after CASPaxos (Rystsov 2018).
+//! A model of a compare-and-set register that runs Paxos per key, based on CASPaxos (Rystsov 2018).
 //!
 //! ```text
-//! proposer   Idle -> Preparing -> Accepting -> Idle     Prepare(b) to all, a majority Promised; Accept(b), a majority
-//!            Idle -> Querying  -> Idle | Preparing      Accepted: chosen. Refused or late: Preparing, at a higher round
-//!            chosen: Chosen(b) to all                   for who reads in one zone
-//! acceptor   Prepare(b)        b >= promised: promised = b, answers with what it has accepted
-//!            Accept(b, next)   b >= promised: accepted = b, promised = max(b, next)
-//!            Chosen(b)         b <= accepted: chosen = max(b)
+//! proposer   Idle -> Preparing -> Accepting -> Idle     Prepare(b), then Accept(b); each needs a majority
+//!            Idle -> Querying  -> Idle | Preparing      a read; it falls back to Prepare if the replicas disagree
+//!            rejected or timed out -> Preparing         retry at a higher round
+//!            value chosen: send Chosen(b) to all        enables reads within one zone
+//! acceptor   Prepare(b)        if b >= promised: promised = b; reply with the accepted state
+//!            Accept(b, next)   if b >= promised: accepted = b, promised = max(b, next)
+//!            Chosen(b)         if b <= accepted: chosen = max(chosen, b)
 //! ```
 //!
-//! A proposer serves the operations of one client, in order. Where a majority has accepted, the next change is sent at
-//! `next` without Preparing; where a majority was found to have accepted one state and nothing is to change, at the
-//! ballot that it promised then. A change carries its id, and is not applied to a state that has it.
+//! Each proposer runs one client's operations in order. After a majority accepts an update, the next update skips
+//! Prepare and uses the ballot `next`. If a Prepare finds that a majority agrees and there is nothing to write, the
+//! next update reuses that Prepare's ballot. Every update has an ID, and is not applied to a state that already
+//! includes that ID.
 //!
-//! A read in one zone is answered with what owners there have accepted and know to be chosen: at any time, that must be
-//! a state that agrees with what clients were told.
+//! A read within one zone returns a state that the local replicas have accepted and know to be chosen. At all times,
+//! such a state must be consistent with the results returned to clients.
 
 use stateright::{Model, Property};
 
@@ -29,29 +31,30 @@ const MAJORITIES: [[usize; 2]; 3] = [[0, 1], [0, 2], [1, 2]];
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Bug {
-    /// An acceptor answers before what it promised and accepted is durable.
+    /// An acceptor responds before its promise and accepted state are durable.
     AckBeforeDurable,
-    /// A proposer applies its change to the state it saw last, not to what the promises show.
+    /// A proposer applies its update to the last state it saw, instead of the state reported in the promises.
     FoundStateIgnored,
-    /// A serial read answers with the highest state of a majority, chosen or not.
+    /// A serial read returns the newest state found in a majority, even if that state has not been chosen.
     ReadUnchecked,
-    /// A restarted node's ballots are those of its life before.
+    /// A restarted node reuses the ballots of its previous incarnation.
     BallotReused,
-    /// A change is applied to a state that has it.
+    /// A retried update is applied again to a state that already includes it.
     IdIgnored,
-    /// The ballot promised with an Accept is used though no majority accepted.
+    /// A proposer uses the `next` ballot of an Accept even though no majority accepted, and thus promised, it.
     NextUnearned,
-    /// Where nothing is to change, the ballot that was promised is told as chosen, and not the one that was accepted.
+    /// When there is nothing to write, the proposer announces the promised ballot as chosen instead of the accepted
+    /// ballot.
     PromisedTold,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Op {
-    /// Writes.
+    /// An unconditional write with the given update ID.
     Change(u8),
-    /// Writes if there is nothing.
+    /// A write with the given update ID that succeeds only if the register is empty.
     Create(u8),
-    /// Serial read.
+    /// A linearizable (serial) read.
     Read,
 }
 
@@ -64,17 +67,17 @@ impl Op {
     }
 }
 
-/// The bounds of one exploration.
+/// The configuration and bounds for one run of the register model.
 #[derive(Clone)]
 pub struct Register {
     pub bug: Option<Bug>,
-    /// What each client does.
+    /// The sequence of operations that each client runs.
     pub clients: Vec<Vec<Op>>,
-    /// Rounds that a proposer uses at most, in each of its lives.
+    /// The maximum number of Paxos rounds that each incarnation of a proposer may use.
     pub rounds: u8,
-    /// Proposers that crash, in all.
+    /// The maximum total number of proposer crashes.
     pub crashes: u8,
-    /// Whether owners are told what is chosen.
+    /// Whether proposers notify the replicas when a value is chosen.
     pub tells: bool,
 }
 
@@ -87,16 +90,16 @@ pub enum Action {
         acceptor: usize,
         request: Request,
     },
-    /// A proposer has the promises, or the answers to its query, of two acceptors.
+    /// A proposer processes the promises or query responses of the two acceptors in `from`.
     Hear {
         proposer: usize,
         from: [usize; 2],
     },
-    /// A proposer has a majority of Accepted.
+    /// A proposer sees that a majority has accepted its proposal.
     Chosen {
         proposer: usize,
     },
-    /// A proposer was refused, or waited too long.
+    /// A proposer abandons its ballot and retries, because it was rejected or timed out.
     GiveUp {
         proposer: usize,
     },
@@ -127,7 +130,7 @@ impl Register {
         }
     }
 
-    /// Owners are told what is chosen, for who reads in one zone.
+    /// Notifies the replicas that `ballot` was chosen, so that they can serve reads within their own zone.
     fn tell(&self, state: &mut State, ballot: Ballot) {
         if self.tells && ballot != Ballot::default() {
             send(&mut state.requests, Request::Chosen(ballot));
@@ -148,7 +151,8 @@ impl Register {
         Some(())
     }
 
-    /// Applies the operation to what was found at `ballot`, or answers it where that is known to be chosen.
+    /// Applies the proposer's operation to the state `found` and sends an Accept at `ballot`. If there is nothing to
+    /// write and `found` is known to be chosen, completes the operation instead.
     fn propose(
         &self,
         state: &mut State,
@@ -166,7 +170,7 @@ impl Register {
         let log = match operation {
             Op::Change(id) if !has_it || self.bug == Some(Bug::IdIgnored) => found.then(id),
             Op::Create(id) if found.version() == 0 => found.then(id),
-            // Nothing to write: the answer needs no more than a state that is known to be chosen.
+            // There is nothing to write, so the operation can complete as soon as the state is known to be chosen.
             _ => match chosen {
                 None => found,
                 Some(accepted) => {
@@ -190,7 +194,7 @@ impl Register {
         send(&mut state.requests, accept);
     }
 
-    /// `log` is chosen.
+    /// Completes the proposer's current operation and records its result in the history. `log` must be a chosen state.
     fn answer(&self, state: &mut State, proposer: usize, log: Log) {
         let id = self.operation(state, proposer).and_then(Op::id);
         let version = id
@@ -222,7 +226,7 @@ impl Register {
             return Some(());
         }
         match state.proposers[proposer].cached.take() {
-            // A majority has promised this ballot, and none of it has accepted anything since.
+            // Skip Prepare: a majority has already promised this ballot, and had accepted nothing newer than `log`.
             Some((ballot, log)) => {
                 self.propose(state, proposer, ballot, log, None);
                 Some(())
@@ -328,7 +332,7 @@ impl Register {
         }
     }
 
-    /// The client asks the restarted node again, with the same id.
+    /// Crashes and restarts a proposer. If an operation was in progress, the client retries it with the same update ID.
     fn crash_proposer(&self, state: &mut State, proposer: usize) -> Option<()> {
         if state.crashes == self.crashes {
             return None;
@@ -409,7 +413,8 @@ impl Model for Register {
                         .all(|proposer| model.operation(state, proposer).is_none())
                 },
             ));
-            // Two changes that were both prepared take four rounds, two of them promised as `next`.
+            // Two updates that each run Prepare use four rounds, two of them promised as `next`. Finishing both by
+            // round 3 therefore means that one skipped Prepare.
             properties.push(Property::<Self>::sometimes(
                 "a change is chosen without Preparing",
                 |_, state| {

@@ -1,7 +1,9 @@
-//! A store on a disk that fails: calls that answer an error, reads that give little or the wrong bits, no room, syncs that
-//! fail or lie. No acknowledged write is lost, no wrong value is read, nothing panics, and what was wrong is said.
+//! Tests a store on a faulty disk: I/O errors, short reads, flipped bits, a full disk, and fsyncs that fail or falsely
+//! report success. The store must not lose an acknowledged write, return a wrong value or panic, and it must report the
+//! fault.
 //!
-//! `FULL=1` strikes every call; without it a stride is taken. `SEED=` draws another workload.
+//! `FULL=1` injects a fault at every disk call; by default only a sample is tested. `SEED=` selects a different
+//! workload.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod syncs;
@@ -20,7 +22,7 @@ use store_support::*;
 
 const ACTIONS: usize = 400;
 
-/// A store on a disk that will fail, and its ledger.
+/// A store on a fault-injecting disk, with the record of the writes made to it.
 struct Patient {
     memory: MemoryDisk,
     disk: FaultDisk,
@@ -30,7 +32,7 @@ struct Patient {
 }
 
 impl Patient {
-    /// A store on `disk`, whose plans may strike already while it is opened.
+    /// Opens a store on `disk`. Faults already scheduled on the disk can make this fail.
     fn open(memory: &MemoryDisk, disk: &FaultDisk) -> Result<Self, Error> {
         let clock = Arc::new(ManualClock::default());
         Ok(Self {
@@ -42,7 +44,7 @@ impl Patient {
         })
     }
 
-    /// A store on a good disk.
+    /// Opens a store on a new disk that has no faults scheduled.
     fn healthy() -> Self {
         let memory = MemoryDisk::new();
         let disk = FaultDisk::over_memory(&memory);
@@ -54,7 +56,8 @@ impl Patient {
             .run(actions, &self.store, &self.clock, OnError::GoOn)
     }
 
-    /// The disk is well again. What the store reads is right; it either works, or says that it does not.
+    /// Clears the disk's faults and checks the store. Reads must be correct, and writes must either succeed or report
+    /// that the store is poisoned.
     fn after_the_fault(&mut self) -> Result<(), String> {
         self.disk.heal();
         self.reads()?;
@@ -109,7 +112,8 @@ impl Patient {
         Ok(())
     }
 
-    /// What the next store finds: after the end of the process, or after a power cut that leaves `crash`.
+    /// Reopens the store and verifies its contents. Simulates a power failure with the data loss in `crash` first, or
+    /// only a process exit if `crash` is `None`.
     fn reopened(self, crash: Option<kvorum::vfs::Crash>, rng: &mut Rng) -> Result<(), String> {
         let Self {
             memory,
@@ -139,21 +143,21 @@ impl Patient {
     }
 }
 
-/// How many calls of these kinds the workload makes on a good disk.
+/// Returns the number of disk calls of the given kind that the workload makes when there are no faults.
 fn calls(actions: &[Action], calls: Calls) -> u64 {
     let mut patient = Patient::healthy();
     assert_eq!(patient.run(actions), []);
     patient.disk.calls(calls)
 }
 
-/// Codes that a disk may cause.
+/// Returns whether `error` has a message and a code that a disk fault can legitimately cause.
 fn is_clear(error: &Error) -> bool {
     matches!(error.code(), Code::Io | Code::DiskFull | Code::Corruption)
         && !error.to_string().is_empty()
 }
 
-/// Runs the workload into `fault` and looks at everything afterwards. `dropped` says whether a failed sync takes with
-/// it what it should have written.
+/// Runs the workload with `fault` injected, then checks the store before and after reopening it. If `dropped` is set, a
+/// failed fsync discards the data that it should have written.
 fn strike(
     actions: &[Action],
     fault: CallFault,
@@ -286,7 +290,7 @@ fn a_bit_that_flips_under_way_gives_an_error_and_no_wrong_value() {
         let errors = patient.run(&actions);
         let unclear = errors.iter().find(|error| !is_clear(error));
         assert_eq!(unclear, None, "SEED={seed}, read {nth}");
-        // The flip may still be to come: then it strikes one of these reads.
+        // If the workload did not reach the faulty read, the bit flip hits one of the reads in this check.
         if let Err(why) = patient.ledger.prefix_or_refused(&patient.store) {
             panic!("SEED={seed}, bit flipped in read {nth}: {why}");
         }
@@ -302,7 +306,8 @@ fn a_bit_that_flips_under_way_gives_an_error_and_no_wrong_value() {
     );
 }
 
-/// A store that has run full: its reads go on, its writes are refused, and freed space revives it.
+/// Runs the workload on a disk that `plan` causes to fill up. Checks that reads keep working, writes fail with
+/// `DiskFull`, and the store recovers once space is freed. Returns whether the disk became full.
 fn starve(actions: &[Action], plan: impl Fn(&FaultDisk)) -> Result<bool, String> {
     let mut patient = Patient::healthy();
     plan(&patient.disk);

@@ -1,4 +1,4 @@
-//! Syncs that fail, that fail after they were done, and that lie.
+//! Tests fsync calls that fail, that report a failure after succeeding, and that report success without syncing.
 
 use super::*;
 
@@ -37,7 +37,8 @@ fn a_log_sync_that_fails_poisons_the_store_and_says_so() {
         .unwrap();
 }
 
-/// The edit may be on the disk although its sync failed, so the tables that it names must stay.
+/// A manifest edit may reach the disk even though its fsync reported a failure, so the SSTables that it references must
+/// not be deleted.
 #[test]
 fn a_failed_sync_that_reached_the_disk_loses_nothing() {
     let seed = seed(10);
@@ -87,7 +88,7 @@ fn a_disk_that_lies_about_syncs_leaves_a_prefix_or_damage_that_is_seen() {
     let syncs = calls(&actions, Calls::Of(Call::Sync));
     let (mut whole, mut refused, mut partly) = (0_u32, 0_u32, 0_u32);
     for (number, from) in (1..=syncs).step_by(count(23, 1) as usize).enumerate() {
-        // The lie begins somewhere, and the power goes somewhere after.
+        // The disk starts faking fsyncs at call `from`, and the power fails partway through the workload or at its end.
         for (share, crash) in ways()
             .enumerate()
             .filter(|(way, _)| full() || way % 4 == number % 4)
@@ -128,7 +129,8 @@ fn a_disk_that_lies_about_syncs_leaves_a_prefix_or_damage_that_is_seen() {
     );
 }
 
-/// A table whose name waits for a sync of the folder loses it to one that fails for a log segment.
+/// When a directory fsync for a new WAL segment fails, the directory entry of a new SSTable that was not yet synced can
+/// be lost too.
 #[test]
 fn a_failed_sync_of_the_folder_takes_the_names_of_others_with_it() {
     let mut patient = Patient::healthy();
@@ -143,7 +145,7 @@ fn a_failed_sync_of_the_folder_takes_the_names_of_others_with_it() {
     while patient.store.stats().memtables_sealed == 0 {
         write(&mut patient).unwrap();
     }
-    // A flush begins its table and is parked.
+    // Run one background step, so that a flush creates its SSTable file and then pauses.
     patient.store.step(1).unwrap();
     let names = patient.disk.list().unwrap();
     assert!(names.iter().any(|name| name.ends_with(".kvt")), "{names:?}");
@@ -156,14 +158,16 @@ fn a_failed_sync_of_the_folder_takes_the_names_of_others_with_it() {
         }
     };
     assert_eq!(refused.code(), Code::Io);
-    // Where the flush went on, the manifest would name a table without a name, and the log would go.
+    // The flush must not finish. Otherwise the manifest would reference an SSTable with no directory entry, and the WAL
+    // holding its data would be deleted.
     assert!(patient.store.settle().is_err());
     patient
         .reopened(Some(worst()), &mut Rng::from_seed(1))
         .unwrap();
 }
 
-/// The system takes for written what a failed sync did not write, so to open the store and sync again proves nothing.
+/// After a failed fsync, the OS marks the unwritten pages as clean. Reopening the store and calling fsync again
+/// therefore does not make them durable.
 #[test]
 fn a_store_that_is_opened_after_a_failed_sync_keeps_what_it_acknowledges_then() {
     for (kind, crash) in [Call::Sync, Call::SyncDir]
@@ -189,7 +193,7 @@ fn a_store_that_is_opened_after_a_failed_sync_keeps_what_it_acknowledges_then() 
             store,
             ..
         } = patient;
-        // The process ends, and the machine does not.
+        // Simulate a process exit without a reboot, so the page cache survives.
         drop(store);
         let (store, _) = open_tiny(Arc::new(memory.clone()), 0).unwrap();
         let found = ledger.prefix(&store).unwrap();
@@ -207,7 +211,7 @@ fn a_store_that_is_opened_after_a_failed_sync_keeps_what_it_acknowledges_then() 
     }
 }
 
-/// Wherever a sync fails, and wherever one fails again while the store is opened after it.
+/// Fails each fsync of the workload in turn, and sometimes fails another while the store is being reopened.
 #[test]
 fn every_sync_may_fail_and_the_next_store_still_keeps_its_promises() {
     let watch = Watch::start();
@@ -241,7 +245,7 @@ fn live_on(actions: &[Action], kind: Calls, nth: u64) -> Result<(), String> {
     for life in 0..4 {
         disk.heal();
         if rng.chance(0.5) {
-            // The first store after the failure meets another one.
+            // Half of the time, fail another fsync during or soon after reopening.
             disk.fail(CallFault::Io, kind, FaultAt::Nth(rng.between(1, 3)));
         }
         let clock = Arc::new(ManualClock::default());
@@ -253,11 +257,11 @@ fn live_on(actions: &[Action], kind: Calls, nth: u64) -> Result<(), String> {
         };
         let found = ledger.prefix(&store)?;
         ledger.writes.truncate(found);
-        // Readers see it, so it must stay.
+        // The recovered writes are now visible to readers, so they must survive any later crash.
         ledger.promised = found;
         ledger.handed_over = found;
         let mut more = workload(nth + life, 12);
-        // Time does not go back.
+        // Drop the clock changes, because a new workload would move the clock backward.
         more.retain(|action| !matches!(action, Action::ClockTo(_)));
         ledger.run(&more, &store, &clock, OnError::GoOn);
         drop(store);

@@ -1,4 +1,4 @@
-//! A store to which a history happens, beside a sorted map to which the same does.
+//! Applies each operation of a test history to both a real store and a sorted map, and compares the results.
 
 use core::ops::Bound;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use super::range::{ModelRange, Place};
 use super::{Edit, KEYS, Limit, Move, Op, Wish, key, value};
 use crate::store_support::{Change, Model, Pairs, batch, content, difference};
 
-/// A store, and what it should be.
+/// A store under test, paired with the reference model that it must match.
 pub struct Life {
     options: Options,
     disk: MemoryDisk,
@@ -99,7 +99,8 @@ impl Life {
         same(outcome, &Ok(self.model.sequence))
     }
 
-    /// The model of the snapshot with that number, or of now.
+    /// Returns an open snapshot and its model, chosen by `number` modulo the snapshot count. Returns `None` if no
+    /// snapshot is open.
     fn snapshot(&self, number: u8) -> Option<&(Snapshot, Model)> {
         self.snapshots
             .get(usize::from(number) % self.snapshots.len().max(1))
@@ -355,7 +356,8 @@ impl Life {
         same(Ok(self.store().visible()), &Ok(self.model.sequence))
     }
 
-    /// Everything once more, before and after a reopening.
+    /// Runs the final checks, which compare the whole store with the model before and after a reopen, and again after a
+    /// full compaction.
     pub fn end(&mut self) -> Result<(), String> {
         self.everything()?;
         self.reopen(true)?;

@@ -1,4 +1,5 @@
-//! Histories of a store: operations by numbers, so that they shrink, what they are carried out on, and sets of options.
+//! Generates random histories of store operations for model-based tests. Operations refer to keys and values by small
+//! numbers, so that proptest can shrink them. The submodules provide the test harness and the option sets.
 
 pub mod life;
 pub mod options;
@@ -6,7 +7,8 @@ mod range;
 
 use proptest::prelude::*;
 
-/// Keys by their number: the empty one, neighbours that share a prefix, the longest, and plain ones.
+/// The number of distinct test keys. They include the empty key, adjacent keys that share a prefix, maximum-length keys
+/// and ordinary keys.
 pub const KEYS: u8 = 40;
 
 pub fn key(number: u8) -> Vec<u8> {
@@ -28,7 +30,7 @@ pub fn key(number: u8) -> Vec<u8> {
     }
 }
 
-/// Values by a number that makes each its own, in five sizes.
+/// Returns a value whose contents derive from `number`, in one of five lengths selected by `size`.
 pub fn value(number: u16, size: u8) -> Vec<u8> {
     let length = [0, 9, 90, 700, 6_000][usize::from(size % 5)];
     let text = format!("{number:x}/");
@@ -47,7 +49,8 @@ pub enum Edit {
 pub enum Wish {
     Absent(u8),
     Present(u8),
-    /// Whether the value that is asked for is the one that is there.
+    /// An equality condition on a key. The flag says whether to expect the key's current value or a value that cannot
+    /// match.
     Equals(u8, bool),
 }
 
@@ -85,7 +88,8 @@ pub enum Op {
     Sync,
     Flush,
     Compact(u8, u8),
-    /// A compaction that its caller ends after some steps.
+    /// A manual compaction with the given byte budget per step, which the caller cancels after the given number of
+    /// steps.
     CompactInSteps(u16, u8),
     Checkpoint,
     Reopen(bool),
@@ -126,7 +130,7 @@ fn motion() -> impl Strategy<Value = Move> {
     ]
 }
 
-/// Any operation, the frequent ones more often.
+/// Generates a random store operation, weighted toward writes, background steps and gets.
 pub fn op() -> impl Strategy<Value = Op> {
     let edits = || prop::collection::vec(edit(), 1..6);
     prop_oneof![

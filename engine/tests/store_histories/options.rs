@@ -1,4 +1,4 @@
-//! Sets of options that a history is carried out under.
+//! The store configurations under which each test history runs.
 
 use kvorum::storage::cache::CachePolicy;
 use kvorum::storage::compact::{
@@ -8,7 +8,7 @@ use kvorum::storage::table::Compression;
 use kvorum::storage::wal::Preallocation;
 use kvorum::storage::{Compaction, FilterBits, Options};
 
-/// Every set of options. What they have in common: no data is dropped for its age or size.
+/// Returns the named store configurations that never drop data because of its age or the store's size.
 pub fn option_sets() -> Vec<(&'static str, Options)> {
     let leveled = |level0_runs, level_base_bytes, ratio, table_bytes| {
         Compaction::Leveled(LeveledOptions {
@@ -220,7 +220,8 @@ pub fn option_sets() -> Vec<(&'static str, Options)> {
     ]
 }
 
-/// Sets of options under which old data goes.
+/// Returns the named store configurations that drop old data, using FIFO or time-window compaction with a size or age
+/// limit.
 pub fn lossy_sets() -> Vec<(&'static str, Options)> {
     let tiny = |compaction| Options {
         memtable_bytes: 1 << 10,

@@ -1,6 +1,6 @@
-//! What a range that is moved to and fro should give.
+//! A reference model of a range cursor that can move forward and backward.
 
-/// A position in the pairs of a range, as the table in the documentation of the range has it.
+/// The position of a range cursor. The variants follow the state table in the documentation of the store's `Range`.
 #[derive(Clone, Debug)]
 pub enum Place {
     Unplaced,
@@ -10,7 +10,7 @@ pub enum Place {
     AfterLast,
 }
 
-/// A range over pairs that do not change.
+/// A reference range cursor over a fixed, sorted list of key-value pairs.
 pub struct ModelRange {
     pub pairs: Vec<(Vec<u8>, Vec<u8>)>,
     pub place: Place,

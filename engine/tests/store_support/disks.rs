@@ -1,13 +1,13 @@
-//! Disks that hold given files, and the ways in which a power cut can leave one.
+//! Helpers that save and restore disk contents, and that enumerate the kinds of data loss a power failure can cause.
 
 use std::collections::BTreeMap;
 
 use kvorum::vfs::{Crash, MemoryDisk, Names, Unsynced, Vfs};
 
-/// Every file of a folder.
+/// A copy of a directory, as a map from file name to contents.
 pub type Image = BTreeMap<String, Vec<u8>>;
 
-/// The files of a folder as they are now.
+/// Returns a copy of the current contents of every file in `vfs`.
 pub fn image(vfs: &dyn Vfs) -> Image {
     let names = vfs.list().unwrap().into_iter();
     names
@@ -18,7 +18,7 @@ pub fn image(vfs: &dyn Vfs) -> Image {
         .collect()
 }
 
-/// A disk that holds these files, synced.
+/// Creates an in-memory disk that holds the given files, all fsynced.
 pub fn disk_of(image: &Image) -> MemoryDisk {
     let disk = MemoryDisk::new();
     for (name, bytes) in image {
@@ -30,7 +30,7 @@ pub fn disk_of(image: &Image) -> MemoryDisk {
     disk
 }
 
-/// What a power cut leaves of the unsynced pages.
+/// The tested fractions of unsynced pages that survive a power failure.
 const PAGES: [Unsynced; 5] = [
     Unsynced::Percent(0),
     Unsynced::Percent(25),
@@ -40,10 +40,11 @@ const PAGES: [Unsynced; 5] = [
 ];
 const NAMES: [Names; 4] = [Names::Lost, Names::Kept, Names::Ordered, Names::Reordered];
 
-/// How many [`ways`] there are.
+/// The number of data loss modes that [`ways`] returns.
 pub const WAYS: usize = PAGES.len() * NAMES.len();
 
-/// The ways in which a power cut can leave a disk: every fate of unsynced pages with every fate of names.
+/// Returns every data loss mode of a power failure, combining each outcome for unsynced pages with each outcome for
+/// unsynced directory entries.
 pub fn ways() -> impl Iterator<Item = Crash> {
     PAGES.into_iter().flat_map(|unsynced| {
         NAMES
@@ -52,7 +53,7 @@ pub fn ways() -> impl Iterator<Item = Crash> {
     })
 }
 
-/// One of them.
+/// Returns the data loss mode at index `number` of `ways()`, wrapping around.
 pub fn some_way(number: u64) -> Crash {
     let (pages, names) = (number as usize / NAMES.len(), number as usize % NAMES.len());
     Crash {
@@ -61,7 +62,7 @@ pub fn some_way(number: u64) -> Crash {
     }
 }
 
-/// Everything that was not synced is lost.
+/// Returns the data loss mode in which all unsynced pages and directory entries are lost.
 pub fn worst() -> Crash {
     Crash {
         unsynced: Unsynced::Percent(0),

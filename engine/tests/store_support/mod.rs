@@ -1,5 +1,5 @@
-//! What the store's large tests share: counts and seeds, a model, a workload, and the ledger that says what must
-//! be there after a crash.
+//! Shared helpers for the storage engine tests: iteration counts and seeds, a reference model, a workload generator,
+//! and a record of the writes that must survive a crash.
 #![allow(dead_code, reason = "each test file uses its share")]
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -22,25 +22,26 @@ use kvorum::vfs::Vfs;
 #[allow(unused_imports, reason = "each test file uses its share")]
 pub use disks::*;
 
-/// Keys and values, as a reader gets them.
+/// The live keys and values of a store, as a reader sees them.
 pub type Pairs = BTreeMap<Vec<u8>, Vec<u8>>;
 
-/// Whether the counts are the full ones (`FULL=1`).
+/// Returns whether `FULL=1` is set, which selects the exhaustive version of each test.
 pub fn full() -> bool {
     std::env::var_os("FULL").is_some()
 }
 
-/// `reduced`, or `all` under `FULL=1`.
+/// Returns `all` if `FULL=1` is set, and `reduced` otherwise.
 pub fn count(reduced: u64, all: u64) -> u64 {
     if full() { all } else { reduced }
 }
 
-/// The seed of a randomised test: `SEED=`, or `usual`.
+/// Returns the seed from the `SEED` environment variable, or `usual` if it is not set.
 pub fn seed(usual: u64) -> u64 {
     number("SEED").unwrap_or(usual)
 }
 
-/// A number from the environment.
+/// Reads the environment variable `name` as an integer. Returns `None` if it is not set, and panics if it is not a
+/// number.
 pub fn number(name: &str) -> Option<u64> {
     let text = std::env::var(name).ok()?;
     Some(
@@ -49,7 +50,7 @@ pub fn number(name: &str) -> Option<u64> {
     )
 }
 
-/// Measures a test for the line that it prints.
+/// A stopwatch for printing how long a test took.
 pub struct Watch(Instant);
 
 impl Watch {
@@ -63,7 +64,7 @@ impl Watch {
     }
 }
 
-/// One operation of a batch.
+/// One operation in a write batch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
     Put(Vec<u8>, Vec<u8>),
@@ -72,7 +73,7 @@ pub enum Change {
     DeleteRange(Vec<u8>, Vec<u8>),
 }
 
-/// The batch of these changes.
+/// Builds a `WriteBatch` from a list of changes.
 pub fn batch(changes: &[Change]) -> WriteBatch {
     let mut batch = WriteBatch::new();
     for change in changes {
@@ -86,11 +87,11 @@ pub fn batch(changes: &[Change]) -> WriteBatch {
     batch
 }
 
-/// What a store should hold: a sorted map with deadlines.
+/// The reference model of a store: a sorted map from each key to its value and expiry time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Model {
     values: BTreeMap<Vec<u8>, (Vec<u8>, u64)>,
-    /// Operations applied: the sequence of the last one.
+    /// The number of operations applied, which is also the sequence number of the last one.
     pub sequence: u64,
 }
 
@@ -111,7 +112,7 @@ impl Model {
                 Change::DeleteRange(from, to) if from < to => {
                     self.values.retain(|key, _| key < from || key >= to);
                 }
-                // An empty range is no operation.
+                // Deleting an empty range does nothing and does not use a sequence number.
                 Change::DeleteRange(..) => continue,
             }
             self.sequence += 1;
@@ -133,7 +134,7 @@ impl Model {
     }
 }
 
-/// All that a store holds, read forward.
+/// Returns the store's full contents, using a forward scan.
 pub fn content(store: &Store) -> Result<Pairs> {
     let mut range = store.range(Bound::Unbounded, Bound::Unbounded)?;
     let mut pairs = Pairs::new();
@@ -149,7 +150,7 @@ pub fn content(store: &Store) -> Result<Pairs> {
     Ok(pairs)
 }
 
-/// All that a store holds, read backward.
+/// Returns the store's full contents, using a backward scan.
 pub fn content_backward(store: &Store) -> Result<Pairs> {
     let mut range = store.range(Bound::Unbounded, Bound::Unbounded)?;
     let mut pairs = Pairs::new();
@@ -159,7 +160,7 @@ pub fn content_backward(store: &Store) -> Result<Pairs> {
     Ok(pairs)
 }
 
-/// The first difference, for a message that can be read.
+/// Describes up to five differences between two maps, for use in a failure message.
 pub fn difference(found: &Pairs, wanted: &Pairs) -> String {
     let show = |value: Option<&Vec<u8>>| {
         value.map_or("nothing".to_owned(), |value| {
@@ -185,40 +186,41 @@ pub fn difference(found: &Pairs, wanted: &Pairs) -> String {
     lines.join("\n")
 }
 
-/// One thing that a workload does.
+/// One step of a test workload.
 #[derive(Clone, Debug)]
 pub enum Action {
     Write(Vec<Change>, Durability),
     Sync,
     Step(u64),
-    /// Reads the first pair, for which later steps merge.
+    /// Scans the first entry of the store, which can trigger a compaction in later background steps.
     Scan,
     Flush,
     Compact,
     ClockTo(u64),
-    /// Takes a snapshot, after dropping the one before.
+    /// Drops the current snapshot, if there is one, and takes a new one.
     Snapshot,
     DropSnapshot,
 }
 
-/// Keys that the workload writes, besides the two long ones.
+/// The number of ordinary keys that the workload writes, in addition to the two long keys.
 const KEYS: u64 = 48;
-/// The length of the two keys at the ends, bytes: they make the edits of the manifest long, so that it is written
-/// anew after a few dozen of them.
+/// The length of the workload's smallest and largest keys, in bytes. Long keys make the manifest edits large, so the
+/// manifest is rewritten after a few dozen edits.
 const LONG_KEY_BYTES: usize = 900;
 
 pub fn key(number: u64) -> Vec<u8> {
     format!("key{number:02}").into_bytes()
 }
 
-/// Every key that a workload may have written.
+/// Returns every key that a workload can write.
 pub fn keys() -> impl Iterator<Item = Vec<u8>> {
     (0..KEYS)
         .map(key)
         .chain([vec![b'a'; LONG_KEY_BYTES], vec![b'z'; LONG_KEY_BYTES]])
 }
 
-/// A workload in which everything that touches the disk happens: see the counts that the crash test asserts.
+/// Generates a random workload that exercises every kind of disk activity. `survey` in `store_crash.rs` asserts this
+/// coverage.
 pub fn workload(seed: u64, actions: usize) -> Vec<Action> {
     let mut rng = Rng::from_seed(seed);
     let mut now_ms = 1;
@@ -263,7 +265,7 @@ fn change(rng: &mut Rng, number: usize, place: u64, now_ms: u64) -> Change {
         1 => vec![b'z'; LONG_KEY_BYTES],
         _ => key(rng.below(KEYS)),
     };
-    // No two writes write the same value.
+    // Give every write a unique value, so that a stale value can be detected.
     let mut value = format!("value {number}.{place} ").into_bytes();
     let length = match rng.below(20) {
         0 => 900,
@@ -282,7 +284,7 @@ fn change(rng: &mut Rng, number: usize, place: u64, now_ms: u64) -> Change {
     }
 }
 
-/// Options under which a few dozen writes fill a memtable.
+/// Returns store options so small that a few dozen writes fill a memtable.
 pub fn tiny(clock: &Arc<ManualClock>) -> Options {
     Options {
         memtable_bytes: 3 << 10,
@@ -307,19 +309,19 @@ pub fn tiny(clock: &Arc<ManualClock>) -> Options {
     }
 }
 
-/// What was asked of a store, and what of it was promised.
+/// A record of the writes sent to a store, and of how many of them the store has guaranteed to be durable.
 #[derive(Debug, Default)]
 pub struct Ledger {
-    /// Writes that took a place in the order, acknowledged or not.
+    /// The writes that may have been applied, in order, whether or not they were acknowledged.
     pub writes: Vec<Vec<Change>>,
-    /// So many of them must survive a power cut.
+    /// The number of leading `writes` that must survive a power failure.
     pub promised: usize,
-    /// So many of them must survive the end of the process.
+    /// The number of leading `writes` that were handed to the OS, and so must survive a process crash.
     pub handed_over: usize,
     pub now_ms: u64,
 }
 
-/// What goes on with a workload after an error.
+/// Whether a workload stops or continues after an action fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OnError {
     Stop,
@@ -327,7 +329,7 @@ pub enum OnError {
 }
 
 impl Ledger {
-    /// Does what `actions` say, and returns what failed.
+    /// Runs `actions` against the store, records the writes, and returns the errors that occurred.
     pub fn run(
         &mut self,
         actions: &[Action],
@@ -369,7 +371,7 @@ impl Ledger {
         errors
     }
 
-    /// Notes that all so far is synced.
+    /// Records that all writes so far have been fsynced.
     fn promise(&mut self) {
         self.promised = self.writes.len();
         self.handed_over = self.promised;
@@ -393,14 +395,14 @@ impl Ledger {
                     self.promised = self.writes.len();
                 }
             }
-            // It may survive a crash only where it is this failure that poisoned the store.
+            // A failed write may still survive a crash, but only if its own failure poisoned the store.
             Err(_) if store.stats().poisoned && !was_poisoned => self.writes.push(changes.to_vec()),
             Err(_) => {}
         }
         outcome.map(|_| ())
     }
 
-    /// The state after the first `count` writes.
+    /// Returns the expected contents of the store after the first `count` writes.
     pub fn state(&self, count: usize) -> Model {
         let mut model = Model::default();
         for changes in &self.writes[..count] {
@@ -409,10 +411,11 @@ impl Ledger {
         model
     }
 
-    /// How many of the writes `store` holds: all up to one, none after it, and every one that was promised.
+    /// Checks that `store` holds exactly a prefix of the recorded writes, including every write guaranteed to be
+    /// durable. Returns the length of that prefix.
     ///
     /// # Errors
-    /// What is wrong, or what a read was refused with.
+    /// Returns a description of the mismatch, or of the read that failed.
     pub fn prefix(&self, store: &Store) -> core::result::Result<usize, String> {
         let (count, refused) = self.prefix_or_refused(store)?;
         if let Some(error) = refused {
@@ -427,8 +430,8 @@ impl Ledger {
         Ok(count)
     }
 
-    /// As [`prefix`](Self::prefix), for a store that may refuse reads and may have lost what was promised: the
-    /// reads that it answers are those of the state after some prefix.
+    /// Like [`prefix`](Self::prefix), but tolerates failed reads and lost durable writes. The reads that succeed must
+    /// still match some prefix of the writes. Returns the prefix length and the last read error, if any.
     pub fn prefix_or_refused(
         &self,
         store: &Store,
@@ -476,7 +479,7 @@ impl Ledger {
     }
 }
 
-/// A store over `vfs` with [`tiny`] options and the clock at `now_ms`.
+/// Opens a store on `vfs` with the [`tiny`] options and a manual clock set to `now_ms`.
 pub fn open_tiny(vfs: Arc<dyn Vfs>, now_ms: u64) -> Result<(Store, Arc<ManualClock>)> {
     let clock = Arc::new(ManualClock::default());
     clock.set(Wall(now_ms));

@@ -1,4 +1,4 @@
-//! The operations of a cluster.
+//! Implements the operations that Java calls on a simulated cluster.
 
 use std::sync::{Arc, Mutex};
 
@@ -29,10 +29,10 @@ use crate::scenario::{write_error, write_step};
 use crate::sent::{self, SentRequests};
 use crate::topology;
 
-/// Each cluster has its own lock: a long run of one keeps no other waiting.
+/// The open clusters. Each has its own lock, so a long-running call on one cluster does not block the others.
 static CLUSTERS: Registry<Mutex<OpenCluster>> = Registry::new();
 
-/// What Java has open as a cluster.
+/// The native state behind a Java cluster handle.
 struct OpenCluster {
     state: State,
     sent: SentRequests,
@@ -41,7 +41,7 @@ struct OpenCluster {
 
 enum State {
     Running(Box<Session>),
-    /// Closed: what happened can still be looked at.
+    /// The cluster has been shut down. Its trace and its replay script are still available.
     Ended(Box<EndedRun>),
 }
 
@@ -69,7 +69,7 @@ impl OpenCluster {
         }
     }
 
-    /// Ends it; a second time does nothing.
+    /// Shuts the cluster down and keeps the record of its run. Does nothing if it is already shut down.
     fn end(&mut self) -> Result<(), Failure> {
         let State::Running(session) = &mut self.state else {
             return Ok(());
@@ -81,9 +81,10 @@ impl OpenCluster {
     }
 }
 
-/// Columns of a picture as text, the same as in Python.
+/// The width of a text diagram, in columns. The Python binding uses the same width.
 const TEXT_COLUMNS: usize = 100;
-/// In the order of the constants of `dev.kvorum.Conflict`: that of [`Conflict::NAMED`].
+/// The conflict resolution modes, in the order of the constants of `dev.kvorum.Conflict`, which is also the order of
+/// [`Conflict::NAMED`].
 const CONFLICTS: [Conflict; Conflict::NAMED.len()] = {
     let mut conflicts = [Conflict::Siblings; Conflict::NAMED.len()];
     let mut place = 0;
@@ -93,7 +94,7 @@ const CONFLICTS: [Conflict; Conflict::NAMED.len()] = {
     }
     conflicts
 };
-/// The changes of replicated data types, by their place.
+/// The kinds of CRDT update. Java sends a kind as its index in this enum.
 #[derive(Clone, Copy, Debug)]
 enum ChangeKind {
     Insert,
@@ -102,7 +103,7 @@ enum ChangeKind {
     Assign,
     Unset,
 }
-/// In the order of the constants of `dev.kvorum.Placement`.
+/// The key placement strategies, in the order of the constants of `dev.kvorum.Placement`.
 const PLACEMENTS: [PlacementKind; 7] = [
     PlacementKind::Ring,
     PlacementKind::Modulo,
@@ -113,7 +114,7 @@ const PLACEMENTS: [PlacementKind; 7] = [
     PlacementKind::Slots,
 ];
 
-/// Starts, closes or uses a cluster.
+/// Performs a cluster operation: starts a cluster, closes one, or dispatches the request to an open one.
 pub(crate) fn perform(op: Op, request: &mut Request<'_>) -> Result<Response, Failure> {
     match op {
         Op::ClusterStart => {
@@ -129,7 +130,8 @@ pub(crate) fn perform(op: Op, request: &mut Request<'_>) -> Result<Response, Fai
             let open = CLUSTERS.find(request.handle()?)?;
             let mut open = match open.lock() {
                 Ok(open) => open,
-                // What a bug has left behind is closed like any other, and tells nothing.
+                // An earlier panic poisoned the lock. Shutting such a cluster down still succeeds, but keeps no record
+                // of the run.
                 Err(_) if op == Op::ClusterEnd => return Ok(Response::new()),
                 Err(_) => return Err(Failure::failed_earlier()),
             };
@@ -143,7 +145,8 @@ pub(crate) fn perform(op: Op, request: &mut Request<'_>) -> Result<Response, Fai
     }
 }
 
-/// What can be asked of a cluster that has ended; none for the rest, and for one that runs.
+/// Answers a trace or replay-script request for a cluster that has been shut down. Returns `None` for any other
+/// operation, or if the cluster is still running.
 fn look_back(
     op: Op,
     open: &OpenCluster,
@@ -186,11 +189,12 @@ fn use_open(
         }
         _ => {}
     }
-    // Taken out, since it is used beside the cluster.
+    // Move `sent` out of `open`, so that it can be borrowed mutably at the same time as the cluster.
     let mut sent = core::mem::take(&mut open.sent);
     let cluster = open.session()?.cluster_mut()?;
     let answer = use_cluster(op, cluster, &mut sent, request);
-    // A part may have failed in the last thing that happened, or where no time passed.
+    // Check whether a user-supplied component failed. The operation may not have noticed if the failure happened in its
+    // last event, or if no virtual time passed.
     let unbroken = cluster.world().running();
     open.sent = sent;
     unbroken?;
@@ -239,7 +243,7 @@ fn use_cluster(
     }
 }
 
-/// A client's request.
+/// Runs a client request (put, get, delete or CRDT update) and waits for its result.
 fn ask(op: Op, cluster: &mut Cluster, request: &mut Request<'_>) -> Result<Response, Failure> {
     let key = request.key()?;
     match op {
@@ -274,7 +278,8 @@ fn ask(op: Op, cluster: &mut Cluster, request: &mut Request<'_>) -> Result<Respo
     }
 }
 
-/// What happens to the nodes, to the network and to the clock.
+/// Performs an operation that controls the simulation, such as injecting a node or network fault, adding a table or
+/// advancing virtual time.
 fn disturb(op: Op, cluster: &mut Cluster, request: &mut Request<'_>) -> Result<Response, Failure> {
     match op {
         Op::Kill => cluster.kill(request.node()?)?,
@@ -300,7 +305,7 @@ fn disturb(op: Op, cluster: &mut Cluster, request: &mut Request<'_>) -> Result<R
         Op::RunFor => cluster.run_for(request.span("the time to run")?)?,
         Op::Settle => cluster.settle()?,
         Op::Note => cluster.note(request.text("note", TEXT_BYTES_MAX)?),
-        // What a bug would do: it leaves the lock poisoned. Java's tests alone ask for it.
+        // Simulate a bug by panicking, which poisons the cluster's lock. Only the Java tests use this operation.
         Op::PanicForTest => panic!("asked for by a test"),
         other => {
             let name = other.name();
@@ -312,7 +317,7 @@ fn disturb(op: Op, cluster: &mut Cluster, request: &mut Request<'_>) -> Result<R
     Ok(Response::new())
 }
 
-/// Questions that change nothing.
+/// Answers a read-only query about the cluster or runs one of its consistency checks.
 fn inspect(op: Op, cluster: &Cluster, request: &mut Request<'_>) -> Result<Response, Failure> {
     let response = Response::new();
     Ok(match op {
@@ -353,7 +358,8 @@ fn judged(response: Response, cluster: &Cluster, verdict: Verdict) -> Result<Res
     Ok(response)
 }
 
-/// What happened, and its picture: all of it, or its last so many events.
+/// Returns the trace's hash, event count, events or space-time diagram, depending on `op`. A diagram can be limited to
+/// the last N events.
 fn picture_of(op: Op, trace: &Trace, request: &mut Request<'_>) -> Result<Response, Failure> {
     let response = Response::new();
     let mut options = || -> Result<SpacetimeOptions, Failure> {
@@ -373,7 +379,7 @@ fn picture_of(op: Op, trace: &Trace, request: &mut Request<'_>) -> Result<Respon
     })
 }
 
-/// Where keys lie.
+/// Returns the cluster's key placement, either as an SVG diagram or as a handle to a copy of its hash ring.
 fn placement(op: Op, cluster: &Cluster, request: &mut Request<'_>) -> Result<Response, Failure> {
     let response = Response::new();
     if op == Op::PlacementSvg {
@@ -404,7 +410,7 @@ pub(crate) fn read_put_options(request: &mut Request<'_>) -> Result<PutOptions, 
         timeout: request.option(|request| request.span("timeout"))?,
         table: request.option(|request| request.name("table"))?,
         ttl: request.option(|request| request.span("ttl"))?,
-        // Every token that a long can be is one: only that they differ counts.
+        // Accept any Java `long` as an idempotency key, even a negative one, since keys are only compared for equality.
         token: request.option(Request::handle)?,
         session: request.option(|request| request.name("session"))?,
         ..PutOptions::default()
@@ -437,7 +443,7 @@ fn read_change(request: &mut Request<'_>) -> Result<Change, Failure> {
     })
 }
 
-/// The fields of `dev.kvorum.ClusterConfig`, in its order.
+/// Reads a cluster configuration from the request, in the field order of `dev.kvorum.ClusterConfig`.
 fn read_config(request: &mut Request<'_>) -> Result<ClusterConfig, Failure> {
     let mut config = ClusterConfig {
         nodes: request.number("nodes")?,
@@ -457,7 +463,7 @@ fn read_config(request: &mut Request<'_>) -> Result<ClusterConfig, Failure> {
         delay_min: request.span("delayMin")?,
         delay_max: request.span("delayMax")?,
         loss: request.float()?,
-        // Any 64 bits are a seed.
+        // Any 64-bit pattern is a valid seed, so read the `long` without a sign check.
         seed: request.handle()?,
         ..ClusterConfig::default()
     };
@@ -470,7 +476,7 @@ fn read_config(request: &mut Request<'_>) -> Result<ClusterConfig, Failure> {
     Ok(config)
 }
 
-/// The same fields back.
+/// Writes a cluster configuration to the response, in the field order of `dev.kvorum.ClusterConfig`.
 fn write_config(response: Response, config: &ClusterConfig) -> Response {
     let conflict = CONFLICTS
         .iter()
@@ -508,7 +514,8 @@ fn write_config(response: Response, config: &ClusterConfig) -> Response {
         })
 }
 
-/// The settings that have no field there, and are not as usual.
+/// Returns the name and value of each non-default setting that the fields of `dev.kvorum.ClusterConfig` cannot
+/// represent.
 fn others(config: &ClusterConfig) -> Vec<(&'static str, String)> {
     const FIELDS: [&str; 14] = [
         "nodes",
@@ -547,7 +554,7 @@ fn write_nodes(response: Response, nodes: Vec<NodeId>) -> Response {
     response.list(nodes, |response, node| response.text(&node.to_string()))
 }
 
-/// What a request found or told, as `dev.kvorum.Read` has it.
+/// Encodes the result of a read or an update, in the field order of `dev.kvorum.Read`.
 pub(crate) fn write_read(read: Read) -> Response {
     write_values(Response::new(), read.values)
         .bytes(&read.context.0)

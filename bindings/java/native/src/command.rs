@@ -1,7 +1,7 @@
-//! The command `kvorum`, for `java -jar kvorum.jar`.
+//! Runs the `kvorum` command for `java -jar kvorum.jar`.
 //!
-//! The JAR carries the program itself. It takes the place of the virtual machine, in the same process: so the terminal,
-//! the signals and the exit code are its own, as if a shell had started it.
+//! The JAR contains the native executable, which replaces the JVM in the same process through `exec`. The executable
+//! therefore owns the terminal, the signals and the exit code, as if a shell had started it.
 #![expect(
     clippy::disallowed_methods,
     reason = "this runs a program and deletes its file"
@@ -21,10 +21,10 @@ use crate::failure::Failure;
 use crate::request::{FIELD_BYTES_SENT_MAX, Request, TEXT_BYTES_MAX};
 use crate::response::Response;
 
-/// Replaces this process with the command, and returns only if that fails.
+/// Replaces this process with the `kvorum` executable, and returns only if that fails.
 ///
-/// The request has five fields: the program's file, which is alone in its folder; what a person types to start the
-/// command; the path of `java`; the path of the JAR, or an empty string; and the arguments.
+/// The request has five fields: the path of the executable, which must be the only file in its directory; the command
+/// name that the user typed; the path of `java`; the path of the JAR, or an empty string; and the arguments.
 pub(crate) fn run(request: &mut Request<'_>) -> Result<Response, Failure> {
     let program = request.text("program", TEXT_BYTES_MAX)?;
     let started_by = request.text("command", TEXT_BYTES_MAX)?;
@@ -45,20 +45,20 @@ fn refused(error: io::Error) -> Failure {
     Error::io(format!("cannot start the command: {error}")).into()
 }
 
-/// The arguments as this process got them: Java reads them in an encoding that may lack some letters, as that of a
-/// container without a locale does.
+/// Returns the raw OS arguments that correspond to `read`, the arguments as Java decoded them. Java's decoding can lose
+/// non-ASCII characters, for example in a container without a locale.
 fn typed(read: &[&str]) -> Vec<OsString> {
     let all: Vec<OsString> = std::env::args_os().collect();
     let own = &all[all.len().saturating_sub(read.len())..];
     let is_same = |(own, read): (&OsString, &&str)| own == read || !read.is_ascii();
     match own.len() == read.len() && own.iter().zip(read).all(is_same) {
         true => own.to_vec(),
-        // Another Java program calls this.
+        // The process arguments don't match, so another Java program is the caller. Use the arguments it passed.
         false => read.iter().map(OsString::from).collect(),
     }
 }
 
-/// The open file, which nothing is left of on the disk.
+/// Opens the executable, then deletes it and its directory so that nothing is left on disk.
 fn opened_alone(program: &Path) -> io::Result<File> {
     let file = File::open(program)?;
     std::fs::remove_file(program)?;

@@ -1,4 +1,4 @@
-//! What this library is, so that Java's own tables can be held against the engine's.
+//! Describes this native library, so that the Java side can check its operation and error tables against the engine's.
 
 use kvorum::Code;
 
@@ -7,7 +7,7 @@ use crate::op::Op;
 use crate::request::FIELD_BYTES_SENT_MAX;
 use crate::response::Response;
 
-/// The operations, the version, the largest field sent, and the codes.
+/// Returns the operation names, the library version, the maximum field size in bytes, and the error codes.
 pub(crate) fn describe() -> Response {
     Response::new()
         .list(Op::ALL, |response, op| response.text(op.name()))

@@ -1,4 +1,4 @@
-//! Why an operation did not succeed, as Java is told: a status and a text.
+//! The errors that operations return to Java, each made of a status byte and a message.
 
 use bytes::Bytes;
 use kvorum::blocking::FailedCheck;
@@ -6,28 +6,29 @@ use kvorum::{Code, Error};
 
 use crate::response::Response;
 
-/// The status of an answer that is no failure.
+/// The status byte of a successful response.
 pub(crate) const STATUS_OK: u8 = 0;
-/// The status of a call whose thread was interrupted.
+/// The status byte of a call that stopped because its Java thread was interrupted.
 pub(crate) const STATUS_INTERRUPTED: u8 = 253;
-/// The status of a check that found a fault; the engine's own codes lie below.
+/// The status byte of a consistency check that found a violation. The engine's error codes all have lower values.
 pub(crate) const STATUS_CHECK_FAILED: u8 = 254;
-/// The status of a bug.
+/// The status byte of an internal error, which indicates a bug in Kvorum.
 pub(crate) const STATUS_INTERNAL: u8 = 255;
 
-/// A failure on its way to Java.
+/// An error to be returned to Java.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Failure {
     /// The engine's [`Code`] as a number, or one of the constants above.
     pub(crate) status: u8,
-    /// What happened, for a person.
+    /// The human-readable error message.
     pub(crate) text: String,
-    /// What else is told of a failed check, as its exception reads it.
+    /// The encoded details of a failed consistency check, in the order in which the Java exception reads them. Empty
+    /// for other errors.
     pub(crate) fields: Vec<u8>,
 }
 
 impl Failure {
-    /// A bug of this crate or the engine.
+    /// Creates an internal error, which reports a bug in this crate or in the engine.
     pub(crate) fn internal(text: impl Into<String>) -> Self {
         Self {
             status: STATUS_INTERNAL,
@@ -36,7 +37,7 @@ impl Failure {
         }
     }
 
-    /// A cluster that a bug left half way.
+    /// Creates the error for a cluster whose state is unknown because an earlier call panicked.
     pub(crate) fn failed_earlier() -> Self {
         Self {
             status: status_of(Code::Closed),
@@ -46,7 +47,7 @@ impl Failure {
         }
     }
 
-    /// A check that found a fault in the cluster.
+    /// Creates the error for a consistency check that found a violation in the cluster.
     pub(crate) fn check(failed: &FailedCheck) -> Self {
         let bytes = |response: Response, one: &Bytes| response.bytes(one);
         let fields = Response::new()
@@ -66,7 +67,7 @@ impl Failure {
         }
     }
 
-    /// A call that ended because its thread was interrupted.
+    /// Creates the error for a call that stopped because its Java thread was interrupted.
     pub(crate) fn interrupted() -> Self {
         Self {
             status: STATUS_INTERRUPTED,
@@ -76,13 +77,13 @@ impl Failure {
         }
     }
 
-    /// An argument that makes no sense; the text says what would.
+    /// Creates an invalid-argument error. `text` should say which values are valid.
     pub(crate) fn invalid(text: impl Into<String>) -> Self {
         Error::invalid(text).into()
     }
 }
 
-/// The status byte of a code.
+/// Returns the status byte that represents an engine error code.
 pub(crate) fn status_of(code: Code) -> u8 {
     code as u8
 }

@@ -1,20 +1,20 @@
-//! Kvorum for Java: the one door between the Java classes in `dev.kvorum` and the engine.
+//! The Java binding of Kvorum: the JNI layer between the classes in `dev.kvorum` and the engine.
 //!
 //! ```text
 //!  Java thread ── Native.call(op, request bytes) ──► call_native ──► cluster | ring | scenario
-//!              ◄── answer bytes: a status, then ────┘                    (the engine's facade)
-//!                  what the operation returns
+//!              ◄── response bytes: a status, then ──┘                    (the engine's facade)
+//!                  the operation's result
 //! ```
 //!
 //! Invariants:
-//! - Work runs on the caller's thread. No Rust thread is ever attached to the virtual machine, no array
-//!   is held critical, and no lock is shared by two clusters while either works, so a long run keeps
-//!   no other Java thread from its own work nor from a safepoint.
-//! - Java holds numbers, never addresses (see [`registry`]): a number that is closed, forged or used
-//!   while another thread closes it is an answer `closed`, not a crash. One address alone comes from
-//!   there, that of a thread's own [`scratch`] memory.
-//! - Nothing unwinds into the virtual machine: a panic becomes an `InternalException` (see [`Policy`]).
-//! - Every length and number from Java is checked here or in the engine before it is used.
+//! - Work runs on the caller's thread. No Rust thread is ever attached to the JVM, no array is held in a JNI critical
+//!   section, and two clusters never share a lock while they work. A long call therefore neither blocks other Java
+//!   threads nor delays a safepoint.
+//! - Java holds numeric handles, never pointers (see [`registry`]). A handle that is closed, forged, or used while
+//!   another thread closes it produces a `closed` error, not a crash. The only address that Java passes in is that of
+//!   the calling thread's [`scratch`] buffer.
+//! - A panic never unwinds into the JVM. It becomes an `InternalException` (see [`Policy`]).
+//! - Every length and number from Java is validated here or in the engine before it is used.
 
 mod cluster;
 #[cfg(target_os = "linux")]
@@ -48,7 +48,7 @@ use op::Op;
 use request::Request;
 use response::Response;
 
-/// `static native byte[] call(int op, byte[] request)` of `dev.kvorum.internal.Native`.
+/// The JNI entry point for `static native byte[] call(int op, byte[] request)` in `dev.kvorum.internal.Native`.
 #[jni_mangle("dev.kvorum.internal.Native", "call")]
 pub fn call_native<'local>(
     mut env: EnvUnowned<'local>,
@@ -64,7 +64,7 @@ pub fn call_native<'local>(
     .resolve::<Policy>()
 }
 
-/// Carries out one operation. All that can go wrong comes back as a [`Failure`].
+/// Decodes and performs one operation. Every error is returned as a [`Failure`].
 fn perform(op: i32, request: &[u8]) -> Result<Response, Failure> {
     let op = Op::from_number(op)?;
     let mut request = Request::new(request);
@@ -89,16 +89,17 @@ fn perform(op: i32, request: &[u8]) -> Result<Response, Failure> {
     Ok(response)
 }
 
-/// What becomes of a panic, and of a failure of the virtual machine itself: an `InternalException` in
-/// the Java thread that called.
+/// The JNI error policy, which turns a panic or a failed JVM call into an `InternalException` on the calling Java
+/// thread.
 struct Policy;
 
 impl Policy {
     fn throw<'local>(env: &mut Env<'local>, text: &str) -> JByteArray<'local> {
-        // An exception that is already pending (an OutOfMemoryError, say) tells more than ours would.
+        // Keep an exception that is already pending, such as an `OutOfMemoryError`. It is more informative than ours.
         if !env.exception_check() {
             let class = jni_str!("dev/kvorum/InternalException");
-            // Throwing reports itself as an error; the pending exception is all that counts.
+            // `throw_new` returns an error even when it succeeds. Ignore the result, since only the pending exception
+            // matters.
             let _thrown = env.throw_new(class, JNIString::from(text));
         }
         JByteArray::null()

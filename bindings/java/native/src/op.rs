@@ -1,19 +1,19 @@
-//! The operations, by number. `dev.kvorum.internal.Op` lists the same names in the same order, and the
-//! loader compares the two lists before the first call.
+//! The numbered operations that Java can call. `dev.kvorum.internal.Op` lists the same names in the same order, and the
+//! library loader compares the two lists before the first call.
 
 use crate::failure::Failure;
 
 macro_rules! operations {
     ($($variant:ident = $name:literal),+ $(,)?) => {
-        /// One operation; its number is its place in this list.
+        /// An operation that Java can call. Its number is its index in this enum.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub(crate) enum Op { $($variant),+ }
 
         impl Op {
-            /// Every operation, in the order of their numbers.
+            /// All operations, indexed by operation number.
             pub(crate) const ALL: &[Self] = &[$(Self::$variant),+];
 
-            /// The name of the constant in Java.
+            /// Returns the name of the matching Java enum constant.
             pub(crate) fn name(self) -> &'static str {
                 match self { $(Self::$variant => $name),+ }
             }
@@ -117,7 +117,7 @@ operations! {
 }
 
 impl Op {
-    /// The operation of a number.
+    /// Returns the operation with the given number, or an internal error if there is none.
     pub(crate) fn from_number(number: i32) -> Result<Self, Failure> {
         usize::try_from(number)
             .ok()
@@ -126,7 +126,7 @@ impl Op {
             .ok_or_else(|| Failure::internal(format!("there is no operation {number}")))
     }
 
-    /// True for what looks at a trace.
+    /// Returns whether this operation reads a cluster's trace.
     pub(crate) fn is_of_trace(self) -> bool {
         matches!(
             self,
@@ -139,12 +139,12 @@ impl Op {
         )
     }
 
-    /// True for the operations of stores, their snapshots and scans.
+    /// Returns whether this operation acts on an embedded store, a snapshot or a scan.
     pub(crate) fn is_of_store(self) -> bool {
         (Self::StoreOpen as usize..=Self::ScanClose as usize).contains(&(self as usize))
     }
 
-    /// True for the operations of rings.
+    /// Returns whether this operation acts on a hash ring.
     pub(crate) fn is_ring(self) -> bool {
         matches!(
             self,

@@ -1,4 +1,5 @@
-//! A learner's Java object as a part of a cluster's nodes. Java keeps the objects, by number; here stands the way there.
+//! Plugs a learner's Java object into a cluster's nodes as a custom component (a "part"). Java stores the objects under
+//! numeric handles, and this module calls back into them.
 
 use core::time::Duration;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -18,17 +19,17 @@ use crate::request::{Request, TEXT_BYTES_MAX};
 use crate::response::Response;
 use crate::value;
 
-/// How long an interrupted thread may have to wait for its answer.
+/// How often a running cluster checks whether its Java thread has been interrupted.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 
-/// The functions that whole nodes find owners by.
+/// The callbacks that custom Java node implementations use to look up a key's replicas.
 static OWNERS: Registry<OwnersOf> = Registry::new();
 
 pub(crate) fn open_owners(owners: OwnersOf) -> u64 {
     OWNERS.open(owners)
 }
 
-/// Asks or forgets such a function.
+/// Calls a registered replica lookup callback with a key, or releases the callback if `op` is `OwnersClose`.
 pub(crate) fn owners(op: Op, request: &mut Request<'_>) -> Result<Response, Failure> {
     let number = request.handle()?;
     if op == Op::OwnersClose {
@@ -39,12 +40,12 @@ pub(crate) fn owners(op: Op, request: &mut Request<'_>) -> Result<Response, Fail
     Ok(Response::new().list(nodes, |response, node| response.text(&node.to_string())))
 }
 
-/// Whether the thread that a cluster runs on was interrupted.
+/// A shared flag that records whether the Java thread running a cluster was interrupted.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Interrupts(Arc<AtomicBool>);
 
 impl Interrupts {
-    /// A switch that looks for an interrupt while the cluster runs.
+    /// Returns a stop signal that polls the Java thread's interrupt status while the cluster runs.
     pub(crate) fn stop(&self) -> Stop {
         let (noticed, looked) = (self.clone(), Mutex::new(None::<Instant>));
         Stop::watched(move || {
@@ -60,13 +61,13 @@ impl Interrupts {
                     noticed.0.store(true, Ordering::Relaxed);
                     Err(kvorum::Error::Closed)
                 }
-                // Whoever runs it from no Java thread cannot interrupt it.
+                // An error means that the caller is not a Java thread, which cannot be interrupted.
                 Ok(false) | Err(_) => Ok(()),
             }
         })
     }
 
-    /// Whether one was noticed since the last time.
+    /// Returns whether an interrupt was detected since the last call, and clears the flag.
     pub(crate) fn take(&self) -> bool {
         self.0.swap(false, Ordering::Relaxed)
     }
@@ -80,7 +81,8 @@ fn is_interrupted() -> Result<bool, JniError> {
     })
 }
 
-/// The parts that a request names, each with the number of its object.
+/// Reads the list of custom components from a request. Each entry is a component name and the handle of its Java
+/// object.
 pub(crate) fn read(request: &mut Request<'_>, stop: &Stop) -> Result<ObjectParts, Failure> {
     let mut parts = ObjectParts::new(stop.clone());
     let named = request.list(|request| {
@@ -93,14 +95,14 @@ pub(crate) fn read(request: &mut Request<'_>, stop: &Stop) -> Result<ObjectParts
     Ok(parts)
 }
 
-/// An object, by its number in `dev.kvorum.internal.Parts`, which lets go of it with this.
+/// A Java object, identified by its handle in `dev.kvorum.internal.Parts`. Dropping this value releases the object.
 #[derive(Debug)]
 struct JavaPart {
     number: i64,
 }
 
 impl JavaPart {
-    /// Calls `Parts.call`, which carries the method out and never throws.
+    /// Invokes `method` on the Java object through `Parts.call`, which never throws, and returns the encoded result.
     fn upcall(&self, method: &str, arguments: &[PartValue]) -> Result<Vec<u8>, JniError> {
         let asked = Response::new().text(method).into_fields();
         let asked = [asked, value::write_all(arguments)].concat();
@@ -138,7 +140,7 @@ impl JavaPart {
 
 impl PartObject for JavaPart {
     fn has(&self, _method: &str) -> bool {
-        // Its interface says so.
+        // The Java interface guarantees that the object has every method.
         true
     }
 
@@ -156,7 +158,7 @@ impl PartObject for JavaPart {
 
 impl Drop for JavaPart {
     fn drop(&mut self) {
-        // Where the machine is going down nothing is left to let go of.
+        // Ignore errors: if the JVM is shutting down, there is nothing left to release.
         let _ = self.upcall("close", &[]);
     }
 }

@@ -1,4 +1,5 @@
-//! The engine's pieces by themselves: made by name, and called by the names of their methods in Java.
+//! Exposes standalone engine components, such as the Bloom filter and the Merkle tree, to Java. A component is created
+//! by name, and its methods are called by their Java names.
 
 use std::sync::Mutex;
 
@@ -22,7 +23,7 @@ use crate::request::{Request, TEXT_BYTES_MAX};
 use crate::response::Response;
 use crate::value;
 
-/// One piece.
+/// A standalone engine component that Java holds a handle to.
 #[derive(Debug)]
 enum Piece {
     Filter(BlockedBloom),
@@ -50,7 +51,8 @@ pub(crate) fn perform(op: Op, request: &mut Request<'_>) -> Result<Response, Fai
             let number = request.handle()?;
             let method = request.text("method", TEXT_BYTES_MAX)?;
             let arguments = request.list(value::read)?;
-            // Of two versions, which are values, the answer needs no piece.
+            // Handle 0 selects the version vector operations. Vectors are passed by value, so there is no object to
+            // look up.
             if number == 0 {
                 return Ok(value::write(
                     Response::new(),
@@ -58,7 +60,8 @@ pub(crate) fn perform(op: Op, request: &mut Request<'_>) -> Result<Response, Fai
                 ));
             }
             let piece = PIECES.find(number)?;
-            // Another piece is looked at first, and alone: two threads may compare crosswise.
+            // Copy the other object before locking this one. Holding both locks could deadlock with a thread that
+            // merges or compares the same two objects in the opposite order.
             let other = match (method, arguments.as_slice()) {
                 ("merge" | "differing", [PartValue::Int(other)]) => {
                     let other = PIECES.find(other.cast_unsigned())?;
@@ -84,7 +87,7 @@ fn copied(piece: &Piece) -> Result<Piece, Failure> {
     }
 }
 
-/// Where the two sides disagree on a piece's methods, or on what they take.
+/// Returns the internal error for a method name or argument list on which the Java and Rust sides disagree.
 fn unknown(method: &str) -> Failure {
     Failure::internal(format!("there is no method {method} with these arguments"))
 }

@@ -1,4 +1,4 @@
-//! The operations of registers, and of leases, which are some.
+//! Implements the operations on compare-and-set registers, and on leases, which are stored in registers.
 
 use bytes::Bytes;
 use kvorum::base::limits::{KEY_BYTES_MAX, VALUE_BYTES_MAX};
@@ -12,7 +12,7 @@ use crate::op::Op;
 use crate::request::Request;
 use crate::response::Response;
 
-/// In the order of the kinds of `dev.kvorum.Condition`.
+/// The kinds of compare-and-set condition, in the same order as in `dev.kvorum.Condition`.
 #[derive(Clone, Copy, Debug)]
 enum ConditionKind {
     Absent,
@@ -21,7 +21,7 @@ enum ConditionKind {
     Value,
 }
 
-/// Changes a register where its conditions hold.
+/// Increments, sets or deletes a register if all of the request's conditions hold.
 pub(crate) fn change(
     op: Op,
     cluster: &mut Cluster,

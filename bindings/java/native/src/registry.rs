@@ -1,6 +1,6 @@
-//! What Java holds by number. A number is never used twice and is no address, so one that is closed or
-//! made up finds nothing, and an object that one thread closes lives on until the threads that are
-//! inside it have left.
+//! Maps the numeric handles that Java holds to Rust objects. A handle is not a pointer and is never reused, so looking
+//! up a closed or forged handle fails safely. An object that one thread closes stays alive until all other threads have
+//! finished using it.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError, RwLock};
@@ -9,7 +9,7 @@ use kvorum::Error;
 
 use crate::failure::Failure;
 
-/// The open objects of one kind. Its lock is held for a look-up only, never while an object works.
+/// The open objects of one type, by handle. The lock is held only to access the map, never while an object is in use.
 #[derive(Debug)]
 pub(crate) struct Registry<T> {
     open: RwLock<Open<T>>,
@@ -17,7 +17,7 @@ pub(crate) struct Registry<T> {
 
 #[derive(Debug)]
 struct Open<T> {
-    /// The number handed out last; the first is 1.
+    /// The most recently issued handle. Handles start at 1.
     last: u64,
     by_number: BTreeMap<u64, Arc<T>>,
 }
@@ -32,7 +32,7 @@ impl<T> Registry<T> {
         }
     }
 
-    /// Keeps an object and gives it its number.
+    /// Stores an object and returns its new handle.
     pub(crate) fn open(&self, object: T) -> u64 {
         let mut open = self.open.write().unwrap_or_else(PoisonError::into_inner);
         open.last += 1;
@@ -41,22 +41,22 @@ impl<T> Registry<T> {
         number
     }
 
-    /// The object of a number.
+    /// Returns the object with the given handle.
     ///
     /// # Errors
-    /// `closed` when there is none, or none any more.
+    /// Returns a `closed` error if the handle was never issued or has been closed.
     pub(crate) fn find(&self, number: u64) -> Result<Arc<T>, Failure> {
         let open = self.open.read().unwrap_or_else(PoisonError::into_inner);
         let found = open.by_number.get(&number).cloned();
         found.ok_or_else(|| Error::Closed.into())
     }
 
-    /// Lets go of an object; it is dropped here, or by the last thread that still uses it. Closing
-    /// twice does nothing.
+    /// Closes a handle. The object is dropped here, or by the last thread that is still using it. Closing a handle
+    /// twice has no effect.
     pub(crate) fn close(&self, number: u64) {
         let mut open = self.open.write().unwrap_or_else(PoisonError::into_inner);
         let closed = open.by_number.remove(&number);
-        // Freeing a large cluster takes time; others need not wait for it.
+        // Release the lock first. Freeing a large cluster is slow and should not block other threads.
         drop(open);
         drop(closed);
     }

@@ -1,5 +1,5 @@
-//! What Java sends: fields in a fixed order, numbers big-endian, a length before every run of bytes.
-//! `dev.kvorum.internal.Request` writes it.
+//! Decodes the requests that `dev.kvorum.internal.Request` writes. Fields come in a fixed order, numbers are
+//! big-endian, and every byte string is prefixed with its length.
 
 use core::time::Duration;
 
@@ -9,12 +9,12 @@ use kvorum::{Error, NodeId, Zone};
 
 use crate::failure::Failure;
 
-/// Java sends only the length of a field that is longer than this, and not the bytes, so that the limit
-/// that really holds is the engine's and its error names it, while nothing huge is copied.
+/// The size of the largest field that Java sends, in bytes. For a longer field, Java sends only the length. This avoids
+/// copying a huge value, and the resulting error still reports the engine's own, lower limit.
 pub(crate) const FIELD_BYTES_SENT_MAX: usize = 1 << 24;
-/// A name, a remark or a message, bytes.
+/// The maximum size of a name, note or message, in bytes.
 pub(crate) const TEXT_BYTES_MAX: usize = 1 << 16;
-/// A node's or zone's name, bytes.
+/// The maximum size of a node or zone name, in bytes.
 const NAME_BYTES_MAX: usize = 1 << 6;
 
 const _: () = assert!(KEY_BYTES_MAX < FIELD_BYTES_SENT_MAX);
@@ -23,7 +23,7 @@ const _: () = assert!(CONTEXT_BYTES_MAX < FIELD_BYTES_SENT_MAX);
 const _: () = assert!(SCRIPT_BYTES_MAX < FIELD_BYTES_SENT_MAX);
 const _: () = assert!(TEXT_BYTES_MAX < FIELD_BYTES_SENT_MAX);
 
-/// A request being read.
+/// A cursor over the unread bytes of a request from Java.
 #[derive(Debug)]
 pub(crate) struct Request<'a> {
     rest: &'a [u8],
@@ -40,7 +40,7 @@ impl<'a> Request<'a> {
         Ok(*head)
     }
 
-    /// The number of an open object.
+    /// Reads the 64-bit handle of an open object.
     pub(crate) fn handle(&mut self) -> Result<u64, Failure> {
         self.take().map(u64::from_be_bytes)
     }
@@ -49,7 +49,7 @@ impl<'a> Request<'a> {
         self.take().map(|[byte]| byte != 0)
     }
 
-    /// One of `choices`, sent as its place among them.
+    /// Reads a one-byte index and returns that element of `choices`.
     pub(crate) fn choice<T: Copy>(&mut self, choices: &[T]) -> Result<T, Failure> {
         let [place] = self.take()?;
         choices
@@ -58,7 +58,7 @@ impl<'a> Request<'a> {
             .ok_or_else(|| Failure::internal(format!("there is no choice {place}")))
     }
 
-    /// A number that Java has as an `int` or a `long`, which know no unsigned kind.
+    /// Reads a Java `int` or `long` and converts it to `T`. Java has no unsigned types, so the range is checked here.
     pub(crate) fn number<T: TryFrom<i64>>(&mut self, what: &str) -> Result<T, Failure> {
         let number = self.take().map(i64::from_be_bytes)?;
         T::try_from(number)
@@ -83,7 +83,7 @@ impl<'a> Request<'a> {
         Ok(Duration::new(seconds, nanos))
     }
 
-    /// Bytes up to a limit.
+    /// Reads a length-prefixed byte string of at most `limit` bytes.
     pub(crate) fn bytes(&mut self, what: &'static str, limit: usize) -> Result<&'a [u8], Failure> {
         let actual = self.length()?;
         if actual > limit {
@@ -99,7 +99,7 @@ impl<'a> Request<'a> {
         Ok(bytes)
     }
 
-    /// Text up to a limit, in bytes of UTF-8.
+    /// Reads a length-prefixed UTF-8 string of at most `limit` bytes.
     pub(crate) fn text(&mut self, what: &'static str, limit: usize) -> Result<&'a str, Failure> {
         core::str::from_utf8(self.bytes(what, limit)?)
             .map_err(|error| Failure::internal(format!("{what} is not UTF-8: {error}")))
@@ -121,12 +121,12 @@ impl<'a> Request<'a> {
             .map_err(|error| Failure::invalid(format!("{error}")))
     }
 
-    /// The name of a table or session.
+    /// Reads the name of a table or session.
     pub(crate) fn name(&mut self, what: &'static str) -> Result<String, Failure> {
         self.text(what, TEXT_BYTES_MAX).map(str::to_owned)
     }
 
-    /// A consistency level: a number of replicas, or a name.
+    /// Reads a consistency level, given as a replica count or as a name.
     pub(crate) fn level(&mut self, what: &'static str) -> Result<Level, Failure> {
         let text = self.text(what, NAME_BYTES_MAX)?;
         if let Ok(number) = text.parse::<i64>() {
@@ -162,10 +162,10 @@ impl<'a> Request<'a> {
         (0..self.length()?).map(|_| read(self)).collect()
     }
 
-    /// The request has been read to its end.
+    /// Checks that the whole request has been read.
     ///
     /// # Errors
-    /// `internal` where the two sides disagree on its fields.
+    /// Returns an `internal` error if bytes remain, which means that Java and Rust disagree about the request's fields.
     pub(crate) fn finish(self) -> Result<(), Failure> {
         match self.rest.len() {
             0 => Ok(()),

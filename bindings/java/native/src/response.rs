@@ -1,5 +1,5 @@
-//! What Java gets: a status, then the fields of the result in a fixed order, in the encoding of
-//! [`crate::request`]. `dev.kvorum.internal.Response` reads it.
+//! Encodes the responses that `dev.kvorum.internal.Response` reads. A response is a status byte followed by the
+//! result's fields in a fixed order, in the encoding described in [`crate::request`].
 
 use core::time::Duration;
 
@@ -7,24 +7,24 @@ use kvorum::Error;
 
 use crate::failure::{Failure, STATUS_OK};
 
-/// A Java array's length, bytes.
+/// The maximum size of a response, in bytes, which is the maximum length of a Java array.
 const ANSWER_BYTES_MAX: usize = i32::MAX as usize;
 
-/// An answer being written.
+/// A builder for a successful response to Java.
 #[derive(Debug)]
 pub(crate) struct Response {
     bytes: Vec<u8>,
 }
 
 impl Response {
-    /// An answer without a field.
+    /// Creates a successful response that has no fields yet.
     pub(crate) fn new() -> Self {
         Self {
             bytes: vec![STATUS_OK],
         }
     }
 
-    /// The fields alone, without the status.
+    /// Returns the encoded fields without the leading status byte.
     pub(crate) fn into_fields(self) -> Vec<u8> {
         self.bytes[1..].to_vec()
     }
@@ -34,13 +34,13 @@ impl Response {
         self
     }
 
-    /// The place of a choice among its kind.
+    /// Appends an enum variant as its one-byte index.
     pub(crate) fn choice(mut self, place: u8) -> Self {
         self.bytes.push(place);
         self
     }
 
-    /// A number; Java reads it as a `long`, so one past 2^63 shows its bits.
+    /// Appends a 64-bit number. Java reads it as a signed `long`, so values of 2^63 and above appear negative.
     pub(crate) fn number(mut self, value: u64) -> Self {
         self.bytes.extend(value.to_be_bytes());
         self
@@ -84,7 +84,8 @@ impl Response {
         values.fold(response, write)
     }
 
-    /// A length past [`ANSWER_BYTES_MAX`] needs no care here: [`encode`] then sends no field at all.
+    /// Appends a 32-bit length. Overflow is harmless here, because [`encode`] replaces any response larger than
+    /// [`ANSWER_BYTES_MAX`] with an error.
     fn length(mut self, length: usize) -> Self {
         let length = u32::try_from(length).unwrap_or(u32::MAX);
         self.bytes.extend(length.to_be_bytes());
@@ -92,7 +93,7 @@ impl Response {
     }
 }
 
-/// The bytes of an answer or of a failure.
+/// Encodes a response or an error as the bytes to return to Java.
 pub(crate) fn encode(result: Result<Response, Failure>) -> Vec<u8> {
     let failure = match result {
         Ok(response) if response.bytes.len() <= ANSWER_BYTES_MAX => return response.bytes,

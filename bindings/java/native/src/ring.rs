@@ -1,4 +1,4 @@
-//! The operations of a ring. A ring never changes, so it needs no lock.
+//! Implements the operations on hash rings. A ring is immutable, so it needs no lock.
 
 use kvorum::base::limits::{NODES_MAX, SAMPLE_KEYS_MAX};
 use kvorum::draw;
@@ -13,13 +13,13 @@ use crate::response::Response;
 
 static RINGS: Registry<NamedRing> = Registry::new();
 
-/// A ring, and its nodes that are not called like n1.
+/// A hash ring, plus the custom names of any nodes that are not named `n1`, `n2` and so on.
 struct NamedRing {
     ring: Ring,
     names: NodeNames,
 }
 
-/// Opens, closes or uses a ring.
+/// Performs a ring operation: creates a ring, closes one, or dispatches the request to an open one.
 pub(crate) fn perform(op: Op, request: &mut Request<'_>) -> Result<Response, Failure> {
     match op {
         Op::RingOf => {
@@ -117,7 +117,7 @@ fn use_ring(op: Op, named: &NamedRing, request: &mut Request<'_>) -> Result<Resp
     })
 }
 
-/// Keeps a ring and answers its number.
+/// Registers a ring and returns a response that contains its handle.
 pub(crate) fn open(ring: Ring) -> Response {
     keep(ring, NodeNames::default())
 }
@@ -143,7 +143,7 @@ pub(crate) fn read_member(request: &mut Request<'_>) -> Result<Member, Failure> 
     })
 }
 
-/// The same of a ring, whose nodes may have any names.
+/// Reads a ring member whose node may have any name, and records that name in `names`.
 fn read_named(names: &mut NodeNames, request: &mut Request<'_>) -> Result<Member, Failure> {
     Ok(Member {
         node: names.id(request.text("node name", TEXT_BYTES_MAX)?)?,

@@ -7,12 +7,14 @@ use crate::failure::Failure;
 use crate::request::{Request, TEXT_BYTES_MAX};
 use crate::response::Response;
 
-/// Fields in: name, text, seed or none. Fields out: whether it was understood; if so, whether it passed,
-/// the steps, the trace hash, the diagram; if not, what is wrong and where.
+/// Runs a scenario script. The request holds the script's name, its text and an optional seed.
+///
+/// The response starts with a flag that says whether the script was valid. If so, the pass/fail result, the steps, the
+/// trace hash and the diagram follow. Otherwise the error and its location follow.
 pub(crate) fn run(request: &mut Request<'_>) -> Result<Response, Failure> {
     let name = request.text("script name", TEXT_BYTES_MAX)?;
     let text = request.text("script", SCRIPT_BYTES_MAX)?;
-    // Any 64 bits are a seed.
+    // Any 64-bit pattern is a valid seed, so read the `long` without a sign check.
     let seed = request.option(Request::handle)?;
     let response = Response::new();
     let report = match script::run(
@@ -35,7 +37,7 @@ pub(crate) fn run(request: &mut Request<'_>) -> Result<Response, Failure> {
     Ok(response)
 }
 
-/// The fields of `dev.kvorum.Step`.
+/// Writes one executed script step, in the field order of `dev.kvorum.Step`.
 pub(crate) fn write_step(response: Response, step: &Step) -> Response {
     response
         .number(step.line as u64)

@@ -1,5 +1,6 @@
-//! The short way to a store: a Java thread lays a key into memory outside of its heap, whose address it knows, and
-//! finds the value there. An array would be copied by the virtual machine, which costs more than the look-up.
+//! The fast path from Java to an embedded store. A Java thread writes a key into its own off-heap scratch buffer and
+//! reads the value back from the same buffer. This avoids passing arrays through JNI, because copying an array costs
+//! more than the lookup itself.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -11,19 +12,21 @@ use crate::failure::Failure;
 use crate::response::encode;
 use crate::store::{on_scan, on_store};
 
-/// There is no value, or no pair any more.
+/// The return code for a key that has no value, or for a scan that has no more entries.
 const NONE: jint = -1;
-/// There is no room for it: ask the long way.
+/// The return code for a result that doesn't fit in the scratch buffer. Java must then use the regular call path.
 const NO_ROOM: jint = -2;
-/// A failure lies there, of as many bytes as the answer is below this.
+/// The base return code for errors. A return value of `FAILED - n` means that the buffer holds an encoded error of `n`
+/// bytes.
 const FAILED: jint = -3;
 
-/// In the order of the constants in `dev.kvorum.internal.Scratch`.
+/// The operation codes, which match the constants in `dev.kvorum.internal.Scratch`.
 const GET: jint = 0;
 const PUT: jint = 1;
 const DELETE: jint = 2;
 
-/// `static native long address(ByteBuffer buffer)` of `dev.kvorum.internal.Scratch`: 0 where it has none.
+/// The JNI entry point for `static native long address(ByteBuffer buffer)` in `dev.kvorum.internal.Scratch`. Returns
+/// the address of a direct buffer, or 0 if the buffer has none.
 #[jni_mangle("dev.kvorum.internal.Scratch", "address")]
 pub fn scratch_address<'local>(
     mut env: EnvUnowned<'local>,
@@ -36,8 +39,11 @@ pub fn scratch_address<'local>(
     .resolve::<jni::errors::LogErrorAndDefault>()
 }
 
-/// `static native int perform(int op, long number, long address, int room, int key, int value)` of the same class: the
-/// key lies at the address, the value behind it. Returns the length of the answer, which lies there then.
+/// The JNI entry point for `static native int perform(int op, long number, long address, int room, int key, int value)`
+/// in `dev.kvorum.internal.Scratch`.
+///
+/// The buffer at `address` holds the key followed by the value. The result is written to the same buffer. Returns the
+/// result's length in bytes, or a negative return code.
 #[jni_mangle("dev.kvorum.internal.Scratch", "perform")]
 pub fn perform_in_scratch<'local>(
     _env: EnvUnowned<'local>,
@@ -57,8 +63,8 @@ pub fn perform_in_scratch<'local>(
         return NO_ROOM;
     }
     #[expect(unsafe_code, reason = "Java's memory is reached by its address")]
-    // SAFETY: `Scratch` is one thread's own, made by `allocateDirect` with `room` bytes, and lives as long as the thread;
-    // this thread is here, so nobody else reads or writes it.
+    // SAFETY: Each Java thread has its own `Scratch` buffer of `room` bytes, created by `allocateDirect` and kept alive
+    // as long as the thread. That thread is inside this call, so nothing else reads or writes the buffer.
     let scratch = unsafe { core::slice::from_raw_parts_mut(address as *mut u8, room) };
     let done = catch_unwind(AssertUnwindSafe(|| {
         act(
@@ -111,7 +117,8 @@ fn act(
     }
 }
 
-/// Lays at most `pairs` of a scan there: the length of a key and of its value, four bytes each, then both.
+/// Copies up to `pairs` entries from a scan into the scratch buffer. Each entry is a 4-byte key length, a 4-byte value
+/// length, the key and the value.
 fn scanned(number: u64, scratch: &mut [u8], pairs: usize) -> Result<jint, Failure> {
     let (mut end, mut count) = (0, 0);
     let more = on_scan(number, |scan| {

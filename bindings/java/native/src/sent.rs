@@ -1,4 +1,4 @@
-//! Requests that are under way while others begin.
+//! Non-blocking client requests, which let several requests be in flight at once.
 
 use bytes::Bytes;
 use kvorum::base::limits::VALUE_BYTES_MAX;
@@ -12,7 +12,7 @@ use crate::registers::read_conditions;
 use crate::request::Request;
 use crate::response::Response;
 
-/// In the order of `dev.kvorum.internal.Verb`.
+/// The kinds of non-blocking request, in the same order as in `dev.kvorum.internal.Verb`.
 #[derive(Clone, Copy, Debug)]
 enum SentVerb {
     Get,
@@ -42,10 +42,11 @@ const VERBS: [SentVerb; 11] = [
     SentVerb::Unset,
 ];
 
-/// What a request without waiting is known by: its place among those of its cluster.
+/// The tickets of a cluster's non-blocking requests. Java identifies a request by its index in this list.
 pub(crate) type SentRequests = Vec<Option<Ticket>>;
 
-/// Sends a request. The level of a read stands where that of a write does.
+/// Starts a request without waiting for it, and returns its index. For a read, Java sends the consistency level in the
+/// field that normally holds the write level.
 pub(crate) fn send(
     cluster: &mut Cluster,
     sent: &mut SentRequests,
@@ -115,7 +116,7 @@ fn for_read(options: PutOptions) -> GetOptions {
     }
 }
 
-/// Waits for the end of a request, once.
+/// Waits for a non-blocking request to finish and returns its result. Each request can be waited for only once.
 pub(crate) fn told(
     cluster: &mut Cluster,
     sent: &mut SentRequests,

@@ -1,4 +1,5 @@
-//! The embedded store on a real disk. What is asked most comes through [`scratch`](crate::scratch).
+//! Implements the operations on an embedded store on a real disk. The most frequent ones normally use the fast path in
+//! [`scratch`](crate::scratch).
 
 use core::cell::RefCell;
 use core::ops::Bound;
@@ -16,34 +17,35 @@ use crate::registry::Registry;
 use crate::request::{Request, TEXT_BYTES_MAX};
 use crate::response::Response;
 
-/// In the order of the constants of `dev.kvorum.Durability`.
+/// The durability levels, in the order of the constants of `dev.kvorum.Durability`.
 const DURABILITIES: [Durability; 3] = [Durability::Memory, Durability::Os, Durability::Fsync];
 
-/// What one field may have, bytes; the store's own limits lie below.
+/// The maximum size of a request field, in bytes. The store enforces its own, lower limits.
 const FIELD_BYTES_MAX: usize = 1 << 24;
 
-/// None once closed.
+/// The open stores, by handle. A store's slot becomes `None` when the store is closed.
 static STORES: Registry<HeldStore> = Registry::new();
 static SNAPSHOTS: Registry<Snapshot> = Registry::new();
 static SCANS: Registry<Mutex<OpenScan>> = Registry::new();
 
-/// Keys with their values, in order.
+/// An open scan, which yields key-value pairs in ascending or descending key order.
 pub(crate) struct OpenScan {
     range: storage::Range,
     reverse: bool,
-    /// A pair for which there was no room.
+    /// A pair that was read but did not fit in the caller's buffer. The next call returns it first.
     parked: Option<(Bytes, Bytes)>,
 }
 
 type HeldStore = RwLock<Option<LiveStore>>;
 
 thread_local! {
-    /// The store that this thread asked last, by its number: threads then share no lock, nor a count of users. A closed one
-    /// is empty, so it costs nothing to keep.
+    /// The store that this thread used last, with its handle. Caching it avoids contention on the registry's lock and
+    /// on the reference count. A closed store is just `None`, so a stale entry holds no resources.
     static LAST: RefCell<(u64, Arc<HeldStore>)> = RefCell::default();
 }
 
-/// Works with an open store, and with no other meanwhile.
+/// Runs `work` on the open store with handle `number`. `work` must not call this function again, because the
+/// thread-local cache stays borrowed.
 pub(crate) fn on_store<T>(
     number: u64,
     work: impl FnOnce(&LiveStore) -> kvorum::Result<T>,
@@ -57,7 +59,7 @@ pub(crate) fn on_store<T>(
     })
 }
 
-/// Works with an open scan.
+/// Locks the open scan with handle `number` and runs `work` on it.
 pub(crate) fn on_scan<T>(
     number: u64,
     work: impl FnOnce(&mut OpenScan) -> kvorum::Result<T>,
@@ -68,8 +70,8 @@ pub(crate) fn on_scan<T>(
 }
 
 impl OpenScan {
-    /// Gives pairs to `take`, until there are no more or it has no room for one, which is kept for later. Says whether
-    /// that is so.
+    /// Passes key-value pairs to `take` until the scan ends or `take` returns `false`. A rejected pair is kept for the
+    /// next call. Returns `true` if a pair was rejected, and `false` if the scan ended.
     pub(crate) fn each(
         &mut self,
         mut take: impl FnMut(&[u8], &[u8]) -> bool,

@@ -1,4 +1,4 @@
-//! The operations on who belongs to a cluster.
+//! Implements the operations that query or change a cluster's membership.
 
 use kvorum::blocking::{Cluster, FailedCheck};
 use kvorum::ring::{Member, Reshape};
@@ -9,7 +9,7 @@ use crate::request::Request;
 use crate::response::Response;
 use crate::ring::{read_member, write_members};
 
-/// Lets the members agree on a change, waits for what moves, or says who they are.
+/// Commits a topology change, waits for range movement to finish, or returns the current members, depending on `op`.
 pub(crate) fn perform(
     op: Op,
     cluster: &mut Cluster,

@@ -1,4 +1,5 @@
-//! The values of parts and pieces on their way: a tag, then the value. `dev.kvorum.internal.Values` reads and writes them.
+//! Encodes the arguments and results of component method calls as a type tag followed by the value.
+//! `dev.kvorum.internal.Values` implements the same format in Java.
 
 use bytes::Bytes;
 use kvorum::causal::{Actor, Dot, VersionVector};
@@ -9,7 +10,7 @@ use crate::parts::open_owners;
 use crate::request::{FIELD_BYTES_SENT_MAX, Request, TEXT_BYTES_MAX};
 use crate::response::Response;
 
-/// How deep lists may lie in lists.
+/// The maximum nesting depth of lists.
 const DEPTH_MAX: u32 = 8;
 
 pub(crate) fn write(response: Response, value: &PartValue) -> Response {

@@ -1,4 +1,4 @@
-//! What can go wrong in a cluster, by hand: nodes that die or freeze, links that are cut or held.
+//! Manual fault injection: killing or pausing nodes, partitioning the network, and holding back messages.
 
 use kvorum::{NodeId, blocking};
 use pyo3::prelude::*;
@@ -9,7 +9,7 @@ use crate::convert::{self, named, nodes};
 use crate::errors::invalid;
 
 impl Cluster {
-    /// Does something to one node after the other.
+    /// Applies `strike` to each of the given nodes in order. Fails if no node is given.
     fn each(
         &self,
         py: Python<'_>,
@@ -34,7 +34,7 @@ impl Cluster {
 
 #[pymethods]
 impl Cluster {
-    /// Stops nodes at once; what their disks had not synced may be torn.
+    /// Crashes nodes immediately. Writes that they had not fsynced may be torn.
     #[pyo3(signature = (*nodes, node=None), text_signature = "($self, *nodes)")]
     fn kill(
         &self,
@@ -45,7 +45,7 @@ impl Cluster {
         self.each(py, "kill", nodes, node, blocking::Cluster::kill)
     }
 
-    /// Brings killed nodes back from their disks.
+    /// Restarts killed nodes, which recover their state from disk.
     #[pyo3(signature = (*nodes, node=None), text_signature = "($self, *nodes)")]
     fn restart(
         &self,
@@ -56,7 +56,7 @@ impl Cluster {
         self.each(py, "restart", nodes, node, blocking::Cluster::restart)
     }
 
-    /// Takes nodes' disks away, killing those that are up: their next start finds nothing.
+    /// Erases the nodes' disks, killing the nodes first if they are up. They have no data when they restart.
     #[pyo3(signature = (*nodes, node=None), text_signature = "($self, *nodes)")]
     fn wipe(
         &self,
@@ -67,7 +67,7 @@ impl Cluster {
         self.each(py, "wipe", nodes, node, blocking::Cluster::wipe)
     }
 
-    /// Freezes a node for so many seconds; what reaches it waits, and comes in order when it goes on.
+    /// Freezes a node for ``seconds``. Messages to the node are queued, and delivered in order when it resumes.
     fn pause(
         &self,
         py: Python<'_>,
@@ -79,7 +79,7 @@ impl Cluster {
         self.with(py, |cluster| Ok(cluster.pause(node, span)?))
     }
 
-    /// Splits the cluster into groups that cannot reach each other; nodes named in none form one more.
+    /// Partitions the network into groups that cannot reach each other. Unlisted nodes form one more group.
     #[pyo3(signature = (*groups))]
     fn partition(&self, py: Python<'_>, groups: &Bound<'_, PyTuple>) -> PyResult<()> {
         let groups = groups
@@ -94,7 +94,7 @@ impl Cluster {
         self.with(py, |cluster| Ok(cluster.partition(&groups)?))
     }
 
-    /// Lets one node no longer reach another, in this direction only.
+    /// Drops messages from ``source`` to ``target``. The opposite direction keeps working.
     fn oneway(
         &self,
         py: Python<'_>,
@@ -105,13 +105,13 @@ impl Cluster {
         self.with(py, |cluster| Ok(cluster.oneway(source, target)?))
     }
 
-    /// Cuts a node off from all others, both ways.
+    /// Partitions a node from all other nodes, in both directions.
     fn isolate(&self, py: Python<'_>, node: &Bound<'_, PyAny>) -> PyResult<()> {
         let node = named("node", node)?;
         self.with(py, |cluster| Ok(cluster.isolate(node)?))
     }
 
-    /// Keeps messages from one node to another back until release() or heal().
+    /// Holds back messages from ``source`` to ``target`` until release() or heal() is called.
     fn hold(
         &self,
         py: Python<'_>,
@@ -122,7 +122,7 @@ impl Cluster {
         self.with(py, |cluster| Ok(cluster.hold(source, target)?))
     }
 
-    /// Lets messages that hold() kept back go, in their order.
+    /// Delivers the messages from ``source`` to ``target`` that hold() held back, in their original order.
     fn release(
         &self,
         py: Python<'_>,
@@ -133,7 +133,7 @@ impl Cluster {
         self.with(py, |cluster| Ok(cluster.release(source, target)?))
     }
 
-    /// Ends every cut and every hold: each node reaches every other again.
+    /// Ends all network partitions and releases all held messages, so that every node can reach every other.
     fn heal(&self, py: Python<'_>) -> PyResult<()> {
         self.with(py, |cluster| Ok(cluster.heal()?))
     }

@@ -1,4 +1,4 @@
-//! What a client asks of a cluster: keys, registers, leases, counters, sets, scans.
+//! The client requests of a cluster: reads, writes and scans, plus operations on registers, leases, counters and sets.
 
 use bytes::Bytes;
 use kvorum::crdt::Change;
@@ -15,12 +15,12 @@ use crate::options;
 use crate::read::{Context, Read};
 use crate::settings;
 
-/// How many rows a scan returns at most where the call does not say.
+/// The default limit on the number of rows that a scan returns.
 const SCAN_ROWS_USUAL: usize = 1_000;
-/// The most rows of it that are read at once.
+/// The maximum number of rows that a scan fetches per page.
 const PAGE_ROWS: usize = 100;
 
-/// The first key behind all that begin with `prefix`; none when there is none.
+/// Returns the smallest key that sorts after every key starting with `prefix`, or `None` if there is no such key.
 fn after_prefix(prefix: &[u8]) -> Option<Vec<u8>> {
     let mut end = prefix.to_vec();
     while let Some(last) = end.pop() {
@@ -32,7 +32,7 @@ fn after_prefix(prefix: &[u8]) -> Option<Vec<u8>> {
     None
 }
 
-/// A key with its values, as Python sees them.
+/// One row of a scan result: a key and its values, as Python `bytes` objects.
 type Row<'py> = (Bound<'py, PyBytes>, Vec<Bound<'py, PyBytes>>);
 
 impl Cluster {
@@ -53,12 +53,12 @@ impl Cluster {
 
 #[pymethods]
 impl Cluster {
-    /// Writes, waits for W acknowledgements, and returns the context of the write. With ``context`` the
-    /// write replaces what that read or write saw; without, it stands beside what is there.
+    /// Writes a value, waits for W acknowledgments, and returns the write's causal context. With ``context``, the write
+    /// replaces the versions which that context covers. Without it, the write is concurrent with the existing versions.
     ///
-    /// ``write`` is a number of replicas or a level ('one', 'quorum', 'all', 'local_quorum',
-    /// 'each_quorum', 'any', ...). ``ttl`` is how many seconds the value lives. A retry under the same
-    /// ``token`` is applied once. ``to`` names the only owners that take part. Later reads of the same
+    /// ``write`` is a replica count or a consistency level ('one', 'quorum', 'all', 'local_quorum', 'each_quorum',
+    /// 'any', ...). ``ttl`` is the value's time to live, in seconds. ``token`` is an idempotency key: retries with the
+    /// same token are applied once. ``to`` restricts the write to the listed replicas. Later reads in the same
     /// ``session`` see this write.
     #[pyo3(
         signature = (key, value, **options),
@@ -78,9 +78,9 @@ impl Cluster {
         Ok(Context { context })
     }
 
-    /// Asks R replicas for a key. ``read`` is a number of replicas or a level, as in put(); ``to`` names
-    /// the only owners that are asked. A key of a table of kind 'cas' is read at 'serial', its default, or
-    /// 'local_serial'. A ``session`` reads no less than it wrote or read before.
+    /// Reads a key from R replicas. ``read`` is a replica count or a consistency level, as in put(). ``to`` restricts
+    /// the read to the listed replicas. Keys in a 'cas' table are read at 'serial' (the default) or 'local_serial'.
+    /// Reads in a ``session`` never return older data than the session has already written or read.
     #[pyo3(
         signature = (key, **options),
         text_signature = "($self, key, *, via=None, read=None, timeout=None, table=None, to=None, \
@@ -98,8 +98,8 @@ impl Cluster {
         Ok(Read::found(read))
     }
 
-    /// Writes a tombstone, with the options of put(); returns the context of the write. Without
-    /// ``context`` it reads first, and deletes what the replicas hold.
+    /// Deletes a key by writing a tombstone, and returns the write's causal context. Takes the options of put().
+    /// Without ``context``, it reads the key first and deletes the versions that the replicas return.
     #[pyo3(
         signature = (key, **options),
         text_signature = "($self, key, *, via=None, write=None, context=None, timeout=None, \
@@ -117,10 +117,11 @@ impl Cluster {
         Ok(Context { context })
     }
 
-    /// Adds a table with settings of its own; requests name it by ``table=name``. ``conflict`` says how
-    /// concurrent writes are kept: 'siblings', 'lww', 'lww-wall', 'merge', or a replicated data type,
-    /// 'gcounter', 'counter', 'orset', 'map' or 'register'; with 'cas' there are none, since the owners of a key agree
-    /// on each change of it. ``replication`` and ``ttl`` are the cluster's where they are not given.
+    /// Adds a table with its own settings. Requests select the table with ``table=name``.
+    ///
+    /// ``conflict`` sets how concurrent writes are resolved: 'siblings', 'lww', 'lww-wall', 'merge', or a CRDT
+    /// ('gcounter', 'counter', 'orset', 'map' or 'register'). With 'cas' there are no concurrent writes, because a
+    /// key's replicas reach consensus on every change. ``replication`` and ``ttl`` default to the cluster's settings.
     #[pyo3(
         signature = (name, conflict=None, replication=None, ttl=None),
         text_signature = "($self, name, conflict='siblings', replication=None, ttl=None)"
@@ -145,9 +146,10 @@ impl Cluster {
         })
     }
 
-    /// Adds to a counter of a table of kind 'counter', or 'gcounter', which only goes up; or to the decimal number in
-    /// a register of a table of kind 'cas', under the conditions of cas(). Of a register it returns the sum that it
-    /// made and its version; of a retry those of the first try.
+    /// Adds ``by`` to a counter in a 'counter' table or a (grow-only) 'gcounter' table.
+    ///
+    /// In a 'cas' table, adds ``by`` to the decimal number in a register, accepts the conditions of cas(), and returns
+    /// the new sum and version. A retry returns the result of the first attempt.
     #[pyo3(
         signature = (key, by=None, **options),
         text_signature = "($self, key, by=1, *, if_absent=False, if_exists=False, if_version=None, if_value=None, \
@@ -169,11 +171,12 @@ impl Cluster {
         Ok(Read::changed(read))
     }
 
-    /// Puts a value into a register, a key of a table of kind 'cas', where every condition holds: the owners of the key
-    /// agree on it. Without a condition the value goes in whatever stands there. Returns the new version.
+    /// Compare-and-set: writes a value to a register (a key in a 'cas' table) if every condition holds, and returns the
+    /// new version. The key's replicas reach consensus on the write. With no conditions, the write is unconditional.
     ///
-    /// ``if_absent`` and ``if_exists`` ask for no value or for one, ``if_version`` for the version that a get() told,
-    /// ``if_value`` for a value. Conflict says what stood there instead, and nothing was changed then.
+    /// ``if_absent`` requires that the key has no value, and ``if_exists`` that it has one. ``if_version`` requires the
+    /// version that a get() returned, and ``if_value`` a specific value. If a condition fails, nothing changes, and
+    /// Conflict is raised with the register's current contents.
     #[pyo3(
         signature = (key, value, **options),
         text_signature = "($self, key, value, *, if_absent=False, if_exists=False, if_version=None, if_value=None, \
@@ -195,7 +198,7 @@ impl Cluster {
         Ok(Read::changed(read))
     }
 
-    /// Takes the value out of a register, under the conditions of cas(). The version goes on rising.
+    /// Deletes a register's value, with the same conditions as cas(). The register's version keeps increasing.
     #[pyo3(
         signature = (key, **options),
         text_signature = "($self, key, *, if_absent=False, if_exists=False, if_version=None, if_value=None, \
@@ -215,8 +218,8 @@ impl Cluster {
         Ok(Read::changed(read))
     }
 
-    /// Acquires a lease of a table of kind 'cas' for ``ttl`` seconds. Conflict says who holds it. After Ambiguous it
-    /// may be held in this name with nobody knowing it, and is free again after ``ttl``.
+    /// Acquires a lease in a 'cas' table for ``ttl`` seconds. Raises Conflict, which names the holder, if the lease is
+    /// taken. If Ambiguous is raised, the lease may have been acquired anyway, and it becomes free after ``ttl``.
     #[pyo3(
         signature = (name, holder, ttl, **options),
         text_signature = "($self, name, holder, ttl, *, via=None, timeout=None, table=None)"
@@ -237,8 +240,8 @@ impl Cluster {
         Ok(PyLease { lease })
     }
 
-    /// Holds a lease for ``ttl`` seconds from now on; its token stays. Conflict says that it has expired, or that
-    /// another holds it.
+    /// Extends a lease to ``ttl`` seconds from now, keeping its fencing token. Raises Conflict if the lease has expired
+    /// or has a different holder.
     #[pyo3(
         signature = (lease, ttl, **options),
         text_signature = "($self, lease, ttl, *, via=None, timeout=None, table=None)"
@@ -258,7 +261,7 @@ impl Cluster {
         Ok(PyLease { lease })
     }
 
-    /// Gives a lease back, so that it is free at once. Conflict says that another has acquired it since.
+    /// Releases a lease, which makes it available immediately. Raises Conflict if another holder has since acquired it.
     #[pyo3(
         signature = (lease, **options),
         text_signature = "($self, lease, *, via=None, timeout=None, table=None)"
@@ -275,7 +278,7 @@ impl Cluster {
         })
     }
 
-    /// Puts an element into a set of a table of kind 'orset'.
+    /// Adds an element to a set in an 'orset' table.
     #[pyo3(
         signature = (key, element, **options),
         text_signature = "($self, key, element, *, via=None, write=None, timeout=None, table=None, \
@@ -292,7 +295,7 @@ impl Cluster {
         self.change(py, key, Change::Insert(element), "add", options)
     }
 
-    /// Takes an element out of a set; an add that this remove has not seen stays.
+    /// Removes an element from a set. A concurrent add that this remove has not observed survives.
     #[pyo3(
         signature = (key, element, **options),
         text_signature = "($self, key, element, *, via=None, write=None, timeout=None, table=None, \
@@ -309,8 +312,7 @@ impl Cluster {
         self.change(py, key, Change::Remove(element), "remove", options)
     }
 
-    /// Gives a register of a table of kind 'register' a value, ``set(key, value)``, or a field of a map,
-    /// ``set(key, field, value)``.
+    /// Sets a value. Use ``set(key, value)`` in a 'register' table, and ``set(key, field, value)`` in a 'map' table.
     #[pyo3(
         signature = (key, *words, **options),
         text_signature = "($self, key, *words, via=None, write=None, timeout=None, table=None, token=None, to=None, \
@@ -326,7 +328,7 @@ impl Cluster {
         self.change(py, key, assigned(words)?, "set", options)
     }
 
-    /// Takes a field out of a map; a value that this has not seen stays.
+    /// Removes a field from a map. A concurrent write to the field that this call has not observed survives.
     #[pyo3(
         signature = (key, field, **options),
         text_signature = "($self, key, field, *, via=None, write=None, timeout=None, table=None, token=None, to=None, \
@@ -343,7 +345,7 @@ impl Cluster {
         self.change(py, key, Change::Unset { field }, "unset", options)
     }
 
-    /// Holds a lease in a ``with`` block, on the terms of acquire_lease().
+    /// Holds a lease for the duration of a ``with`` block. Takes the same arguments as acquire_lease().
     ///
     ///     with cluster.lease("report", "ann", ttl=10, table="locks") as lease:
     ///         print(lease.token)
@@ -365,8 +367,8 @@ impl Cluster {
         held.call1((slf, name, holder, ttl, options))
     }
 
-    /// The first ``limit`` keys that have a value, with their values, in key order: from ``start`` on and
-    /// up to ``end``, which is left out; or those that begin with ``prefix``. Every node is asked.
+    /// Returns up to ``limit`` keys with their values, in key order, skipping keys that have no value. Scans from
+    /// ``start`` (inclusive) to ``end`` (exclusive), or the keys that begin with ``prefix``. A scan queries every node.
     #[pyo3(
         signature = (start=None, end=None, *, prefix=None, limit=None, **options),
         text_signature = "($self, start=b'', end=None, *, prefix=None, limit=1000, via=None, read=None, \

@@ -1,4 +1,5 @@
-//! A cluster to run, break and look into, behind a lock that only detached threads wait for.
+//! The Python `Cluster` class, which runs, injects faults into and inspects a simulated cluster. The cluster is behind
+//! a mutex, and a thread always releases the GIL before waiting for that mutex.
 
 mod faults;
 mod keys;
@@ -32,16 +33,16 @@ use crate::script::Step;
 use crate::settings;
 use crate::trace::PyTrace;
 
-/// A cluster of simulated nodes "n1", "n2", …: virtual time, a seeded network, memory disks. One seed
-/// and the same calls give one run, to the byte, in every language.
+/// A simulated cluster of nodes "n1", "n2", … with virtual time, a seeded network and in-memory disks. The same seed
+/// and the same calls produce an identical run in every language binding.
 ///
-/// Keys and values are bytes, or str taken as UTF-8; values come back as bytes. Times are float seconds
-/// of virtual time. Use it in a ``with`` statement, or call close(). Threads may share it: calls take
-/// turns. A cluster made before a fork is closed in the child.
+/// Keys and values are bytes, or str encoded as UTF-8. Values are returned as bytes. Times are float seconds of virtual
+/// time. Use the cluster in a ``with`` statement, or call close(). Threads may share a cluster, and their calls run one
+/// at a time. A cluster created before a fork is closed in the child process.
 ///
-/// An object of yours can take a decision of the nodes, as ``placement=MyRing()``: see ``kvorum.parts``.
+/// You can replace a node component (a "part") with your own object, as in ``placement=MyRing()``. See ``kvorum.parts``.
 ///
-/// The settings, whose usual values the signature shows:
+/// The cluster takes these settings, whose defaults appear in the signature:
 ///
 /// nodes        number of nodes, named n1 to nN
 /// zones        number of zones; nodes are assigned round-robin
@@ -88,9 +89,9 @@ use crate::trace::PyTrace;
 /// node         a part: the entire behavior of a node
 #[pyclass(frozen, module = "kvorum", name = "Cluster")]
 pub struct Cluster {
-    /// None once closed, or after a panic.
+    /// The running cluster's script session, or `None` after `close` or a panic.
     state: Mutex<Option<Box<Session>>>,
-    /// What is left of it once closed.
+    /// The configuration, journal and trace of the run, kept after the cluster is closed.
     ended: OnceLock<EndedRun>,
     generation: Generation,
     parts: GivenParts,
@@ -99,7 +100,7 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Runs `work` on the cluster, detached from the interpreter. After a panic the cluster is closed.
+    /// Runs `work` on the cluster with the GIL released. If `work` panics, the cluster is closed.
     pub fn with<T: Send>(
         &self,
         py: Python<'_>,
@@ -125,7 +126,8 @@ impl Cluster {
                 Self::discard(state.take());
                 return outcome;
             }
-            // A part may have failed in the last thing that happened, or where no time passed.
+            // Check whether a user-supplied component failed. The call may not have noticed if the failure happened in
+            // its last event, or if no virtual time passed.
             session.cluster_mut()?.world().running()?;
             outcome
         });
@@ -140,12 +142,13 @@ impl Cluster {
     }
 
     fn lock(&self) -> MutexGuard<'_, Option<Box<Session>>> {
-        // A panic is caught inside the lock, so a poisoned one holds a cluster that is whole, or None.
+        // Panics are caught while the lock is held, so even a poisoned mutex holds either a consistent cluster or
+        // `None`.
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn discard(cluster: Option<Box<Session>>) {
-        // A cluster left half-changed may panic once more; there is nothing left to save.
+        // Dropping an inconsistent cluster may panic again. Ignore that panic, since the cluster is being discarded.
         drop(caught(|| {
             drop(cluster);
             Ok(())
@@ -165,7 +168,8 @@ impl Drop for Cluster {
             .unwrap_or_else(PoisonError::into_inner)
             .take();
         if self.is_of_parent() {
-            // A thread that was changing it did not come along over the fork: leave it as it is.
+            // This is a forked child. A thread that no longer exists may have been modifying the cluster, so leak the
+            // cluster instead of dropping it.
             core::mem::forget(cluster);
         } else {
             Self::discard(cluster);
@@ -216,7 +220,7 @@ impl Cluster {
         })
     }
 
-    /// Lets virtual time pass. Ctrl-C ends it early, with the cluster whole.
+    /// Advances virtual time by ``seconds``. Ctrl-C stops it early and leaves the cluster usable.
     fn run_for(&self, py: Python<'_>, seconds: &Bound<'_, PyAny>) -> PyResult<()> {
         let span = convert::seconds("seconds", seconds)?;
         self.with(py, |cluster| Ok(cluster.run_for(span)?))
@@ -227,7 +231,7 @@ impl Cluster {
         self.with(py, |cluster| Ok(cluster.settle()?))
     }
 
-    /// Puts a remark into the trace, for the reader of its picture.
+    /// Adds a note to the trace. The note appears in the space-time diagram.
     fn note(&self, py: Python<'_>, text: &str) -> PyResult<()> {
         self.with(py, |cluster| {
             cluster.note(text);
@@ -235,7 +239,7 @@ impl Cluster {
         })
     }
 
-    /// The nodes that keep a key, the preferred one first.
+    /// Returns the replicas of a key, primary first.
     #[pyo3(signature = (key, *, table=None))]
     fn owners(
         &self,
@@ -247,7 +251,7 @@ impl Cluster {
         self.with(py, |cluster| Ok(names(&cluster.owners_in(key, table)?)))
     }
 
-    /// The values that one node holds of a key, read past every quorum.
+    /// Returns the values that one node stores for a key, read directly from that node without a quorum.
     #[pyo3(signature = (node, key, *, table=None))]
     fn peek<'py>(
         &self,
@@ -273,46 +277,46 @@ impl Cluster {
         })
     }
 
-    /// What all nodes that are up have counted since each started, by name: reads, writes, timeouts,
-    /// hints_stored, read_repairs, repair_bytes, ...
+    /// Returns the counters of all running nodes, summed by name: reads, writes, timeouts, hints_stored, read_repairs,
+    /// repair_bytes, ... A node's counters reset when it restarts.
     fn stats(&self, py: Python<'_>) -> PyResult<BTreeMap<&'static str, u64>> {
         self.with(py, |cluster| Ok(cluster.stats().total.named().collect()))
     }
 
-    /// Raises CheckFailed unless every replica of every key holds the same versions, no hint waits, and
-    /// no node is short of data after it lost its disk.
+    /// Raises CheckFailed unless all replicas of every key hold the same versions, no hints are pending, and every node
+    /// that lost its disk has recovered its data.
     fn check_converged(&self, py: Python<'_>) -> PyResult<()> {
         self.check(py, blocking::Cluster::check_converged)
     }
 
-    /// Raises CheckFailed unless every write acknowledged at a quorum is still there, or was superseded
-    /// knowingly.
+    /// Raises CheckFailed unless every write acknowledged at a quorum is still stored, or was overwritten by a write
+    /// that had seen it.
     fn check_no_lost_writes(&self, py: Python<'_>) -> PyResult<()> {
         self.check(py, blocking::Cluster::check_no_lost_writes)
     }
 
-    /// Raises CheckFailed unless each key of plain values behaved as one register.
+    /// Raises CheckFailed unless the history of every key that holds plain values is linearizable.
     fn check_linearizable(&self, py: Python<'_>) -> PyResult<()> {
         self.check(py, blocking::Cluster::check_linearizable)
     }
 
-    /// Raises CheckFailed when an overwritten value returned, or a strict read missed what was
-    /// acknowledged before it.
+    /// Raises CheckFailed if an overwritten value reappeared, or if a strict quorum read missed a write that was
+    /// acknowledged before the read began.
     fn check_causal(&self, py: Python<'_>) -> PyResult<()> {
         self.check(py, blocking::Cluster::check_causal)
     }
 
-    /// Raises CheckFailed when a deleted value returned.
+    /// Raises CheckFailed if a deleted value reappeared.
     fn check_no_resurrection(&self, py: Python<'_>) -> PyResult<()> {
         self.check(py, blocking::Cluster::check_no_resurrection)
     }
 
-    /// Raises CheckFailed when two nodes ever believed in different owners for one epoch.
+    /// Raises CheckFailed if two nodes ever had different topologies for the same epoch.
     fn check_topology(&self, py: Python<'_>) -> PyResult<()> {
         self.check(py, blocking::Cluster::check_topology)
     }
 
-    /// The nodes, "n1" first.
+    /// The names of the nodes, starting with "n1".
     #[getter]
     fn nodes(&self, py: Python<'_>) -> PyResult<Vec<String>> {
         self.with(py, |cluster| Ok(names(&cluster.nodes())))
@@ -325,7 +329,7 @@ impl Cluster {
         Ok(Duration::from_nanos(now.0).as_secs_f64())
     }
 
-    /// The settings, by name.
+    /// The cluster's settings, as a dict keyed by setting name.
     #[getter]
     fn config<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
         let config = self.with(py, |cluster| Ok(cluster.config().clone()))?;
@@ -342,8 +346,8 @@ impl Cluster {
         Ok(settings)
     }
 
-    /// Runs a line of a scenario script on this cluster, whatever it does: ``script("clock n2 +30s")``. Returns the step,
-    /// which is false where what stands after ``->`` or ``expect`` did not come true.
+    /// Runs any single line of a scenario script on this cluster, for example ``script("clock n2 +30s")``. Returns the
+    /// Step, which is falsy if the expectation after ``->`` or ``expect`` did not hold.
     fn script(&self, py: Python<'_>, line: &str) -> PyResult<Step> {
         if line.trim().contains('\n') {
             return Err(invalid(
@@ -355,8 +359,8 @@ impl Cluster {
         step.as_ref().map(Step::from).ok_or_else(none)
     }
 
-    /// A scenario script that asks the same of a new cluster, so that the same happens; also once this one is closed. Parts
-    /// of yours stand in no script.
+    /// Returns a scenario script that reproduces this run on a new cluster. Also works after close(). The script does
+    /// not include custom parts.
     fn to_script(&self, py: Python<'_>) -> PyResult<String> {
         if let Some(ended) = self.ended.get() {
             return Ok(py.detach(|| replay(&ended.config, &ended.journal)));
@@ -366,12 +370,12 @@ impl Cluster {
         })
     }
 
-    /// The run in the player, as ``to_script()`` has it; also once the cluster is closed.
+    /// Returns a Player that replays the script from ``to_script()``. Also works after close().
     fn play(&self, py: Python<'_>) -> PyResult<crate::player::Player> {
         crate::player::Player::of(&self.to_script(py)?)
     }
 
-    /// What has happened so far; also once the cluster is closed.
+    /// A copy of the trace of all events so far. Also available after close().
     #[getter]
     fn trace(&self, py: Python<'_>) -> PyResult<PyTrace> {
         if let Some(ended) = self.ended.get() {
@@ -382,7 +386,7 @@ impl Cluster {
         Ok(PyTrace { trace })
     }
 
-    /// The ring that places keys; InvalidArgument when ``placement`` is another.
+    /// The hash ring that places the keys. Raises InvalidArgument if the cluster's ``placement`` does not use a ring.
     #[getter]
     fn ring(&self, py: Python<'_>) -> PyResult<PyRing> {
         let ring = self.with(py, |cluster| {
@@ -407,20 +411,20 @@ impl Cluster {
         self.is_of_parent() || py.detach(|| self.lock().is_none())
     }
 
-    /// Ends the cluster; every later call raises Closed. Closing twice is fine.
+    /// Shuts the cluster down. Later operations on it raise Closed. Closing it again has no effect.
     fn close(&self, py: Python<'_>) {
         if !self.is_of_parent() {
-            // What runs in another thread ends first.
+            // Stop any call that is running on another thread, so that it releases the lock.
             self.stop.stop();
             py.detach(|| {
                 let session = self.lock().take();
-                // What is left of one that has panicked makes no sense, and may panic again.
+                // Catch panics here: a cluster that already panicked is inconsistent and may panic again.
                 let ended = caught(|| {
                     let cluster = session.map(|session| session.into_cluster()).transpose()?;
                     Ok(cluster.map(blocking::Cluster::into_run))
                 });
                 if let Ok(Some(ended)) = ended {
-                    // Closed twice at once, one of the two was first.
+                    // If two threads close the cluster concurrently, the first result is kept.
                     let _ = self.ended.set(ended);
                 }
             });

@@ -1,4 +1,4 @@
-//! Requests that are under way while others begin.
+//! Non-blocking client requests, which let several requests be in flight at once.
 
 use bytes::Bytes;
 use kvorum::blocking::Ticket;
@@ -13,7 +13,8 @@ use crate::convert::{octets, signed};
 use crate::options;
 use crate::read::{Context, Read};
 
-/// A request under way, of ``cluster.start``. Virtual time passes, and it with it, in whatever else is asked of the cluster.
+/// An in-flight request, returned by the methods of ``cluster.start``. The request makes progress whenever any call on
+/// the cluster advances virtual time.
 #[pyclass(frozen, generic, module = "kvorum", name = "Pending")]
 pub struct Pending {
     cluster: Py<Cluster>,
@@ -23,7 +24,7 @@ pub struct Pending {
     told: std::sync::OnceLock<Py<PyAny>>,
 }
 
-/// What the end of a request tells.
+/// The kind of result that a pending request returns to Python when it finishes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Tells {
     Values,
@@ -49,8 +50,8 @@ impl Tells {
 
 #[pymethods]
 impl Pending {
-    /// Lets virtual time run until the request has ended, and returns what the call without ``start`` would; or raises it.
-    /// It can be asked again.
+    /// Advances virtual time until the request finishes, then returns or raises exactly as the blocking call would. Can
+    /// be called more than once.
     fn result(&self, py: Python<'_>) -> PyResult<Py<PyAny>> {
         if let Some(told) = self.told.get() {
             return Ok(told.clone_ref(py));
@@ -69,7 +70,7 @@ impl Pending {
     }
 }
 
-/// The arguments by their number; `TypeError` for others.
+/// Unpacks exactly `N` positional arguments, or raises `TypeError` if the count is different.
 fn take<'py, const N: usize>(
     verb: &str,
     given: &Bound<'py, PyTuple>,
@@ -83,7 +84,7 @@ fn take<'py, const N: usize>(
     })
 }
 
-/// What `set` changes: a field of a map, or a register.
+/// Converts the arguments of `set` into a CRDT update. One argument assigns a register, and two set a field of a map.
 pub fn assigned(words: &Bound<'_, PyTuple>) -> PyResult<Change> {
     let bytes = |name: &str, given: &Bound<'_, PyAny>| {
         Ok::<_, PyErr>(Bytes::copy_from_slice(octets(name, given)?))
@@ -102,8 +103,9 @@ pub fn assigned(words: &Bound<'_, PyTuple>) -> PyResult<Change> {
 
 #[pymethods]
 impl Cluster {
-    /// Requests that do not wait: ``start.put(...)`` takes what put() takes, and returns at once; so do get, delete, cas,
-    /// cas_delete, incr, add, remove, set and unset. ``result()`` of what they return waits.
+    /// Starts requests without waiting for them. ``start.put(...)`` takes the same arguments as put() and returns a
+    /// Pending immediately, as do get, delete, cas, cas_delete, incr, add, remove, set and unset. Call ``result()`` on
+    /// the Pending to wait for the outcome.
     ///
     ///     ann = cluster.start.put("seat", "ann", via="n1")
     ///     bob = cluster.start.put("seat", "bob", via="n4")
@@ -114,7 +116,7 @@ impl Cluster {
         module.getattr("Start")?.call1((slf,))
     }
 
-    /// Sends a request by its name.
+    /// Starts the request named by ``verb`` without waiting for it.
     fn _send(
         slf: &Bound<'_, Self>,
         verb: &str,

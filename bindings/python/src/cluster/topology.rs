@@ -1,4 +1,4 @@
-//! Who belongs to a cluster, and how that changes.
+//! The methods that query and change a cluster's membership.
 
 use core::time::Duration;
 
@@ -11,10 +11,10 @@ use super::Cluster;
 use crate::convert::{named, seconds, truth, whole};
 use crate::errors::Failure;
 
-/// How long a move may take where the call does not say.
+/// The default timeout of `run_until_moved`, in virtual time.
 const MOVED_WITHIN: Duration = Duration::from_secs(60);
 
-/// Members as Python sees them: node, zone, weight.
+/// Converts members to `(node, zone, weight)` tuples for Python.
 fn described(members: &[Member]) -> Vec<(String, String, u32)> {
     let row = |member: &Member| {
         (
@@ -41,7 +41,7 @@ fn as_dicts<'py>(
 }
 
 impl Cluster {
-    /// Lets the members agree on a change; returns the epoch in which its ranges begin to move.
+    /// Commits a topology change through consensus, and returns the epoch in which its token ranges start to move.
     fn reshape(
         &self,
         py: Python<'_>,
@@ -58,11 +58,13 @@ impl Cluster {
 
 #[pymethods]
 impl Cluster {
-    /// Lets a node join, and starts a machine for it if there is none: the members agree, and its ranges begin to move to
-    /// it while reads and writes go on. Returns the epoch in which they do. Without ``zone`` it joins the one that has
-    /// fewest members; ``weight`` is 1 where it is not given. run_until_moved() waits for the end.
+    /// Adds a node to the cluster, starting a machine for it if needed. Once the members agree on the change, token
+    /// ranges start moving to the new node while reads and writes continue. Returns the epoch in which the move starts;
+    /// call run_until_moved() to wait for it to finish. ``zone`` defaults to the zone with the fewest members, and
+    /// ``weight`` to 1.
     ///
-    /// Conflict says that another move is under way; Ambiguous that time ran out with the change proposed.
+    /// Raises Conflict if another move is in progress, and Ambiguous if the request timed out after the change was
+    /// proposed.
     #[pyo3(signature = (node, zone=None, weight=None, *, via=None))]
     fn join(
         &self,
@@ -78,8 +80,8 @@ impl Cluster {
         self.reshape(py, via, |cluster| cluster.joining(node, zone, weight))
     }
 
-    /// Lets a node leave: it gives away what it owns, and goes. One that is ``dead`` is not waited for; others send what
-    /// it held. Returns the epoch, as join() does.
+    /// Decommissions a node, which hands off its ranges and then leaves. With ``dead=True``, the cluster does not wait
+    /// for the node, and the other replicas stream its data instead. Returns the epoch, as join() does.
     #[pyo3(signature = (node, dead=None, *, via=None), text_signature = "($self, node, dead=False, *, via=None)")]
     fn leave(
         &self,
@@ -98,7 +100,8 @@ impl Cluster {
         })
     }
 
-    /// Lets a node take the place of a dead one, with its zone and weight. Returns the epoch, as join() does.
+    /// Replaces the dead node ``old`` with ``new``, which takes over its zone and weight. Returns the epoch, as join()
+    /// does.
     #[pyo3(signature = (old, new, *, via=None))]
     fn replace(
         &self,
@@ -111,7 +114,7 @@ impl Cluster {
         self.reshape(py, via, |cluster| cluster.replacing(old, new))
     }
 
-    /// Gives a member another zone or weight; what is not given stays. Returns the epoch, as join() does.
+    /// Changes a member's zone or weight. An omitted setting keeps its value. Returns the epoch, as join() does.
     #[pyo3(signature = (node, zone=None, weight=None, *, via=None))]
     fn change_member(
         &self,
@@ -127,8 +130,8 @@ impl Cluster {
         self.reshape(py, via, |cluster| cluster.changing(node, zone, weight))
     }
 
-    /// Gives a table another number of copies of each key, or the cluster's first where none is named. Returns the epoch,
-    /// as join() does.
+    /// Changes the replication factor of a table, by default the cluster's first table. Returns the epoch, as join()
+    /// does.
     #[pyo3(signature = (copies, table=None, *, via=None))]
     fn set_copies(
         &self,
@@ -143,14 +146,15 @@ impl Cluster {
         })
     }
 
-    /// Gives the move under way up: all stays as it was before it. Conflict says that none is. Returns the epoch.
+    /// Cancels the topology change in progress, keeps the previous topology, and returns the epoch. Raises Conflict if
+    /// no change is in progress.
     #[pyo3(signature = (*, via=None))]
     fn cancel_move(&self, py: Python<'_>, via: Option<&Bound<'_, PyAny>>) -> PyResult<u64> {
         self.reshape(py, via, |_| Ok(Reshape::Cancel))
     }
 
-    /// Lets virtual time pass until no range moves and every member that is up knows it. Raises CheckFailed where that
-    /// has not come after ``within`` seconds. Ctrl-C ends it early, with the cluster whole.
+    /// Advances virtual time until all ranges have moved and every running member knows that. Raises CheckFailed if
+    /// this takes longer than ``within`` seconds. Ctrl-C stops it early and leaves the cluster usable.
     #[pyo3(signature = (within=None), text_signature = "($self, within=60.0)")]
     fn run_until_moved(&self, py: Python<'_>, within: Option<&Bound<'_, PyAny>>) -> PyResult<()> {
         let within = within.map_or(Ok(MOVED_WITHIN), |within| seconds("within", within))?;
@@ -161,8 +165,9 @@ impl Cluster {
         })
     }
 
-    /// Who belongs to the cluster in the newest epoch: ``epoch``, ``members`` and, while ranges are ``moving``, the
-    /// members that are ``coming``, else None. A member has its ``node``, ``zone`` and ``weight``.
+    /// Returns the latest topology as a dict with the keys ``epoch``, ``members``, ``moving`` and ``coming``. While
+    /// ranges are moving, ``coming`` lists the members of the pending topology; otherwise it is None. Each member is a
+    /// dict with the keys ``node``, ``zone`` and ``weight``.
     fn topology<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
         let (epoch, members, coming) = self.with(py, |cluster| {
             let topology = cluster.topology();
@@ -179,7 +184,7 @@ impl Cluster {
         Ok(dict)
     }
 
-    /// The number of the newest topology: 1 is what the cluster was founded with.
+    /// The epoch (version number) of the latest topology. A new cluster starts at epoch 1.
     #[getter]
     fn epoch(&self, py: Python<'_>) -> PyResult<u64> {
         self.with(py, |cluster| Ok(cluster.epoch()))

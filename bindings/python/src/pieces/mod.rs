@@ -1,4 +1,4 @@
-//! The engine's pieces by themselves, each thin over its own in the engine.
+//! Thin Python wrappers around standalone engine components.
 
 mod replicated;
 mod small;
@@ -9,7 +9,8 @@ use pyo3::prelude::*;
 
 use crate::convert::{octets, whole};
 
-/// The store's one hash, XXH3 of 64 bits: keys are placed by it. Each ``seed`` makes another one.
+/// Returns the 64-bit XXH3 hash of ``data``, which the store uses to place keys. Each ``seed`` selects a different hash
+/// function.
 #[pyfunction]
 #[pyo3(signature = (data, seed=None, /), text_signature = "(data, seed=0, /)")]
 pub fn hash64(data: &Bound<'_, PyAny>, seed: Option<&Bound<'_, PyAny>>) -> PyResult<u64> {

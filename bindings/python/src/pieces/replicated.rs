@@ -1,4 +1,4 @@
-//! Replicated data types by themselves.
+//! Standalone CRDTs that can be used without a cluster.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -28,14 +28,14 @@ impl LockedReplica {
     }
 
     fn merge(&self, other: &Self) -> PyResult<()> {
-        // One after the other, so that two threads that merge crosswise do not wait for each other.
+        // Take the two locks one at a time, so that two threads merging in opposite directions cannot deadlock.
         let other = other.lock().clone();
         Ok(self.lock().merge(&other).map_err(Failure::Engine)?)
     }
 }
 
-/// A set whose replicas merge (OR-set): an add stays beside a remove that had not seen it. ``node`` names this replica,
-/// like "n1", and no other.
+/// An observed-remove set (OR-set), a CRDT in which an add wins over a concurrent remove. ``node`` is a name such as
+/// "n1" and must be unique to this replica.
 ///
 /// >>> ann, bob = OrSet("n1"), OrSet("n2")
 /// >>> ann.add("milk")
@@ -52,24 +52,24 @@ impl PyOrSet {
         Ok(Self(LockedReplica::new(Kind::OrSet, node)?))
     }
 
-    /// Puts an element in.
+    /// Adds an element to the set.
     fn add(&self, element: &Bound<'_, PyAny>) -> PyResult<()> {
         let element = Bytes::copy_from_slice(octets("element", element)?);
         self.0.change(&Change::Insert(element))
     }
 
-    /// Takes an element out, as far as this replica has seen it put in.
+    /// Removes an element. This cancels only the adds that this replica has already observed.
     fn remove(&self, element: &Bound<'_, PyAny>) -> PyResult<()> {
         let element = Bytes::copy_from_slice(octets("element", element)?);
         self.0.change(&Change::Remove(element))
     }
 
-    /// Takes in all that another replica knows.
+    /// Merges another replica's state into this replica.
     fn merge(&self, other: &Self) -> PyResult<()> {
         self.0.merge(&other.0)
     }
 
-    /// What is in it, sorted.
+    /// The elements of the set, in sorted order.
     #[getter]
     fn elements<'py>(&self, py: Python<'py>) -> Vec<Bound<'py, PyBytes>> {
         let values = self.0.lock().values();
@@ -82,7 +82,8 @@ impl PyOrSet {
     }
 }
 
-/// A counter whose replicas add up (PN-counter). ``node`` names this replica, like "n1", and no other.
+/// A PN-counter, a CRDT that supports increments and decrements. ``node`` is a name such as "n1" and must be unique to
+/// this replica.
 #[pyclass(frozen, module = "kvorum", name = "Counter")]
 pub struct PyCounter(LockedReplica);
 
@@ -93,19 +94,19 @@ impl PyCounter {
         Ok(Self(LockedReplica::new(Kind::PnCounter, node)?))
     }
 
-    /// Adds to it; less than 0 takes away.
+    /// Adds ``by`` to the counter. A negative number decrements it.
     #[pyo3(signature = (by=None, /), text_signature = "($self, by=1, /)")]
     fn add(&self, by: Option<&Bound<'_, PyAny>>) -> PyResult<()> {
         let by = by.map_or(Ok(1), |by| signed("by", by))?;
         self.0.change(&Change::Add(by))
     }
 
-    /// Takes in all that another replica knows.
+    /// Merges another replica's state into this replica.
     fn merge(&self, other: &Self) -> PyResult<()> {
         self.0.merge(&other.0)
     }
 
-    /// The sum, as far as this replica knows.
+    /// The sum of all increments and decrements that this replica has seen.
     #[getter]
     fn value(&self) -> i128 {
         let values = self.0.lock().values();

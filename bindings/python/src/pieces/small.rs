@@ -1,4 +1,4 @@
-//! Pieces that are one value each: a filter, a clock, a cache, a detector, a tree.
+//! Small standalone components: a Bloom filter, a hybrid logical clock, a cache, a failure detector and a Merkle tree.
 
 use core::time::Duration;
 use std::collections::BTreeMap;
@@ -23,7 +23,8 @@ fn lock<T>(of: &Mutex<T>) -> MutexGuard<'_, T> {
     of.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// A Bloom filter of some keys: ``key in filter`` is true for each of them, and for few others.
+/// A Bloom filter built from ``keys``. ``key in filter`` is true for all of those keys, and for a small fraction of
+/// other keys (false positives).
 ///
 /// >>> filter = BloomFilter(["milk", "eggs"])
 /// >>> "milk" in filter
@@ -56,14 +57,15 @@ impl PyBloomFilter {
         Ok(self.filter.may_contain(hash64(octets("key", key)?)))
     }
 
-    /// Memory that it takes, bytes.
+    /// The size of the filter in memory, in bytes.
     #[getter]
     fn size(&self) -> usize {
         self.filter.bytes()
     }
 }
 
-/// A hybrid logical clock: close to the wall clock, and never behind what it has seen. A stamp is milliseconds and a count.
+/// A hybrid logical clock (HLC). It stays close to the wall clock, but never falls behind a timestamp that it has
+/// observed. A timestamp is a pair of wall-clock milliseconds and a logical counter.
 ///
 /// >>> clock = HybridClock()
 /// >>> clock.observe((1_000, 4), now_ms=990)
@@ -82,14 +84,15 @@ impl PyHybridClock {
         Self { clock }
     }
 
-    /// A stamp for something that happens now, by this machine's clock.
+    /// Returns a timestamp for a local event. ``now_ms`` is this machine's wall-clock time.
     fn stamp(&self, now_ms: &Bound<'_, PyAny>) -> PyResult<(u64, u32)> {
         let now = Wall(whole("now_ms", now_ms)?);
         let stamp = lock(&self.clock).stamp(now, NodeId(0));
         Ok((stamp.wall_ms, stamp.logical))
     }
 
-    /// Takes note of a stamp that came from elsewhere. One that lies over a minute ahead is refused.
+    /// Advances the clock to a timestamp received from another node. Rejects a timestamp more than a minute in the
+    /// future.
     fn observe(&self, seen: (u64, u32), now_ms: &Bound<'_, PyAny>) -> PyResult<()> {
         let seen = Stamp {
             wall_ms: seen.0,
@@ -103,14 +106,15 @@ impl PyHybridClock {
     }
 }
 
-/// A cache of ``size`` bytes that evicts by a policy: 'allkeys-lru', 'allkeys-lfu', 'volatile-ttl', 'allkeys-s3-fifo',
-/// 'allkeys-w-tinylfu' and others; ``Cache.POLICIES`` has their names. Time is what ``now`` says, in seconds.
+/// A cache of ``size`` bytes with an eviction policy such as 'allkeys-lru', 'allkeys-lfu', 'volatile-ttl',
+/// 'allkeys-s3-fifo' or 'allkeys-w-tinylfu'. ``Cache.POLICIES`` lists them all. The cache has no clock: pass the
+/// current time as ``now``, in seconds.
 #[pyclass(frozen, module = "kvorum", name = "Cache")]
 pub struct PyCache {
     cache: Mutex<ByteCache>,
 }
 
-/// A time in milliseconds.
+/// Converts the optional `now` argument from seconds to milliseconds. The default is 0.
 fn at(now: Option<&Bound<'_, PyAny>>) -> PyResult<u64> {
     let now = now.map_or(Ok(Duration::ZERO), |now| seconds("now", now))?;
     Ok(nanos(now) / 1_000_000)
@@ -118,7 +122,7 @@ fn at(now: Option<&Bound<'_, PyAny>>) -> PyResult<u64> {
 
 #[pymethods]
 impl PyCache {
-    /// Every policy.
+    /// The names of all eviction policies.
     #[classattr]
     #[pyo3(name = "POLICIES")]
     fn policies() -> Vec<&'static str> {
@@ -162,7 +166,7 @@ impl PyCache {
             .map(|value| PyBytes::new(py, value)))
     }
 
-    /// Gives a key a value, for ``ttl`` seconds where that is given; others leave where room is needed.
+    /// Stores a value, evicting other entries if necessary. With ``ttl``, the value expires after that many seconds.
     #[pyo3(signature = (key, value, *, ttl=None, now=None), text_signature = "($self, key, value, *, ttl=None, now=0.0)")]
     fn put(
         &self,
@@ -179,14 +183,14 @@ impl PyCache {
         Ok(())
     }
 
-    /// Removes a key; false when it was not there.
+    /// Removes a key. Returns False if the key was not cached.
     #[pyo3(signature = (key, *, now=None), text_signature = "($self, key, *, now=0.0)")]
     fn delete(&self, key: &Bound<'_, PyAny>, now: Option<&Bound<'_, PyAny>>) -> PyResult<bool> {
         let (key, now) = (octets("key", key)?, at(now)?);
         Ok(lock(&self.cache).delete(key, now))
     }
 
-    /// What it did and holds: hits, misses, evictions, refused, entries, bytes.
+    /// Returns the cache's statistics: hits, misses, evictions, refused, entries and bytes.
     fn stats(&self) -> BTreeMap<&'static str, u64> {
         let stats = lock(&self.cache).stats();
         [
@@ -201,8 +205,8 @@ impl PyCache {
     }
 }
 
-/// The suspicion of one peer, whose heartbeats it is told of: phi grows with its silence, and at ``threshold`` the peer is
-/// taken for dead. Times are seconds.
+/// A phi accrual failure detector for one peer. The suspicion level, phi, grows while no heartbeat arrives, and the
+/// peer is marked down when phi reaches ``threshold``. Times are in seconds.
 #[pyclass(frozen, module = "kvorum", name = "PhiDetector")]
 pub struct PyPhiDetector {
     detector: Mutex<membership::PhiDetector>,
@@ -236,18 +240,19 @@ impl PyPhiDetector {
         Ok(Self { detector })
     }
 
-    /// The peer was heard of.
+    /// Records a heartbeat from the peer at time ``now``.
     fn heartbeat(&self, now: &Bound<'_, PyAny>) -> PyResult<()> {
         lock(&self.detector).heartbeat(mono("now", now)?);
         Ok(())
     }
 
-    /// How unlikely its silence is by now; 0 is not at all.
+    /// Returns the suspicion level at time ``now``. 0 means no suspicion, and higher values mean that the peer is more
+    /// likely to be down.
     fn phi(&self, now: &Bound<'_, PyAny>) -> PyResult<f64> {
         Ok(lock(&self.detector).phi(mono("now", now)?))
     }
 
-    /// When it is taken for dead if nothing more is heard.
+    /// The time, in seconds, at which the peer will be marked down unless another heartbeat arrives.
     #[getter]
     fn convict_at(&self) -> f64 {
         let at = lock(&self.detector).convict_at();
@@ -255,7 +260,7 @@ impl PyPhiDetector {
     }
 }
 
-/// A hash tree over keys and values: two of them find the keys that differ by comparing few hashes.
+/// A Merkle tree over keys and values. Two trees can find the keys on which they differ by comparing a few hashes.
 ///
 /// >>> mine = MerkleTree({"cart": "milk", "wishlist": "tea"})
 /// >>> theirs = MerkleTree({"cart": "eggs", "wishlist": "tea"})
@@ -283,27 +288,28 @@ impl PyMerkleTree {
         Ok(made)
     }
 
-    /// Gives a key a value.
+    /// Sets the value of a key.
     fn put(&self, key: &Bound<'_, PyAny>, value: &Bound<'_, PyAny>) -> PyResult<()> {
         let (key, value) = (octets("key", key)?, octets("value", value)?);
         lock(&self.tree).put(key, value);
         Ok(())
     }
 
-    /// Takes a key out; false when it was not there.
+    /// Removes a key. Returns False if the key was not in the tree.
     fn remove(&self, key: &Bound<'_, PyAny>) -> PyResult<bool> {
         Ok(lock(&self.tree).remove(octets("key", key)?))
     }
 
-    /// The hash over all: equal where all is.
+    /// The root hash. Trees with the same contents have the same root hash.
     #[getter]
     fn root(&self) -> u64 {
         lock(&self.tree).root()
     }
 
-    /// The keys in leaves that differ: all that have to be compared one by one.
+    /// Returns the keys in the leaves whose hashes differ between the two trees. Only these keys need to be compared
+    /// individually.
     fn differing<'py>(&self, py: Python<'py>, other: &Self) -> Vec<Bound<'py, PyBytes>> {
-        // One after the other, so that two threads that compare crosswise do not wait for each other.
+        // Take the two locks one at a time, so that two threads comparing in opposite directions cannot deadlock.
         let other = lock(&other.tree).clone();
         let (keys, _) = lock(&self.tree).differing(&other);
         keys.iter().map(|key| PyBytes::new(py, key)).collect()

@@ -1,4 +1,4 @@
-//! The embedded store on a real disk.
+//! The Python classes for an embedded store on a real disk, and for its scans and snapshots.
 
 use core::ops::Bound as Edge;
 use std::collections::BTreeMap;
@@ -23,11 +23,12 @@ const DURABILITIES: [(&str, Durability); 3] = [
     ("fsync", Durability::Fsync),
 ];
 
-/// The embedded store of a folder, on a real disk: what lies under every node. One process has it open at a time; threads
-/// may share it. Close it, or use it in a ``with`` statement.
+/// An embedded store in a directory on a real disk. This is the storage engine that every node uses. Only one process
+/// can open a store at a time, but threads may share it. Call close(), or use it in a ``with`` statement.
 ///
-/// ``durability`` says when a write returns: 'fsync', when it survives a power cut; 'os', when it survives the process;
-/// 'memory', at once. Each write can say its own. ``memtable`` and ``cache`` are bytes.
+/// ``durability`` sets when a write returns: 'fsync' once it would survive a power failure, 'os' once it would survive
+/// a process crash, and 'memory' immediately. Each write can override this. ``memtable`` and ``cache`` are sizes in
+/// bytes.
 ///
 /// >>> with Store("cart.store") as store:
 /// ...     store.put("cart", "milk")
@@ -35,13 +36,14 @@ const DURABILITIES: [(&str, Durability); 3] = [
 /// b'milk'
 #[pyclass(frozen, module = "kvorum", name = "Store")]
 pub struct PyStore {
-    /// None once closed.
+    /// The open store, or `None` after `close`.
     store: RwLock<Option<LiveStore>>,
     path: PathBuf,
 }
 
 impl PyStore {
-    /// Short work that seldom waits for the disk, with the interpreter kept: to let it go takes longer.
+    /// Runs `work` on the store without releasing the GIL. Use this for short operations that rarely wait for the disk,
+    /// where releasing the GIL would cost more than the operation.
     fn read<T>(&self, work: impl FnOnce(&storage::Store) -> Result<T>) -> PyResult<T> {
         let store = self.store.read().unwrap_or_else(PoisonError::into_inner);
         let store = store
@@ -70,7 +72,7 @@ impl PyStore {
     }
 }
 
-/// When a value that lives so long expires, by this machine's clock.
+/// Converts an optional TTL to an expiry time in milliseconds on the system clock.
 fn deadline(ttl: Option<&Bound<'_, PyAny>>) -> PyResult<Option<u64>> {
     let Some(ttl) = ttl else {
         return Ok(None);
@@ -124,7 +126,7 @@ impl PyStore {
         Ok(value.map(|value| PyBytes::new(py, &value)))
     }
 
-    /// Gives a key a value, which lives for ``ttl`` seconds where that is given.
+    /// Writes a value. With ``ttl``, the value expires after that many seconds.
     #[pyo3(signature = (key, value, *, ttl=None, durability=None))]
     fn put(
         &self,
@@ -144,7 +146,7 @@ impl PyStore {
         self.write(py, |store| store.write(&batch, durability).map(drop))
     }
 
-    /// Removes a key, whether it is there or not.
+    /// Deletes a key. It is not an error if the key does not exist.
     #[pyo3(signature = (key, *, durability=None))]
     fn delete(
         &self,
@@ -156,10 +158,11 @@ impl PyStore {
         self.write(py, |store| store.delete_with(key, durability).map(drop))
     }
 
-    /// Writes several keys, all or none: a mapping from keys to values, or None to remove one.
+    /// Writes several keys atomically. ``changes`` maps each key to its new value, or to None to delete the key.
     ///
-    /// With ``only_if`` it is done where each of its keys has that value, or with None no value; else Conflict names the
-    /// first that has not, and nothing changed. With ``ttl`` the values live for so many seconds.
+    /// ``only_if`` maps keys to the values that they must currently have, where None means that the key must be absent.
+    /// If a condition fails, nothing changes, and Conflict is raised naming the first such key. With ``ttl``, the
+    /// values expire after that many seconds.
     #[pyo3(signature = (changes, *, only_if=None, ttl=None, durability=None))]
     fn write_batch(
         &self,
@@ -190,8 +193,9 @@ impl PyStore {
         })
     }
 
-    /// The keys with their values, in order: from ``start`` on and up to ``end``, which is left out; or those that begin with
-    /// ``prefix``; ``reverse`` begins at the end. They are as they stood when this was called.
+    /// Returns an iterator over (key, value) pairs in key order, from a snapshot taken by this call. Scans from
+    /// ``start`` (inclusive) to ``end`` (exclusive), or the keys that begin with ``prefix``. ``reverse`` scans in
+    /// descending order.
     #[pyo3(signature = (start=None, end=None, *, prefix=None, reverse=None))]
     fn scan(
         &self,
@@ -204,7 +208,8 @@ impl PyStore {
         self.read(|store| bounds.open(store, None))
     }
 
-    /// The store as it stands now: later writes do not show in it. It keeps the space of what it sees until it is closed.
+    /// Returns a point-in-time snapshot of the store, which does not see later writes. The space used by the snapshot's
+    /// data is not reclaimed until the snapshot is closed.
     fn snapshot(slf: &Bound<'_, Self>) -> PyResult<StoreSnapshot> {
         let snapshot = slf.get().read(storage::Store::snapshot)?;
         Ok(StoreSnapshot {
@@ -213,29 +218,30 @@ impl PyStore {
         })
     }
 
-    /// Makes every write so far survive a power cut.
+    /// Fsyncs all writes so far, so that they survive a power failure.
     fn sync(&self, py: Python<'_>) -> PyResult<()> {
         self.write(py, storage::Store::sync)
     }
 
-    /// What the store holds, and has counted since it was opened: runs, table_bytes, flushes, cache_hits, ...
+    /// Returns the store's current sizes and its counters since it was opened: runs, table_bytes, flushes, cache_hits,
+    /// ...
     fn stats(&self) -> PyResult<BTreeMap<&'static str, u64>> {
         self.read(|store| Ok(store.stats().named().collect()))
     }
 
-    /// Its levels as text: runs, tables and bytes.
+    /// Returns a text summary of the LSM tree: the sorted runs, SSTables and bytes in each level.
     fn levels(&self) -> PyResult<String> {
         self.read(|store| Ok(store.levels_text()))
     }
 
-    /// Whether it is closed.
+    /// Whether the store is closed.
     #[getter]
     fn closed(&self) -> bool {
         let store = self.store.read().unwrap_or_else(PoisonError::into_inner);
         store.is_none()
     }
 
-    /// Makes every write durable and lets the folder go. Closing twice is fine.
+    /// Makes all writes durable and releases the directory. Closing the store again has no effect.
     fn close(&self, py: Python<'_>) -> PyResult<()> {
         detached(py, || {
             let store = self
@@ -289,12 +295,13 @@ impl PyStore {
     }
 }
 
-/// A key as the engine takes it. It is read inside of a call, where only the engine's errors go.
+/// Extracts a key's bytes, reporting a bad argument as an engine error. This is for use inside store closures, which
+/// cannot return Python errors.
 fn octets_of<'a>(key: &'a Bound<'_, PyAny>) -> Result<&'a [u8]> {
     octets("key", key).map_err(|error| Error::invalid(error.value(key.py()).to_string()))
 }
 
-/// Bytes, or a `str` as UTF-8.
+/// An owned key or value, extracted from `bytes` or from a `str` encoded as UTF-8.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Octets(Bytes);
 
@@ -309,7 +316,7 @@ impl<'py> FromPyObject<'_, 'py> for Octets {
     }
 }
 
-/// Where a scan begins and ends, and which way it goes.
+/// The key range and direction of a scan.
 struct ScanBounds {
     reverse: bool,
     prefix: Option<Bytes>,
@@ -354,7 +361,7 @@ impl ScanBounds {
     }
 }
 
-/// Keys with their values, in order.
+/// An iterator over the (key, value) pairs of a scan, in key order.
 #[pyclass(frozen, module = "kvorum", name = "Scan")]
 pub struct PyScan {
     range: Mutex<storage::Range>,
@@ -388,7 +395,7 @@ impl PyScan {
     }
 }
 
-/// A store as it stood at one moment.
+/// A read-only, point-in-time view of a store.
 #[pyclass(frozen, module = "kvorum", name = "Snapshot")]
 pub struct StoreSnapshot {
     store: Py<PyStore>,
@@ -405,7 +412,7 @@ impl StoreSnapshot {
 
 #[pymethods]
 impl StoreSnapshot {
-    /// The value that a key had, or None.
+    /// Returns the value that the key had when the snapshot was taken, or None.
     fn get<'py>(
         &self,
         py: Python<'py>,
@@ -419,7 +426,7 @@ impl StoreSnapshot {
         Ok(value.map(|value| PyBytes::new(py, &value)))
     }
 
-    /// The keys with their values, as Store.scan() has them.
+    /// Scans the snapshot. Takes the same arguments as Store.scan().
     #[pyo3(signature = (start=None, end=None, *, prefix=None, reverse=None))]
     fn scan(
         &self,
@@ -434,7 +441,7 @@ impl StoreSnapshot {
         store.read(|store| bounds.open(store, Some(&snapshot)))
     }
 
-    /// Lets go of what it sees.
+    /// Releases the snapshot, so that the store can reclaim the old versions that it kept alive.
     fn close(&self) {
         self.snapshot
             .lock()

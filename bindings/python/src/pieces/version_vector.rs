@@ -1,4 +1,4 @@
-//! Which writes were seen.
+//! The Python `VersionVector` class, which records the set of writes that a replica or client has seen.
 
 use kvorum::causal::{Actor, Dot, Relation, VersionVector};
 use pyo3::prelude::*;
@@ -7,8 +7,11 @@ use pyo3::types::PyDict;
 use crate::convert::whole;
 use crate::errors::Failure;
 
-/// Which writes were seen: of each actor all up to a counter, and beyond that single dots. An actor is a node in one of its
-/// lives, like "n1.1"; a plain "n1" is its first. A dot is an actor and the number of its write.
+/// A version vector, which records the writes that have been seen. It holds a counter per actor, which covers all of
+/// that actor's writes up to the counter, plus individual dots above the counters.
+///
+/// An actor is one incarnation of a node, such as "n1.1". A plain "n1" means the first incarnation. A dot identifies
+/// one write by its actor and sequence number.
 ///
 /// >>> mine = VersionVector({"n1": 2})
 /// >>> theirs = VersionVector({"n1": 1, "n2": 1})
@@ -50,26 +53,26 @@ impl Vector {
         Ok(Self { vector })
     }
 
-    /// Whether a write was seen: ``("n1.1", 2)``.
+    /// Returns whether this vector includes the write identified by ``dot``, for example ``("n1.1", 2)``.
     fn covers(&self, dot: &Bound<'_, PyAny>) -> PyResult<bool> {
         Ok(self.vector.covers(self::dot(dot)?))
     }
 
-    /// All that this one and the other have seen.
+    /// Returns the merge of two vectors, which includes every write that either has seen.
     fn join(&self, other: &Self) -> Self {
         let mut vector = self.vector.clone();
         vector.join(&other.vector);
         Self { vector }
     }
 
-    /// This one and one write more.
+    /// Returns a copy of this vector that also includes the write identified by ``dot``.
     fn see(&self, dot: &Bound<'_, PyAny>) -> PyResult<Self> {
         let mut vector = self.vector.clone();
         vector.see(self::dot(dot)?);
         Ok(Self { vector })
     }
 
-    /// How this one stands to the other: 'equal', 'before', 'after' or 'concurrent'.
+    /// Returns this vector's causal order relative to ``other``: 'equal', 'before', 'after' or 'concurrent'.
     fn compare(&self, other: &Self) -> &'static str {
         match self.vector.compare(&other.vector) {
             Relation::Equal => "equal",
@@ -79,7 +82,7 @@ impl Vector {
         }
     }
 
-    /// Of each actor the number up to which all its writes were seen.
+    /// A dict from each actor to its counter. All of the actor's writes up to that counter have been seen.
     #[getter]
     fn counters<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
         let counters = PyDict::new(py);
@@ -89,7 +92,7 @@ impl Vector {
         Ok(counters)
     }
 
-    /// The single writes seen beyond that, as dots.
+    /// The individual writes seen above the per-actor counters, as (actor, sequence number) dots.
     #[getter]
     fn beyond(&self) -> Vec<(String, u64)> {
         let beyond = self.vector.beyond();

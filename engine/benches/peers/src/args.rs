@@ -1,4 +1,4 @@
-//! The command line.
+//! The benchmark's command-line arguments.
 
 use std::path::PathBuf;
 
@@ -10,12 +10,12 @@ use crate::size::{Size, SizeName};
 use crate::values::VALUE_BYTES_MIN;
 use crate::workload::{Step, Workload};
 
-/// `--quick` makes data and memory so many times smaller.
+/// The factor by which `--quick` shrinks the data set and the memory budgets.
 const QUICK_DIVISOR: usize = 8;
-/// A row of reads ends after this time: its speed is known by then.
+/// The time limit for one read workload, in milliseconds. This is long enough to measure its throughput.
 const ROW_MS: u64 = 2_000;
 const ROW_MS_QUICK: u64 = 400;
-/// Rounds a median is taken over.
+/// The default number of rounds. The report shows their median.
 const ROUNDS: usize = 3;
 
 /// Measure Kvorum's storage engine beside RocksDB, fjall and redb.
@@ -26,32 +26,32 @@ pub struct Args {
     #[arg(long, value_delimiter = ',', default_value = "cached,large,capped")]
     sizes: Vec<SizeName>,
 
-    /// A size of your own, in place of those: entries in the store [default: 1000000]
+    /// Use a custom size instead of --sizes, with this many entries in the store [default: 1000000]
     #[arg(long, value_parser = clap::value_parser!(u64).range(100..), conflicts_with = "sizes")]
     entries: Option<u64>,
 
-    /// The same: lengths of the values, each a size [default: 100,1024]
+    /// Use custom sizes instead of --sizes, one for each of these value lengths [default: 100,1024]
     #[arg(long, value_delimiter = ',', value_parser = value_bytes, conflicts_with = "sizes")]
     value_bytes: Vec<usize>,
 
-    /// Cap the memory of each engine, with what the system caches of its files, at so many MiB
+    /// Limit each engine's memory, including the page cache for its files, to this many MiB
     #[arg(long)]
     memory_mib: Option<u64>,
 
-    /// The control group in which caps are made [default: that of this process]
+    /// The parent cgroup for the memory limits [default: the cgroup of this process]
     #[arg(long, value_name = "DIR")]
     pub cgroup: Option<PathBuf>,
 
-    /// Rounds; the tables show medians [default: 3, and 1 where the data outgrows the cache]
+    /// Number of rounds; the tables show medians [default: 3, or 1 if the data exceeds the cache]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..))]
     rounds: Option<u16>,
 
-    /// Cut a row of writes short below so many thousand a second [default: 11, which is half an hour
-    /// for 20 million; 85 with --quick]
+    /// Stop a write workload early if it falls below this many thousand writes per second [default: 11, which is half
+    /// an hour for 20 million writes; 85 with --quick]
     #[arg(long, value_name = "THOUSANDS")]
     slowest: Option<u64>,
 
-    /// Another build of this executable, whose Kvorum gets a column: what did a change buy?
+    /// Another build of this executable, whose Kvorum results get their own column for comparison
     #[arg(long, value_name = "FILE")]
     pub before: Option<PathBuf>,
 
@@ -67,19 +67,19 @@ pub struct Args {
     )]
     engines: Vec<Name>,
 
-    /// Where the stores are made and removed [default: beside this executable, which is on a disk]
+    /// Directory for the temporary stores [default: next to this executable, which is on a real disk]
     #[arg(long)]
     pub dir: Option<PathBuf>,
 
-    /// Write the tables to a file as JSON too, after each round
+    /// Also write the tables to this file as JSON, after each round
     #[arg(long, value_name = "FILE")]
     pub json: Option<PathBuf>,
 
-    /// An eighth of the data, less memory, shorter rows and one round
+    /// Use an eighth of the data, less memory, shorter workloads and one round
     #[arg(long)]
     quick: bool,
 
-    /// Split the time of the slowest requests of `overwrite` into work and waits; its puts are slower for it
+    /// Break down the latency of the slowest `overwrite` requests into CPU time and waiting; this slows the puts
     #[arg(long)]
     waits: bool,
 
@@ -111,24 +111,24 @@ pub struct Args {
     pub child: Option<Child>,
 }
 
-/// What this executable runs itself as.
+/// The hidden subcommands with which the benchmark starts its own child processes.
 #[derive(Debug, Subcommand)]
 pub enum Child {
-    /// The steps of a cell.
+    /// Runs a sequence of workloads on one store of one engine.
     #[command(hide = true)]
     Cell {
         engine: Name,
         #[command(flatten)]
         order: Order,
     },
-    /// A store to be killed.
+    /// Fills a store and then waits to be killed.
     #[command(hide = true)]
     Fill {
         engine: Name,
         #[command(flatten)]
         order: Order,
     },
-    /// What opens the store after the kill.
+    /// Reopens the store that a killed `fill` process left behind, and measures recovery.
     #[command(hide = true)]
     Reopen {
         engine: Name,
@@ -138,7 +138,7 @@ pub enum Child {
 }
 
 impl Args {
-    /// The sizes to run.
+    /// Returns the data set sizes to run, with the command-line overrides applied.
     pub fn sizes(&self) -> Vec<Size> {
         let names = match (self.entries, self.value_bytes.len()) {
             (None, 0) => self.sizes.clone(),
@@ -162,13 +162,13 @@ impl Args {
             .collect()
     }
 
-    /// The engines to run.
+    /// Returns the engines to run, including the baseline build if `--before` is given.
     pub fn engines(&self) -> Vec<Name> {
         let before = self.before.as_ref().map(|_| Name::Before);
         self.engines.iter().copied().chain(before).collect()
     }
 
-    /// Rounds to run at a size.
+    /// Returns the number of rounds to run at the given data set size.
     pub fn rounds(&self, size: Size) -> usize {
         let is_long = size.entries * size.value_bytes as u64 > size.cache_bytes as u64;
         let is_once = self.quick || is_long;
@@ -176,12 +176,12 @@ impl Args {
         self.rounds.map_or(usual, usize::from)
     }
 
-    /// Writes a second below which a row is cut short.
+    /// Returns the throughput, in writes per second, below which a write workload is stopped early.
     pub fn speed_min(&self) -> u64 {
         self.slowest.unwrap_or(if self.quick { 85 } else { 11 }) * 1_000
     }
 
-    /// What a cell in `dir` is told.
+    /// Returns the arguments for a child process that runs `steps` on a store in `dir`.
     pub fn order(&self, size: Size, dir: PathBuf, steps: &[Step]) -> Order {
         Order {
             dir,
@@ -199,7 +199,7 @@ impl Args {
 }
 
 fn value_bytes(text: &str) -> Result<usize, String> {
-    /// Longer values are another benchmark.
+    /// The largest supported value, in bytes. Larger values would need a different benchmark.
     const VALUE_BYTES_MAX: usize = 1 << 20;
     match text.parse() {
         Ok(bytes) if (VALUE_BYTES_MIN..=VALUE_BYTES_MAX).contains(&bytes) => Ok(bytes),

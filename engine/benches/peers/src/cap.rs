@@ -1,18 +1,19 @@
-//! A cap on memory that counts the system's cache of a process's files too: a control group of Linux.
+//! Limits a process's memory, including the page cache for its files, with a Linux control group (cgroup).
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::engine::Result;
 
-/// Where control groups are mounted.
+/// The mount point of the cgroup file system.
 const MOUNT: &str = "/sys/fs/cgroup";
 
-/// A control group with a limit; removed when dropped.
+/// A cgroup with a memory limit. Dropping this value removes the cgroup.
 pub struct Cap(PathBuf);
 
 impl Cap {
-    /// Makes one of `bytes` inside `parent`, or else inside the group of this process, whose own limits stay.
+    /// Creates a cgroup limited to `bytes` under `parent`, or by default under this process's cgroup. The parent's
+    /// limits still apply.
     pub fn new(bytes: u64, parent: Option<&Path>) -> Result<Self> {
         let parent = parent.map_or_else(own_group, |parent| Ok(parent.to_owned()))?;
         Self::inside(&parent, bytes).map_err(|error| {
@@ -29,7 +30,8 @@ impl Cap {
         let path = parent.join(format!("peers-{}", std::process::id()));
         fs::create_dir(&path)?;
         let cap = Self(path);
-        // Version 2, then 1. Swap would be memory beyond the cap.
+        // Use the cgroup v2 files if they exist, and otherwise v1. Disable swap, which would let the process exceed the
+        // limit.
         let (limit, swap) = match cap.0.join("memory.max").exists() {
             true => ("memory.max", "memory.swap.max"),
             false => ("memory.limit_in_bytes", "memory.swappiness"),
@@ -58,7 +60,7 @@ impl Drop for Cap {
     }
 }
 
-/// Puts this process under the cap at `path`.
+/// Moves this process into the cgroup at `path`.
 pub fn enter(path: &Path) -> Result<()> {
     let id = std::process::id().to_string();
     Ok(fs::write(path.join("cgroup.procs"), id)?)

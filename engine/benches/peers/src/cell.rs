@@ -1,5 +1,5 @@
-//! A cell: one engine, one store, a list of steps. It runs in a process of its own and reports on standard output,
-//! one JSON object a line.
+//! Runs a benchmark cell, which is a sequence of workloads on one store of one engine. Each cell runs in its own
+//! process and prints its results to standard output, one JSON object per line.
 
 mod reads;
 mod stopwatch;
@@ -16,10 +16,11 @@ use crate::engine::{Engine, Result, Settings};
 use crate::workload::{Step, Workload};
 use crate::{cap, process};
 
-/// The scans before `seek10again` may take as long as so many rows.
+/// The number of warm-up rounds of short scans before the `seek10again` workload. Each round has the time limit of one
+/// read workload.
 const SCANNING_ROWS: u64 = 8;
 
-/// What a cell is told.
+/// The arguments that the parent passes to a benchmark child process.
 #[derive(Clone, Debug, clap::Args)]
 pub struct Order {
     #[arg(long)]
@@ -32,16 +33,16 @@ pub struct Order {
     pub cache_bytes: usize,
     #[arg(long)]
     pub memtable_bytes: usize,
-    /// Writes a second below which a row is cut short.
+    /// The throughput, in writes per second, below which a write workload is stopped early.
     #[arg(long)]
     pub speed_min: u64,
-    /// How long a row of reads may take, and a row of writes goes on in any case.
+    /// The time limit for a read workload, in milliseconds. A write workload is never stopped before this time.
     #[arg(long)]
     pub row_ms: u64,
-    /// Whether to say where the time of the slowest requests went.
+    /// Whether to break down the latency of the slowest requests into CPU time and waiting.
     #[arg(long)]
     pub waits: bool,
-    /// The control group to enter.
+    /// The cgroup that the child process joins to limit its memory.
     #[arg(long)]
     pub cap: Option<PathBuf>,
     #[arg(long, value_delimiter = ',')]
@@ -53,7 +54,7 @@ impl Order {
         Duration::from_millis(self.row_ms)
     }
 
-    /// What the engine is opened with.
+    /// Returns the cache and memtable sizes with which to open the engine.
     pub const fn settings(&self) -> Settings {
         Settings {
             cache_bytes: self.cache_bytes,
@@ -62,7 +63,7 @@ impl Order {
     }
 }
 
-/// Runs the steps of an order and reports each.
+/// Runs each workload step in `order` and prints its result as a line of JSON.
 pub fn run<E: Engine>(order: &Order) -> Result<()> {
     let mut cell = Cell::<E>::new(order.clone())?;
     for &step in &order.steps {
@@ -77,7 +78,7 @@ pub fn run<E: Engine>(order: &Order) -> Result<()> {
     Ok(())
 }
 
-/// Reports something other than speed.
+/// Prints a measurement other than throughput, such as latency or disk usage, as a line of JSON.
 pub fn report(measure: &str, unit: &str, value: f64) {
     println!(
         "{}",
@@ -85,28 +86,29 @@ pub fn report(measure: &str, unit: &str, value: f64) {
     );
 }
 
-/// Bytes as the tables show them.
+/// Converts bytes to MiB, the unit used in the result tables.
 pub fn mebibytes(bytes: u64) -> f64 {
     bytes as f64 / f64::from(1 << 20)
 }
 
-/// An engine with what has been done to its store.
+/// An engine under test, plus the state of its store between workloads.
 pub struct Cell<E> {
     order: Order,
     engine: Option<E>,
     is_loaded: bool,
     /// Whether every entry was read since the store was opened.
     is_warm: bool,
-    /// Whether it has had all the scans that come before `seek10again`.
+    /// Whether the warm-up scans for the `seek10again` workload have been run.
     is_scanned: bool,
-    /// What the process had written when the last writes were settled.
+    /// The total bytes that the process had written when background work last finished after a write workload.
     written_bytes: u64,
-    /// The last that a row of reads took.
+    /// The random seed that the most recent read workload used.
     seed: u64,
 }
 
 impl<E: Engine> Cell<E> {
-    /// A cell in an empty folder; nothing is opened yet.
+    /// Prepares to run workloads in `order.dir`, and joins the memory-limiting cgroup if there is one. The store is
+    /// opened on first use.
     pub fn new(order: Order) -> Result<Self> {
         order.cap.as_deref().map_or(Ok(()), cap::enter)?;
         Ok(Self {
@@ -120,7 +122,7 @@ impl<E: Engine> Cell<E> {
         })
     }
 
-    /// Runs one step, with whatever has to come before it.
+    /// Runs one workload, after loading the store or warming the cache if the workload requires it.
     pub fn step(&mut self, step: Step) -> Result<Timing> {
         if !step.workload.is_fill() && !self.is_loaded {
             self.load()?;
@@ -177,7 +179,8 @@ impl<E: Engine> Cell<E> {
         }
     }
 
-    /// Lets an engine that learns from its reads do so, and says what it wrote for that.
+    /// Runs many short scans, so that an engine that adapts its layout to reads can do so. Reports how much the engine
+    /// wrote as a result.
     fn scan_much(&mut self) -> Result<()> {
         if std::mem::replace(&mut self.is_scanned, true) {
             return Ok(());
@@ -193,8 +196,8 @@ impl<E: Engine> Cell<E> {
         self.warm()
     }
 
-    /// A step that writes each entry once, with what it cost beside time: bytes written until all background work
-    /// was done, how long that took, memory, and the disk under the closed store.
+    /// Runs a workload that writes each entry once, and reports its other costs: the bytes written and read until
+    /// background work finishes, the time that work takes, peak memory, and disk usage after closing.
     fn accounted(&mut self, step: Step) -> Result<Timing> {
         self.engine()?;
         let written_before = process::written_bytes()?;
@@ -233,12 +236,12 @@ impl<E: Engine> Cell<E> {
         Ok(timing)
     }
 
-    /// Keys and values of the whole store, uncompressed.
+    /// Returns the uncompressed size of all keys and values in the store, in bytes.
     const fn data_bytes(&self) -> u64 {
         self.order.entries * (crate::keys::KEY_BYTES + self.order.value_bytes) as u64
     }
 
-    /// The open engine; opens it if it is closed.
+    /// Returns the engine, opening it first if it is closed.
     fn engine(&mut self) -> Result<&E> {
         if self.engine.is_none() {
             self.engine = Some(E::open(&self.order.dir, &self.order.settings())?);

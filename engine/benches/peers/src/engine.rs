@@ -1,27 +1,29 @@
-//! What the benchmark asks of an engine: the same few calls of each, generic, so that none pays for dispatch.
+//! The interface that every benchmarked engine implements. Callers are generic over it, so no engine pays for dynamic
+//! dispatch.
 
 use std::path::Path;
 
 use crate::keys::Key;
 
-/// What can go wrong in an engine or in the checks of what it returned: one sentence for the reader.
+/// A result whose error is a human-readable message, either from an engine or from the validation of its output.
 pub type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
-/// What every engine is opened with.
+/// The memory settings with which every engine is opened.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
-    /// The block cache; for redb its page cache.
+    /// The size of the block cache, in bytes. For redb, this sizes its page cache.
     pub cache_bytes: usize,
-    /// The write buffer, for the engines that have one.
+    /// The size of the memtable (write buffer), in bytes, for the engines that have one.
     pub memtable_bytes: usize,
 }
 
-/// How safe a write is when it returns.
+/// How durable a write is when the call returns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Durability {
-    /// Handed to the operating system (redb: kept in its own cache, which is less), not synced.
+    /// The write has been passed to the operating system but not fsynced. redb's guarantee is weaker: it keeps the
+    /// write in its own cache.
     Os,
-    /// On the disk: synced before the call returns.
+    /// The write has been fsynced to disk.
     Fsync,
 }
 
@@ -34,7 +36,7 @@ pub struct Batch {
 }
 
 impl Batch {
-    /// An empty batch for values of one length.
+    /// Creates an empty batch for values of `value_bytes` bytes each.
     pub fn new(value_bytes: usize) -> Self {
         Self {
             value_bytes,
@@ -42,13 +44,13 @@ impl Batch {
         }
     }
 
-    /// Forgets the entries, keeps the buffers.
+    /// Removes all entries but keeps the allocated buffers.
     pub fn clear(&mut self) {
         self.keys.clear();
         self.values.clear();
     }
 
-    /// Adds an entry and hands out the place of its value, to be filled in.
+    /// Adds an entry and returns its value buffer for the caller to fill.
     pub fn add(&mut self, key: Key) -> &mut [u8] {
         self.keys.push(key);
         let from = self.values.len();
@@ -66,7 +68,7 @@ impl Batch {
 
 /// A store under test. Every method may be called from many threads at once.
 pub trait Engine: Sized + Send + Sync {
-    /// What a thread reads through while nobody writes.
+    /// A per-thread read handle, used in phases that have no concurrent writes.
     type Reader<'a>: Reader
     where
         Self: 'a;
@@ -77,28 +79,30 @@ pub trait Engine: Sized + Send + Sync {
     /// Writes one entry.
     fn put(&self, key: &[u8], value: &[u8], durability: Durability) -> Result<()>;
 
-    /// Removes one key, unsynced.
+    /// Deletes one key without fsync.
     fn delete(&self, key: &[u8]) -> Result<()>;
 
-    /// Writes a batch, unsynced.
+    /// Writes a batch without fsync.
     fn write(&self, batch: &Batch) -> Result<()>;
 
-    /// Reads the newest value of a key, seeing every write that has returned.
+    /// Passes the latest value of a key to `visit`, and returns whether the key exists. The read sees every completed
+    /// write.
     fn get(&self, key: &[u8], visit: impl FnOnce(&[u8])) -> Result<bool>;
 
-    /// A reader for a phase without writes: it may keep a snapshot open, if that is the engine's quickest way.
+    /// Returns a reader for a phase without writes. The reader may keep a snapshot open if that is the engine's fastest
+    /// way to read.
     fn reader(&self) -> Result<Self::Reader<'_>>;
 
     /// Makes everything written durable and waits until no background work is left.
     fn settle(&self) -> Result<()>;
 }
 
-/// Reads by one thread.
+/// A handle through which one thread reads from an engine.
 pub trait Reader {
-    /// Reads the value of a key.
+    /// Passes the value of a key to `visit`, and returns whether the key exists.
     fn get(&mut self, key: &[u8], visit: impl FnOnce(&[u8])) -> Result<bool>;
 
-    /// Visits up to `limit` entries from `from` on, ascending; returns how many there were.
+    /// Visits up to `limit` entries in ascending key order, starting at `from`. Returns the number visited.
     fn scan(&mut self, from: &[u8], limit: usize, visit: impl FnMut(&[u8], &[u8]))
     -> Result<usize>;
 }

@@ -1,31 +1,31 @@
-//! Keys and the order they come in.
+//! Generates the benchmark's keys and their access orders.
 //!
-//! A key is what `db_bench` makes: a number as eight big-endian bytes, filled up with the character `0` to 16
-//! bytes. Random order is a permutation of the numbers, so that a fill writes each key once and needs no table of
-//! what it wrote. A key that is not there differs from one that is in its last byte: it lies between two keys of
-//! the store, where only a filter or a look into a block can tell.
+//! Keys have the same format as in `db_bench`: a number as eight big-endian bytes, padded to 16 bytes with the
+//! character `0`. The random order is a permutation of the numbers, so a fill writes each key exactly once without
+//! tracking what it has written. A missing key differs from an existing key only in its last byte. It therefore sorts
+//! between two stored keys, and only a Bloom filter or a block read can show that it is absent.
 
-/// A key of the benchmark.
+/// A fixed-length benchmark key.
 pub type Key = [u8; KEY_BYTES];
 
-/// Length of every key.
+/// The length of every key, in bytes.
 pub const KEY_BYTES: usize = 16;
 
-/// The key of a number.
+/// Returns the key for the entry with the given number.
 pub fn key(number: u64) -> Key {
     let mut key = [b'0'; KEY_BYTES];
     key[..8].copy_from_slice(&number.to_be_bytes());
     key
 }
 
-/// A key that no workload writes, right behind the key of the number.
+/// Returns a key that no workload writes and that sorts just after `key(number)`.
 pub fn missing_key(number: u64) -> Key {
     let mut key = key(number);
     key[KEY_BYTES - 1] = b'1';
     key
 }
 
-/// The number a key was made from.
+/// Returns the entry number encoded in a key, or `None` if the key is too short.
 pub fn number(key: &[u8]) -> Option<u64> {
     Some(u64::from_be_bytes(*key.first_chunk()?))
 }
@@ -38,11 +38,11 @@ pub const fn mix(counter: u64) -> u64 {
     x ^ (x >> 31)
 }
 
-/// A small generator: SplitMix64 over a counter.
+/// A small random number generator that applies SplitMix64 to a counter.
 pub struct Random(u64);
 
 impl Random {
-    /// A generator; other seeds give unrelated sequences.
+    /// Creates a generator. Different seeds produce unrelated sequences.
     pub const fn new(seed: u64) -> Self {
         Self(mix(seed.wrapping_add(1)))
     }
@@ -53,19 +53,20 @@ impl Random {
         mix(self.0)
     }
 
-    /// A number below `bound`.
+    /// Returns a random number in `0..bound`.
     pub const fn below(&mut self, bound: u64) -> u64 {
         ((self.next() as u128 * bound as u128) >> 64) as u64
     }
 
-    /// A number in [0, 1).
+    /// Returns a random number in `[0, 1)`.
     pub const fn unit(&mut self) -> f64 {
         (self.next() >> 11) as f64 / (1_u64 << 53) as f64
     }
 }
 
-/// A permutation of the numbers below `count`: rounds of odd multiplication and shift are a bijection on the next
-/// power of two; what falls outside is sent round again until it falls inside (cycle walking).
+/// A pseudorandom permutation of `0..count`. Rounds of multiplication by an odd number and xorshift form a bijection on
+/// the range up to the next power of two. A result outside `0..count` is permuted again until it is in range (cycle
+/// walking).
 #[derive(Clone, Copy)]
 pub struct Shuffle {
     count: u64,
@@ -75,7 +76,7 @@ pub struct Shuffle {
 }
 
 impl Shuffle {
-    /// A permutation; other seeds give other orders.
+    /// Creates a permutation of `0..count`. Different seeds produce different orders.
     pub fn new(count: u64, seed: u64) -> Self {
         let bits = (64 - count.saturating_sub(1).leading_zeros()).max(2);
         Self {
@@ -86,7 +87,7 @@ impl Shuffle {
         }
     }
 
-    /// Where `index`, below the count, lands.
+    /// Returns the element at position `index` of the permutation. `index` must be less than `count`.
     pub fn at(&self, index: u64) -> u64 {
         let mut x = index;
         loop {
@@ -101,11 +102,11 @@ impl Shuffle {
     }
 }
 
-/// How skewed the mixed workload is: YCSB's constant.
+/// The skew of the mixed workload's Zipf distribution. YCSB uses the same constant.
 const ZIPF_THETA: f64 = 0.99;
 
-/// Ranks by Zipf's law, rank 0 the most frequent ("Quickly generating billion-record synthetic databases", Gray et
-/// al., SIGMOD 1994, section 3, which YCSB uses too).
+/// A sampler for Zipf-distributed ranks, where rank 0 is the most frequent. Like YCSB, it follows section 3 of "Quickly
+/// generating billion-record synthetic databases" (Gray et al., SIGMOD 1994).
 pub struct Zipf {
     count: u64,
     alpha: f64,
@@ -114,7 +115,7 @@ pub struct Zipf {
 }
 
 impl Zipf {
-    /// The law over the ranks below `count`; takes a sum over all of them.
+    /// Creates a Zipf distribution over the ranks `0..count`. This takes time proportional to `count`.
     pub fn new(count: u64) -> Self {
         let zeta_of = |n: u64| {
             (1..=n)
@@ -131,7 +132,7 @@ impl Zipf {
         }
     }
 
-    /// Draws a rank.
+    /// Returns a random rank from the Zipf distribution.
     pub fn rank(&self, random: &mut Random) -> u64 {
         let unit = random.unit();
         let scaled = unit * self.zeta;

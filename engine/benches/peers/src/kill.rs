@@ -1,5 +1,5 @@
-//! A store whose process is killed, and what opens it again: two processes, one after the other, told what to do
-//! by the third that kills.
+//! The crash recovery benchmark. The parent process starts one child that fills a store, kills it, and then starts a
+//! second child that reopens the store.
 
 use std::io::Write;
 use std::time::{Duration, Instant};
@@ -10,8 +10,8 @@ use crate::cell::{Cell, Order, mebibytes, report};
 use crate::engine::{Engine, Result};
 use crate::process;
 
-/// Fills a store unsynced, in batches, ends with one synced write, says so and waits for the kill. Without that
-/// write redb would keep nothing: its unsynced commits live in memory.
+/// Fills a store with batches without fsync, finishes with one fsynced write, notifies the parent and waits to be
+/// killed. Without the final write, redb would lose everything, because it keeps non-durable commits in memory.
 pub fn fill<E: Engine>(order: &Order) -> Result<()> {
     let mut cell = Cell::<E>::new(order.clone())?;
     cell.load()?;
@@ -23,7 +23,8 @@ pub fn fill<E: Engine>(order: &Order) -> Result<()> {
     }
 }
 
-/// Opens what the kill left, up to the first read answered, then reads every entry: all must be there.
+/// Reopens the store of a killed process, and measures the time to the first read and the memory use. Then reads every
+/// entry and fails if any is missing.
 pub fn reopen<E: Engine>(order: &Order) -> Result<()> {
     let mut cell = Cell::<E>::new(order.clone())?;
     let start = Instant::now();
@@ -33,7 +34,7 @@ pub fn reopen<E: Engine>(order: &Order) -> Result<()> {
         "ms",
         start.elapsed().as_secs_f64() * 1e3,
     );
-    // What an engine has replayed it may flush in the background.
+    // Give the engine time to flush the data that it replayed from its WAL.
     std::thread::sleep(Duration::from_secs(1));
     report(
         "kill: memory a second later",

@@ -1,20 +1,20 @@
-//! Kvorum's storage engine beside RocksDB, fjall and redb: the same work, one executable, one run.
+//! Benchmarks Kvorum's storage engine against RocksDB, fjall and redb, running the same workloads from one executable.
 //!
 //! ```text
-//! run.rs     rounds x cells x engines, in turn; each cell in a child process of this executable
-//! cell.rs      a cell: one engine, one store, the steps that share it (cell/{reads,writes,timing}.rs)
-//! kill.rs      a store whose process is killed, and how it opens again
-//! report.rs  medians, the tables, the JSON
-//! profile.rs one workload of one engine, again and again, for a profiler
-//! engine.rs  what is asked of an engine; engines/ answers, one file each
-//! workload.rs, keys.rs, values.rs: what is done, in which order, with which bytes
-//! size.rs, cap.rs: how much data, in how much memory
-//! process.rs what the operating system counts
+//! run.rs     loops over rounds, cells and engines; runs each cell in a child process of this executable
+//! cell.rs      a cell: a sequence of workloads on one store of one engine (cell/{reads,writes,timing}.rs)
+//! kill.rs      crash recovery: kills a store's process and reopens the store
+//! report.rs  computes medians and prints the tables and the JSON
+//! profile.rs repeats one workload on one engine, for a profiler
+//! engine.rs  the trait that each engine implements; engines/ has one adapter per file
+//! workload.rs, keys.rs, values.rs: the workloads, the key orders and the values
+//! size.rs, cap.rs: data set sizes and memory limits
+//! process.rs resource counters from the operating system
 //! ```
 //!
-//! A cell has its own process so that no engine inherits another's heap, threads or open files, and so that memory
-//! and bytes written are its own. The engines take turns within a round and the order rotates from round to round,
-//! so that what else the machine does falls on all of them.
+//! Each cell runs in its own process, so that no engine inherits another's heap, threads or open files, and so that
+//! memory use and bytes written can be attributed to one engine. The engines take turns within a round, and their order
+//! rotates between rounds, so that background noise affects all of them equally.
 
 #![allow(
     clippy::disallowed_methods,

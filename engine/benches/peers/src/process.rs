@@ -1,4 +1,4 @@
-//! What the operating system counts: bytes written, memory, and the disk under a folder.
+//! Reads resource usage from the operating system: bytes read and written, memory, and disk space.
 
 use std::fs::{self, File};
 use std::os::unix::fs::MetadataExt;
@@ -8,28 +8,29 @@ use rustix::fs::{Advice, fadvise, statfs, syncfs};
 
 use crate::engine::Result;
 
-/// Bytes that this process has passed to `write` and its kin so far (`wchar` of `/proc/self/io`): each engine's own
-/// work, whenever the kernel chooses to bring it to the disk.
+/// Returns the bytes that this process has passed to `write` and related system calls (`wchar` in `/proc/self/io`).
+/// This measures the engine's own writes, regardless of when the kernel writes them to disk.
 pub fn written_bytes() -> Result<u64> {
     field("/proc/self/io", "wchar:")
 }
 
-/// The same of `read` and its kin (`rchar`), whether the disk gave them or the system's cache.
+/// Returns the bytes that this process has read with `read` and related system calls (`rchar`), whether from the disk
+/// or from the page cache.
 pub fn read_bytes() -> Result<u64> {
     field("/proc/self/io", "rchar:")
 }
 
-/// The most memory this process has had resident at once (`VmHWM`).
+/// Returns this process's peak resident memory (`VmHWM`), in bytes.
 pub fn peak_memory_bytes() -> Result<u64> {
     Ok(field("/proc/self/status", "VmHWM:")? * 1024)
 }
 
-/// The memory this process has resident now (`VmRSS`).
+/// Returns this process's current resident memory (`VmRSS`), in bytes.
 pub fn memory_bytes() -> Result<u64> {
     Ok(field("/proc/self/status", "VmRSS:")? * 1024)
 }
 
-/// How often this thread has given up its core to wait: in a get, for the disk.
+/// Returns this thread's number of voluntary context switches. During a get, each one is a wait for the disk.
 pub fn waits() -> Result<u64> {
     field("/proc/thread-self/status", "voluntary_ctxt_switches:")
 }
@@ -44,10 +45,10 @@ fn field(path: &str, name: &str) -> Result<u64> {
     Ok(value.parse()?)
 }
 
-/// Bytes the files of a folder occupy on the disk: allocated blocks, so that what is set aside in advance counts
-/// and a hole does not.
+/// Returns the disk space used by the files in a directory, in bytes. It counts allocated blocks, so preallocated space
+/// is included and holes are not.
 pub fn disk_bytes(dir: &Path) -> Result<u64> {
-    /// `st_blocks` counts in these, whatever the file system's own block.
+    /// The unit of `st_blocks`, in bytes, regardless of the file system's block size.
     const BLOCK_BYTES: u64 = 512;
     let mut bytes = 0;
     each_file(dir, &mut |path| {
@@ -57,7 +58,7 @@ pub fn disk_bytes(dir: &Path) -> Result<u64> {
     Ok(bytes)
 }
 
-/// Brings everything the file system holds in memory to the disk, so that one cell's writes do not delay the next.
+/// Writes all of the file system's dirty data to disk, so that one benchmark's writes do not slow down the next.
 pub fn sync(dir: &Path) -> Result<()> {
     Ok(syncfs(File::open(dir)?)?)
 }
@@ -70,7 +71,7 @@ pub fn drop_page_cache(dir: &Path) -> Result<()> {
     })
 }
 
-/// The file system of a folder, by name where it is a usual one, and whether it lies in memory.
+/// Returns the name of a directory's file system (or its type code, if it is uncommon) and whether it is memory-backed.
 pub fn file_system(dir: &Path) -> Result<(String, bool)> {
     let kind = statfs(dir)?.f_type;
     let name = match kind {

@@ -1,4 +1,4 @@
-//! One workload of one engine, again and again in this process: something for a profiler to look at.
+//! Repeats one workload on one engine in this process, so that a profiler can sample it.
 
 use std::time::{Duration, Instant};
 
@@ -9,7 +9,7 @@ use crate::engines::with_engine;
 use crate::run::Scratch;
 use crate::workload::{Step, Workload};
 
-/// Repeats the workload until the time is over.
+/// Repeats the workload for the duration given by `--seconds`.
 pub fn run(args: &Args, workload: Workload) -> Result<()> {
     let engine = args.engine;
     with_engine!(engine, repeat(args, workload))
@@ -37,7 +37,7 @@ fn repeat<E: Engine>(args: &Args, workload: Workload) -> Result<()> {
             "pass {pass}: {step} {:.1} k/s",
             timing.ops as f64 / timing.seconds / 1e3
         );
-        // The first pass may have had to fill the store: the time counts from its end.
+        // Start the timer after the first pass, which may have had to fill the store.
         let start = *start.get_or_insert_with(Instant::now);
         if start.elapsed() >= Duration::from_secs(args.seconds) {
             return Ok(());

@@ -1,4 +1,5 @@
-//! What was measured, as tables and as JSON. A figure is the median of its rounds.
+//! Collects the benchmark results and formats them as tables and as JSON. Each reported figure is the median over all
+//! rounds.
 
 mod settings;
 mod tables;
@@ -14,20 +15,20 @@ use crate::workload::Step;
 
 pub use self::settings::header;
 
-/// Everything measured so far.
+/// All benchmark results collected so far.
 pub struct Report {
     engines: Vec<Name>,
     sizes: Vec<Size>,
     settings: Value,
-    /// Operations a second, more is better.
+    /// The throughput results, in operations per second. Higher is better.
     speeds: BTreeMap<(Size, Step), Rounds>,
-    /// Rows that an engine was too slow to finish.
+    /// The workloads that were stopped early because the engine was too slow.
     cut: BTreeSet<(Size, Step, Name)>,
-    /// Space, memory and waiting, less is better; in the order in which they came up.
+    /// The space, memory and latency results, in the order in which they were first reported. Lower is better.
     measures: Vec<Measure>,
 }
 
-/// What each engine reached in each round.
+/// Each engine's results for one measurement, with one value per round.
 type Rounds = BTreeMap<Name, Vec<f64>>;
 
 struct Measure {
@@ -37,17 +38,17 @@ struct Measure {
     rounds: Rounds,
 }
 
-/// A row: the medians, and Kvorum against the best of the others.
+/// One row of a result table: each engine's median, and Kvorum's ratio to the best of the other engines.
 struct Row {
     medians: BTreeMap<Name, f64>,
     best_peer: Option<(Name, f64)>,
-    /// Above 1 Kvorum is ahead.
+    /// Kvorum's result relative to the best other engine. Above 1 means that Kvorum is better.
     ratio: Option<f64>,
-    /// The same against RocksDB alone.
+    /// Kvorum's result relative to RocksDB. Above 1 means that Kvorum is better.
     ratio_to_rocksdb: Option<f64>,
 }
 
-/// Which way a figure is good.
+/// Whether higher or lower values of a measurement are better.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Better {
     More,
@@ -55,7 +56,7 @@ enum Better {
 }
 
 impl Report {
-    /// Nothing measured yet.
+    /// Creates an empty report.
     pub fn new(args: &Args, file_system: &str) -> Self {
         Self {
             engines: args.engines(),
@@ -67,18 +68,18 @@ impl Report {
         }
     }
 
-    /// Takes down a round of a workload, in operations a second.
+    /// Records one round's throughput for a workload, in operations per second.
     pub fn speed(&mut self, engine: Name, size: Size, step: Step, speed: f64) {
         let rounds = self.speeds.entry((size, step)).or_default();
         rounds.entry(engine).or_default().push(speed);
     }
 
-    /// Notes that a row was not finished.
+    /// Records that a workload was stopped early because the engine was too slow.
     pub fn cut_short(&mut self, engine: Name, size: Size, step: Step) {
         self.cut.insert((size, step, engine));
     }
 
-    /// Takes down a round of anything else.
+    /// Records one round's value for a measurement other than throughput.
     pub fn measure(&mut self, engine: Name, size: Size, name: &str, unit: &str, value: f64) {
         let known = self
             .measures
@@ -97,7 +98,7 @@ impl Report {
         rounds.entry(engine).or_default().push(value);
     }
 
-    /// `{"settings": {...}, "rows": [...], "space": [...]}`.
+    /// Returns the report as JSON of the form `{"settings": {...}, "rows": [...], "space": [...]}`.
     pub fn json(&self) -> Value {
         let rows: Vec<_> = self
             .speeds
@@ -191,7 +192,7 @@ impl Row {
     }
 }
 
-/// The middle value; of an even number the mean of the middle two.
+/// Returns the median. For an even number of values, this is the mean of the middle two.
 fn median(values: &[f64]) -> f64 {
     let mut sorted = values.to_vec();
     sorted.sort_by(f64::total_cmp);

@@ -1,4 +1,5 @@
-//! The run: every round gives each cell to each engine in turn, and the order of the engines rotates.
+//! The benchmark's main loop. Each round runs every group of workloads (a cell) on every engine, rotating the order of
+//! the engines.
 
 use std::fs;
 use std::io::{BufRead, BufReader};
@@ -36,7 +37,7 @@ pub fn run(args: &Args) -> Result<()> {
         let cap = |bytes| Cap::new(bytes, args.cgroup.as_deref());
         size.memory_bytes.map(cap).transpose()
     };
-    // Not only after the sizes that need none.
+    // Try creating each memory limit now, so that a cgroup error is reported before any benchmark runs.
     sizes.iter().try_for_each(|size| cap(size).map(drop))?;
 
     let start = Instant::now();
@@ -48,7 +49,7 @@ pub fn run(args: &Args) -> Result<()> {
         for round in 0..args.rounds(size) {
             for (index, steps) in cells(&args.only, size).iter().enumerate() {
                 for turn in 0..engines.len() {
-                    // Within a round the order moves on from cell to cell too.
+                    // Rotate the engine order between rounds, and also between the workload groups within a round.
                     let engine = engines[(turn + round + index) % engines.len()];
                     done += 1;
                     let cell = Cell {
@@ -86,7 +87,7 @@ pub fn run(args: &Args) -> Result<()> {
     }
 }
 
-/// One engine's turn at a cell.
+/// One group of workloads to run on one engine, in a child process.
 struct Cell<'a> {
     args: &'a Args,
     order: Order,
@@ -105,7 +106,7 @@ impl Cell<'_> {
         }
     }
 
-    /// Runs a child to its end and takes down what it reports.
+    /// Runs a child process to completion and records the results that it prints.
     fn child(&self, command: &str, report: &mut Report) -> Result<()> {
         let mut child = self.command(command)?.spawn()?;
         let output = child.stdout.take().ok_or("a child without output")?;
@@ -143,7 +144,7 @@ impl Cell<'_> {
         Ok(())
     }
 
-    /// Lets a child fill the store and kills it (SIGKILL) once it says that it has.
+    /// Starts a child process that fills the store, and kills it with SIGKILL once it reports that it is done.
     fn kill(&self) -> Result<()> {
         let mut child = self.command("fill")?.spawn()?;
         let output = child.stdout.take().ok_or("a child without output")?;
@@ -185,11 +186,11 @@ impl Cell<'_> {
     }
 }
 
-/// A folder for the stores, removed at the end.
+/// A temporary directory for the benchmark's stores. It is removed on drop.
 pub struct Scratch(PathBuf);
 
 impl Scratch {
-    /// Makes the folder where the arguments say, or beside this executable.
+    /// Creates the temporary directory under `--dir`, or by default next to this executable.
     pub fn new(args: &Args) -> Result<Self> {
         let parent = match &args.dir {
             Some(dir) => dir.clone(),
@@ -203,7 +204,8 @@ impl Scratch {
         Ok(Self(dir))
     }
 
-    /// An empty folder for one cell, on a disk that has nothing left to write.
+    /// Returns an empty directory for the next store, after syncing the file system so that no earlier writes are
+    /// pending.
     pub fn cell(&self) -> Result<PathBuf> {
         let dir = self.0.join("store");
         if dir.exists() {

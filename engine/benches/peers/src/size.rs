@@ -1,24 +1,24 @@
-//! The sizes of a run: how much data, beside how much memory.
+//! The data set sizes and memory budgets at which the benchmark runs.
 
-/// A size by name.
+/// The predefined data set sizes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum SizeName {
-    /// A million entries of 100 bytes: all fits the cache.
+    /// A million entries of 100 bytes, which fit in the engine's cache.
     Cached,
-    /// A million of 1 KiB: twice the cache, and all fits the system's.
+    /// A million entries of 1 KiB: twice the engine's cache, but small enough for the OS page cache.
     Large,
-    /// 20 million of 100 bytes, in 1 GiB of memory: most of it is on the disk alone.
+    /// 20 million entries of 100 bytes with a 1 GiB memory limit, so most of the data is only on disk.
     Capped,
 }
 
-/// What every engine is given.
+/// The data set size and memory budget, which are the same for every engine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Size {
     pub entries: u64,
     pub value_bytes: usize,
     pub cache_bytes: usize,
     pub memtable_bytes: usize,
-    /// The process and what the system caches of its files, together.
+    /// The memory limit for the process and the page cache of its files combined, in bytes. `None` means unlimited.
     pub memory_bytes: Option<u64>,
 }
 
@@ -46,7 +46,8 @@ impl Size {
         }
     }
 
-    /// The same proportions, smaller. The cap shrinks less: not all that an engine takes goes by its options.
+    /// Scales the entry count and the memory budgets down by `divisor`. The process memory limit shrinks less, because
+    /// some of an engine's memory use does not depend on its options.
     pub fn divided_by(self, divisor: usize) -> Self {
         Self {
             entries: self.entries / divisor as u64,

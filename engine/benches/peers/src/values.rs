@@ -1,26 +1,27 @@
-//! Values: half compressible, no two alike, and checkable from the key alone.
+//! Generates and validates values. Each value is unique, compresses to half its size, and can be validated given only
+//! its key.
 //!
 //! ```text
-//! | stamp: 8, from the number of the key | seed: 8, from number and version | random bytes from the seed |
+//! | tag: 8 bytes, from the key number | seed: 8 bytes, from key number and version | random bytes from the seed |
 //! ```
 //!
-//! Every piece of up to 100 bytes is random in its first half, and its second half repeats the first (as `db_bench`
-//! does for a compression ratio of one half). A pool of ready random bytes would be cheaper to draw from, but two
-//! values of one block could share bytes, and an engine with larger blocks would compress what is not there.
+//! In each chunk of up to 100 bytes, the first half is random and the second half repeats it, as `db_bench` does for a
+//! compression ratio of 0.5. Copying from a pool of pregenerated random bytes would be cheaper. However, values in the
+//! same block could then share bytes, which would give engines with larger blocks an unrealistic compression advantage.
 
 use crate::engine::Result;
 use crate::keys::{Random, mix};
 
-/// Bytes of stamp and seed: the shortest value is longer.
+/// The minimum value size, in bytes. The first half of a value must hold the 8-byte key tag and the 8-byte seed.
 pub const VALUE_BYTES_MIN: usize = 32;
 
-/// Each of the second half of a piece repeats its first half.
+/// The size of one chunk of a value, in bytes. The second half of each chunk repeats the first half.
 const PIECE_BYTES: usize = 100;
 
-/// One get in this many is compared byte by byte; every one is checked for length and stamp.
+/// One in this many gets is validated byte by byte. Every get is checked for its length and its key tag.
 const WHOLE_EVERY: u64 = 16;
 
-/// Writes the value of a number at a version into `value`.
+/// Fills `value` with the deterministic contents for the given key number and version.
 pub fn fill(number: u64, version: u64, value: &mut [u8]) {
     fill_from_seed(mix(number), mix(number ^ ((version + 1) << 48)), value);
 }
@@ -43,10 +44,11 @@ fn fill_from_seed(stamp: u64, seed: u64, value: &mut [u8]) {
     }
 }
 
-/// Checks values as they are read, at the same cost whoever returned them.
+/// Validates values as they are read. The cost is the same for every engine.
 pub struct Checker {
     value_bytes: usize,
-    /// Where a whole value is made again; empty for scans, which do not.
+    /// The buffer in which the expected value is regenerated for a full comparison. It is empty for scans, which skip
+    /// that comparison.
     expected: Vec<u8>,
     reads: u64,
     wrong: u64,
@@ -54,7 +56,7 @@ pub struct Checker {
 }
 
 impl Checker {
-    /// For values of one length.
+    /// Creates a checker for gets that return values of `value_bytes` bytes.
     pub fn new(value_bytes: usize) -> Self {
         Self {
             expected: vec![0; value_bytes],
@@ -62,7 +64,7 @@ impl Checker {
         }
     }
 
-    /// For a scan: allocates nothing.
+    /// Creates a checker for scans, which does not allocate.
     pub const fn scanning(value_bytes: usize) -> Self {
         Self {
             value_bytes,
@@ -73,7 +75,7 @@ impl Checker {
         }
     }
 
-    /// Length and stamp, and now and then the whole value.
+    /// Checks the value's length and key tag. Every `WHOLE_EVERY` calls, also compares all of its bytes.
     pub fn check(&mut self, number: u64, value: &[u8]) {
         self.reads += 1;
         let right = self.touch(number, value)
@@ -81,7 +83,7 @@ impl Checker {
         self.wrong += u64::from(!right);
     }
 
-    /// Length and stamp only, and a look at each cache line: what a scan does with every entry.
+    /// Checks the length and key tag of a scanned value, and touches each of its cache lines.
     pub fn check_scanned(&mut self, number: u64, value: &[u8]) {
         let right = self.touch(number, value);
         self.wrong += u64::from(!right);
@@ -103,7 +105,7 @@ impl Checker {
         value == self.expected
     }
 
-    /// Fails if a value was not what was written, or if entries were missing.
+    /// Returns an error if any checked value was wrong, or if `missing` is not zero.
     pub fn accept(&self, missing: u64) -> Result<()> {
         std::hint::black_box(self.touched);
         match (self.wrong, missing) {

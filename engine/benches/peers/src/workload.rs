@@ -1,47 +1,47 @@
-//! The workloads, and which of them share a store.
+//! Defines the workloads, and groups the ones that run on the same store.
 
 use std::str::FromStr;
 
 use crate::size::Size;
 
-/// What is measured; the order is the order of the table.
+/// The benchmark workloads, in the order of the result table's rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, clap::ValueEnum)]
 #[value(rename_all = "lower")]
 pub enum Workload {
-    /// Each key once, ascending.
+    /// Writes each key once, in ascending order.
     FillSeq,
-    /// Each key once, in random order.
+    /// Writes each key once, in random order.
     FillRandom,
-    /// Random order, every write durable before it returns; a twentieth of the entries, or 2 s.
+    /// Writes keys in random order with an fsync per write. Stops after 5% of the entries or 2 seconds.
     FillSync,
-    /// Random order, 100 entries a batch.
+    /// Writes keys in random order, 100 entries per batch.
     FillBatch,
-    /// Each key again, in another random order, beside a thread that reads now and then.
+    /// Overwrites each key in a new random order, while another thread issues occasional reads.
     Overwrite,
-    /// Random keys, after every entry has been read once: what fits is in the cache.
+    /// Reads random keys after warming the cache by reading every entry once.
     ReadRandom,
-    /// Random keys right after the store was opened, its cache empty; a fifth of the entries.
+    /// Reads random keys right after reopening the store, with an empty cache. Reads 20% of the entries.
     ReadReopen,
-    /// The same with the operating system's page cache dropped too; a fiftieth of the entries.
+    /// Reads random keys after reopening the store and dropping the OS page cache. Reads 2% of the entries.
     ReadCold,
-    /// Random keys that are not there, each right behind one that is.
+    /// Reads random keys that don't exist, each of which sorts just after an existing key.
     ReadMissing,
-    /// Every entry in order, up to ten times over; counts entries.
+    /// Scans the whole store up to ten times. Each entry counts as one operation.
     Scan,
-    /// A new scan from a random key, ten entries long; counts scans, a tenth of the entries.
+    /// Scans ten entries from a random key, once per ten entries in the store. Each scan counts as one operation.
     Seek10,
-    /// The same once the store has had a scan for every entry, and has settled again.
+    /// Repeats `seek10` after one warm-up scan per entry, once background work has finished.
     Seek10Again,
-    /// Half reads, half overwrites, in random turns, on keys drawn by Zipf's law (0.99).
+    /// Runs a random mix of 50% reads and 50% overwrites on Zipf-distributed keys (exponent 0.99).
     Mixed,
-    /// Each key, in random order.
+    /// Deletes each key, in random order.
     Delete,
-    /// No row of its own: memory, and how long a killed store takes to open.
+    /// Measures recovery time and memory use after the store's process is killed. Reports no throughput.
     Kill,
 }
 
 impl Workload {
-    /// As it is written on the command line and in the JSON.
+    /// Returns the workload's name as it appears on the command line and in the JSON output.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::FillSeq => "fillseq",
@@ -62,7 +62,7 @@ impl Workload {
         }
     }
 
-    /// Whether it writes each entry once, unless it is too slow.
+    /// Returns whether this workload writes every entry once, unless it is stopped early for being too slow.
     pub const fn writes_all(self) -> bool {
         matches!(
             self,
@@ -70,7 +70,7 @@ impl Workload {
         )
     }
 
-    /// Whether it begins with an empty store.
+    /// Returns whether this workload starts with an empty store.
     pub const fn is_fill(self) -> bool {
         matches!(
             self,
@@ -79,7 +79,7 @@ impl Workload {
     }
 }
 
-/// A workload at a number of threads: one row of the table. Written `readrandom:2`.
+/// A workload and its thread count, written as `readrandom:2`. Each step is one row of the result table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Step {
     pub workload: Workload,
@@ -108,8 +108,8 @@ impl FromStr for Step {
     }
 }
 
-/// The cells of a round: the steps of one cell follow each other on one store, each beginning when the background
-/// work of the one before is done.
+/// Returns the groups of workloads to run in each round. The workloads in a group run in sequence on one store, and
+/// each starts after the previous one's background work has finished.
 pub fn cells(only: &[Workload], size: Size) -> Vec<Vec<Step>> {
     use Workload::*;
     let cells: [&[(Workload, u64)]; 8] = [
@@ -145,7 +145,8 @@ pub fn cells(only: &[Workload], size: Size) -> Vec<Vec<Step>> {
             steps
                 .iter()
                 .filter(|(workload, _)| only.is_empty() || only.contains(workload))
-                // Under a cap each fill takes minutes; how writers get on with each other shows without one.
+                // Skip the multi-threaded fills under a memory limit. They take minutes there, and the sizes without a
+                // limit already show contention between writers.
                 .filter(|&&(workload, threads)| {
                     size.memory_bytes.is_none() || threads == 1 || !workload.writes_all()
                 })

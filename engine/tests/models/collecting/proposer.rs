@@ -1,4 +1,5 @@
-//! What proposers and collectors do. See `register.rs` for the part without collections.
+//! The state transitions of proposers and tombstone collectors. `register.rs` models the same protocol without garbage
+//! collection.
 
 use super::super::messages::{Report, Request, Step, report, send};
 use super::state::{DELETES, OWNERS, Proposer, State, is_tombstone};
@@ -55,7 +56,7 @@ impl Collecting {
 
     pub(super) fn begin(&self, state: &mut State, proposer: usize) -> Option<()> {
         if self.collects(proposer) {
-            // A collector looks where it has seen a tombstone.
+            // A collector starts only if some replica holds a tombstone.
             if !state
                 .owners
                 .iter()
@@ -153,7 +154,8 @@ impl Collecting {
         send(&mut state.requests, accept);
     }
 
-    /// What was found is chosen.
+    /// Completes the proposer's current operation and records its result in the history. `found` must be a chosen
+    /// state.
     fn answer(&self, state: &mut State, proposer: usize, found: Report) {
         let log = found.log;
         let version = match self.operation(state, proposer) {
@@ -193,7 +195,7 @@ impl Collecting {
         Some(())
     }
 
-    /// A client's proposer was refused, or waited too long.
+    /// Retries with a new Prepare after a client's proposer was rejected or timed out. Collectors do not retry.
     pub(super) fn again(&self, state: &mut State, proposer: usize) -> Option<()> {
         match state.proposers[proposer].step {
             Step::Preparing(_) | Step::Accepting { .. } if !self.collects(proposer) => {

@@ -1,25 +1,26 @@
-//! Owners, proposers and collectors of a register that is deleted.
+//! The state of the replicas, proposers and collectors in the tombstone collection model.
 
 use super::super::ballot::{Ballot, Log};
 use super::super::history::History;
 use super::super::messages::{Answer, Report, Request, Step, Waiting, is_awaited, tidy};
 
 pub const OWNERS: usize = 3;
-/// Changes from this id on are deletes: what they write is a tombstone.
+/// The lowest ID of a delete. Updates with this ID or a higher one write a tombstone.
 pub const DELETES: u8 = 8;
 
 pub fn is_tombstone(log: Log) -> bool {
     log.last().is_some_and(|id| id >= DELETES)
 }
 
-/// What is left of all that an owner has erased.
+/// A replica's low-water mark, which summarizes all the records it has erased. It supplies the promised ballot and the
+/// version for a register that has no record.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Floor {
     pub ballot: Ballot,
     pub version: u8,
 }
 
-/// An owner's record of the register; all zero without one.
+/// A replica's Paxos state for the register. All fields are zero if the replica has no record.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Held {
     pub promised: Ballot,
@@ -28,7 +29,8 @@ pub struct Held {
 }
 
 impl Report {
-    /// What two reports come to: what was accepted last, or nothing above the greatest version told.
+    /// Combines two replicas' reports by taking the state accepted at the higher ballot. If neither has accepted
+    /// anything, the result is an empty state at the higher reported version.
     pub fn with(self, other: Self) -> Self {
         if self.accepted == other.accepted {
             let log = self.log.max(other.log);
@@ -72,22 +74,22 @@ impl Owner {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Proposer {
     pub round: u8,
-    /// Prepares sent, of those that the bounds allow.
+    /// The number of Prepare attempts made so far for the current operation.
     pub tries: u8,
     pub step: Step,
     pub done: u8,
     pub cached: Option<(Ballot, Log)>,
-    /// The version that the change under way had in its last Accept.
+    /// The version that the current update had in its most recent Accept, if one was sent.
     pub proposed: Option<u8>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct State {
     pub owners: [Owner; OWNERS],
-    /// Those of clients, then the collectors.
+    /// The clients' proposers, followed by the collectors.
     pub proposers: Vec<Proposer>,
     pub requests: Vec<Request>,
-    /// Floors that were raised by collections of other registers.
+    /// The number of times that garbage collecting other registers has raised a low-water mark.
     pub others: u8,
     pub history: History,
 }
@@ -101,7 +103,8 @@ impl State {
             .count()
     }
 
-    /// Takes out what can have no effect any more.
+    /// Shrinks the state space by dropping messages that can no longer have any effect. If `sorted` is set, also sorts
+    /// the replicas so that symmetric states compare equal.
     pub fn tidy(&mut self, sorted: bool) {
         for owner in &mut self.owners {
             let awaited = |answer: &Answer| is_awaited(answer, &self.proposers);

@@ -1,21 +1,22 @@
-//! The documents of the log.
+//! The entries of the modeled topology log. Each entry describes the cluster's membership in one epoch.
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Change {
     #[default]
     First,
-    /// The node begins to leave.
+    /// The node with this index starts to leave the cluster.
     Begin(u8),
     Commit,
     Cancel,
-    /// The node comes back, in this life.
+    /// A node that lost its disk rejoins as incarnation `life`.
     Rejoin {
         node: u8,
         life: u8,
     },
 }
 
-/// A document: what decided it, who is a member, and who is on the way out.
+/// The topology of one epoch: the change that created it, the members as a bit set, and the node that is leaving, if
+/// any.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Document {
     pub change: Change,
@@ -42,7 +43,8 @@ impl Document {
         }
     }
 
-    /// Whether `votes` decide what comes after this document.
+    /// Returns whether the nodes in the bit set `votes` form a quorum for applying `change` to this topology. A rejoin
+    /// needs all other members, and any other change needs a majority.
     pub fn decides(self, votes: u8, change: Change) -> bool {
         let members = self.members;
         let counted = votes & members;

@@ -1,4 +1,4 @@
-//! What the checker explores.
+//! Defines the initial state, actions and properties of the topology log model for the model checker.
 
 use stateright::{Model, Property};
 
@@ -28,7 +28,8 @@ impl Model for Epochs {
 
     fn actions(&self, state: &State, actions: &mut Vec<Action>) {
         for (node, at) in state.nodes.iter().enumerate() {
-            // Two changes at once: the first node and the second each let the third leave, or the second leaves.
+            // Create competing proposals: the first node proposes that the third node leaves, and the others propose
+            // that the second one leaves.
             let begin = Change::Begin(if node == 0 { 2 } else { 1 });
             let rejoin = Change::Rejoin {
                 node: node as u8,

@@ -1,4 +1,5 @@
-//! What proposers do. See `register.rs` for their part without epochs.
+//! The state transitions of proposers while the replica set changes. `register.rs` models the same protocol without
+//! epochs.
 
 use super::super::messages::Report;
 use super::{
@@ -29,7 +30,8 @@ impl Moving {
         Some(())
     }
 
-    /// Applies the operation to what was found at `ballot`, or answers it.
+    /// Applies the proposer's operation to the state `found` and sends an Accept at `ballot`. If there is nothing to
+    /// write and the whole quorum reported the `same` state, completes the operation instead.
     fn propose(&self, state: &mut State, proposer: usize, ballot: Ballot, found: Log, same: bool) {
         let Some(operation) = self.operation(state, proposer) else {
             return;
@@ -61,7 +63,7 @@ impl Moving {
         send(&mut state.requests, accept);
     }
 
-    /// `log` is chosen.
+    /// Completes the proposer's current operation and records its result in the history. `log` must be a chosen state.
     fn answer(&self, state: &mut State, proposer: usize, log: Log) {
         let id = self.operation(state, proposer).and_then(Op::id);
         let version = id
@@ -110,7 +112,8 @@ impl Moving {
         Some(())
     }
 
-    /// Whether `from` is a quorum of the proposer's epoch that was none without one of its nodes: the last to answer.
+    /// Returns whether the nodes in `from` have only just become a quorum in the proposer's epoch, meaning that they
+    /// would not be one without the last node to respond.
     pub(super) fn just_enough(&self, state: &State, proposer: usize, from: Nodes) -> bool {
         let document = state.document(state.proposers[proposer].epoch);
         let quorum = |nodes| document.quorum(nodes, self.bug);

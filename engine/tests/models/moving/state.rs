@@ -1,4 +1,4 @@
-//! A register's owners, proposers and documents while its owners change.
+//! The state of the replicas, proposers and topologies in the model of a register with changing replicas.
 
 use super::super::ballot::{Ballot, Log};
 use super::super::history::History;
@@ -7,19 +7,19 @@ use super::Bug;
 
 pub const NODES: usize = 4;
 
-/// Sets of nodes, one bit each.
+/// A set of nodes, stored as one bit per node.
 pub type Nodes = u8;
 
 pub const fn has(nodes: Nodes, node: usize) -> bool {
     nodes >> node & 1 == 1
 }
 
-/// The owners of an epoch. `old` and `new` differ while a move is open.
+/// The register's replica sets in one epoch. `old` and `new` differ while a move is in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Document {
     pub old: Nodes,
     pub new: Nodes,
-    /// An owner that has lost its disk, and comes back with this document.
+    /// The replica, if any, that lost its disk and rejoins in this epoch.
     pub rejoins: Nodes,
 }
 
@@ -40,12 +40,12 @@ impl Document {
         has(self.old | self.new, node)
     }
 
-    /// Who imports the register in this epoch.
+    /// Returns the nodes that must import the register in this epoch: new replicas and rejoining ones.
     pub const fn importing(self) -> Nodes {
         self.new & !self.old | self.rejoins
     }
 
-    /// From whom.
+    /// Returns the nodes to import the register from: the old replicas, except any that are rejoining.
     pub const fn imported(self) -> Nodes {
         self.old & !self.rejoins
     }
@@ -56,7 +56,7 @@ impl Document {
     }
 }
 
-/// What an acceptor holds of the register.
+/// An acceptor's Paxos state for the register: its promised ballot, and the ballot and state that it last accepted.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Held {
     pub promised: Ballot,
@@ -68,25 +68,27 @@ pub struct Held {
 pub struct Node {
     pub epoch: u8,
     pub held: Held,
-    /// What it held when it entered an epoch in which others import it: an import may be that late.
+    /// The node's state when it entered an epoch in which other nodes import from it. A delayed import can carry a
+    /// state this old.
     pub entered: Held,
-    /// From whom it has imported, in this epoch.
+    /// The nodes from which this node has imported in the current epoch.
     pub imports: Nodes,
-    /// It has lost its disk and has not rejoined.
+    /// Whether this node has lost its disk and not yet rejoined.
     pub blank: bool,
-    /// Its answers under way.
+    /// The responses that this node has sent and that are still in flight.
     pub sent: Vec<Answer>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Proposer {
-    /// The epoch of its last message.
+    /// The epoch in which this proposer sent its last message.
     pub epoch: u8,
     pub round: u8,
     pub step: Step,
-    /// Operations answered.
+    /// The number of client operations that this proposer has completed.
     pub done: u8,
-    /// What it saw chosen last, and the ballot that a majority of that epoch promised it with that.
+    /// The next ballot, already promised by a quorum of the proposer's epoch, and the state that was last chosen. The
+    /// next update can use them to skip Prepare.
     pub cached: Option<(Ballot, Log)>,
 }
 
@@ -103,7 +105,7 @@ pub struct State {
 }
 
 impl State {
-    /// Epochs count from 1.
+    /// Returns the topology of the given epoch. Epochs start at 1.
     pub fn document(&self, epoch: u8) -> Document {
         self.documents[usize::from(epoch) - 1]
     }
@@ -112,7 +114,7 @@ impl State {
         self.documents.len() as u8
     }
 
-    /// Takes out what can have no effect any more.
+    /// Shrinks the state space by dropping messages that can no longer have any effect.
     pub fn tidy(&mut self, bug: Option<Bug>) {
         for node in &mut self.nodes {
             let awaited = |answer: &Answer| is_awaited(answer, &self.proposers);

@@ -1,4 +1,4 @@
-//! What the checker explores.
+//! Defines the initial state, actions and properties of the quorum read and write model for the model checker.
 
 use stateright::{Model, Property};
 

@@ -1,10 +1,10 @@
-//! The nodes, coordinators and documents of a move of plain data.
+//! The state of the nodes, coordinators and topologies in the model of quorum reads and writes during a move.
 
 use super::Nodes;
 
 pub const NODES: usize = 5;
 
-/// The owners of an epoch; Stable where both are the same.
+/// The key's replica sets in one epoch. `old` and `new` are equal unless a move is in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Document {
     pub old: Nodes,
@@ -15,27 +15,29 @@ pub struct Document {
 pub struct Node {
     pub epoch: u8,
     pub version: u8,
-    /// What it held when it entered the epoch; kept in Moving, where it may stream.
+    /// The version that the node held when it entered the current epoch, which is the oldest version it can stream. It
+    /// is tracked only during a move.
     pub entered: u8,
-    /// Whose streams it has merged, in this epoch.
+    /// The nodes whose data streams this node has merged in the current epoch.
     pub merged: Nodes,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Writer {
-    /// The epoch in which its last write was acknowledged, and so no later than the one in which this one began. Which
-    /// epochs it has adopted since need not be told apart: it sends in any of them or in none.
+    /// The epoch in which the previous write was acknowledged, which is a lower bound on the epoch in which the current
+    /// write began. Later epochs are not tracked, because the writer may or may not send in any of them.
     pub epoch: u8,
     pub version: u8,
     pub under_way: bool,
-    /// In which epoch each node acknowledged the write under way last; 0 if not.
+    /// For each node, the epoch in which it last acknowledged the current write, or 0 if it has not.
     pub acks: [u8; NODES],
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Get {
     Idle,
-    /// Who has answered, the highest version, and who holds it.
+    /// The read is collecting responses. It tracks the nodes that have responded, the highest version seen, and the
+    /// nodes that hold that version.
     Reading {
         heard: Nodes,
         version: u8,
@@ -52,7 +54,7 @@ pub enum Get {
 pub struct Reader {
     pub epoch: u8,
     pub get: Get,
-    /// The version that it must see.
+    /// The lowest version that this read may return.
     pub floor: u8,
 }
 
@@ -64,7 +66,7 @@ pub struct State {
     pub nodes: [Node; NODES],
     pub writer: Writer,
     pub readers: Vec<Reader>,
-    /// The highest version that was acknowledged, and, with repair, that was read.
+    /// The highest version acknowledged to the writer or, if read repair is on, returned by a read.
     pub answered: u8,
     pub wrong: bool,
 }
@@ -78,7 +80,7 @@ pub const fn quorum(of: Nodes, nodes: Nodes) -> bool {
 }
 
 impl State {
-    /// The document of an epoch; epochs count from 1.
+    /// Returns the topology of the given epoch. Epochs start at 1.
     pub fn document(&self, epoch: u8) -> Document {
         self.documents[usize::from(epoch) - 1]
     }

@@ -1,4 +1,4 @@
-//! A register's proposers, acceptors, and what is under way between them.
+//! The state of the register model: its proposers, its acceptors and the messages in flight.
 
 use super::super::ballot::{Ballot, Log};
 use super::super::history::History;
@@ -10,32 +10,33 @@ pub const ACCEPTORS: usize = 3;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Proposer {
     pub life: u8,
-    /// The highest round that it has used or had promised.
+    /// The highest round that this proposer has used or requested a promise for.
     pub round: u8,
     pub step: Step,
-    /// Operations answered.
+    /// The number of client operations that this proposer has completed.
     pub done: u8,
-    /// What it saw chosen last, and the ballot that a majority promised it with that.
+    /// A ballot that a majority has already promised, and the state that was last chosen. The next update can use them
+    /// to skip Prepare.
     pub cached: Option<(Ballot, Log)>,
     pub seen: Log,
 }
 
-/// What an acceptor holds of the register.
+/// An acceptor's Paxos state for the register.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Held {
     pub promised: Ballot,
     pub accepted: Ballot,
     pub log: Log,
-    /// The greatest ballot that it knows to be chosen.
+    /// The highest ballot that this acceptor knows to be chosen.
     pub chosen: Ballot,
 }
 
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Acceptor {
     pub now: Held,
-    /// What a crash leaves: behind `now` only with the bug.
+    /// The state that survives a crash. It lags behind `now` only with the `AckBeforeDurable` bug.
     pub durable: Held,
-    /// Its answers under way.
+    /// The responses that this acceptor has sent and that are still in flight.
     pub sent: Vec<Answer>,
 }
 
@@ -49,7 +50,8 @@ pub struct State {
 }
 
 impl State {
-    /// Whether what owners know to be chosen agrees with what clients were told.
+    /// Returns whether every state that an acceptor believes to be chosen is consistent with the results returned to
+    /// clients.
     pub fn shows_what_is_chosen(&self) -> bool {
         let mut history = self.history;
         for acceptor in &self.acceptors {
@@ -61,7 +63,8 @@ impl State {
         history.wrong.is_none()
     }
 
-    /// Takes out what can have no effect any more.
+    /// Shrinks the state space by dropping messages that can no longer have any effect. Without an injected bug, also
+    /// sorts the acceptors so that symmetric states compare equal.
     pub fn tidy(&mut self, bug: Option<Bug>) {
         if matches!(bug, Some(Bug::AckBeforeDurable | Bug::BallotReused)) {
             return;

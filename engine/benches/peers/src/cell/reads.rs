@@ -1,4 +1,4 @@
-//! The steps that read. Each of them fails if an engine returns anything but what was written.
+//! The read workloads. Each one fails if the engine returns anything other than the data that was written.
 
 use std::time::Duration;
 
@@ -10,18 +10,19 @@ use crate::process;
 use crate::values::Checker;
 use crate::workload::Step;
 
-/// Entries a short scan visits.
+/// The number of entries that a short scan reads.
 const SEEK_ENTRIES: u64 = 10;
-/// How often the full scan goes over everything, if there is time.
+/// The maximum number of passes that the full scan workload makes over the store.
 const SCAN_PASSES: u64 = 10;
-/// Filling the cache may take as long as so many rows.
+/// The time limit for warming the cache, as a multiple of a read workload's time limit.
 const WARM_ROWS: u32 = 3;
 
 const SEED_WARM: u64 = 5;
 const SEED_MISSING: u64 = 7;
 
 impl<E: Engine> Cell<E> {
-    /// Reads every entry once, untimed, unless that has been done since the store was opened.
+    /// Warms the cache by reading every entry once, up to a time limit. Does nothing if the cache was already warmed
+    /// since the store was opened.
     pub fn warm(&mut self) -> Result<()> {
         let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
         if self.is_warm {
@@ -52,19 +53,21 @@ impl<E: Engine> Cell<E> {
         checker.accept(u64::from(!found))
     }
 
-    /// Reads all entries in order, untimed: each must be there.
+    /// Scans the whole store, untimed, and fails if any entry is missing or wrong.
     pub fn read_all(&mut self) -> Result<()> {
         let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
         scan_from(&mut self.engine()?.reader()?, 0, entries, value_bytes)
     }
 
-    /// A seed that no row before had: one that read the same keys again would find them all cached.
+    /// Returns a seed that no earlier workload used. Reusing a seed would read the same keys and find them all in the
+    /// cache.
     fn new_seed(&mut self) -> u64 {
         self.seed += 100;
         self.seed
     }
 
-    /// Under a cap it also counts the gets' waits, which no changing speed of the disk moves.
+    /// Times `reads` gets of random keys. When single-threaded under a memory limit, it also reports how often a get
+    /// blocked on the disk, a figure that does not depend on the disk's speed.
     pub(super) fn read_random(&mut self, step: Step, reads: u64) -> Result<Timing> {
         let threads = step.threads;
         let counts_waits = threads == 1 && self.order.cap.is_some();
@@ -126,7 +129,7 @@ impl<E: Engine> Cell<E> {
         })
     }
 
-    /// `seeks` short scans.
+    /// Times `seeks` short scans, each starting at a random key.
     pub(super) fn seek(&mut self, threads: u64, seeks: u64) -> Result<Timing> {
         let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
         let seed = self.new_seed();
@@ -143,7 +146,7 @@ impl<E: Engine> Cell<E> {
         })
     }
 
-    /// After everything was deleted.
+    /// Fails unless the store is empty. This is called after the workload that deletes every key.
     pub(super) fn expect_empty(&mut self) -> Result<()> {
         match self.engine()?.reader()?.scan(&[], 1, |_, _| ())? {
             0 => Ok(()),
@@ -152,7 +155,7 @@ impl<E: Engine> Cell<E> {
     }
 }
 
-/// Reads `count` times, or until the time is over; returns how often it did.
+/// Calls `read` up to `count` times, stopping early when `time` runs out. Returns the number of calls.
 pub(super) fn repeat(
     count: usize,
     time: Duration,
@@ -167,7 +170,7 @@ pub(super) fn repeat(
     Ok(ops)
 }
 
-/// Scans `count` entries, which must be those numbered from `from` on, in order.
+/// Scans `count` entries starting at key number `from`, and fails unless they are the expected consecutive entries.
 fn scan_from(reader: &mut impl Reader, from: u64, count: u64, value_bytes: usize) -> Result<()> {
     let mut checker = Checker::scanning(value_bytes);
     let mut expected = from;

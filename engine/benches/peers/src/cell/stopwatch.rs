@@ -1,4 +1,4 @@
-//! Single requests: how long the slowest took, and where their time went.
+//! Measures the tail latency of individual requests, and breaks it down into CPU time and waiting.
 
 use std::fs::File;
 use std::os::unix::fs::FileExt;
@@ -10,21 +10,22 @@ use super::report;
 use crate::engine::Result;
 
 thread_local! {
-    /// Kept open: to open it takes longer than a put.
+    /// This thread's scheduler statistics file. It stays open because opening it takes longer than a put.
     static SCHEDSTAT: Option<File> = File::open("/proc/thread-self/schedstat").ok();
 }
 
-/// The time of a request. Its parts are zero where they were not asked for.
+/// The latency of one request. `working` and `queued` are zero unless a breakdown was requested.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Spent {
     whole: Duration,
-    /// On a core.
+    /// The time spent running on a CPU.
     working: Duration,
-    /// Ready to run, while other threads had the cores.
+    /// The time spent runnable but waiting for a CPU.
     queued: Duration,
 }
 
-/// Times `request`; `in_parts` takes four system calls more.
+/// Runs `request` and measures its latency. With `in_parts`, also measures CPU time and run queue time, which costs
+/// four extra system calls.
 pub fn time<T>(in_parts: bool, request: impl FnOnce() -> Result<T>) -> Result<(T, Spent)> {
     let read = || match in_parts {
         true => thread_times(),
@@ -33,7 +34,7 @@ pub fn time<T>(in_parts: bool, request: impl FnOnce() -> Result<T>) -> Result<(T
     let (before, start) = (read()?, Instant::now());
     let answer = request()?;
     let (whole, after) = (start.elapsed(), read()?);
-    // The counters are read outside of the whole, and may have more.
+    // The kernel counters cover a slightly longer interval than `whole`, so clamp them to it.
     let queued = (after.1 - before.1).min(whole);
     let working = (after.0 - before.0).min(whole - queued);
     let spent = Spent {
@@ -44,7 +45,7 @@ pub fn time<T>(in_parts: bool, request: impl FnOnce() -> Result<T>) -> Result<(T
     Ok((answer, spent))
 }
 
-/// How long this thread has worked so far, and how long it has waited for a core.
+/// Returns this thread's total CPU time, and the total time it has spent waiting for a CPU.
 fn thread_times() -> Result<(Duration, Duration)> {
     const UNKNOWN: &str = "this kernel has no /proc/thread-self/schedstat: run without --waits";
     let working = clock_gettime(ClockId::ThreadCPUTime).try_into()?;
@@ -55,7 +56,8 @@ fn thread_times() -> Result<(Duration, Duration)> {
     Ok((working, Duration::from_nanos(queued)))
 }
 
-/// Reports the slowest of a thousand `requests`, and `in_parts` the mean parts of it and of all that were slower.
+/// Reports the p99.9 latency of `times`, labeled with `requests`. With `in_parts`, also reports the mean latency
+/// breakdown of the slowest 0.1%.
 pub fn report_slowest(requests: &str, mut times: Vec<Spent>, in_parts: bool) {
     let micros = |time: Duration| time.as_secs_f64() * 1e6;
     times.sort_unstable_by_key(|spent| spent.whole);

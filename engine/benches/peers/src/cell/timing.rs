@@ -1,4 +1,5 @@
-//! Time: of threads that begin together, from the first's start to the last's end, and when a row has had enough.
+//! Times a workload across threads, from the first thread's start to the last thread's end, and decides when a workload
+//! should stop.
 
 use std::ops::Range;
 use std::sync::Barrier;
@@ -6,14 +7,15 @@ use std::time::{Duration, Instant};
 
 use crate::engine::Result;
 
-/// How much was done in how long.
+/// The number of operations that a workload completed, and the elapsed time.
 #[derive(Clone, Copy, Debug)]
 pub struct Timing {
     pub ops: u64,
     pub seconds: f64,
 }
 
-/// Runs `work` on every thread; it returns how many operations it did.
+/// Runs `work` concurrently on `threads` threads and times them together. `work` takes the thread index and returns the
+/// number of operations it completed.
 pub fn timed(threads: u64, work: impl Fn(u64) -> Result<u64> + Sync) -> Result<Timing> {
     let barrier = Barrier::new(threads as usize);
     let run = |thread| {
@@ -46,31 +48,32 @@ pub fn timed(threads: u64, work: impl Fn(u64) -> Result<u64> + Sync) -> Result<T
     })
 }
 
-/// The part of `0..total` that falls to one of the threads.
+/// Splits `0..total` evenly among `threads` threads and returns the range for thread number `thread`.
 pub const fn share(total: u64, threads: u64, thread: u64) -> Range<u64> {
     total * thread / threads..total * (thread + 1) / threads
 }
 
-/// Says when a row has gone on long enough.
+/// Decides when to stop a workload, based on the elapsed time and the throughput so far.
 #[derive(Clone, Copy)]
 pub struct Pace {
     start: Instant,
-    /// Until then it goes on in any case.
+    /// The minimum run time. The workload is never stopped before this has elapsed.
     time: Duration,
-    /// From then on, as long as it keeps up this many operations a second.
+    /// The throughput, in operations per second, that the workload must sustain to continue after `time`.
     speed_min: f64,
 }
 
 impl Pace {
-    /// The clock is read once in so many operations.
+    /// The number of operations between clock reads.
     const LOOK_EVERY: u64 = 64;
 
-    /// Ends after `time`.
+    /// Creates a limit that stops the workload after `time`.
     pub fn until(time: Duration) -> Self {
         Self::at_least(f64::INFINITY, time)
     }
 
-    /// Ends once fewer than `speed_min` operations a second were done, but not before `time`.
+    /// Creates a limit that stops the workload when its throughput falls below `speed_min` operations per second, but
+    /// not before `time` has elapsed.
     pub fn at_least(speed_min: f64, time: Duration) -> Self {
         Self {
             start: Instant::now(),
@@ -79,12 +82,13 @@ impl Pace {
         }
     }
 
-    /// Whether to go on, with so many operations done.
+    /// Returns whether the workload should continue after `ops` operations. Reads the clock only once per `LOOK_EVERY`
+    /// operations.
     pub fn goes_on(&self, ops: u64) -> bool {
         ops == 0 || !ops.is_multiple_of(Self::LOOK_EVERY) || self.is_kept(ops)
     }
 
-    /// The same, with a look at the clock in any case.
+    /// Reads the clock and returns whether the workload should continue after `ops` operations.
     pub fn is_kept(&self, ops: u64) -> bool {
         let elapsed = self.start.elapsed();
         elapsed < self.time || ops as f64 >= self.speed_min * elapsed.as_secs_f64()

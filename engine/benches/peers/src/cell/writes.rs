@@ -1,4 +1,4 @@
-//! The steps that write.
+//! The write workloads: fills, overwrites, deletes, and mixed reads and writes.
 
 use std::fs;
 use std::sync::Mutex;
@@ -14,29 +14,30 @@ use crate::keys::{Random, Shuffle, Zipf, key};
 use crate::values::{self, Checker};
 use crate::workload::{Step, Workload};
 
-/// Entries in a batch.
+/// The number of entries in a write batch.
 const BATCH_ENTRIES: u64 = 100;
-/// A synced fill writes this fraction of the entries.
+/// The `fillsync` workload writes only one in this many entries.
 const SYNC_FRACTION: u64 = 20;
-/// One put in so many is timed by itself: the clock costs a tenth of a put. A prime, so as to keep step with nothing.
+/// One in this many puts is timed individually, because reading the clock costs about a tenth of a put. The interval is
+/// prime so that it doesn't align with periodic work in the engine.
 const TIMED_EVERY: u64 = 7;
-/// Between two gets beside an overwrite.
+/// The pause between the gets that run concurrently with the overwrite workload.
 const GET_PAUSE: Duration = Duration::from_micros(200);
 
-/// Seeds of the orders: the same for every engine, another for every pass over the keys.
+/// The seeds for the key orders. Every engine gets the same order, and each pass over the keys gets a different one.
 const SEED_FILL: u64 = 1;
 const SEED_OVERWRITE: u64 = 2;
 const SEED_DELETE: u64 = 3;
 const SEED_MIXED: u64 = 4;
 const SEED_BESIDE: u64 = 9;
 
-/// Versions of the values.
+/// The version numbers used to generate values, so that each workload writes different bytes.
 const VERSION_FILL: u64 = 0;
 const VERSION_OVERWRITE: u64 = 1;
 const VERSION_MIXED: u64 = 2;
 
 impl<E: Engine> Cell<E> {
-    /// A fill, of whichever kind.
+    /// Runs one of the fill workloads: sequential, random, fsynced or batched.
     pub(super) fn fill(&mut self, step: Step) -> Result<Timing> {
         let (entries, threads) = (self.order.entries, step.threads);
         let shuffle = Shuffle::new(entries, SEED_FILL);
@@ -62,8 +63,8 @@ impl<E: Engine> Cell<E> {
         Ok(timing)
     }
 
-    /// Fills the store for a step that reads, quickly: in batches. For an engine that is too slow at that the keys
-    /// come in their order, which also leaves it the best store that it can have.
+    /// Fills the store for a later workload, using batches in random key order. If the engine is too slow at that,
+    /// starts over in sequential key order, which also gives the engine its best possible layout.
     pub fn load(&mut self) -> Result<()> {
         let (entries, pass) = (self.order.entries, self.pass(VERSION_FILL));
         let shuffle = Shuffle::new(entries, SEED_FILL);
@@ -86,7 +87,7 @@ impl<E: Engine> Cell<E> {
         self.engine()
     }
 
-    /// Each entry once, by one thread, unsynced.
+    /// Returns the default write pass, in which one thread writes each entry once without fsync.
     fn pass(&self, version: u64) -> Pass {
         Pass {
             threads: 1,
@@ -99,14 +100,15 @@ impl<E: Engine> Cell<E> {
         }
     }
 
-    /// Makes durable whatever has been written, by one synced write of what is there already.
+    /// Makes all earlier writes durable by rewriting one existing entry with fsync.
     pub fn sync_by_write(&mut self) -> Result<()> {
         let mut value = vec![0; self.order.value_bytes];
         values::fill(0, VERSION_FILL, &mut value);
         self.engine()?.put(&key(0), &value, Durability::Fsync)
     }
 
-    /// With the time that single requests take meanwhile, when flushes and merges run.
+    /// Overwrites every key in random order. Also reports the tail latency of puts and of concurrent gets while flushes
+    /// and compactions run.
     pub(super) fn overwrite(&mut self, threads: u64) -> Result<Timing> {
         let (entries, in_parts) = (self.order.entries, self.order.waits);
         let shuffle = Shuffle::new(entries, SEED_OVERWRITE);
@@ -149,7 +151,8 @@ impl<E: Engine> Cell<E> {
         })
     }
 
-    /// Half reads, half overwrites, of the frequent few. The ranks are spread over the keys.
+    /// Runs 50% reads and 50% overwrites on keys drawn from a Zipf distribution. The hot keys are scattered across the
+    /// key space.
     pub(super) fn mixed(&mut self, threads: u64) -> Result<Timing> {
         let (entries, value_bytes) = (self.order.entries, self.order.value_bytes);
         let spread = Shuffle::new(entries, SEED_MIXED);
@@ -178,7 +181,7 @@ impl<E: Engine> Cell<E> {
     }
 }
 
-/// One pass over the keys.
+/// The parameters of one write pass over the keys.
 #[derive(Clone, Copy)]
 struct Pass {
     threads: u64,
@@ -186,12 +189,12 @@ struct Pass {
     value_bytes: usize,
     version: u64,
     durability: Durability,
-    /// Entries a second, of all threads, below which it is cut short.
+    /// The combined throughput of all threads, in entries per second, below which the pass is stopped early.
     speed_min: f64,
     time_min: Duration,
 }
 
-/// A put that is ready to be made.
+/// The arguments of a put that has been prepared but not yet executed.
 struct Put<'a, E> {
     engine: &'a E,
     key: &'a [u8],
@@ -210,7 +213,8 @@ impl Pass {
         Pace::at_least(self.speed_min / self.threads as f64, self.time_min)
     }
 
-    /// Shows `write` how many the thread has done, and the index of the next.
+    /// Calls `write` for each index assigned to `thread`, passing the number of writes done so far and the index. Stops
+    /// early if the pass is too slow, and returns the number of writes.
     fn each(&self, thread: u64, mut write: impl FnMut(u64, u64) -> Result<()>) -> Result<u64> {
         let (pace, mut ops) = (self.pace(), 0);
         for index in share(self.count, self.threads, thread) {
@@ -267,7 +271,7 @@ impl Pass {
         })
     }
 
-    /// The times of gets, with a pause after each, until the pass `is_over`.
+    /// Issues random gets, pausing after each, until `is_over` is set. Returns their latencies.
     fn get_now_and_then(
         &self,
         engine: &impl Engine,

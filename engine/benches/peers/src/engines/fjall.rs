@@ -1,4 +1,4 @@
-//! fjall with its defaults, but for the size of the cache.
+//! The benchmark adapter for fjall. It uses the default options except for the cache and memtable sizes.
 
 use std::path::Path;
 use std::time::Duration;
@@ -7,9 +7,9 @@ use fjall::{Database, Keyspace, KeyspaceCreateOptions, PersistMode};
 
 use crate::engine::{Batch, Durability, Engine, Reader, Result, Settings};
 
-/// fjall does not tell what its workers have queued: it counts as settled when nothing ran for this long.
+/// How long fjall must be idle before its background work counts as finished. fjall does not expose its work queue.
 const QUIET: Duration = Duration::from_millis(500);
-/// How often its counters are looked at meanwhile.
+/// How often to poll fjall's counters while waiting for its background work to finish.
 const POLL: Duration = Duration::from_millis(10);
 
 pub struct Fjall {

@@ -1,4 +1,4 @@
-//! Kvorum, as a program embeds it: the store with its pool of background threads.
+//! The benchmark adapter for Kvorum's embedded store, running with its pool of background threads.
 
 use std::ops::Bound;
 use std::path::Path;

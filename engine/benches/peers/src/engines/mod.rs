@@ -1,4 +1,4 @@
-//! The engines, each behind [`crate::engine::Engine`] with the settings the header of the output names.
+//! The adapters that implement [`crate::engine::Engine`] for each engine. The report's header lists their settings.
 
 mod fjall;
 mod kvorum;
@@ -7,12 +7,12 @@ mod rocksdb;
 
 pub use self::{fjall::Fjall, kvorum::Kvorum, redb::Redb, rocksdb::Rocks};
 
-/// An engine by name, in the order of the table's columns.
+/// The engines that can be benchmarked, in the order of the result table's columns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, clap::ValueEnum)]
 pub enum Name {
     /// Kvorum's storage engine.
     Kvorum,
-    /// The same in another build of this executable: see --before.
+    /// Kvorum's storage engine in the baseline build given with `--before`.
     #[value(skip)]
     Before,
     /// RocksDB, through the crate `rocksdb`.
@@ -33,7 +33,7 @@ impl Name {
         Self::Redb,
     ];
 
-    /// As it is written on the command line and in the JSON.
+    /// Returns the engine's name as it appears on the command line and in the JSON output.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Kvorum => "kvorum",
@@ -51,7 +51,7 @@ impl std::fmt::Display for Name {
     }
 }
 
-/// Calls a function that is generic over the engine with the type that bears the name.
+/// Calls a function that is generic over the engine, using the engine type that corresponds to `$name`.
 macro_rules! with_engine {
     ($name:expr, $function:ident ( $($argument:expr),* $(,)? )) => {
         match $name {

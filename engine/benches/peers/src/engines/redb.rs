@@ -1,4 +1,5 @@
-//! redb with its defaults, but for the size of the cache: a copy-on-write B-tree, one transaction a write.
+//! The benchmark adapter for redb, a copy-on-write B-tree. It uses the default options except for the cache size, and
+//! one transaction per write.
 
 use std::path::Path;
 
@@ -77,14 +78,14 @@ impl Engine for Redb {
     }
 
     fn settle(&self) -> Result<()> {
-        // A durable commit writes what the others left in memory. redb has no other background work; the second
-        // commit returns the pages that the first one freed.
+        // A durable commit writes out the data that non-durable commits left in memory, which is redb's only deferred
+        // work. The second commit reclaims the pages that the first one freed.
         self.begin(Durability::Fsync)?.commit()?;
         Ok(self.begin(Durability::Fsync)?.commit()?)
     }
 }
 
-/// A read transaction held open for the whole phase: redb's quickest way to read.
+/// A read transaction that stays open for a whole read workload, which is the fastest way to read from redb.
 pub struct RedbReader {
     table: ReadOnlyTable<&'static [u8], &'static [u8]>,
     _transaction: ReadTransaction,

@@ -1,4 +1,5 @@
-//! RocksDB with its defaults, but for the cache, a Bloom filter and fjall's compression by level.
+//! The benchmark adapter for RocksDB. It uses the default options except for the cache and memtable sizes, a Bloom
+//! filter, and per-level compression that matches fjall's.
 
 use std::path::Path;
 
@@ -9,11 +10,12 @@ use rocksdb::{
 
 use crate::engine::{Batch, Durability, Engine, Reader, Result, Settings};
 
-/// Bits per key of the filters: what fjall uses below level 0. RocksDB builds none by default.
+/// The Bloom filter size in bits per key, which matches fjall's for levels below L0. RocksDB builds no filters by
+/// default.
 const FILTER_BITS_PER_KEY: f64 = 10.0;
 /// RocksDB's default number of levels.
 const LEVELS: usize = 7;
-/// Levels from the top whose blocks are not compressed, as in fjall.
+/// The number of top levels whose blocks are left uncompressed, which matches fjall.
 const LEVELS_UNCOMPRESSED: usize = 2;
 
 pub struct Rocks {
@@ -70,7 +72,7 @@ impl Engine for Rocks {
     }
 
     fn get(&self, key: &[u8], visit: impl FnOnce(&[u8])) -> Result<bool> {
-        // The pinned read hands out the cached block itself: no copy of the value.
+        // A pinned read borrows the value from the cached block instead of copying it.
         let value = self.db.get_pinned_opt(key, &self.reads)?;
         Ok(value.map(|value| visit(&value)).is_some())
     }

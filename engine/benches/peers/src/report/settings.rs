@@ -1,14 +1,14 @@
-//! What every figure rests on: said before the figures, and kept with them.
+//! Describes the conditions of a benchmark run. They are printed before the results and saved with them.
 
 use serde_json::{Map, Value, json};
 
 use crate::args::Args;
 use crate::engines::Name;
 
-/// The lock file this was built from: it knows which versions are measured.
+/// The `Cargo.lock` of this build, from which the engine versions are read.
 const LOCK: &str = include_str!("../../Cargo.lock");
 
-/// The conditions, one a line.
+/// Returns the lines that describe the run's conditions, such as engine versions, hardware and durability settings.
 fn conditions(args: &Args, file_system: &str) -> Vec<String> {
     let versions: Vec<_> = args
         .engines()
@@ -33,12 +33,12 @@ fn conditions(args: &Args, file_system: &str) -> Vec<String> {
     ]
 }
 
-/// The conditions as text above the tables.
+/// Returns the run's conditions as the text header printed above the result tables.
 pub fn header(args: &Args, file_system: &str) -> String {
     conditions(args, file_system).join("\n")
 }
 
-/// The same for the JSON.
+/// Returns the run's conditions for the JSON report.
 pub fn json(args: &Args, file_system: &str) -> Value {
     let versions: Map<_, _> = args
         .engines()
@@ -66,7 +66,7 @@ pub fn json(args: &Args, file_system: &str) -> Value {
     })
 }
 
-/// The version in the lock file of the crate that an engine comes from.
+/// Returns the version of an engine's crate, as recorded in the lock file.
 fn version(engine: Name) -> &'static str {
     let name = format!("name = \"{engine}\"");
     LOCK.lines()
@@ -86,7 +86,8 @@ fn threads() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)
 }
 
-/// RocksDB's build follows Rust's target, so that this says what all of them were built for.
+/// Describes the CPU target of this build. RocksDB is compiled for the same target as the Rust code, so the description
+/// applies to every engine.
 const fn target() -> &'static str {
     if cfg!(target_feature = "avx2") {
         "a processor with AVX2 (RUSTFLAGS)"

@@ -1,4 +1,5 @@
-//! One table for each size: Markdown, so that it stands in the docs as it was printed, and no wider than 100 columns.
+//! Formats one result table per data set size. The tables are Markdown, at most 100 columns wide, so they can be pasted
+//! into the docs unchanged.
 
 use std::fmt::{Display, Formatter, Result};
 
@@ -51,7 +52,7 @@ impl Report {
             let cells = self.columns();
             let cells = cells.map(|engine| figure(row.medians.get(&engine).copied()));
             let label = format!("{}, {}", measure.name, measure.unit);
-            // Next to nothing, over next to nothing, says nothing.
+            // Omit the ratio if Kvorum's value rounds to zero, since a ratio of near-zero values is meaningless.
             let ours = row.medians.get(&Name::Kvorum);
             let told = row
                 .ratio
@@ -81,7 +82,7 @@ impl Report {
     }
 }
 
-/// Three digits that count.
+/// Formats a value with about three significant digits, or as "-" if it is missing.
 fn figure(value: Option<f64>) -> String {
     match value {
         None => "-".into(),
