@@ -1,4 +1,4 @@
-//! Which nodes own a key, as an object says.
+//! Adapts a learner's partitioner, which chooses the replicas of each key.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -9,7 +9,8 @@ use crate::base::limits::OWNER_LISTS_MAX;
 use crate::ring::{Member, Placement, Rendezvous};
 use crate::{NodeId, Result};
 
-/// The lists that were given, by key and length. An answer depends on its arguments alone, so each is asked for once.
+/// A cache of replica lists, keyed by key and replication factor. The learner's function must be deterministic, so its
+/// results can be reused.
 type Known = Mutex<BTreeMap<(Box<[u8]>, usize), Vec<NodeId>>>;
 
 /// For each key, the replication factors and member lists for which the object failed.
@@ -69,7 +70,7 @@ pub(super) fn place(
     Some(Arc::new(OwnPlacement::of(caller, unplaced, members)))
 }
 
-/// A member, as parts see it.
+/// Converts a member to the `Member` record that the learner's code receives.
 fn member(member: &Member) -> PartValue {
     let zone = PartValue::Text(member.zone.to_string());
     let weight = PartValue::Int(member.weight.into());
@@ -149,7 +150,7 @@ impl Placement for OwnPlacement {
     }
 
     fn without(&self, node: NodeId) -> Result<Box<dyn Placement>> {
-        // Says so where it cannot leave.
+        // The built-in placement returns an error if the node can't be removed.
         let rest = self.members.without(node)?;
         let members = Rendezvous::new(rest.members().to_vec())?;
         Ok(Box::new(Self::of(&self.caller, &self.unplaced, members)))

@@ -1,4 +1,4 @@
-//! From a folder to a node's next life.
+//! Node startup: opens the node's store, recovers its state and starts a new incarnation.
 
 use std::sync::Arc;
 
@@ -20,7 +20,8 @@ use super::refill::{PendingRefill, run};
 use super::{FileBudget, log};
 use crate::cluster::{ClusterFolder, HighWaterMark, LivePlan};
 
-/// Less than a store alone takes: several share the machine, and a restart reads as much of its log.
+/// The memtable size. It is smaller than for a standalone store, because several nodes share the machine and a restart
+/// replays up to this much of the WAL.
 const MEMTABLE_BYTES: usize = 32 << 20;
 const CACHE_BYTES: usize = 64 << 20;
 
@@ -246,7 +247,8 @@ fn next_life(
     if lived == 0 && recovered.content.is_none() {
         recovered.content = Some(replica.format()?);
     }
-    // The store first: a crash in between must not make it look like an old copy.
+    // Write the new incarnation to the store before the `lives` file. In the other order, a crash between the writes
+    // would make the store look like an old backup.
     let life = lived.max(recovered.life.unwrap_or(0)).checked_add(1);
     let life = life.ok_or_else(|| {
         Error::corruption(format!("{id} has reached the maximum number of restarts"))

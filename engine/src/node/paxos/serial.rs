@@ -1,6 +1,6 @@
-//! A client's request of a register: a read at SERIAL or LOCAL_SERIAL, or a change with conditions.
+//! Client requests on registers: reads at `SERIAL` or `LOCAL_SERIAL`, and conditional changes.
 //!
-//! | read | what happens |
+//! | Replies to a read | Outcome |
 //! |---|---|
 //! | a majority has accepted one ballot, and no change that timed out can replace it | the client gets that state |
 //! | LOCAL_SERIAL: a majority of the owners in this zone has answered, and the newest state there is known to be chosen | the client is answered; others may have chosen a newer one |
@@ -66,7 +66,7 @@ impl RegisterProposer {
         Ok(())
     }
 
-    /// Asks the members to decide a document. What they decide goes to whoever hears [`PartEvent::Decided`].
+    /// Proposes a topology document to the members. The chosen document is reported through [`PartEvent::Decided`].
     pub(in crate::node) fn start_decision(
         &mut self,
         cx: &mut NodeContext,
@@ -92,7 +92,7 @@ impl RegisterProposer {
         self.propose_for(cx, id, &key);
     }
 
-    /// Reads a register for a row of a page.
+    /// Starts a serial read of a register to resolve one row of a scan page.
     pub(super) fn read_for_page(
         &mut self,
         cx: &mut NodeContext,
@@ -131,7 +131,7 @@ impl RegisterProposer {
         }
     }
 
-    /// Gives a document up.
+    /// Cancels the request that is proposing a topology document.
     pub(in crate::node) fn drop_decision(&mut self, cx: &mut NodeContext, id: RequestId) {
         if let Some(serial) = self.requests.remove(&id) {
             cx.cancel(serial.timer);
@@ -139,12 +139,13 @@ impl RegisterProposer {
         }
     }
 
-    /// A number that no client's request has, and none of an earlier life: what an acceptor answers to a read bears
-    /// nothing else, and a late answer tells of a time before this read began.
+    /// Returns an id for an internal request that differs from all client request ids and from the ids of earlier
+    /// incarnations. Acceptors' replies to a read are matched by this id alone, so a reused id would let a late reply
+    /// return stale state.
     fn own_request(&mut self, cx: &NodeContext) -> RequestId {
         self.own_requests += 1;
         let number = (u64::from(cx.actor.incarnation) << 40).wrapping_add(self.own_requests);
-        // The last quarter of all numbers is the topology's.
+        // Stay below the top quarter of the id space, which is reserved for topology proposals.
         RequestId(1 << 63 | number & u64::MAX >> 2)
     }
 
@@ -174,7 +175,7 @@ impl RegisterProposer {
         })
     }
 
-    /// Asks acceptors what they hold.
+    /// Starts the fast path of a serial read by querying the acceptors for their accepted state.
     fn query(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(serial) = self.requests.get(&id) else {
             return;
@@ -312,7 +313,7 @@ impl RegisterProposer {
         }
     }
 
-    /// Acceptors are silent, or differ: the read takes part in a proposal.
+    /// Falls back to a full Paxos round for a read whose acceptors disagreed or didn't reply in time.
     fn queue_read(&mut self, cx: &mut NodeContext, id: RequestId, key: &Bytes) {
         if let Some(serial) = self.requests.get_mut(&id) {
             serial.asked.clear();
@@ -346,7 +347,7 @@ impl RegisterProposer {
         self.queue_read(cx, id, &key);
     }
 
-    /// Answers a request whose round is chosen.
+    /// Sends a request's recorded result once its round's state is chosen.
     pub(super) fn answer_serial(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(serial) = self.requests.get_mut(&id) else {
             return;
@@ -400,7 +401,7 @@ impl RegisterProposer {
         self.end_serial(cx, id, Err(error));
     }
 
-    /// Reads that ask acceptors ask anew: what these have said no longer counts.
+    /// Restarts every serial read that is querying acceptors, discarding the replies received so far.
     pub(in crate::node) fn restart_queries(&mut self, cx: &mut NodeContext) {
         let ids: Vec<RequestId> = self.requests.ids().collect();
         for id in ids {
@@ -423,7 +424,7 @@ fn replicas_differ(serial: &RegisterRequest) -> bool {
 fn edit_deadline(cx: &NodeContext, request: &Request, edit: &Edit) -> Result<Option<Wall>> {
     match edit {
         Edit::Put(_) | Edit::Add(_) => expiry(cx, &request.key, request.ttl),
-        // Since when it is gone, for whoever shall forget it.
+        // Record the deletion time, from which garbage collection measures the grace period.
         Edit::Delete => Ok(Some(cx.now.wall)),
     }
 }

@@ -1,4 +1,4 @@
-//! A ring while tokens are being chosen for it: who holds how much now, and what one more token would change.
+//! The token allocator's model of a ring: each node's current load, and how adding a token would change it.
 
 use smallvec::SmallVec;
 
@@ -6,11 +6,12 @@ use super::super::members::MemberList;
 use super::super::sweep::{Indices, MemberIndex, ZoneRule, to_front};
 use super::fair::fair_copies;
 
-/// The ring's length in the units of the search: positions are looked at by their upper 32 bits.
+/// The length of the ring in search units. The allocator uses only the upper 32 bits of each position.
 const UNITS: f64 = 4_294_967_296.0;
 
-/// How much an even length of segments counts, against the nodes' even holdings. Without it a join or two
-/// stay even, and some dozens leave segments so long that a cut takes too much, beside some too short to cut.
+/// The weight of even segment lengths in the cost function, relative to even node loads. Without this term, balance
+/// degrades after a few dozen joins: some segments get so long that splitting one moves too much data, and others get
+/// too short to split.
 const EVENNESS: f64 = 1e-3;
 
 /// 2^32 divided by the golden ratio. Steps of this size spread samples evenly, whatever their number.
@@ -19,12 +20,12 @@ const SAMPLE_STEP: u32 = 0x9E37_79B9;
 /// A token by its upper 32 bits, and its member.
 pub(super) type Cut = (u32, MemberIndex);
 
-/// Where one more token of the joiner would do most good.
+/// A candidate position for the joining node's next token.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Candidate {
-    /// Its upper 32 bits.
+    /// The upper 32 bits of the token's position.
     position: u32,
-    /// What all deviations, squared, would sum up to less.
+    /// How much a token here would reduce the sum of squared deviations from the fair shares. Higher is better.
     gain: f64,
 }
 
@@ -65,7 +66,8 @@ pub(super) struct RingLayout {
     sampled: u32,
 }
 
-/// What a change does to a few members' holdings: by full segments, and for each unit of the cut one.
+/// The load changes that a new token causes. Each entry holds a member, a fixed change from whole segments, and a
+/// change per unit of the new token's offset within the segment it splits.
 #[derive(Default)]
 struct Effects(SmallVec<[(MemberIndex, f64, f64); 12]>);
 
@@ -91,17 +93,19 @@ impl Effects {
 /// One owner of a segment, and how many tokens ahead the walk from that segment first meets it.
 type MetMember = (MemberIndex, usize);
 
-/// What one more token ahead on its walk does to a segment's owners.
+/// The effect that a new token has on the replica list of a segment that precedes it.
 enum CutEffect {
-    /// The walk has all its owners before it comes to the token. So has every walk from further back.
+    /// The clockwise walk finds all its replicas before it reaches the new token, and so does every walk that starts
+    /// earlier.
     Unreached,
-    /// The joiner holds the segment already.
+    /// The joining node is already a replica of the segment, so the load does not change.
     Same,
-    /// The joiner takes it, from this owner unless there were too few.
+    /// The joining node becomes a replica of the segment. It replaces the given member, or nobody if the list was too
+    /// short.
     Takes(Option<MemberIndex>),
 }
 
-/// What all squares of deviations sum up to more, by where in a segment of `x` units the cut is made.
+/// The change in the sum of squared deviations, as a quadratic function of the offset `x` at which a segment is split.
 #[derive(Default)]
 struct Parabola {
     square: f64,
@@ -110,7 +114,7 @@ struct Parabola {
 }
 
 impl Parabola {
-    /// A deviation of `now`, which becomes `now + step + slope * x`.
+    /// Adds the cost of one member's deviation changing from `now` to `now + step + slope * x`.
     fn add(&mut self, now: f64, step: f64, slope: f64) {
         let start = now + step;
         self.square += slope * slope;
@@ -377,9 +381,9 @@ impl RingLayout {
 
     /// What a token of `joiner` in the segment that ends at `before` does to copies and to first owners.
     ///
-    /// Keys of that segment ahead of the token now meet the joiner first. So does each walk from a segment
-    /// further back, after its own tokens, if it comes as far as `before`; walks from further back end
-    /// sooner, so the first that does not come as far is the last to look at.
+    /// Keys in that segment that precede the new token now reach `joiner` first. An earlier segment is affected too if
+    /// its clockwise walk extends as far as `before`. Walks that start earlier also end earlier, so the backward scan
+    /// stops at the first walk that falls short.
     fn effects(&self, before: usize, joiner: MemberIndex) -> (Effects, Effects) {
         let (mut copies, mut primaries) = (Effects::default(), Effects::default());
         let first = self.segment(before).list[0].0;
@@ -407,8 +411,8 @@ impl RingLayout {
 
     /// What a token of `joiner` does to the segment at `token`, if the walk meets it after `before` other tokens.
     ///
-    /// With at least as many zones as copies, a list is the first node of each of the zones first met. With
-    /// fewer it is the first node of every zone, and the others in the order in which they are met.
+    /// If there are at least as many zones as replicas, the list holds the first node from each of the first zones on
+    /// the walk. Otherwise it holds the first node from every zone, followed by other nodes in walk order.
     fn change(&self, token: usize, before: usize, joiner: MemberIndex) -> CutEffect {
         let list = &self.segment(token).list;
         let zone = self.rule.zone_of(joiner);
@@ -442,8 +446,8 @@ impl RingLayout {
         if holds {
             return CutEffect::Same;
         }
-        // Whoever is met last of those that are no zone's first; a zone's first that the joiner comes ahead of
-        // is one of them now.
+        // The joining node displaces the last replica on the walk that is not the first of its zone. If the joining
+        // node now precedes the first replica of its own zone, that replica can be displaced too.
         let firsts = list.iter().enumerate().filter(|(place, (member, _))| {
             let zone = self.rule.zone_of(*member);
             !list[..*place]

@@ -1,15 +1,11 @@
-//! Token allocation: a node that joins a ring takes the places that leave all nodes with even shares.
+//! Token allocation: chooses a joining node's tokens so that all nodes end up with balanced shares.
 //!
 //! ```text
-//!   members, their tokens, a joiner --choose--> the joiner's tokens; nobody else's move
+//!   members, their tokens, a joining node --choose--> the joining node's tokens; existing tokens do not move
 //! ```
 //!
-//! A random token cuts a segment anywhere, so shares stray: at 16 tokens a node by a quarter of the mean. Here
-//! each token of the joiner is put where it does most good. For every segment the search works out whose copies
-//! a cut there would take, by the preference lists as they are with their zones, and at which point of the
-//! segment the squares of all nodes' relative deviations sum up to least. It counts each node's part of all
-//! copies, its part of the first owners, and how even the segments stay, which later joins need. Then all tokens
-//! of the joiner are taken up and put down again, one by one, [`PASSES`] times.
+//! A random token splits a segment at an arbitrary point, so with 16 tokens per node, shares deviate from the mean by
+//! about 25%. This allocator instead puts each new token where it improves the balance most.
 //!
 //! Comparing every segment for every token takes quadratic time. So once a join takes the ring past
 //! [`FULL_SEARCH_TOKENS_MAX`] tokens, the search compares only [`SAMPLED_SEGMENTS`] segments for each token.
@@ -29,7 +25,7 @@ use layout::RingLayout;
 
 pub(super) use fair::fair_copies;
 
-/// How often the joiner's tokens are placed anew after the first time.
+/// The number of refinement passes after the initial placement. Each pass repositions every token of the joining node.
 const PASSES: usize = 2;
 
 /// The largest ring, in tokens, in which every segment is compared. It covers 128 nodes with the default 16 tokens each.
@@ -44,8 +40,10 @@ fn token(position: u32) -> Token {
     Token((u64::from(position) << 32) | (1 << 31))
 }
 
-/// `count` tokens for `joiner`, which is one of `members` and has none among `tokens` yet, so that shares of
-/// `copies` copies are as even as a search finds them. In ring order, each on a position of its own.
+/// Chooses `count` tokens for `joiner` that balance the load as well as the search can, given the replication factor
+/// `copies`. The tokens are distinct and returned in ring order.
+///
+/// `joiner` must be in `members` and must not own any of `tokens`.
 pub(super) fn choose(
     members: &MemberList,
     tokens: &[(Token, NodeId)],
@@ -84,8 +82,8 @@ pub(super) fn choose(
     layout.own().into_iter().map(token).collect()
 }
 
-/// The tokens of a ring's first node: as even as a ruler's marks, each shifted by up to half of what is between
-/// them, so that another seed gives another ring.
+/// Returns the tokens for the first node of a ring. They are evenly spaced, and each is shifted randomly by up to half
+/// the spacing so that different seeds give different rings.
 fn first(node: NodeId, count: u32, seed: u64) -> Vec<Token> {
     let between = (1 << 32) / u64::from(count);
     let mark = |index: u32| {
