@@ -1,4 +1,4 @@
-//! What can be typed after `kvorum`. The doc comments here are the help texts.
+//! The command-line arguments of `kvorum`. Clap uses the doc comments in this module as help text.
 
 mod engine;
 mod exercise;
@@ -39,7 +39,7 @@ const STYLES: Styles = Styles::styled()
     .literal(AnsiColor::Cyan.on_default())
     .placeholder(AnsiColor::Green.on_default());
 
-/// This release.
+/// The version of this release.
 pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 
 /// Prepare for the "design a distributed key-value store" interview.
@@ -52,12 +52,12 @@ pub struct Args {
     /// The progress database to use [default: record.sqlite in your data folder]
     #[arg(long, global = true, help_heading = "Global options", env = "KVORUM_DB", hide_env_values = true, value_name = "FILE", value_hint = ValueHint::FilePath)]
     pub db: Option<PathBuf>,
-    /// What to do.
+    /// The subcommand to run.
     #[command(subcommand)]
     pub command: Option<Command>,
 }
 
-/// The commands, in the order of the help. `groups.rs` puts the headings between them.
+/// The subcommands, in the order that `--help` lists them. `groups.rs` inserts the group headings.
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// Open the course in your browser
@@ -150,13 +150,13 @@ pub struct PreprocessArgs {
     pub args: Vec<String>,
 }
 
-/// The whole command, ready to parse arguments.
+/// Returns the full clap command, including the hidden subcommands.
 #[must_use]
 pub fn command() -> clap::Command {
     groups::with_grouped_help(Args::command())
 }
 
-/// The command as people use it: without the subcommands that only programs call.
+/// Returns the clap command without the hidden subcommands, which only other programs call.
 #[must_use]
 pub fn public_command() -> clap::Command {
     let whole = Args::command();
@@ -180,12 +180,12 @@ pub fn public_command() -> clap::Command {
     groups::with_grouped_help(public)
 }
 
-/// A count from 1 to `most`.
+/// Parses a count between 1 and `most`.
 fn within(text: &str, most: usize) -> Result<usize, String> {
     whole(typed::count(text)?, most)
 }
 
-/// A number that was read, if it is a whole one from 1 to `most`.
+/// Checks that `number` is an integer between 1 and `most`, and converts it.
 fn whole(number: f64, most: usize) -> Result<usize, String> {
     let is_within = number.fract() == 0.0 && (1.0..=most as f64).contains(&number);
     match is_within {

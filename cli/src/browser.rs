@@ -1,13 +1,13 @@
-//! Opening the learner's browser, where there is one.
+//! Opens a URL in the user's browser, if one is available.
 
 use std::process::{Command, Stdio};
 
-/// What became of the wish to open a browser.
+/// The result of trying to open a browser.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Opened {
-    /// The opener was started.
+    /// The program that opens URLs was started.
     Started,
-    /// No display, or no program that opens addresses: the learner opens the address by hand.
+    /// There is no display or no program that opens URLs, so the user has to open the URL manually.
     Nowhere,
 }
 
@@ -27,7 +27,7 @@ pub fn open(address: &str) -> Opened {
         .spawn();
     match started {
         Ok(mut child) => {
-            // Someone has to collect the opener when it ends, or it stays as a zombie.
+            // Wait for the child in a background thread, so that it doesn't become a zombie process.
             let reaper = std::thread::Builder::new().name("browser".to_owned());
             drop(reaper.spawn(move || child.wait()));
             Opened::Started

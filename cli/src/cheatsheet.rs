@@ -1,4 +1,4 @@
-//! `kvorum cheatsheet`.
+//! `kvorum cheatsheet`: prints a cheat sheet in the terminal.
 
 use std::io::Write as _;
 
@@ -12,10 +12,10 @@ use crate::markdown::rendered;
 use crate::read::diagram;
 use crate::terminal::Terminal;
 
-/// Prints one lesson's sheet, or the one for the whole course.
+/// Prints the cheat sheet for one lesson or for the whole course.
 ///
 /// # Errors
-/// [`Stop::Usage`] for a lesson that has none yet.
+/// Returns [`Stop::Usage`] if the lesson has no cheat sheet.
 pub fn print(args: &CheatsheetArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let text = match args.lesson {
         None => whole_cheatsheet(),

@@ -1,4 +1,4 @@
-//! `kvorum completions SHELL`.
+//! `kvorum completions SHELL`: generates shell completion scripts.
 
 use std::io::Write as _;
 
@@ -6,12 +6,12 @@ use crate::args::{CompletionsArgs, public_command};
 use crate::exit::{Exit, Stop};
 use crate::terminal::Terminal;
 
-/// Prints the completion script of a shell.
+/// Prints the completion script for a shell.
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub fn completions(args: &CompletionsArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
-    // Generated into memory first, since the generator panics where a pipe is closed.
+    // Generate the script in memory first, because the generator panics if it writes to a closed pipe.
     let mut script = Vec::new();
     clap_complete::generate(args.shell, &mut public_command(), "kvorum", &mut script);
     terminal.write_all(&script)?;

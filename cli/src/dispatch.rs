@@ -1,4 +1,4 @@
-//! From a parsed command line to the subcommand's own function.
+//! Routes a parsed command line to the function that implements the subcommand.
 
 use crate::args::{Args, Command, QuizCommand};
 use crate::exit::{Exit, Stop};
@@ -8,10 +8,10 @@ use crate::{
     quiz, read, record, repl, ring, run, speak, store, topology, torture, tour, upkeep, welcome,
 };
 
-/// Runs the command that was asked for; without one, says where the learner is.
+/// Runs the requested subcommand. Without a subcommand, shows the welcome screen with the learner's progress.
 ///
 /// # Errors
-/// The subcommand's own.
+/// Returns the subcommand's error.
 pub fn dispatch(args: &Args, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let db = args.db.as_deref();
     match &args.command {

@@ -1,4 +1,4 @@
-//! `kvorum estimate`.
+//! `kvorum estimate`: a back-of-the-envelope capacity estimate.
 
 use std::io::Write as _;
 
@@ -9,14 +9,14 @@ use crate::args::EstimateArgs;
 use crate::exit::{Exit, Stop};
 use crate::terminal::{ASIDE, TITLE, Terminal};
 
-/// Columns of a step's name and of its value.
+/// The widths of the worksheet's name and value columns, in characters.
 const NAME_COLUMNS: usize = 26;
 const VALUE_COLUMNS: usize = 12;
 
-/// Fills the worksheet in and prints it, each step with its formula.
+/// Computes the capacity estimate and prints each step with its formula.
 ///
 /// # Errors
-/// [`Stop::Usage`] for a number that makes no sense.
+/// Returns [`Stop::Usage`] if an input value is invalid.
 pub fn estimate(args: &EstimateArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let inputs = inputs(args)?;
     let sheet = fill_in(&inputs).map_err(Stop::Usage)?;

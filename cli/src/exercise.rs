@@ -1,4 +1,4 @@
-//! `kvorum exercise`.
+//! `kvorum exercise`: coding exercises in Python or Java.
 
 mod aid;
 mod check;
@@ -24,23 +24,23 @@ use crate::terminal::{COMMAND, Terminal, printable};
 use course::Course;
 pub(crate) use course::{CourseLearner, calls, offers};
 
-/// Exercises named in place of one that there is not.
+/// The maximum number of suggestions for an unknown exercise name.
 const NEAR_MAX: usize = 4;
 
-/// How the learner asks for what comes next.
+/// How the learner triggers the next action. Messages suggest either a command or a key accordingly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Asking {
-    /// By typing a command.
+    /// The learner types a shell command.
     ByCommand,
-    /// By a key of `watch`, between checks that come by themselves.
+    /// The learner presses a key in `kvorum exercise watch`, where checks run automatically.
     ByKey,
 }
 
-/// Builds a part of the store oneself, and has it checked.
+/// Runs a subcommand of `kvorum exercise`, in which the learner implements and tests a part of the store.
 ///
 /// # Errors
-/// [`Stop::Usage`] for an exercise that there is not, or that was not started; [`Stop::Environment`] for a file that
-/// cannot be written, or a missing Python or JDK.
+/// Returns [`Stop::Usage`] if the exercise doesn't exist or wasn't started. Returns [`Stop::Environment`] if a file
+/// can't be written, or if Python or the JDK is missing.
 pub fn exercise(
     args: &ExerciseArgs,
     db: Option<&Path>,
@@ -141,14 +141,14 @@ fn start(
         writeln!(terminal, "{lead:<5} {COMMAND}{command}{COMMAND:#} {what}")?;
     }
     terminal.finish()?;
-    // While the task is read.
+    // Prepare the test harness now, while the learner is reading the task.
     if let Err(error) = Harness::prepare(language, &workshop.kept()) {
         terminal.note(&format!("Checks can't run yet: {error}"));
     }
     Ok(Exit::Done)
 }
 
-/// Writes what the learner begins with, says where, and gives the file.
+/// Writes the starter file unless it already exists, prints its location, and returns its path.
 fn begin(
     exercise: &Exercise,
     language: Language,
@@ -171,8 +171,10 @@ fn begin(
     Ok(file)
 }
 
-/// The learner's file of an exercise, in the language asked for, or else in the last one, unless only the other one was
-/// started.
+/// Returns the language and path of the learner's solution file.
+///
+/// Without an explicit `language`, this uses the most recent language, unless the exercise was started only in the
+/// other one.
 fn started(
     workshop: &Workshop,
     exercise: &Exercise,
@@ -191,7 +193,7 @@ fn started(
     )))
 }
 
-/// The exercise of this name; without one the one at hand.
+/// Returns the exercise called `name`, or the current exercise if no name is given.
 fn chosen(name: Option<&str>, workshop: &Workshop) -> Result<&'static Exercise, Stop> {
     name.map_or_else(|| current(workshop), named)
 }
@@ -212,8 +214,8 @@ fn named(name: &str) -> Result<&'static Exercise, Stop> {
     })
 }
 
-/// The exercises that a name which is none may stand for: one written nearly so, or those of the same lesson, or those
-/// that have the word.
+/// Returns suggestions for an unknown exercise name: the exercises of the lesson with that number, the exercise with a
+/// similar id, or the exercises that mention the word.
 fn near(name: &str) -> Vec<&'static Card> {
     let cards: Vec<&Card> = exercises().iter().map(|exercise| &exercise.card).collect();
     let name = name.to_lowercase();
@@ -234,7 +236,7 @@ fn near(name: &str) -> Vec<&'static Card> {
     cards.into_iter().filter(is_near).take(NEAR_MAX).collect()
 }
 
-/// The exercise in whose folder one is, or else the last one started.
+/// Returns the exercise whose folder contains the working directory, or else the most recently started exercise.
 fn current(workshop: &Workshop) -> Result<&'static Exercise, Stop> {
     let started = || find(workshop.settings.exercise.as_deref()?);
     workshop
@@ -257,7 +259,7 @@ pub(crate) fn here() -> Result<PathBuf, Stop> {
         .map_err(|error| Stop::Environment(format!("cannot read the current folder: {error}")))
 }
 
-/// A path as one would type it here.
+/// Formats `path` for display, relative to the working directory if possible.
 pub(crate) fn shown(path: &Path) -> String {
     let here = here().ok();
     let short = here.and_then(|here| path.strip_prefix(here).ok().map(Path::to_owned));

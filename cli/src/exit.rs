@@ -1,23 +1,23 @@
-//! How a command ends: the exit codes, and the errors that lead to them.
+//! Exit codes, and the errors that map to them.
 
 use std::io;
 
-/// The exit codes. `--help` and the manual page document them in the words of [`EXIT_CODES_HELP`].
+/// The process exit codes. [`EXIT_CODES_HELP`] documents them in `--help` and the manual page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
-    /// Done, and every check held.
+    /// The command succeeded, and every check passed.
     Done,
     /// An expectation or a check failed.
     Failed,
-    /// The command line or an input makes no sense.
+    /// The command line or an input is invalid.
     Usage,
-    /// The surroundings refuse: a port in use, a damaged record, a file that cannot be written.
+    /// An environment error, such as a port in use, a damaged progress database or an unwritable file.
     Environment,
-    /// Interrupted from the keyboard.
+    /// The user pressed Ctrl-C.
     Interrupted,
 }
 
-/// What `--help` says about exit codes.
+/// The exit code section of `--help`.
 pub const EXIT_CODES_HELP: &str = "\
 Exit codes:
   0    success
@@ -27,7 +27,7 @@ Exit codes:
   130  interrupted";
 
 impl Exit {
-    /// The number that the shell sees.
+    /// Returns the numeric exit code.
     #[must_use]
     pub fn code(self) -> u8 {
         match self {
@@ -39,32 +39,32 @@ impl Exit {
         }
     }
 
-    /// [`Exit::Done`] when what was checked held.
+    /// Returns [`Exit::Done`] if the check passed, and `Exit::Failed` otherwise.
     #[must_use]
     pub fn of_check(held: bool) -> Self {
         if held { Self::Done } else { Self::Failed }
     }
 }
 
-/// Why a command stopped before its end.
+/// The reason that a command stopped early.
 #[derive(Debug, thiserror::Error)]
 pub enum Stop {
-    /// Whoever read the output went away, as `head` does. Not a failure.
+    /// The reader closed the output pipe, as `head` does. This is not a failure.
     #[error("the output pipe was closed")]
     ReaderGone,
-    /// The command line or an input makes no sense. The text says what would.
+    /// The command line or an input is invalid. The message explains what is expected.
     #[error("{0}")]
     Usage(String),
-    /// The surroundings refuse. The text says what to do.
+    /// An environment error, such as an unwritable file. The message explains what to do.
     #[error("{0}")]
     Environment(String),
-    /// Interrupted from the keyboard.
+    /// The user pressed Ctrl-C.
     #[error("interrupted")]
     Interrupted,
 }
 
 impl Stop {
-    /// The exit code that this ends with.
+    /// Returns the exit code for this error.
     #[must_use]
     pub fn exit(&self) -> Exit {
         match self {
@@ -76,7 +76,8 @@ impl Stop {
     }
 }
 
-/// An error while printing. Errors of named files are turned into a [`Stop`] where the name is known.
+/// Converts an error from writing the output. File errors are converted to a [`Stop`] by the code that knows the file
+/// name.
 impl From<io::Error> for Stop {
     fn from(error: io::Error) -> Self {
         match error.kind() {
@@ -86,7 +87,7 @@ impl From<io::Error> for Stop {
     }
 }
 
-/// A setting that the engine refuses is bad usage.
+/// Treats an engine error, such as a rejected setting, as invalid usage.
 impl From<kvorum::Error> for Stop {
     fn from(error: kvorum::Error) -> Self {
         Self::Usage(error.to_string())

@@ -1,4 +1,4 @@
-//! Reading people's texts and writing files. Every error names the file and says what to do.
+//! Reads user-supplied text files and writes output files. Every error message names the file and says what to do.
 
 use std::fs::File;
 use std::io;
@@ -12,13 +12,13 @@ use kvorum_lessons::WholeFile;
 
 use crate::exit::Stop;
 
-/// The name that stands for standard input, or standard output.
+/// The file name that means standard input or standard output.
 pub const STANDARD: &str = "-";
 
-/// The text of a script; `-` is standard input.
+/// Reads a script from a file, or from standard input if the path is `-`.
 ///
 /// # Errors
-/// [`Stop::Usage`] when it cannot be found, read or decoded, or is over [`SCRIPT_BYTES_MAX`].
+/// Returns [`Stop::Usage`] if the script can't be found, read or decoded, or is larger than [`SCRIPT_BYTES_MAX`].
 pub fn read_script(path: &Path) -> Result<String, Stop> {
     let shown = path.display();
     let refuse = |error: TextError| {
@@ -41,18 +41,18 @@ pub fn read_script(path: &Path) -> Result<String, Stop> {
     text.map_err(refuse)
 }
 
-/// Writes a file whole, or not at all.
+/// Writes a file atomically.
 ///
 /// # Errors
-/// [`Stop::Environment`] for one that cannot be written.
+/// Returns [`Stop::Environment`] if the file can't be written.
 pub fn write_file(path: &Path, text: &str) -> Result<(), Stop> {
     WholeFile::write(path, text).map_err(|error| unwritable(path, &error))
 }
 
-/// What a file that cannot be written ends with.
+/// Builds the error for a file that can't be written.
 #[must_use]
 pub fn unwritable(path: &Path, error: &io::Error) -> Stop {
-    // The name that the file has until it is whole says nothing to whoever named another.
+    // Remove the temporary file's path from the message, because the user only knows the final path.
     let cause = error.to_string();
     let cause = cause.split(" at path ").next().unwrap_or(&cause);
     Stop::Environment(format!(
@@ -61,12 +61,12 @@ pub fn unwritable(path: &Path, error: &io::Error) -> Stop {
     ))
 }
 
-/// Writes a file beside its place, and gives it its name when all of it is on the disk: whatever happens before,
-/// what was there is there.
+/// Writes a temporary file next to `path`, and renames it once all the data is on disk. A failure before the rename
+/// leaves any existing file unchanged.
 ///
 /// # Errors
-/// Those of `write`; [`Stop::Usage`] for a file that is there and is kept; [`Stop::Environment`] for one that
-/// cannot be written.
+/// Returns any error from `write`. Returns [`Stop::Usage`] if the file exists and `existing` forbids replacing it, and
+/// [`Stop::Environment`] if the file can't be written.
 pub fn write_whole<T>(
     path: &Path,
     existing: Existing,

@@ -1,4 +1,4 @@
-//! `kvorum hunt`.
+//! `kvorum hunt`: the learner writes a script that exposes an injected bug.
 
 mod cause;
 mod check;
@@ -19,14 +19,14 @@ use crate::name::{list_commands, typed};
 use crate::quiz::{Wanted, ask_for};
 use crate::terminal::{Terminal, printable, wrapped};
 
-/// Columns of a comment in the learner's file.
+/// The width of the comments in the starter script, in columns.
 const COMMENT_COLUMNS: usize = 78;
 
-/// Finds the bugs of broken clusters.
+/// Runs a subcommand of `kvorum hunt`.
 ///
 /// # Errors
-/// [`Stop::Usage`] for a hunt that there is not or that was not started, and for a script that cannot be understood;
-/// [`Stop::Environment`] for a file that cannot be written.
+/// Returns [`Stop::Usage`] if the hunt doesn't exist or wasn't started, or if the script is invalid. Returns
+/// [`Stop::Environment`] if a file can't be written.
 pub fn hunt(args: &HuntArgs, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let mut workshop = Workshop::named(HUNTS, &here()?, 0).map_err(refused)?;
     match &args.command {
@@ -98,7 +98,7 @@ fn start(
     Ok(Exit::Done)
 }
 
-/// What the learner begins with: the report, and a script that shows nothing.
+/// Returns the starter script: the bug report as comments, followed by commands that don't expose the bug yet.
 fn sheet(hunt: &Hunt) -> String {
     let claim =
         "To find the bug, make this script fail on the broken cluster and pass on a healthy one.";
@@ -119,7 +119,7 @@ fn sheet(hunt: &Hunt) -> String {
     text + "\n" + &hunt.first
 }
 
-/// Shows the next hint, below those that were taken.
+/// Prints the next hint after the hints already revealed.
 fn hint(hunt: &Hunt, workshop: &mut Workshop, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let hints = workshop.next_hint(&hunt.item(), &hunt.hints);
     let hints = hints.map_err(refused)?;
@@ -157,7 +157,7 @@ fn trace(
     Ok(Exit::Done)
 }
 
-/// Asks whoever has not found the bug whether they want to see it all the same.
+/// Asks a learner who hasn't found the bug to confirm that they want to see the solution.
 fn wants_to_see(hunt: &Hunt, terminal: &mut Terminal) -> Result<bool, Stop> {
     if !terminal.is_typed_into() {
         return Err(Stop::Usage(format!(
@@ -171,12 +171,12 @@ fn wants_to_see(hunt: &Hunt, terminal: &mut Terminal) -> Result<bool, Stop> {
     Ok(answer.is_some_and(|answer| answer.trim().eq_ignore_ascii_case("y")))
 }
 
-/// The learner's script.
+/// Returns the path of the learner's script for this hunt.
 fn file(hunt: &Hunt, workshop: &Workshop) -> PathBuf {
     workshop.root().join(hunt.file())
 }
 
-/// The hunt of this name; without one the one that was started last.
+/// Returns the hunt called `name`, or the most recently started hunt if no name is given.
 fn chosen(name: Option<&str>, workshop: &Workshop) -> Result<&'static Hunt, Stop> {
     let Some(name) = name else {
         let last = workshop.settings.exercise.as_deref();

@@ -1,4 +1,4 @@
-//! Ctrl-C as something a long run can ask about, so that it still says how far it came.
+//! Turns Ctrl-C into a flag that a long-running command can poll, so that it can report its progress before exiting.
 
 use std::io;
 use std::pin::pin;
@@ -6,16 +6,18 @@ use std::sync::mpsc::{Sender, channel};
 
 use kvorum::base::stop::Stop;
 
-/// Ctrl-C, once it is listened for.
+/// A flag that is set when the user presses Ctrl-C.
 #[derive(Debug, Default)]
 pub struct Interrupt {
     switch: Stop,
 }
 
 impl Interrupt {
-    /// Listens from now on, until the process ends. Where that is not possible, Ctrl-C ends the process
-    /// as it always did. Whoever else handles the signal for a while, as a line editor does, must come
-    /// later: it puts back what it found.
+    /// Installs a Ctrl-C handler for the rest of the process's lifetime. If that fails, Ctrl-C keeps its default
+    /// behavior and terminates the process.
+    ///
+    /// Call this before starting anything that handles the signal temporarily, such as a line editor, because that code
+    /// restores the handler that it found.
     #[must_use]
     pub fn listen() -> Self {
         let interrupt = Self::default();
@@ -32,39 +34,39 @@ impl Interrupt {
                 }
             }
         }));
-        // A thread that came to nothing has dropped its end.
+        // Wait until the handler is installed. If the thread failed, it has dropped the sender, so this doesn't block.
         let _ = listening.recv();
         interrupt
     }
 
-    /// What Ctrl-C stops: for the clusters of a session.
+    /// Returns the stop flag that Ctrl-C sets, so that it can be passed to a session's clusters.
     #[must_use]
     pub fn switch(&self) -> Stop {
         self.switch.clone()
     }
 
-    /// True once Ctrl-C was pressed.
+    /// Returns whether Ctrl-C has been pressed.
     #[must_use]
     pub fn came(&self) -> bool {
         self.switch.is_stopped()
     }
 
-    /// Forgets what was pressed so far: what was stopped can go on.
+    /// Clears the flag, so that interrupted clusters can run again.
     pub fn forget(&self) {
         self.switch.resume();
     }
 }
 
-/// Waits for Ctrl-C, and says when it has begun to listen.
+/// Waits for Ctrl-C. Sends on `ready` as soon as the signal handler is installed.
 async fn pressed(ready: &Sender<()>) -> io::Result<()> {
     let mut pressed = pin!(tokio::signal::ctrl_c());
-    // The future listens once it was polled.
+    // Poll the future once, because tokio installs the signal handler on the first poll.
     let early = tokio::select! {
         biased;
         result = &mut pressed => Some(result),
         () = std::future::ready(()) => None,
     };
-    // Only the first time somebody waits to hear it.
+    // Only the first call has a receiver waiting, so ignore send errors.
     let _ = ready.send(());
     match early {
         Some(result) => result,

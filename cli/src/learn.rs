@@ -1,4 +1,4 @@
-//! `kvorum learn`: the course in the browser.
+//! `kvorum learn`: serves the course to the browser.
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -12,11 +12,11 @@ use crate::exit::{Exit, Stop};
 use crate::name::typed;
 use crate::terminal::{ASIDE, COMMAND, Terminal};
 
-/// Builds the book, serves it on loopback and says where, until Ctrl-C; or writes its pages and ends.
+/// Builds the book, prints its URL and serves it on loopback until Ctrl-C. With `--out`, writes a static site instead.
 ///
 /// # Errors
-/// [`Stop::Environment`] for a port in use or a folder that cannot be written; [`Stop::Usage`] for a book
-/// that does not build.
+/// Returns [`Stop::Environment`] if the port is in use or the folder can't be written, and [`Stop::Usage`] if the book
+/// fails to build.
 pub fn learn(
     args: &LearnArgs,
     record: Option<PathBuf>,
@@ -53,10 +53,10 @@ pub fn learn(
     Ok(Exit::Done)
 }
 
-/// Builds the book as plain pages.
+/// Builds the book as a static website.
 ///
 /// # Errors
-/// As [`learn`].
+/// Returns the same errors as [`learn`].
 pub fn book(args: &BookArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let BookAction::Build { out, book } = &args.action;
     let source = match book {
@@ -122,15 +122,15 @@ fn redirect_file(address: &str) -> io::Result<NamedTempFile> {
     Ok(file)
 }
 
-/// `kvorum mdbook-preprocess`: what mdBook calls.
+/// Runs `kvorum mdbook-preprocess`, the preprocessor that mdBook calls.
 ///
 /// # Errors
-/// As [`learn`]; the message goes to standard error, which mdBook shows.
+/// Returns the same errors as [`learn`]. The message goes to standard error, which mdBook displays.
 pub fn mdbook_preprocess(args: &PreprocessArgs) -> Result<Exit, Stop> {
     let answer =
         kvorum_book::run_as_preprocessor(io::stdin().lock(), io::stdout().lock(), &args.args)
             .map_err(refused)?;
-    // mdBook's protocol: 0 is done or supported, anything else is not.
+    // In mdBook's protocol, exit code 0 means success or "renderer supported", and any other code means the opposite.
     Ok(Exit::of_check(answer == 0))
 }
 

@@ -1,18 +1,18 @@
 //! # The `kvorum` command
 //!
-//! Arguments come in, an exit code goes out. The same function serves the binary and the command that
-//! the Python package installs, so nothing here ends the process, and nothing panics because a reader
-//! such as `head` has seen enough.
+//! The entry point takes arguments and returns an exit code. Both the native binary and the command installed by the
+//! Python package call it, so this crate never exits the process itself. It also doesn't panic when a reader such as
+//! `head` closes the pipe.
 //!
 //! | code | meaning |
 //! |---|---|
-//! | 0 | done, and every check held |
+//! | 0 | success, and every check passed |
 //! | 1 | an expectation or a check failed |
-//! | 2 | the command line or an input makes no sense |
-//! | 3 | the surroundings refuse: a port, a file, a record |
+//! | 2 | invalid usage or input |
+//! | 3 | environment error (a port, a file or the progress database) |
 //! | 130 | interrupted |
 //!
-//! One file per subcommand; [`terminal`] is how they all speak, [`files`] how they all read and write.
+//! Each subcommand has its own module. All of them print through [`terminal`] and access files through [`files`].
 
 pub mod args;
 pub mod browser;
@@ -63,8 +63,8 @@ use crate::exit::{Exit, Stop};
 use crate::name::typed;
 use crate::terminal::Terminal;
 
-/// Runs the command on `args`; returns the exit code. The first of them is what a person types to start it here:
-/// `kvorum`, or `java -jar kvorum.jar`.
+/// Runs the command with `args` and returns the exit code. The first argument is the text that the user types to start
+/// the program, such as `kvorum` or `java -jar kvorum.jar`.
 ///
 /// ```
 /// assert_eq!(kvorum_cli::run(["kvorum".into(), "completions".into(), "tcsh".into()]), 2);
@@ -95,11 +95,12 @@ pub fn run<I: IntoIterator<Item = OsString>>(args: I) -> u8 {
     }
 }
 
-/// Prints what clap has to say: help and the version are answers, the rest is bad usage.
+/// Prints clap's message and returns the exit code. `--help` and `--version` succeed, and everything else is a usage
+/// error.
 fn refuse(refusal: &clap::Error) -> u8 {
     let text = refusal.render().ansi().to_string();
     let text = typed(&text);
-    // A reader that has gone away does not turn help into a failure.
+    // Ignore write errors, so that a closed pipe doesn't make `--help` fail.
     if refusal.use_stderr() {
         drop(write!(anstream::stderr(), "{text}"));
         Exit::Usage.code()

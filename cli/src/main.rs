@@ -1,4 +1,4 @@
-//! The `kvorum` command: a thin shell around [`kvorum_cli::run`].
+//! The `kvorum` binary, a thin wrapper around [`kvorum_cli::run`].
 
 fn main() -> std::process::ExitCode {
     std::process::ExitCode::from(kvorum_cli::run(std::env::args_os()))

@@ -1,4 +1,4 @@
-//! `kvorum man`.
+//! `kvorum man`: generates the manual pages.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -10,11 +10,11 @@ use crate::interrupt::Interrupt;
 use crate::pager::Pager;
 use crate::terminal::Terminal;
 
-/// Shows the manual page where somebody looks on, prints its source into a pipe, or writes one page per command
-/// into a folder.
+/// Shows the manual page in a terminal, or prints its roff source if the output is piped. With `--out`, writes one page
+/// per command into a folder.
 ///
 /// # Errors
-/// [`Stop::Environment`] when the folder cannot be written.
+/// Returns [`Stop::Environment`] if the folder can't be written.
 pub fn man(args: &ManArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     if let Some(folder) = &args.out {
         return write_pages(folder, terminal);
@@ -32,7 +32,7 @@ pub fn man(args: &ManArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     Ok(Exit::Done)
 }
 
-/// Hands a page to the system's own `man`; false where there is none, or one that reads no page from a pipe.
+/// Pipes a page to the system's `man`. Returns `false` if `man` is missing or can't read a page from standard input.
 fn is_shown_by_man(page: &[u8]) -> bool {
     let started = Command::new("man")
         .args(["-l", "-"])
@@ -42,9 +42,9 @@ fn is_shown_by_man(page: &[u8]) -> bool {
     let Ok(mut child) = started else {
         return false;
     };
-    // Ctrl-C is the pager's own.
+    // Ignore Ctrl-C in this process, because the pager handles it.
     let _interrupt = Interrupt::listen();
-    // A reader may leave before the end.
+    // Ignore write errors, because the user may quit before the end of the page.
     let written = child.stdin.take().map(|mut input| input.write_all(page));
     drop(written);
     child.wait().is_ok_and(|status| status.success())

@@ -1,4 +1,4 @@
-//! Markdown as a person reads it in a terminal: headings are underlined, tables aligned, lists hang, code is set in.
+//! Renders Markdown for a terminal, with underlined headings, aligned tables, hanging list indents and indented code.
 
 use std::fmt::Write as _;
 
@@ -8,14 +8,14 @@ use unicode_width::UnicodeWidthChar as _;
 
 use crate::terminal::{ASIDE, COMMAND, TITLE};
 
-/// How far code stands from the left edge.
+/// The indentation of code blocks.
 const CODE_INDENT: &str = "    ";
-/// Between two columns of a table.
+/// The number of spaces between two table columns.
 const GAP: usize = 2;
-/// Columns of a table's column that is never made narrower.
+/// The width, in characters, below which a table column is never shrunk.
 const COLUMN_MIN: usize = 6;
 
-/// A text for a screen of so many columns. Pictures are told by their captions; HTML is left out.
+/// Renders Markdown for a screen that is `columns` wide. Images are replaced by their alt text, and HTML is omitted.
 #[must_use]
 pub fn rendered(markdown: &str, columns: usize) -> String {
     let mut page = MarkdownPage {
@@ -28,14 +28,14 @@ pub fn rendered(markdown: &str, columns: usize) -> String {
     page.out
 }
 
-/// A character and how it looks.
+/// A character with its style.
 type Glyph = (char, Style);
 
-/// The words of a paragraph or of a cell.
+/// The styled words of a paragraph or table cell.
 #[derive(Clone, Debug, Default)]
 struct Words {
     words: Vec<Vec<Glyph>>,
-    /// Whether what comes next belongs to the last word.
+    /// Whether the next text continues the last word, because no whitespace has followed it.
     is_open: bool,
 }
 
@@ -55,7 +55,7 @@ impl Words {
         }
     }
 
-    /// All of them in one line.
+    /// Returns the display width of all the words on a single line.
     fn width(&self) -> usize {
         let words: usize = self.words.iter().map(|word| width(word)).sum();
         words + self.words.len().saturating_sub(1)
@@ -65,9 +65,9 @@ impl Words {
         self.words.iter().map(|word| width(word)).max().unwrap_or(0)
     }
 
-    /// Lines of at most `columns`, without their indents. A word that is longer is broken.
+    /// Wraps the words into unindented lines of at most `columns` columns. A word longer than a line is split.
     fn lines(&self, columns: usize) -> Vec<Vec<Glyph>> {
-        // The widest characters take two.
+        // A wide character takes two columns, so a line needs at least two.
         let columns = columns.max(2);
         let mut lines = vec![Vec::new()];
         let mut taken = 0;
@@ -85,7 +85,7 @@ impl Words {
             }
             let line = lines.last_mut().expect("there is one");
             if taken > 0 {
-                // Between two words of one style it goes on.
+                // A space between two words of the same style gets that style too.
                 let ends = line.last().zip(word.first());
                 let style = ends.filter(|((_, one), (_, other))| one == other);
                 line.push((' ', style.map_or_else(Style::new, |((_, one), _)| *one)));
@@ -102,7 +102,7 @@ fn width(glyphs: &[Glyph]) -> usize {
     glyphs.iter().map(|(c, _)| c.width().unwrap_or(0)).sum()
 }
 
-/// Characters with the codes of their styles.
+/// Converts styled characters to a string with ANSI escape codes.
 fn painted(glyphs: &[Glyph]) -> String {
     let mut out = String::new();
     for run in glyphs.chunk_by(|(_, one), (_, other)| one == other) {
@@ -126,15 +126,15 @@ struct MarkdownPage {
     out: String,
     words: Words,
     styles: Vec<Style>,
-    /// What stands before each line of the block at hand: one part for each list or quote around it.
+    /// The line prefixes of the current block, one for each enclosing list or block quote.
     indents: Vec<String>,
-    /// What the first line of an item begins with in place of its last indent.
+    /// The bullet or number that replaces the innermost indent on the first line of a list item.
     marker: Option<String>,
-    /// The next numbers of the lists around.
+    /// The next item number of each enclosing list, or `None` for a bulleted list.
     numbers: Vec<Option<u64>>,
     code: Option<String>,
     table: Option<MarkdownTable>,
-    /// Whether an empty line stands before the next block.
+    /// Whether to print a blank line before the next block.
     has_gap: bool,
 }
 
@@ -261,7 +261,7 @@ impl MarkdownPage {
         self.indents.iter().map(String::len).sum()
     }
 
-    /// Writes the words that have gathered.
+    /// Wraps and writes the buffered words.
     fn flush(&mut self) {
         let words = std::mem::take(&mut self.words);
         if words.words.is_empty() {
@@ -286,7 +286,7 @@ impl MarkdownPage {
 }
 
 impl MarkdownTable {
-    /// Aligned columns. Where they do not fit, the widest ones are wrapped.
+    /// Lays out the table in aligned columns. If the table is too wide, the widest columns are wrapped.
     fn lines(&self, columns: usize) -> Vec<String> {
         let count = self.rows.iter().map(Vec::len).max().unwrap_or(0);
         let of = |column: usize, measure: fn(&Words) -> usize| {
@@ -299,7 +299,7 @@ impl MarkdownTable {
             .collect();
         let gaps = GAP * count.saturating_sub(1);
         while widths.iter().sum::<usize>() + gaps > columns {
-            // Words are broken only where nothing else helps.
+            // Prefer a column that can shrink without splitting a word.
             let room = |at: &usize| widths[*at] > longest[*at].max(COLUMN_MIN);
             let whole = (0..count).filter(room).max_by_key(|at| widths[*at]);
             let widest = whole.or_else(|| (0..count).max_by_key(|at| widths[*at]));

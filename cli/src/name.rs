@@ -1,7 +1,7 @@
-//! What starts the command here, and so how the commands that a text names are typed.
+//! Rewrites the `kvorum` commands in messages to match the way that the user started the program.
 //!
-//! Texts say `kvorum quiz`. Where no `kvorum` is on the learner's path, as with a JAR alone, [`typed`] makes of it
-//! `java -jar kvorum.jar quiz`.
+//! Messages are written with commands such as `kvorum quiz`. If `kvorum` isn't on the user's `PATH`, for example
+//! because they only have the JAR, [`typed`] turns this into `java -jar kvorum.jar quiz`.
 
 use std::borrow::Cow;
 use std::ffi::OsStr;
@@ -17,13 +17,13 @@ use crate::args::Args;
 use crate::exit::Stop;
 use crate::terminal::{COMMAND, Terminal};
 
-/// The name that texts give it.
+/// The program name that messages use before they are rewritten.
 const WRITTEN: &str = "kvorum";
 /// A launcher that can't set the first argument, such as the JAR on Windows, passes the name in this variable.
 const NAME_VARIABLE: &str = "KVORUM_COMMAND_NAME";
-/// Columns of a command in a list, at least.
+/// The minimum width of the command in a list of commands, in columns.
 const COMMAND_COLUMNS: usize = 26;
-/// Columns that what a command does is laid out for, at least: a longer command has a line of its own.
+/// The minimum width of a command's description, in columns. With less space, the description moves to its own line.
 const ABOUT_COLUMNS_MIN: usize = 24;
 
 static TYPED: OnceLock<String> = OnceLock::new();
@@ -33,7 +33,7 @@ static COMMANDS: LazyLock<Vec<String>> = LazyLock::new(|| {
     names.collect()
 });
 
-/// The command is started by this text; where a shell finds `kvorum`, by that.
+/// Records the text that starts the program. This is `kvorum` if that is on the `PATH`, and `started_by` otherwise.
 pub(crate) fn begin(started_by: &OsStr) {
     let given = std::env::var_os(NAME_VARIABLE).filter(|name| !name.is_empty());
     let started_by = given.as_deref().unwrap_or(started_by);
@@ -43,11 +43,11 @@ pub(crate) fn begin(started_by: &OsStr) {
         None if Path::new(started_by).is_file() => quoted(&text).into_owned(),
         None => text.into_owned(),
     };
-    // A process is started once.
+    // If the name is already set, keep it, because a process is only started once.
     drop(TYPED.set(name));
 }
 
-/// A word as a shell takes it.
+/// Quotes `word` for a POSIX shell, if necessary.
 #[must_use]
 pub fn quoted(word: &str) -> Cow<'_, str> {
     let plain = |c: char| c.is_ascii_alphanumeric() || "/._-+,:@%".contains(c);
@@ -57,13 +57,13 @@ pub fn quoted(word: &str) -> Cow<'_, str> {
     }
 }
 
-/// What is typed here to start the command.
+/// Returns the text that the user types to start the program.
 #[must_use]
 pub fn name() -> &'static str {
     TYPED.get().map_or(WRITTEN, String::as_str)
 }
 
-/// A text in which each command is as it is typed here.
+/// Replaces `kvorum` in each command in `text` with the text that the user types to start the program.
 #[must_use]
 pub fn typed(text: &str) -> Cow<'_, str> {
     match name() {
@@ -74,7 +74,7 @@ pub fn typed(text: &str) -> Cow<'_, str> {
 
 fn renamed(text: &str, name: &str) -> String {
     let mut told = String::with_capacity(text.len() + name.len());
-    // What stands before a `kvorum` that is renamed already, as in `python -m kvorum`.
+    // This prefix marks a command that was already rewritten, as in `python -m kvorum`.
     let lead = name.strip_suffix(WRITTEN).filter(|lead| !lead.is_empty());
     let mut rest = text;
     while let Some(at) = rest.find(WRITTEN) {
@@ -89,7 +89,8 @@ fn renamed(text: &str, name: &str) -> String {
     told + rest
 }
 
-/// Whether a command or an option follows the name: elsewhere it is that of the store.
+/// Returns whether `rest`, the text after `kvorum`, starts with a subcommand or an option. If it doesn't, the word
+/// refers to the store and must not be rewritten.
 fn names_a_command(rest: &str) -> bool {
     let Some(rest) = rest.strip_prefix(' ') else {
         return false;
@@ -99,10 +100,10 @@ fn names_a_command(rest: &str) -> bool {
     word.starts_with("--") || COMMANDS.iter().any(|command| command == word)
 }
 
-/// Lists commands of `kvorum` by their names, each with what its help says of it.
+/// Prints the named subcommands, each with its summary from `--help`.
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub fn list_by_help(names: &[&str], terminal: &mut Terminal) -> Result<(), Stop> {
     let whole = Args::command();
     let about = |name: &&str| {
@@ -120,10 +121,10 @@ pub fn list_by_help(names: &[&str], terminal: &mut Terminal) -> Result<(), Stop>
     list_commands(&rows, terminal)
 }
 
-/// Lists commands to type, each with what it does.
+/// Prints an aligned list of commands and their descriptions.
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub fn list_commands(commands: &[(&str, &str)], terminal: &mut Terminal) -> Result<(), Stop> {
     let commands: Vec<_> = commands
         .iter()
@@ -149,7 +150,7 @@ pub fn list_commands(commands: &[(&str, &str)], terminal: &mut Terminal) -> Resu
     Ok(())
 }
 
-/// Hands texts on as [`typed`] has them. A text comes in one piece.
+/// A writer that applies [`typed`] to its input. A command must not be split across two writes.
 #[derive(Debug)]
 pub struct Typed<W>(pub W);
 

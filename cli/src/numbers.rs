@@ -1,8 +1,8 @@
-//! Numbers as people read them.
+//! Formats numbers for display.
 
 use std::fmt;
 
-/// `1 key`, `2 keys`, `3 entries`.
+/// Formats a count with a singular or plural noun, such as `1 key`, `2 keys` or `3 entries`.
 #[must_use]
 pub fn counted(count: impl fmt::Display, noun: &str) -> String {
     let count = count.to_string();
@@ -13,7 +13,7 @@ pub fn counted(count: impl fmt::Display, noun: &str) -> String {
     }
 }
 
-/// A number with a comma before every three digits.
+/// Formats a number with commas as thousands separators.
 #[must_use]
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
@@ -27,7 +27,7 @@ pub fn grouped(number: u64) -> String {
     grouped
 }
 
-/// A number of bytes.
+/// Formats a byte count in binary units, such as `1.5 MiB`.
 #[must_use]
 pub fn bytes(count: u64) -> String {
     let units = ["B", "KiB", "MiB", "GiB", "TiB"];

@@ -1,4 +1,4 @@
-//! Long texts, a screen at a time: through the reader's own pager, or else by keys. A pipe gets them whole.
+//! Shows long text one screen at a time, with the user's pager or a built-in one. Piped output isn't paged.
 
 use std::io::{self, Write as _};
 use std::process::{Child, Command, Stdio};
@@ -8,45 +8,46 @@ use crate::interrupt::Interrupt;
 use crate::keyboard::Keyboard;
 use crate::terminal::Terminal;
 
-/// The pager where nobody has named one.
+/// The pager to use if `PAGER` isn't set.
 const PAGER_USUAL: &str = "less";
-/// What `less` is told where nobody has told it anything: to leave a short text alone, and to show colours.
+/// The options for `less` if `LESS` isn't set. They make it print short text without paging, and show colors.
 const LESS_USUAL: &str = "FRX";
-/// Rows that the line about keys takes, with one of the text above it again.
+/// The number of rows per screen that don't show new text: the prompt, and one row of overlap with the previous screen.
 const ROWS_BESIDE: usize = 2;
-/// Rows where the terminal does not say how many it has.
+/// The screen height in rows if the terminal doesn't report one.
 const ROWS_USUAL: usize = 24;
 
-/// How long a key is waited for at a time.
+/// The timeout for one wait for a key. The pager waits again when it expires.
 const PATIENCE: std::time::Duration = std::time::Duration::from_secs(3600);
 
-/// Where a long text goes, part by part.
+/// The destination for a long text, which is written in parts.
 pub enum Pager<'t> {
-    /// A program that pages.
+    /// An external pager program.
     Program {
-        /// The program; its standard input takes the text.
+        /// The pager process, which reads the text from its standard input.
         child: Child,
-        /// Whether it shows colours.
+        /// Whether to keep the color codes in the text.
         is_coloured: bool,
-        /// Ctrl-C is the pager's own.
+        /// Keeps Ctrl-C from terminating this process, because the pager handles it.
         _interrupt: Interrupt,
     },
-    /// A screen, and then a key.
+    /// The built-in pager, which waits for a key after each screen.
     Keys {
-        /// The keyboard with its screen.
+        /// The interactive terminal.
         keyboard: Box<Keyboard<'t>>,
-        /// Rows left until the next key.
+        /// The number of rows that can be printed before waiting for a key.
         room: usize,
     },
-    /// All at once.
+    /// No paging. The text is printed directly.
     Whole(&'t mut Terminal),
 }
 
 impl<'t> Pager<'t> {
-    /// `PAGER`, else `less`, else keys; all at once where nobody looks on.
+    /// Opens `$PAGER`, falling back to `less` and then to the built-in pager. Output isn't paged unless the terminal is
+    /// interactive.
     ///
     /// # Errors
-    /// What the system reports of the keyboard.
+    /// Fails if the built-in pager can't set up the keyboard.
     pub fn open(terminal: &'t mut Terminal) -> Result<Self, Stop> {
         if !terminal.is_typed_into() {
             return Ok(Self::Whole(terminal));
@@ -62,7 +63,7 @@ impl<'t> Pager<'t> {
             if std::env::var_os("LESS").is_none() {
                 command.env("LESS", LESS_USUAL);
             }
-            // One that is not there leaves it to the next.
+            // If this pager can't be started, try the next one.
             if let Ok(child) = command.spawn() {
                 return Ok(Self::Program {
                     child,
@@ -91,10 +92,10 @@ impl<'t> Pager<'t> {
         }
     }
 
-    /// Shows a part; false once the reader has left.
+    /// Shows the next part of the text. Returns `false` if the user has quit the pager.
     ///
     /// # Errors
-    /// As any write.
+    /// Fails if the output can't be written.
     pub fn show(&mut self, text: &str) -> Result<bool, Stop> {
         match self {
             Self::Program {
@@ -120,10 +121,10 @@ impl<'t> Pager<'t> {
         }
     }
 
-    /// Waits until the reader has seen enough.
+    /// Waits until the user quits the external pager, if there is one.
     ///
     /// # Errors
-    /// What the system reports of the pager.
+    /// Fails if waiting for the pager process fails.
     pub fn close(self) -> Result<(), Stop> {
         if let Self::Program { mut child, .. } = self {
             drop(child.stdin.take());
@@ -133,7 +134,7 @@ impl<'t> Pager<'t> {
     }
 }
 
-/// Rows of text for one screen.
+/// Returns the number of text rows to show per screen.
 fn room(keyboard: &Keyboard<'_>) -> usize {
     let rows = kvorum_quiz::Terminal::rows(keyboard).unwrap_or(ROWS_USUAL);
     rows.saturating_sub(ROWS_BESIDE).max(1)

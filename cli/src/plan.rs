@@ -1,4 +1,4 @@
-//! `kvorum plan`.
+//! `kvorum plan`: shows today's study plan.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -14,13 +14,14 @@ use crate::name::typed;
 use crate::record;
 use crate::terminal::Terminal;
 
-/// Minutes a day where nobody said how many.
+/// The default daily study time, in minutes.
 pub(crate) const MINUTES_USUAL: u32 = 30;
 
-/// Says what to do today and what it is worth; keeps the day of the interview and the minutes, when named.
+/// Prints today's study plan and its expected benefit. Saves the interview date and the daily study time if they are
+/// given.
 ///
 /// # Errors
-/// [`Stop::Usage`] for a day that is none; [`Stop::Environment`] for a record that cannot be used.
+/// Returns [`Stop::Usage`] for an invalid date, and [`Stop::Environment`] if the progress database can't be used.
 pub fn plan(args: &PlanArgs, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let now_ms = SystemClock.now_ms();
     let named = match &args.interview {
@@ -67,7 +68,7 @@ pub fn plan(args: &PlanArgs, db: Option<&Path>, terminal: &mut Terminal) -> Resu
     Ok(Exit::Done)
 }
 
-/// The plan for an interview at `interview_ms`, as of now.
+/// Computes the current study plan for an interview at the timestamp `interview_ms`.
 pub(crate) fn outlook(
     record: &Record,
     interview_ms: Option<i64>,

@@ -1,4 +1,4 @@
-//! `kvorum run FILE --play` and `--html`: the run in the player.
+//! `kvorum run FILE --play` and `--html`: writes an HTML page that replays a run in the interactive player.
 
 use std::path::PathBuf;
 
@@ -10,10 +10,12 @@ use crate::browser::{self, Opened};
 use crate::exit::Stop;
 use crate::files::write_file;
 
-/// Writes the page where one is asked for, and returns what is to be said of it.
+/// Writes the player page if `--play` or `--html` was given, and returns a message with its path. `--play` also opens
+/// the page in a browser.
 ///
 /// # Errors
-/// [`Stop::Usage`] for a script that is too long for a page; [`Stop::Environment`] when it cannot be written.
+/// Returns [`Stop::Usage`] if the script is too long for a page, and [`Stop::Environment`] if the page can't be
+/// written.
 pub fn play(args: &RunArgs, script: &str, steps: &[Step]) -> Result<Option<String>, Stop> {
     if !args.play && args.html.is_none() {
         return Ok(None);
@@ -39,7 +41,7 @@ pub fn play(args: &RunArgs, script: &str, steps: &[Step]) -> Result<Option<Strin
     ))
 }
 
-/// It outlives the command, since the browser reads it later.
+/// Creates a temporary file that isn't deleted on exit, because the browser may read it after the command ends.
 fn passing_file() -> Result<PathBuf, Stop> {
     let file = tempfile::Builder::new()
         .prefix("kvorum-")
@@ -53,7 +55,8 @@ fn passing_file() -> Result<PathBuf, Stop> {
     })
 }
 
-/// The script with this seed for each of its clusters.
+/// Returns the script with `seed` set on every `cluster` line. Adds a `cluster` line if the script doesn't start with
+/// one.
 fn seeded(script: &str, steps: &[Step], seed: u64) -> String {
     let builds = |step: &Step| step.source.split_whitespace().next() == Some("cluster");
     let mut lines: Vec<String> = plain(script).lines().map(str::to_owned).collect();

@@ -1,4 +1,4 @@
-//! `kvorum progress`.
+//! `kvorum progress`: shows, exports, imports or resets the learner's progress.
 
 use std::fs::OpenOptions;
 use std::io::{self, BufRead, BufReader, BufWriter, Write as _};
@@ -15,10 +15,11 @@ use crate::numbers::counted;
 use crate::record;
 use crate::terminal::{Terminal, printable};
 
-/// Shows where the learner stands, as text or as one JSON object; or carries the record out and in.
+/// Prints the learner's progress as text or JSON, or runs the `export`, `import` or `reset` subcommand.
 ///
 /// # Errors
-/// [`Stop::Environment`] for a record that cannot be used; [`Stop::Usage`] for an import that is none.
+/// Returns [`Stop::Environment`] if the progress database can't be used, and [`Stop::Usage`] if the file to import is
+/// invalid.
 pub fn progress(
     args: &ProgressArgs,
     db: Option<&Path>,
@@ -59,7 +60,7 @@ fn export(file: Option<&Path>, db: Option<&Path>, terminal: &mut Terminal) -> Re
         })?;
         return Ok(Exit::Done);
     };
-    // An earlier export may be all that is left of a record: it is not overwritten.
+    // Never overwrite the file, because an earlier export may be the only remaining copy of the learner's progress.
     let lines = write_whole(file, Existing::Kept, |out| {
         let lines = record.export(&mut BufWriter::new(out));
         lines.map_err(|error| match error {

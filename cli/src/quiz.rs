@@ -1,4 +1,4 @@
-//! `kvorum quiz`.
+//! `kvorum quiz`: runs a quiz session in the terminal.
 
 pub mod lint;
 pub mod simulate;
@@ -18,14 +18,14 @@ use crate::name::Typed;
 use crate::record;
 use crate::terminal::Terminal;
 
-/// Questions of one sitting, where nobody says how many.
+/// The default number of questions in a quiz session.
 const QUESTIONS_USUAL: usize = 10;
 
-/// Asks questions, keeping every answer in the record before its feedback is shown.
+/// Runs a quiz session. Each answer is saved in the progress database before its feedback is shown.
 ///
 /// # Errors
-/// [`Stop::Environment`] for a record that cannot be used; [`Stop::Usage`] for a lesson without questions, or
-/// without a poll.
+/// Returns [`Stop::Environment`] if the progress database can't be used, and [`Stop::Usage`] if the lesson has no
+/// questions or no poll.
 pub fn quiz(args: &QuizArgs, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let record = record::open(db, terminal)?;
     let bank = record::bank()?;
@@ -55,7 +55,7 @@ pub fn quiz(args: &QuizArgs, db: Option<&Path>, terminal: &mut Terminal) -> Resu
     Ok(exit(summary.ending))
 }
 
-/// How a session's end is told to the shell.
+/// Returns the exit code for the way that a session ended.
 pub(crate) fn exit(ending: Ending) -> Exit {
     match ending {
         Ending::Interrupted => Exit::Interrupted,
@@ -73,10 +73,10 @@ fn mode(args: &QuizArgs) -> Mode {
     }
 }
 
-/// Holds a session of the quiz, as [`face_to_face`] does.
+/// Runs `session` with [`face_to_face`], and converts its `QuizError` to a `Stop`.
 ///
 /// # Errors
-/// What the session ends with.
+/// Returns the session's error.
 pub(crate) fn conversing<T>(
     terminal: &mut Terminal,
     is_by_key: bool,
@@ -87,10 +87,11 @@ pub(crate) fn conversing<T>(
     })
 }
 
-/// Holds a session: key by key where somebody types who looks on, otherwise line by line.
+/// Runs an interactive `session`. It reads single key presses if `is_by_key` is set and the terminal supports them, and
+/// whole lines otherwise.
 ///
 /// # Errors
-/// What the session ends with.
+/// Returns the session's error.
 pub(crate) fn face_to_face<T>(
     terminal: &mut Terminal,
     is_by_key: bool,
@@ -111,17 +112,18 @@ pub(crate) fn face_to_face<T>(
     session(&mut lines)
 }
 
-/// How somebody answers.
+/// Whether a prompt expects a whole line or a single key press.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Wanted {
     Line,
     Key,
 }
 
-/// What is typed after `prompt`, edited where the terminal allows it; nothing at the end of the input.
+/// Prints `prompt` and reads the reply, with line editing if the terminal supports it. Returns `None` at the end of the
+/// input.
 ///
 /// # Errors
-/// [`Stop::Interrupted`] at Ctrl-C.
+/// Returns [`Stop::Interrupted`] on Ctrl-C.
 pub(crate) fn ask_for(
     prompt: &str,
     wanted: Wanted,

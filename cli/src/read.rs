@@ -1,4 +1,4 @@
-//! `kvorum read`: a lesson in the terminal, its labs run while it is read.
+//! `kvorum read`: shows a lesson in the terminal, and runs its labs as the user reads.
 
 mod part;
 
@@ -13,10 +13,10 @@ use crate::pager::Pager;
 use crate::record;
 use crate::terminal::Terminal;
 
-/// Shows a lesson, part by part: what stands further down is made when the reader comes near.
+/// Shows a lesson in a pager. Parts are rendered one at a time, as the pager accepts more text.
 ///
 /// # Errors
-/// [`Stop::Usage`] for a lesson that there is not.
+/// Returns [`Stop::Usage`] if the lesson doesn't exist.
 pub fn read(args: &ReadArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let lesson = find(&args.lesson)?;
     let text = lesson.text().unwrap_or_default();
@@ -42,7 +42,7 @@ pub fn read(args: &ReadArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     Ok(Exit::Done)
 }
 
-/// A lesson by its number, or by a part of its name.
+/// Finds a lesson by its number or by a unique part of its name.
 fn find(name: &str) -> Result<&'static Lesson, Stop> {
     let wanted = name.trim().to_lowercase().replace(' ', "-");
     let by_number = wanted.parse().ok().and_then(lesson);

@@ -1,4 +1,4 @@
-//! Where the learner's record lies, what stands beside it, and what its errors end with.
+//! Locates and opens the progress database (`Record`), and converts its errors for the command line.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -10,10 +10,10 @@ use crate::exit::Stop;
 use crate::numbers::counted;
 use crate::terminal::Terminal;
 
-/// The record's file: `--db` or `KVORUM_DB`, or the usual place.
+/// Returns the path of the progress database: the value of `--db` or `KVORUM_DB`, or the default location.
 ///
 /// # Errors
-/// [`Stop::Environment`] where no home folder is known.
+/// Returns [`Stop::Environment`] if the default is needed and the home folder is unknown.
 pub fn path(db: Option<&Path>) -> Result<PathBuf, Stop> {
     match db {
         Some(named) => Ok(named.to_path_buf()),
@@ -40,10 +40,11 @@ pub fn reconcile(
     Ok(())
 }
 
-/// Opens the record, making one where there is none. A damaged one is moved aside whole. Both are said.
+/// Opens the progress database, creating it if necessary. A damaged database is moved aside unchanged, and its readable
+/// answers are copied into a new one. The user is told about a recovery, and about creating a file named by `db`.
 ///
 /// # Errors
-/// [`Stop::Environment`] for one that is locked, from a later release, or not a record.
+/// Returns [`Stop::Environment`] if the file is locked, comes from a newer release, or isn't a progress database.
 pub fn open(db: Option<&Path>, terminal: &mut Terminal) -> Result<Record, Stop> {
     let path = path(db)?;
     if db.is_some() && is_missing(&path) {
@@ -73,11 +74,11 @@ pub fn open(db: Option<&Path>, terminal: &mut Terminal) -> Result<Record, Stop> 
     }
 }
 
-/// Opens the record to look at it only: one that may not be written can still be read. Where one was named that
-/// is not there, that is said.
+/// Opens the progress database for reading, which works even if the file isn't writable. Prints a note if `db` names a
+/// file that doesn't exist.
 ///
 /// # Errors
-/// [`Stop::Environment`] for a record that cannot be read.
+/// Returns [`Stop::Environment`] if the database can't be read.
 pub fn open_to_read(db: Option<&Path>, terminal: &mut Terminal) -> Result<Record, Stop> {
     let path = path(db)?;
     if db.is_some() && is_missing(&path) {
@@ -86,10 +87,10 @@ pub fn open_to_read(db: Option<&Path>, terminal: &mut Terminal) -> Result<Record
     Record::open_to_read(&path).map_err(unusable)
 }
 
-/// The record's file, for what makes no sense without one.
+/// Returns the path of the progress database, for commands that require it to exist.
 ///
 /// # Errors
-/// [`Stop::Usage`] where there is none.
+/// Returns [`Stop::Usage`] if the database doesn't exist.
 pub fn existing(db: Option<&Path>) -> Result<PathBuf, Stop> {
     let path = path(db)?;
     match is_missing(&path) {
@@ -109,26 +110,26 @@ fn missing(path: &Path) -> String {
     )
 }
 
-/// A file beside the record, where there is a place for one.
+/// Returns the path of the file `name` in the progress database's folder, or `None` if that folder is unknown.
 #[must_use]
 pub fn beside(db: Option<&Path>, name: &str) -> Option<PathBuf> {
     path(db).ok().map(|record| record.with_file_name(name))
 }
 
-/// The questions.
+/// Loads the built-in question bank.
 ///
 /// # Errors
-/// [`Stop::Environment`] where they cannot be read.
+/// Returns [`Stop::Environment`] if the bank can't be parsed.
 pub fn bank() -> Result<Bank, Stop> {
     Bank::embedded().map_err(|error| refused(error.into()))
 }
 
-/// A record that cannot be used is the surroundings' fault: the text says what to do.
+/// Converts a progress database error to an environment error. The message already tells the user what to do.
 pub fn unusable(error: RecordError) -> Stop {
     Stop::Environment(error.to_string())
 }
 
-/// What an error of the quiz ends with.
+/// Converts a quiz error to the `Stop` with the matching exit code.
 #[must_use]
 pub fn refused(error: QuizError) -> Stop {
     match error {
@@ -138,9 +139,9 @@ pub fn refused(error: QuizError) -> Stop {
     }
 }
 
-/// Whether nobody is there any more: a pipe without a reader, or a terminal that was closed.
+/// Returns whether the error means that the output pipe or the terminal was closed.
 fn is_gone(error: &io::Error) -> bool {
-    /// EIO, the same number on every Unix.
+    /// The error code `EIO`, which has the same value on every Unix.
     const CLOSED_TERMINAL: i32 = 5;
     error.kind() == io::ErrorKind::BrokenPipe
         || cfg!(unix) && error.raw_os_error() == Some(CLOSED_TERMINAL)

@@ -1,5 +1,5 @@
-//! `kvorum cluster`: scenario lines typed into a cluster, one after the other. An error is told and the
-//! cluster goes on.
+//! `kvorum cluster`: a REPL that runs scenario commands on a simulated cluster. An error is printed and doesn't end the
+//! session.
 
 mod completer;
 mod help;
@@ -20,27 +20,27 @@ use crate::repl::remarks::Remarks;
 use crate::session::{show_answer, show_detail, show_failure, show_step};
 use crate::terminal::{ASIDE, BAD, COMMAND, Terminal, printable};
 
-/// The history's file name, beside the learner's record.
+/// The name of the command history file, which is stored next to the progress database.
 pub const HISTORY_FILE: &str = "cluster-history.txt";
-/// What stands where a script's file name would.
+/// The name that error messages use in place of a script's file name.
 const FILE: &str = "cluster";
-/// What a line answers that Ctrl-C came into the middle of.
+/// The result that a command returns when Ctrl-C interrupts it.
 const CLOSED: &str = "error closed";
-/// What is said then.
+/// The message printed after Ctrl-C interrupts a command.
 const STOPPED: &str = "interrupted; the cluster keeps its current state";
 
-/// Reads lines until `exit` or the end of the input. Fails when a checked line failed and nobody
-/// typed: a person saw it, a pipeline needs the exit code.
+/// Runs commands until `exit` or the end of the input. A failed check affects the exit code only if the input is piped,
+/// because an interactive user has already seen the failure.
 ///
 /// # Errors
-/// [`Stop::Usage`] for settings that make no sense.
+/// Returns [`Stop::Usage`] if the cluster settings are invalid.
 pub fn cluster(
     args: &ClusterArgs,
     history: Option<PathBuf>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     let typed = terminal.is_typed_into();
-    // In a pipe Ctrl-C ends the process, as it ends whatever feeds it.
+    // With piped input, Ctrl-C terminates this process along with the rest of the pipeline.
     let interrupt = if typed {
         Interrupt::listen()
     } else {
@@ -100,8 +100,8 @@ pub fn cluster(
     Ok(Exit::of_check(held || typed))
 }
 
-/// Executes a line and shows what happened; false when it could not be understood, did not hold or was
-/// stopped. The Ctrl-C that stops it is there when somebody types, and so are remarks.
+/// Executes one line and prints the result. Returns `false` if the line was invalid, failed its check or was
+/// interrupted. `typed` and `remarks` are `Some` only in an interactive session.
 fn execute(
     session: &mut Session,
     number: usize,
@@ -120,7 +120,7 @@ fn execute(
         }
         Ok(Some(step)) => {
             if typed {
-                // The line stands above already, as it was typed.
+                // The command is already on the screen, so print only the result.
                 show_answer(terminal, &step, 0)?;
             } else {
                 show_step(terminal, &step)?;
@@ -147,7 +147,8 @@ fn execute(
     }
 }
 
-/// The `cluster` line that the options stand for, shown so that the learner can write it next time.
+/// Returns the `cluster` script line that is equivalent to the command-line options. The REPL prints it to teach the
+/// syntax.
 fn first_line(args: &ClusterArgs) -> String {
     let replication = args.copies();
     let majority = replication / 2 + 1;

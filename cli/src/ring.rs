@@ -1,4 +1,4 @@
-//! `kvorum ring`: where keys lie, drawn as text.
+//! `kvorum ring`: draws the hash ring and key placement as text.
 
 mod compare;
 
@@ -15,11 +15,10 @@ use crate::exit::{Exit, Stop};
 use crate::files::write_file;
 use crate::terminal::{ASIDE, Terminal};
 
-/// Draws the ring, the nodes' shares and one key's preference list.
+/// Draws the ring, each node's fraction of the keys, and the preference list of one key.
 ///
 /// # Errors
-/// [`Stop::Usage`] for settings that make no sense; [`Stop::Environment`] for a picture that cannot be
-/// written.
+/// Returns [`Stop::Usage`] for invalid settings, and [`Stop::Environment`] if the SVG file can't be written.
 pub fn ring(args: &RingArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     check(args)?;
     if args.compare {
@@ -66,7 +65,7 @@ fn check(args: &RingArgs) -> Result<(), Stop> {
     Ok(())
 }
 
-/// The members `n1` to `nN`, the zones dealt in turn.
+/// Returns the members `n1` to `nN`, assigned to zones in round-robin order.
 pub(crate) fn members(nodes: u32, zones: u32) -> Vec<Member> {
     (0..nodes)
         .map(|index| Member {

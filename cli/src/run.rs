@@ -1,4 +1,4 @@
-//! `kvorum run FILE`.
+//! `kvorum run FILE`: runs a scenario script.
 
 use std::io::Write as _;
 
@@ -12,11 +12,11 @@ use crate::numbers::counted;
 use crate::session::{is_check, show_detail, show_failure, show_step};
 use crate::terminal::{BAD, COMMAND, GOOD, Terminal, printable};
 
-/// Runs a script and shows what happened.
+/// Runs a script and prints the results.
 ///
 /// # Errors
-/// [`Stop::Usage`] for a script that cannot be found, read or understood; [`Stop::Environment`] for a
-/// picture that cannot be written.
+/// Returns [`Stop::Usage`] if the script is missing, unreadable or invalid, and [`Stop::Environment`] if the diagram
+/// can't be written.
 pub fn run(args: &RunArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let text = read_script(&args.file)?;
     let file = args.file.display().to_string();
@@ -58,7 +58,7 @@ pub fn run(args: &RunArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     Ok(Exit::of_check(report.passed()))
 }
 
-/// An empty file is more often one that was not saved than one that is meant.
+/// Builds the error for an empty script. An empty file usually means that the user forgot to save it.
 fn empty(file: &str) -> ScriptError {
     ScriptError {
         file: file.to_owned(),

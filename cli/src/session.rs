@@ -1,5 +1,4 @@
-//! One executed line of the scenario language, shown to a person: the same in `run`, `cluster` and
-//! `tour`.
+//! Prints executed scenario lines and their results. `run`, `cluster` and `tour` share this format.
 
 use std::io::Write as _;
 
@@ -8,16 +7,16 @@ use kvorum::script::Step;
 use crate::exit::Stop;
 use crate::terminal::{ASIDE, BAD, COMMAND, GOOD, Terminal, clipped, printable};
 
-/// The column where `->` stands, where the line before it leaves room.
+/// The column at which `->` is aligned, unless the command is too long.
 pub const ARROW_COLUMN: usize = 40;
-/// Columns before what is said about a line.
+/// The indentation of the error details under a line, in columns.
 const INDENT: usize = 4;
 
-/// Shows a step as it would stand in a script: the line, `->`, and what really happened. A picture
-/// stands below its line.
+/// Prints a step in script syntax: the command, `->` and the actual result. A multi-line result, such as a diagram,
+/// goes below the command.
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub fn show_step(terminal: &mut Terminal, step: &Step) -> Result<(), Stop> {
     let source = printable(&step.source);
     let gap = ARROW_COLUMN.saturating_sub(source.chars().count()).max(1);
@@ -25,10 +24,11 @@ pub fn show_step(terminal: &mut Terminal, step: &Step) -> Result<(), Stop> {
     show_answer(terminal, step, gap)
 }
 
-/// Shows what a step returned; `gap` blanks stand before the arrow, none where it begins its line.
+/// Prints a step's result, with `gap` spaces before the arrow. A `gap` of 0 means that the cursor is at the start of a
+/// line.
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub fn show_answer(terminal: &mut Terminal, step: &Step, gap: usize) -> Result<(), Stop> {
     if step.printed.contains('\n') {
         if gap > 0 {
@@ -51,10 +51,10 @@ pub fn show_answer(terminal: &mut Terminal, step: &Step, gap: usize) -> Result<(
     Ok(())
 }
 
-/// Shows the text of an error that a line gave, below its name.
+/// Prints the step's detailed error message, if it has one.
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub fn show_detail(terminal: &mut Terminal, step: &Step) -> Result<(), Stop> {
     if let Some(detail) = &step.detail {
         terminal.item(
@@ -67,16 +67,16 @@ pub fn show_detail(terminal: &mut Terminal, step: &Step) -> Result<(), Stop> {
     Ok(())
 }
 
-/// True for an `expect` line, which is a check by itself.
+/// Returns whether the step is an `expect` line, which is a check even without `->`.
 #[must_use]
 pub fn is_check(step: &Step) -> bool {
     step.source.split_whitespace().next() == Some("expect")
 }
 
-/// Shows where an expectation failed, what it stated and what happened.
+/// Prints the location of a failed expectation, with the expected and actual results.
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub fn show_failure(terminal: &mut Terminal, file: &str, step: &Step) -> Result<(), Stop> {
     let label = step.label.as_deref().map(|label| format!(" ({label})"));
     let label = label.unwrap_or_default();

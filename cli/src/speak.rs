@@ -1,4 +1,4 @@
-//! `kvorum speak`.
+//! `kvorum speak`: practice for answering interview questions aloud.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -11,10 +11,11 @@ use crate::quiz::{conversing, exit};
 use crate::record;
 use crate::terminal::Terminal;
 
-/// Puts questions to answer aloud, and keeps the learner's marks. Where nobody types, prints them with their points.
+/// Asks questions to answer aloud, and saves the learner's self-assessed scores. If the terminal isn't interactive,
+/// prints the questions with their key points instead.
 ///
 /// # Errors
-/// [`Stop::Environment`] for a record that cannot be used.
+/// Returns [`Stop::Environment`] if the progress database can't be used.
 pub fn speak(args: &SpeakArgs, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let prompts = Prompt::embedded().map_err(|error| record::refused(error.into()))?;
     let options = SessionOptions {
@@ -32,7 +33,7 @@ pub fn speak(args: &SpeakArgs, db: Option<&Path>, terminal: &mut Terminal) -> Re
         return Ok(Exit::Done);
     }
     let record = record::open(db, terminal)?;
-    // Also for a screen reader: only keys can come while a clock runs.
+    // Read single keys even in screen reader mode, because reading a whole line would block the timer.
     let ending = conversing(terminal, true, |terminal| {
         run_speaking(
             terminal,

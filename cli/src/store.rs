@@ -1,4 +1,4 @@
-//! `kvorum store`: looking after a store's folder.
+//! `kvorum store`: loads, inspects and repairs a key-value store on disk.
 
 mod dump;
 mod fill;
@@ -19,11 +19,11 @@ use crate::exit::{Exit, Stop};
 use crate::name::{name, quoted};
 use crate::terminal::Terminal;
 
-/// Does what was asked with the store in a folder.
+/// Runs a subcommand of `kvorum store`.
 ///
 /// # Errors
-/// [`Stop::Usage`] for a folder without a store; [`Stop::Environment`] for one that is damaged, open elsewhere,
-/// or on a failing disk.
+/// Returns [`Stop::Usage`] if the folder contains no store. Returns [`Stop::Environment`] if the store is corrupt or
+/// open in another process, or if the disk fails.
 pub fn store(args: &StoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     match &args.action {
         StoreAction::Stats(folder) => stats::stats(&folder.path, terminal),
@@ -45,7 +45,7 @@ pub fn store(args: &StoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     }
 }
 
-/// The folder of a store.
+/// Checks that `path` is a folder, and opens it as a `Vfs` with `open`.
 fn disk(path: &Path, open: fn(&Path) -> kvorum::Result<OsDisk>) -> Result<Arc<dyn Vfs>, Stop> {
     if !path.is_dir() {
         let what = if path.exists() {
@@ -62,17 +62,17 @@ fn disk(path: &Path, open: fn(&Path) -> kvorum::Result<OsDisk>) -> Result<Arc<dy
     Ok(Arc::new(disk))
 }
 
-/// The folder of a store that is looked at: nothing in it changes, and nothing need be writable.
+/// Opens a store's folder read-only, so no write permission is needed.
 fn readable(path: &Path) -> Result<Arc<dyn Vfs>, Stop> {
     disk(path, |path| OsDisk::read_only(path))
 }
 
-/// The folder of a store that is changed.
+/// Opens a store's folder for reading and writing.
 fn writable(path: &Path) -> Result<Arc<dyn Vfs>, Stop> {
     disk(path, |path| OsDisk::open(path))
 }
 
-/// Opens the store in a folder, which must be there.
+/// Opens an existing store. Fails instead of creating one if the folder has none.
 fn open(path: &Path, disk: Arc<dyn Vfs>) -> Result<Store, Stop> {
     inspect(&disk).map_err(|why| refused(path, &why))?;
     let options = Options {
@@ -82,7 +82,7 @@ fn open(path: &Path, disk: Arc<dyn Vfs>) -> Result<Store, Stop> {
     Store::open(disk, options).map_err(|why| refused_by_holder(path, why))
 }
 
-/// What a store's refusal means to whoever typed the command.
+/// Converts a storage error to a command-line error. For corruption, the message suggests the repair command.
 fn refused(path: &Path, why: &Error) -> Stop {
     let shown = path.display();
     match why {
@@ -94,7 +94,8 @@ fn refused(path: &Path, why: &Error) -> Stop {
     }
 }
 
-/// As [`refused`], where it is known that there is a store: what remains to be refused is a second opening.
+/// Like [`refused`], for a store that is known to exist. `InvalidArgument` then means that the store is already open
+/// elsewhere, which is an environment error.
 fn refused_by_holder(path: &Path, why: Error) -> Stop {
     match why {
         Error::InvalidArgument { detail } => Stop::Environment(detail),
@@ -109,7 +110,7 @@ fn repair_hint(path: &Path) -> String {
     )
 }
 
-/// The command that does `action` with the store in `path`, as a shell takes it.
+/// Returns the shell command that runs `kvorum store <action>` on `path`.
 fn command_line(action: &str, path: &Path) -> String {
     let path = path.display().to_string();
     format!("{} store {action} {}", name(), quoted(&path))

@@ -1,5 +1,5 @@
-//! How the commands speak: standard output and error, in colours on a terminal that wants them, plain
-//! when piped or when `NO_COLOR` is set.
+//! Writes to standard output and standard error. Output is colored in a terminal, and plain when it is piped or
+//! `NO_COLOR` is set.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -13,24 +13,24 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use crate::exit::Stop;
 use crate::name::typed;
 
-/// A heading.
+/// The style for headings.
 pub const TITLE: Style = Style::new().bold();
-/// Something to type.
+/// The style for commands that the user can type.
 pub const COMMAND: Style = AnsiColor::Cyan.on_default();
-/// What held.
+/// The style for success.
 pub const GOOD: Style = AnsiColor::Green.on_default();
-/// What did not hold.
+/// The style for failures.
 pub const BAD: Style = AnsiColor::Red.on_default().bold();
-/// Said aside.
+/// The style for secondary text.
 pub const ASIDE: Style = Style::new().dimmed();
 
-/// Columns of plain text at most.
+/// The maximum width of wrapped text, in columns.
 pub const COLUMNS_MAX: usize = 80;
-/// Columns that lines are laid out for at least; a narrower terminal breaks them itself.
+/// The minimum width of wrapped text, in columns. A narrower terminal wraps the lines itself.
 pub const COLUMNS_MIN: usize = 40;
-/// How often a line that says what is going on moves.
+/// The interval between frames of the spinner.
 const TICK_TIME: Duration = Duration::from_millis(120);
-/// Characters of one printed answer shown to a person; `--json` shows all of it.
+/// The maximum number of characters shown for one result. `--json` output isn't truncated.
 pub const ANSWER_CHARS_MAX: usize = 4_000;
 
 /// Standard output and error.
@@ -42,7 +42,8 @@ pub struct Terminal {
 }
 
 impl Terminal {
-    /// The process's own streams. Colours follow the stream, `NO_COLOR` and `CLICOLOR_FORCE`.
+    /// Uses the process's standard streams. Color depends on whether each stream is a terminal, and on `NO_COLOR` and
+    /// `CLICOLOR_FORCE`.
     #[must_use]
     pub fn standard() -> Self {
         Self {
@@ -52,14 +53,14 @@ impl Terminal {
         }
     }
 
-    /// True when a person looks on: pauses and moving bars make sense.
+    /// Returns whether standard output is a terminal, where pauses and progress bars are useful.
     #[must_use]
     pub fn is_watched(&self) -> bool {
         self.watched
     }
 
-    /// The columns to lay lines out for: the terminal's own, from [`COLUMNS_MIN`] to [`COLUMNS_MAX`];
-    /// the latter where there is no terminal.
+    /// Returns the terminal's width, clamped between [`COLUMNS_MIN`] and [`COLUMNS_MAX`]. Returns the maximum if the
+    /// output isn't a terminal.
     #[must_use]
     pub fn columns(&self) -> usize {
         terminal_size::terminal_size_of(io::stdout()).map_or(COLUMNS_MAX, |(width, _)| {
@@ -67,20 +68,20 @@ impl Terminal {
         })
     }
 
-    /// True when a person types.
+    /// Returns whether the session is interactive, meaning that standard input and standard output are both terminals.
     #[must_use]
     pub fn is_typed_into(&self) -> bool {
         io::stdin().is_terminal() && self.watched
     }
 
-    /// True when output may carry colours.
+    /// Returns whether standard output may use colors.
     #[must_use]
     pub fn is_coloured(&self) -> bool {
         AutoStream::choice(&io::stdout()) != ColorChoice::Never
     }
 
-    /// A bar on standard error with `count` beside it, such as `{pos}/{len} seeds`, where somebody looks on;
-    /// else a hidden one.
+    /// Returns a progress bar on standard error, labeled with the template `count`, such as `{pos}/{len} seeds`. The
+    /// bar is hidden if standard output isn't a terminal.
     #[must_use]
     pub fn bar(&self, count: &str) -> ProgressBar {
         if !self.watched {
@@ -91,7 +92,8 @@ impl Terminal {
         ProgressBar::with_draw_target(Some(0), ProgressDrawTarget::stderr()).with_style(style)
     }
 
-    /// A line on standard error that moves and says what is going on, where somebody looks on; else a hidden one.
+    /// Returns a spinner on standard error with the message `what`. The spinner is hidden if standard output isn't a
+    /// terminal.
     #[must_use]
     pub fn doing(&self, what: String) -> ProgressBar {
         if !self.watched {
@@ -105,10 +107,10 @@ impl Terminal {
         line
     }
 
-    /// Waits, when a person looks on.
+    /// Flushes the output and sleeps for `span`. Does nothing if standard output isn't a terminal.
     ///
     /// # Errors
-    /// As any write: what was said so far is shown first.
+    /// Fails if the output can't be flushed.
     pub fn pause(&mut self, span: Duration) -> Result<(), Stop> {
         if self.watched {
             self.out.flush()?;
@@ -117,27 +119,28 @@ impl Terminal {
         Ok(())
     }
 
-    /// A heading between two parts of an output.
+    /// Prints a heading.
     ///
     /// # Errors
-    /// As any write.
+    /// Fails if the output can't be written.
     pub fn title(&mut self, text: impl fmt::Display) -> Result<(), Stop> {
         writeln!(self, "{TITLE}{text}{TITLE:#}")?;
         Ok(())
     }
 
-    /// Prose, in lines that fit; the commands in it are as they are typed here.
+    /// Prints text wrapped to the terminal width. Any `kvorum` commands in it are rewritten to match how the user
+    /// started the program.
     ///
     /// # Errors
-    /// As any write.
+    /// Fails if the output can't be written.
     pub fn prose(&mut self, text: &str) -> Result<(), Stop> {
         self.item("", 0, Style::new(), text)
     }
 
-    /// Prose behind `lead`, each of its lines from `column` on.
+    /// Prints `lead`, followed by wrapped `text` with a hanging indent of `column` columns.
     ///
     /// # Errors
-    /// As any write.
+    /// Fails if the output can't be written.
     pub fn item(
         &mut self,
         lead: impl fmt::Display,
@@ -154,22 +157,23 @@ impl Terminal {
         Ok(())
     }
 
-    /// A command to type, behind what it is for.
+    /// Prints the label `what`, followed by a highlighted command that the user can run.
     ///
     /// # Errors
-    /// As any write.
+    /// Fails if the output can't be written.
     pub fn offer(&mut self, what: impl fmt::Display, command: &str) -> Result<(), Stop> {
         writeln!(self, "{what}{COMMAND}{}{COMMAND:#}", typed(command))?;
         Ok(())
     }
 
-    /// A remark on standard error, so that it does not mix with the answer.
+    /// Prints a line on standard error, so that it doesn't mix with the command's output.
     pub fn remark(&mut self, text: impl fmt::Display) {
-        // Standard error has no second place to complain to.
+        // If writing to standard error fails, there is nowhere left to report it.
         drop(writeln!(self.err, "{text}"));
     }
 
-    /// A remark in prose, which may name what comes from outside: a person gets lines that fit.
+    /// Prints a note on standard error, wrapped if that is a terminal. Control characters are escaped, so the text may
+    /// contain untrusted input.
     pub fn note(&mut self, text: &str) {
         let columns = match io::stderr().is_terminal() {
             true => self.columns(),
@@ -180,7 +184,7 @@ impl Terminal {
         }
     }
 
-    /// Says on standard error why a command stopped. A person gets lines that fit, but for what is laid out already.
+    /// Prints the error that stopped a command on standard error. In a terminal, single-line messages are wrapped.
     pub fn complain(&mut self, stop: &Stop) {
         const ERROR: &str = "error:";
         let text = format!("{ERROR} {}", printable(&typed(&stop.to_string())));
@@ -192,10 +196,10 @@ impl Terminal {
         self.remark(format_args!("{BAD}{ERROR}{BAD:#}{words}"));
     }
 
-    /// Shows everything written so far.
+    /// Flushes standard output.
     ///
     /// # Errors
-    /// As any write.
+    /// Fails if the output can't be written.
     pub fn finish(&mut self) -> Result<(), Stop> {
         self.out.flush()?;
         Ok(())
@@ -212,7 +216,7 @@ impl Write for Terminal {
     }
 }
 
-/// Text from outside, with control characters spelt out: a key or a script must not move the cursor.
+/// Escapes the control characters in untrusted text, so that a key or script can't move the cursor.
 #[must_use]
 pub fn printable(text: &str) -> Cow<'_, str> {
     let hidden = |c: char| c.is_control() && c != '\n';
@@ -230,7 +234,7 @@ pub fn printable(text: &str) -> Cow<'_, str> {
     Cow::Owned(shown)
 }
 
-/// The first [`ANSWER_CHARS_MAX`] characters of an answer, and how many more there are.
+/// Truncates `text` to [`ANSWER_CHARS_MAX`] characters, and appends the number of characters omitted.
 #[must_use]
 pub fn clipped(text: &str) -> Cow<'_, str> {
     match text.char_indices().nth(ANSWER_CHARS_MAX) {
@@ -242,7 +246,8 @@ pub fn clipped(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// `text` in lines of at most `columns` characters, broken between words; as it is where it fits.
+/// Wraps `text` at word boundaries into lines of at most `columns` characters. Text that fits on one line keeps its
+/// inner spacing.
 #[must_use]
 pub fn wrapped(text: &str, columns: usize) -> Vec<String> {
     let text = text.trim();

@@ -1,4 +1,4 @@
-//! `kvorum plan-topology`: what a change of members would move, before anybody agrees on it.
+//! `kvorum plan-topology`: a dry run that shows how much data a topology change would move.
 
 mod show;
 
@@ -17,15 +17,16 @@ use crate::exit::{Exit, Stop};
 use crate::ring::members;
 use crate::terminal::Terminal;
 
-/// Keys that are counted where a placement has no ranges.
+/// The number of keys to sample for a partitioning strategy that has no token ranges.
 const KEYS: u64 = 100_000;
-/// The positions of a ring.
+/// The number of positions on the hash ring, which is 2^64.
 const RING: f64 = (1_u128 << 64) as f64;
 
-/// Prints what a change of members would move, and how evenly keys would lie after it.
+/// Prints the data that a topology change would move, and the load balance afterward.
 ///
 /// # Errors
-/// [`Stop::Usage`] for members that make no cluster; [`Stop::Environment`] for pictures that cannot be written.
+/// Returns [`Stop::Usage`] if the members don't form a valid cluster, and [`Stop::Environment`] if the SVG files can't
+/// be written.
 pub fn plan(args: &PlanTopologyArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let outlook = Outlook::of(args)?;
     let pictures = match &args.svg {
@@ -39,29 +40,29 @@ pub fn plan(args: &PlanTopologyArgs, terminal: &mut Terminal) -> Result<Exit, St
     Ok(Exit::Done)
 }
 
-/// A change of members, with all that follows from it.
+/// A planned topology change, with the placement before and after it and the required data transfers.
 struct Outlook {
     what: String,
     copies: usize,
     before: Arc<dyn Placement>,
     after: Arc<dyn Placement>,
-    /// Each member's part of all copies, before and after.
+    /// The fraction of all replicated data on each member before the change. `held_after` has the fractions afterward.
     held_before: BTreeMap<NodeId, f64>,
     held_after: BTreeMap<NodeId, f64>,
     sends: Vec<Sent>,
-    /// What a ring sends, range by range; none of another placement.
+    /// The token ranges that move, or `None` if the strategy isn't a hash ring.
     ranges: Option<Vec<RangeMove>>,
     dead: Option<NodeId>,
 }
 
-/// What one node sends to another.
+/// The data that one node transfers to another.
 struct Sent {
-    /// Who gives; nobody by name where the one that loses it is dead.
+    /// The sender, or `None` if the previous owner is dead and the remaining replicas send its data.
     from: Option<NodeId>,
     to: NodeId,
-    /// Its part of all copies.
+    /// The size of the transfer, as a fraction of all replicated data.
     share: f64,
-    /// In how many ranges of the ring.
+    /// The number of token ranges in the transfer.
     ranges: usize,
 }
 
@@ -82,7 +83,7 @@ impl Outlook {
         };
         let before = config.place(args.placement.into(), members(args.nodes, args.zones))?;
         let (reshape, what) = wish(args, before.members())?;
-        // The members' own rules decide what makes sense.
+        // Use the engine's own membership rules to validate the change.
         let moving = Topology::founding(before.members()).reshaped(&reshape, copies)?;
         let coming = moving.coming.map(|coming| coming.members);
         let coming = coming.unwrap_or(moving.members);
@@ -111,12 +112,12 @@ impl Outlook {
         })
     }
 
-    /// The part of all copies that is sent.
+    /// Returns the fraction of all replicated data that moves.
     fn moved(&self) -> f64 {
         self.sends.iter().map(|sent| sent.share).sum()
     }
 
-    /// The least that any plan sends which leaves each node with as much as this one.
+    /// Returns the minimum fraction of the data that any plan must move to give each node the same final load.
     fn least(&self) -> f64 {
         let held = |node: &NodeId| self.held_before.get(node).copied().unwrap_or(0.0);
         let after = self.held_after.iter();
@@ -124,7 +125,7 @@ impl Outlook {
     }
 }
 
-/// What the members would be asked, and in words what happens.
+/// Returns the topology change that the arguments request, and a description of it.
 fn wish(args: &PlanTopologyArgs, members: &[Member]) -> Result<(Reshape, String), Stop> {
     if let Some(joiner) = args.join {
         let member = newcomer(joiner, members);
@@ -170,7 +171,7 @@ fn wish(args: &PlanTopologyArgs, members: &[Member]) -> Result<(Reshape, String)
     Ok((Reshape::Change(member), what))
 }
 
-/// A joiner as a member: in its zone, or in the one that has fewest members.
+/// Converts a `--join` value to a member. The default zone is the one with the fewest members.
 fn newcomer(joiner: Joiner, members: &[Member]) -> Member {
     let of = |zone: Zone| members.iter().filter(|member| member.zone == zone).count();
     let zones = members.iter().map(|member| member.zone);
@@ -182,7 +183,8 @@ fn newcomer(joiner: Joiner, members: &[Member]) -> Member {
     }
 }
 
-/// Each member's part of all copies: exactly of a ring, else counted over keys.
+/// Returns the fraction of all replicated data on each member. This is exact for a hash ring, and estimated from sample
+/// keys otherwise.
 fn held(placement: &dyn Placement, copies: usize) -> BTreeMap<NodeId, f64> {
     if let Some(ring) = placement.as_ring() {
         return ring.copy_shares(copies);
@@ -199,7 +201,7 @@ fn held(placement: &dyn Placement, copies: usize) -> BTreeMap<NodeId, f64> {
     held
 }
 
-/// Each member's part of the keys as their first owner.
+/// Returns the fraction of the keys for which each member is the primary replica.
 fn firsts(placement: &dyn Placement) -> BTreeMap<NodeId, f64> {
     match placement.as_ring() {
         Some(ring) => ring.shares(),
@@ -207,7 +209,7 @@ fn firsts(placement: &dyn Placement) -> BTreeMap<NodeId, f64> {
     }
 }
 
-/// The fullest node's part over its part by weight.
+/// Returns the highest ratio of any node's load to its fair load by weight. A perfect balance gives 1.0.
 fn fullest(members: &[Member], held: &BTreeMap<NodeId, f64>) -> f64 {
     let weights: u32 = members.iter().map(|member| member.weight).sum();
     let over = |member: &Member| {
@@ -217,7 +219,7 @@ fn fullest(members: &[Member], held: &BTreeMap<NodeId, f64>) -> f64 {
     members.iter().map(over).fold(0.0, f64::max)
 }
 
-/// What is sent, by who gives and who takes, in that order.
+/// The data fraction and range count of each transfer, keyed by receiver and then sender.
 #[derive(Default)]
 struct Sends(BTreeMap<(NodeId, Option<NodeId>), (f64, usize)>);
 

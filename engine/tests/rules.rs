@@ -190,7 +190,7 @@ fn anti_entropy_updates_a_register_replica_that_missed_more_than_a_page_of_write
     assert_eq!(values.count(), 1500);
 }
 
-// A time to live is fixed once, as a deadline that travels as data.
+// Rule: a TTL is converted to an expiry time once, and that time is replicated with the value.
 
 /// Writes a value with a 60-second TTL through n1, while n2's clock is 30 seconds ahead and n3's is 30 seconds behind.
 fn clocks_apart(mutant: &str) -> Scenario {

@@ -1,4 +1,4 @@
-//! What runs, draws and tortures the engine: `tour`, `run`, `cluster`, `ring`, `store`, `torture`.
+//! Arguments of the commands that run the engine: `tour`, `run`, `cluster`, `ring`, `store` and `torture`.
 
 use std::path::PathBuf;
 
@@ -11,11 +11,11 @@ use super::within;
 use crate::exit::EXIT_CODES_HELP;
 use crate::torture::mutants::MutantName;
 
-/// The most seeds of one torture run.
+/// The maximum number of seeds in one torture run.
 const SEEDS_MAX: usize = 100_000_000;
-/// The seeds of a torture run that was not told how many.
+/// The default number of seeds in a torture run.
 pub const SEEDS_USUAL: u64 = 1_000;
-/// The fewest nodes that a torture scenario can tear apart.
+/// The minimum cluster size for a torture scenario.
 const TORTURE_NODES_MIN: i64 = 3;
 
 /// `kvorum tour`
@@ -117,14 +117,14 @@ pub struct ClusterArgs {
     pub seed: u64,
 }
 
-/// The nodes of a ring that is drawn, and those of a comparison, where nobody says how many.
+/// The default number of nodes for drawing a ring. `NODES_COMPARED` is the default for `--compare`.
 const NODES_DRAWN: u32 = 5;
 const NODES_COMPARED: u32 = 10;
-/// The copies of each key, where nobody says how many.
+/// The default replication factor.
 const COPIES_USUAL: u32 = 3;
 
 impl ClusterArgs {
-    /// N, given or usual.
+    /// Returns the replication factor from the command line, or the default.
     #[must_use]
     pub fn copies(&self) -> usize {
         copies(self.replication, self.nodes)
@@ -132,7 +132,7 @@ impl ClusterArgs {
 }
 
 impl RingArgs {
-    /// The number of nodes, given or usual.
+    /// Returns the number of nodes from the command line, or the default.
     #[must_use]
     pub fn nodes(&self) -> u32 {
         self.nodes.unwrap_or(match self.compare {
@@ -141,7 +141,7 @@ impl RingArgs {
         })
     }
 
-    /// N, given or usual.
+    /// Returns the replication factor from the command line, or the default.
     #[must_use]
     pub fn copies(&self) -> usize {
         copies(self.replication, self.nodes())
@@ -192,12 +192,12 @@ pub struct RingArgs {
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXIT_CODES_HELP)]
 pub struct StoreArgs {
-    /// What to do with it.
+    /// The store operation to run.
     #[command(subcommand)]
     pub action: StoreAction,
 }
 
-/// Where a store lies.
+/// The path of a store's folder.
 #[derive(Clone, Debug, clap::Args)]
 pub struct Folder {
     /// The folder that contains the store
@@ -205,7 +205,7 @@ pub struct Folder {
     pub path: PathBuf,
 }
 
-/// What can be done with a store's folder.
+/// The subcommands of `kvorum store`.
 #[derive(Clone, Debug, Subcommand)]
 pub enum StoreAction {
     /// Show the levels, SSTables and disk usage (read-only)
@@ -214,7 +214,7 @@ pub enum StoreAction {
     Verify(Folder),
     /// Print the keys and values, separated by tabs (read-only). Non-ASCII bytes are shown as \xNN
     Dump {
-        /// Where it lies.
+        /// The store's folder.
         #[command(flatten)]
         folder: Folder,
         /// Print only the keys that start with this prefix (use \xNN for non-ASCII bytes)
@@ -226,7 +226,7 @@ pub enum StoreAction {
     },
     /// Set the value of a key. The store is created if it doesn't exist
     Put {
-        /// Where it lies.
+        /// The store's folder.
         #[command(flatten)]
         folder: Folder,
         /// The key (use \xNN for non-ASCII bytes)
@@ -236,7 +236,7 @@ pub enum StoreAction {
     },
     /// Print the value of a key (read-only)
     Get {
-        /// Where it lies.
+        /// The store's folder.
         #[command(flatten)]
         folder: Folder,
         /// The key (use \xNN for non-ASCII bytes)
@@ -298,7 +298,7 @@ fn delimiter(text: &str) -> Result<u8, String> {
     }
 }
 
-/// The placements by name.
+/// The partitioning strategies that `--placement` accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum PlacementName {
     /// Consistent hashing with randomly placed virtual nodes

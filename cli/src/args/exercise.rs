@@ -1,4 +1,4 @@
-//! `kvorum exercise`.
+//! Arguments of `kvorum exercise`.
 
 use std::path::PathBuf;
 
@@ -12,12 +12,12 @@ use crate::exit::EXIT_CODES_HELP;
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXIT_CODES_HELP)]
 pub struct ExerciseArgs {
-    /// What to do
+    /// The subcommand to run.
     #[command(subcommand)]
     pub command: ExerciseCommand,
 }
 
-/// What `kvorum exercise` does.
+/// The subcommands of `kvorum exercise`.
 #[derive(Clone, Debug, Subcommand)]
 pub enum ExerciseCommand {
     /// List the exercises, your progress and what to do next
@@ -37,7 +37,7 @@ pub enum ExerciseCommand {
     },
     /// Test your solution and show the first failure
     Check {
-        /// Which one.
+        /// The exercise and the programming language.
         #[command(flatten)]
         which: Which,
         /// The random seed for the test cases [default: the seed saved in your exercise folder]
@@ -54,7 +54,7 @@ pub enum ExerciseCommand {
     },
     /// Print the reference solution after you pass the exercise
     Solution {
-        /// Which one.
+        /// The exercise and the programming language.
         #[command(flatten)]
         which: Which,
         /// Show the solution even if you haven't passed yet
@@ -65,7 +65,7 @@ pub enum ExerciseCommand {
     Reset(Which),
     /// Test your solution to exercise 10.3 with random workloads and faults
     Torture {
-        /// Which one.
+        /// The exercise and the programming language.
         #[command(flatten)]
         which: Which,
         /// The number of seeds to run
@@ -85,7 +85,7 @@ pub enum ExerciseCommand {
     },
 }
 
-/// An exercise, in a language.
+/// The arguments that select an exercise and a programming language.
 #[derive(Clone, Debug, clap::Args)]
 pub struct Which {
     /// The number or name of the exercise [default: the exercise in the current folder, or the one you started last]
@@ -102,7 +102,7 @@ fn language() -> impl TypedValueParser<Value = Language> {
     })
 }
 
-/// A language after `--lang`.
+/// The values that `--lang` accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum LanguageName {
     /// Python 3.10 or newer

@@ -1,4 +1,4 @@
-//! `kvorum hunt`.
+//! Arguments of `kvorum hunt`.
 
 use std::path::PathBuf;
 
@@ -8,7 +8,7 @@ use clap::{Subcommand, ValueHint};
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = HUNT_HELP)]
 pub struct HuntArgs {
-    /// What to do; without a subcommand, lists the hunts
+    /// The subcommand to run. Without one, `kvorum hunt` lists the hunts.
     #[command(subcommand)]
     pub command: Option<HuntCommand>,
 }
@@ -27,7 +27,7 @@ Exit codes:
   2    the hunt or file doesn't exist, or the script is invalid
   3    a file or the progress database can't be used";
 
-/// What `kvorum hunt` does.
+/// The subcommands of `kvorum hunt`.
 #[derive(Clone, Debug, Subcommand)]
 pub enum HuntCommand {
     /// Show the bug report and create a starter script in the kvorum-hunts folder. Existing files are kept

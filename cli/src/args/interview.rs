@@ -1,4 +1,4 @@
-//! `kvorum interview`.
+//! Arguments of `kvorum interview`.
 
 use std::path::PathBuf;
 

@@ -1,4 +1,5 @@
-//! What is the learner's: `quiz`, `speak`, `learn`, `read`, `plan`, `progress`, `record`, `cheatsheet`, `estimate`, `book`.
+//! Arguments of the study commands: `quiz`, `speak`, `learn`, `read`, `plan`, `progress`, `record`, `cheatsheet`,
+//! `estimate` and `book`.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -12,14 +13,14 @@ use kvorum_quiz::typed;
 use super::{whole, within};
 use crate::exit::EXIT_CODES_HELP;
 
-/// The most questions asked in one sitting.
+/// The maximum number of questions in one quiz session.
 pub const QUESTIONS_MAX: usize = 500;
 
 /// `kvorum quiz`
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXIT_CODES_HELP, after_long_help = QUIZ_HELP, args_conflicts_with_subcommands = true)]
 pub struct QuizArgs {
-    /// What else there is to do than answering
+    /// The subcommand to run instead of a quiz session.
     #[command(subcommand)]
     pub command: Option<QuizCommand>,
     /// Ask only questions from this lesson
@@ -67,7 +68,7 @@ Exit codes:
   3    the progress database can't be used
   130  interrupted";
 
-/// What `kvorum quiz` does besides asking
+/// The subcommands of `kvorum quiz`.
 #[derive(Clone, Debug, Subcommand)]
 pub enum QuizCommand {
     /// Check the question bank and run every variant of its prediction questions (for course authors)
@@ -211,12 +212,12 @@ pub struct ProgressArgs {
     /// Print the output as JSON
     #[arg(long)]
     pub json: bool,
-    /// What to do with it.
+    /// The subcommand to run.
     #[command(subcommand)]
     pub action: Option<ProgressAction>,
 }
 
-/// What can be done with one's progress.
+/// The subcommands of `kvorum progress`.
 #[derive(Clone, Debug, Subcommand)]
 pub enum ProgressAction {
     /// Export your answers, study plans and lesson resets in JSON Lines format
@@ -317,12 +318,12 @@ Exit codes:
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXIT_CODES_HELP)]
 pub struct BookArgs {
-    /// What to do with it.
+    /// The subcommand to run.
     #[command(subcommand)]
     pub action: BookAction,
 }
 
-/// What can be done with the book.
+/// The subcommands of `kvorum book`.
 #[derive(Clone, Debug, Subcommand)]
 pub enum BookAction {
     /// Run every lab and write the website to a folder (same result as `mdbook build`)
@@ -341,12 +342,12 @@ pub enum BookAction {
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXIT_CODES_HELP)]
 pub struct RecordArgs {
-    /// What to do with it.
+    /// The subcommand to run.
     #[command(subcommand)]
     pub action: RecordAction,
 }
 
-/// What can be done with the file of the record.
+/// The subcommands of `kvorum record`, which maintain the progress database.
 #[derive(Clone, Debug, Subcommand)]
 pub enum RecordAction {
     /// Check the database for corruption, and show its location and how many answers it contains
@@ -359,7 +360,7 @@ fn questions(text: &str) -> Result<usize, String> {
     within(text, QUESTIONS_MAX)
 }
 
-/// The shortest and the longest time for one answer, seconds.
+/// The allowed range for the time limit of a spoken answer, in seconds.
 const SPEAKING_SECONDS: std::ops::RangeInclusive<f64> = 5.0..=1800.0;
 
 fn speaking_time(text: &str) -> Result<Duration, String> {

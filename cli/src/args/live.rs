@@ -1,4 +1,4 @@
-//! The commands of a live cluster.
+//! Arguments of the commands that start, monitor and inject faults into a live cluster.
 
 use core::time::Duration;
 use std::net::IpAddr;
@@ -9,7 +9,7 @@ use kvorum::NodeId;
 use kvorum::script::values::duration;
 use kvorum_server::cluster::{FAULT_WORDS, LIVE_SETTINGS};
 
-/// Which live cluster is meant.
+/// The argument that selects a live cluster by its data folder.
 #[derive(Clone, Debug, clap::Args)]
 pub struct DataArgs {
     /// The cluster's data folder
@@ -30,7 +30,7 @@ pub struct ServeArgs {
     /// The number of nodes. Each node runs in its own process [default: 3]
     #[arg(long, value_name = "COUNT")]
     pub nodes: Option<u32>,
-    /// Its folder.
+    /// The cluster's data folder.
     #[command(flatten)]
     pub folder: DataArgs,
     /// The way to handle concurrent writes. With `cas`, the replicas agree on each write. With `lww`, the last write
@@ -56,7 +56,7 @@ pub struct ServeArgs {
     /// List the supported Redis commands and exit
     #[arg(long)]
     pub commands: bool,
-    /// Known so that it is refused with a reason.
+    /// Not supported. The option is parsed only so that the error message can explain why.
     #[arg(long, hide = true)]
     pub join: Option<String>,
 }
@@ -73,7 +73,7 @@ pub struct ServeNodeArgs {
 /// `kvorum top`
 #[derive(Clone, Debug, clap::Args)]
 pub struct TopArgs {
-    /// Its folder.
+    /// The cluster's data folder.
     #[command(flatten)]
     pub folder: DataArgs,
     /// Collect statistics for one second, print them and exit. This is the default when the output is piped
@@ -85,7 +85,7 @@ pub struct TopArgs {
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = FAULT_WORDS)]
 pub struct FaultArgs {
-    /// Its folder.
+    /// The cluster's data folder.
     #[command(flatten)]
     pub folder: DataArgs,
     /// The fault to inject (see the list below). Omit it to show the active faults
@@ -93,7 +93,8 @@ pub struct FaultArgs {
     /// The target node
     pub node: Option<String>,
     /// The other node or the duration, if the fault needs one
-    // By itself, for -30s: a list that took hyphens would take the options behind it too.
+    // This is separate from `more` so that it can accept a value such as `-30s`. A list that accepted leading hyphens
+    // would also swallow the options that follow it.
     #[arg(allow_hyphen_values = true)]
     pub with: Option<String>,
     /// The remaining nodes, if the fault involves more than two

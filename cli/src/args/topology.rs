@@ -1,4 +1,4 @@
-//! What can be said of a change of members: `plan-topology`.
+//! Arguments of `kvorum plan-topology`, which describe a topology change.
 
 use std::path::PathBuf;
 
@@ -81,26 +81,26 @@ Exit codes:
   3    the SVG files can't be written";
 
 impl PlanTopologyArgs {
-    /// N, given or usual.
+    /// Returns the replication factor from the command line, or the default.
     #[must_use]
     pub fn copies(&self) -> usize {
         copies(self.copies, self.nodes)
     }
 }
 
-/// A node that joins, with what was said of it.
+/// The value of `--join`: a new node, with an optional zone and weight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Joiner {
-    /// Who.
+    /// The id of the joining node.
     pub node: NodeId,
-    /// Where, if that was said.
+    /// The node's availability zone, if one was given.
     pub zone: Option<Zone>,
-    /// How large a share it takes, if that was said.
+    /// The node's weight, which scales its fraction of the data, if one was given.
     pub weight: Option<u32>,
 }
 
 impl Joiner {
-    /// `n6`, `n6:z2`, `n6:z2:4`; a zone that is left out, as in `n6::4`, was not said.
+    /// Parses `n6`, `n6:z2` or `n6:z2:4`. The zone may be empty, as in `n6::4`.
     fn read(text: &str) -> Result<Self, String> {
         let mut parts = text.split(':');
         let node = node(parts.next().unwrap_or_default())?;
@@ -118,12 +118,12 @@ impl Joiner {
     }
 }
 
-/// `n6`.
+/// Parses a node id such as `n6`.
 pub(crate) fn node(text: &str) -> Result<NodeId, String> {
     text.parse::<NodeId>().map_err(|why| why.to_string())
 }
 
-/// A weight that a member may have.
+/// Parses a node weight between 1 and `WEIGHT_MAX`.
 pub(crate) fn weight(text: &str) -> Result<u32, String> {
     let weight = text.parse().ok();
     let weight = weight.filter(|weight| (1..=WEIGHT_MAX).contains(weight));

@@ -1,4 +1,4 @@
-//! `kvorum exercise hint` and `solution`.
+//! `kvorum exercise hint` and `kvorum exercise solution`.
 
 use std::io::Write as _;
 
@@ -8,7 +8,7 @@ use super::{Asking, refused};
 use crate::exit::{Exit, Stop};
 use crate::terminal::Terminal;
 
-/// Shows the next hint, below those that were taken. Each counts in the record with the next check.
+/// Prints the next hint after the hints already revealed. The next check saves the hint count in the progress database.
 pub(super) fn hint(
     exercise: &Exercise,
     workshop: &mut Workshop,
@@ -31,7 +31,7 @@ pub(super) fn hint(
     Ok(Exit::Done)
 }
 
-/// Prints the solution. Until the next pass it counts as every hint.
+/// Prints the reference solution. Until the learner next passes the exercise, this counts as having used every hint.
 pub(super) fn solution(
     exercise: &Exercise,
     language: Language,

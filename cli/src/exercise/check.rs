@@ -1,4 +1,4 @@
-//! `kvorum exercise check`.
+//! `kvorum exercise check`: tests the learner's solution once.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -18,7 +18,7 @@ use crate::numbers::counted;
 use crate::record;
 use crate::terminal::{BAD, GOOD, Terminal, printable};
 
-/// Checks the learner's file, keeps how it went, and shows it.
+/// Tests the learner's solution, then saves and prints the result.
 pub(super) fn check(
     sheet: &Sheet,
     mut workshop: Workshop,
@@ -46,12 +46,12 @@ pub(super) fn check(
     show(sheet, &checked.map_err(refused)?, workshop, db, terminal)
 }
 
-/// What a learner sees of a check that is not over.
+/// Formats the status line for a running check, in which `holds` tests have passed so far.
 pub(super) fn under_way(holds: usize, test: &str) -> String {
     format!("{holds} passed, checking: {test}")
 }
 
-/// Keeps how a check went, and shows it.
+/// Saves the result of a check and prints it.
 pub(super) fn show(
     sheet: &Sheet,
     checked: &Checked,
@@ -67,7 +67,7 @@ pub(super) fn show(
     match &checked.failure {
         Some(failure) => {
             failed(failure, terminal)?;
-            // What the compiler says stands alone.
+            // A compile or load error is shown without the rerun and hint suggestions.
             if !matches!(failure.happened, Happened::NotLoaded(_)) {
                 let number = &sheet.exercise.card.number;
                 let again = format!("kvorum exercise check {number} --seed {}", sheet.seed);
@@ -87,7 +87,7 @@ pub(super) fn show(
     Ok(Exit::of_check(checked.failure.is_none()))
 }
 
-/// Keeps how a check went: beside the learner's file for other tools, and in the record.
+/// Saves the result of a check in the progress database, and next to the learner's file for other tools to read.
 pub(super) fn keep(
     sheet: &Sheet,
     checked: &Checked,
@@ -106,17 +106,17 @@ pub(super) fn keep(
     workshop.keep().map_err(refused)
 }
 
-/// Shows the first check that failed.
+/// Prints the first test failure.
 pub(super) fn failed(failure: &Failure, terminal: &mut Terminal) -> Result<(), Stop> {
     let headline = failure.headline();
-    // What a compiler says is laid out.
+    // A multi-line compiler message is already formatted, so don't rewrap it.
     if matches!(failure.happened, Happened::NotLoaded(_)) && headline.contains('\n') {
         writeln!(terminal, "{}", printable(&typed(&headline)))?;
         return Ok(());
     }
     terminal.item("", 0, BAD, &headline)?;
     for line in failure.details() {
-        // What has a margin is laid out; the rest is prose.
+        // Indented lines are preformatted. All other lines are prose and get wrapped.
         if line.is_empty() || line.starts_with(' ') {
             writeln!(terminal, "{}", printable(&line))?;
         } else {
@@ -126,7 +126,8 @@ pub(super) fn failed(failure: &Failure, terminal: &mut Terminal) -> Result<(), S
     Ok(())
 }
 
-/// Shows what held, and what a strong answer does beyond it. Between keys the names of the checks take too much room.
+/// Prints the tests that passed, followed by notes on what a strong answer adds. Interactive watch mode prints only the
+/// number of tests, to save space.
 pub(super) fn passed(
     exercise: &Exercise,
     checked: &Checked,

@@ -1,4 +1,4 @@
-//! How far the learner has come with the exercises, and which one comes next.
+//! Tracks the learner's progress through the exercises and recommends the next one.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
@@ -17,28 +17,28 @@ use crate::exit::Stop;
 use crate::record;
 use crate::terminal::{COMMAND, Terminal};
 
-/// Exercises of a higher difficulty wait until the others are passed.
+/// Exercises above this difficulty are recommended only after the easier ones.
 const HARD_ABOVE: u8 = 3;
-/// Questions of a lesson that were met before their answers say that it is weak.
+/// The minimum number of a lesson's questions that the learner must have seen before the lesson can count as weak.
 const MET_MIN: u32 = 4;
-/// Below this share of right answers it is.
+/// A lesson is weak if the fraction of correct answers is below this threshold.
 const WEAK_BELOW: f64 = 0.6;
 
-/// What the record says of exercises, hunts and lessons.
+/// The learner's results for exercises, bug hunts and lessons, read from the progress database.
 #[derive(Debug, Default)]
 pub(crate) struct CourseLearner {
     items: BTreeMap<String, ItemState>,
     lessons: Vec<LessonProgress>,
 }
 
-/// What the record and the learner's folder say of the exercises.
+/// The state of all exercises, based on the progress database and the learner's exercise folder.
 #[derive(Debug, Default)]
 pub(super) struct Course {
     learner: CourseLearner,
     begun: Vec<&'static str>,
 }
 
-/// How one exercise stands.
+/// The learner's status in one exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CourseState {
     Open,
@@ -46,7 +46,7 @@ pub(super) enum CourseState {
     Passed,
 }
 
-/// The exercise to go on with.
+/// The recommended next exercise, with the reason for the recommendation.
 #[derive(Clone, Debug)]
 pub(super) struct CourseNext {
     pub(super) exercise: &'static Exercise,
@@ -54,7 +54,7 @@ pub(super) struct CourseNext {
 }
 
 impl CourseLearner {
-    /// Looks at the record. Looking does not make one.
+    /// Reads the progress database. If the database doesn't exist, returns an empty result without creating it.
     pub(crate) fn read(db: Option<&Path>, terminal: &mut Terminal) -> Result<Self, Stop> {
         if !record::path(db)?.exists() {
             return Ok(Self::default());
@@ -68,12 +68,12 @@ impl CourseLearner {
         })
     }
 
-    /// Whether an exercise was ever passed, or a hunt's bug found.
+    /// Returns whether the learner has ever passed this exercise or bug hunt.
     pub(crate) fn has_passed(&self, item: &str) -> bool {
         self.items.get(item).is_some_and(ItemState::was_right)
     }
 
-    /// Why a lesson is weak, where the answers to its questions say so.
+    /// Returns the learner's quiz score as text if the lesson is weak, or `None` otherwise.
     pub(crate) fn weakness(&self, lesson: u8) -> Option<String> {
         let LessonProgress { seen, known, .. } =
             self.lessons.iter().find(|one| one.lesson == lesson)?;
@@ -83,7 +83,7 @@ impl CourseLearner {
 }
 
 impl Course {
-    /// Looks at the record and the folder. Looking does not make them.
+    /// Reads the progress database and the exercise folder, without creating either of them.
     pub(super) fn read(
         workshop: &Workshop,
         db: Option<&Path>,
@@ -109,13 +109,13 @@ impl Course {
         }
     }
 
-    /// How many exercises were passed.
+    /// Returns the number of exercises that the learner has passed.
     pub(super) fn passed(&self) -> usize {
         let passed = |exercise: &&Exercise| self.state(&exercise.card) == CourseState::Passed;
         exercises().iter().filter(passed).count()
     }
 
-    /// The first exercise that this one builds on and that was not passed.
+    /// Returns the first prerequisite of `card` that the learner hasn't passed yet.
     pub(super) fn waits_for(&self, card: &Card) -> Option<&'static Card> {
         let mut all = exercises().iter().map(|exercise| &exercise.card);
         all.find(|other| {
@@ -123,7 +123,7 @@ impl Course {
         })
     }
 
-    /// How ready the learner is for a lesson, in percent.
+    /// Returns the learner's readiness for a lesson, in percent.
     pub(super) fn readiness(&self, lesson: u8) -> Option<f64> {
         let lesson = self
             .learner
@@ -133,13 +133,13 @@ impl Course {
         Some((100.0 * lesson.readiness.share).round())
     }
 
-    /// Why a lesson is weak, where the answers to its questions say so.
+    /// Returns the learner's quiz score as text if the lesson is weak, or `None` otherwise.
     pub(super) fn weakness(&self, lesson: u8) -> Option<String> {
         self.learner.weakness(lesson)
     }
 
-    /// What to go on with after `this`: what was begun, then what belongs to a weak lesson, then the others in the order
-    /// of the course, the hard ones last.
+    /// Recommends the exercise to do after `this`. Started exercises come first, then exercises from weak lessons, then
+    /// the rest in course order, with the hard exercises last.
     pub(super) fn next(&self, this: Option<&Exercise>) -> Option<CourseNext> {
         let this = this.map(|this| this.card.id.as_str());
         let is_open = |exercise: &&Exercise| {
@@ -174,7 +174,8 @@ impl Course {
     }
 }
 
-/// What the quiz is to ask more, for the exercises that failed at the latest check or took hints.
+/// Returns the topics that the quiz should ask about more often. They come from the exercises whose latest check failed
+/// or used hints.
 pub(crate) fn calls(record: &Record) -> Result<Vec<ExerciseCall>, Stop> {
     let filter = AttemptFilter {
         kind: Some(AttemptKind::Exercise),
@@ -200,7 +201,8 @@ pub(crate) fn calls(record: &Record) -> Result<Vec<ExerciseCall>, Stop> {
     Ok(calls.collect())
 }
 
-/// The exercises that can be begun, for a plan: those that were begun first, then the easiest of each lesson.
+/// Returns the unfinished exercises whose prerequisites are met, for the study plan. Started exercises come first, and
+/// the rest are sorted by difficulty.
 pub(crate) fn offers(db: Option<&Path>, terminal: &mut Terminal) -> Result<Vec<Offer>, Stop> {
     let course = Course::read(&super::workshop()?, db, terminal)?;
     let cards = exercises().iter().map(|exercise| &exercise.card);
@@ -221,7 +223,7 @@ pub(crate) fn offers(db: Option<&Path>, terminal: &mut Terminal) -> Result<Vec<O
     Ok(offers.collect())
 }
 
-/// Says what a pass did for its lesson.
+/// Prints the learner's readiness for the exercise's lesson, and the previous value if passing the exercise raised it.
 pub(super) fn show_gain(
     exercise: &Exercise,
     before: &Course,
@@ -239,7 +241,7 @@ pub(super) fn show_gain(
     Ok(())
 }
 
-/// Says what to go on with.
+/// Prints the recommended next exercise and how to start it.
 pub(super) fn show_next(
     next: Option<&CourseNext>,
     asking: Asking,

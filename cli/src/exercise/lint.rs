@@ -1,4 +1,4 @@
-//! `kvorum exercise lint`.
+//! `kvorum exercise lint`: validates the exercises themselves, for course authors.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -11,7 +11,8 @@ use crate::exit::{Exit, Stop};
 use crate::numbers::counted;
 use crate::terminal::{BAD, GOOD, Terminal, printable};
 
-/// Checks what the authors of the exercises promise; says of each exercise, as soon as it is known, what came of it.
+/// Checks that starter files fail, solutions pass and mutants are caught. Prints each exercise's result as soon as it
+/// is ready.
 pub(super) fn lint(
     exercise: Option<&str>,
     language: Option<Language>,
@@ -49,7 +50,7 @@ pub(super) fn lint(
     Ok(Exit::of_check(report.findings.is_empty()))
 }
 
-/// `ok  2.1 ring: 12 of 12 mutants caught`, and what is wrong below it.
+/// Prints one exercise's result, such as `ok  2.1 ring: 12 of 12 mutants caught`, followed by any findings.
 fn whole(exercise: &Exercise, report: &Report, terminal: &mut Terminal) -> Result<(), Stop> {
     let card = &exercise.card;
     let (style, mark) = match report.findings.is_empty() {
@@ -65,11 +66,11 @@ fn whole(exercise: &Exercise, report: &Report, terminal: &mut Terminal) -> Resul
     for finding in &report.findings {
         writeln!(terminal, "    {}", printable(finding))?;
     }
-    // Somebody may wait for the next line in a file.
+    // Flush now, because someone may be following the output in a log file.
     terminal.finish()
 }
 
-/// What was checked, and what came of it, in a sentence.
+/// Returns a one-sentence summary of the lint run.
 fn sum(exercises: usize, report: &Report) -> String {
     let languages: Vec<&str> = report.languages.iter().map(|it| it.title()).collect();
     let by = report.caught.iter().map(|(layer, count)| {

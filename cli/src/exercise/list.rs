@@ -1,4 +1,4 @@
-//! `kvorum exercise list`.
+//! `kvorum exercise list`: shows the exercises and the learner's status in each.
 
 use std::io::Write as _;
 
@@ -10,13 +10,13 @@ use super::course::{Course, CourseState, show_next};
 use crate::exit::{Exit, Stop};
 use crate::terminal::{ASIDE, GOOD, TITLE, Terminal};
 
-/// Columns of a row before the title.
+/// The width of the part of a row that precedes the title, in columns.
 const BEFORE_TITLE: usize = 19;
-/// Terminals below this have no room for what an exercise takes.
+/// Terminals with fewer columns than this don't show an exercise's difficulty and duration.
 const NARROW: usize = 64;
 
-/// Shows the exercises by lesson, which are passed, and what comes next. With a `filter` only those that have all its
-/// words.
+/// Prints the exercises by lesson, with their status and a recommendation. Only exercises that match every word of
+/// `filter` are listed.
 pub(super) fn list(filter: &str, course: &Course, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let wanted = filter.to_lowercase();
     let words: Vec<&str> = wanted.split_whitespace().collect();
@@ -46,7 +46,8 @@ pub(super) fn list(filter: &str, course: &Course, terminal: &mut Terminal) -> Re
     Ok(Exit::Done)
 }
 
-/// The same from within `this` exercise, in so many rows: lessons of which nothing is under way and nothing comes next are one line.
+/// Prints the exercise list for watch mode. If the full list needs more than `rows` rows, every lesson except the one
+/// with the next exercise is collapsed to a single line.
 pub(super) fn summary(
     course: &Course,
     this: &Exercise,
@@ -79,7 +80,8 @@ pub(super) fn summary(
     show_next(next.as_ref(), Asking::ByKey, terminal)
 }
 
-/// A number is a lesson's; any other word stands somewhere in what is known of the exercise.
+/// Returns whether an exercise matches a filter word. An integer matches the lesson number. Any other word matches the
+/// status, or a substring of the number, id, title, concepts or lesson title.
 fn has(card: &Card, state: CourseState, word: &str) -> bool {
     if let Ok(lesson) = word.parse::<u8>() {
         return card.lesson() == lesson;

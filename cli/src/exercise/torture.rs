@@ -1,4 +1,4 @@
-//! `kvorum exercise torture`: a whole node of the learner's, under everything at once, seed after seed.
+//! `kvorum exercise torture`: tests the learner's complete node implementation with random workloads and faults.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -14,7 +14,8 @@ use crate::interrupt::Interrupt;
 use crate::numbers::counted;
 use crate::terminal::{GOOD, Terminal};
 
-/// Runs the learner's file under `seeds` seeds from 1 on, and shows the first that breaks a promise, at its smallest.
+/// Runs the learner's solution with seeds 1 to `seeds`, and prints the first guarantee violation, shrunk to a minimal
+/// case.
 pub(super) fn torture(
     exercise: &'static Exercise,
     language: Option<Language>,

@@ -1,9 +1,9 @@
-//! `kvorum exercise watch`: the learner's file is checked on each save.
+//! `kvorum exercise watch`: tests the learner's solution each time it is saved.
 //!
 //! ```text
-//!   saves, keys --> Watch --job--> Bench, a thread with a process of the language that stays up
+//!   saves, keys --> Watch --job--> WatchBench (a thread with a long-lived Python or Java process)
 //!                     ^               |
-//!                     '-----news------'
+//!                     '----results----'
 //! ```
 
 mod bench;
@@ -25,7 +25,7 @@ use super::{Asking, aid, begin, current, list, refused, started, workshop};
 use crate::exit::{Exit, Stop};
 use crate::terminal::Terminal;
 
-/// How often the learner's folder is looked at. What is saved is checked once it stays the same for as long.
+/// The polling interval for the learner's folder. A saved file is tested once it has been unchanged for one interval.
 const LOOK_TIME: Duration = Duration::from_millis(100);
 
 struct Watch<'a> {
@@ -35,12 +35,12 @@ struct Watch<'a> {
     saves: Saves,
     bench: WatchBench,
     course: Course,
-    /// What is going on, for the line above the keys.
+    /// The status message shown in the footer, above the key bindings.
     doing: String,
 }
 
-/// Checks an exercise on each save until the learner leaves; without a name the one at hand, and where none was started
-/// the one that comes next.
+/// Tests an exercise on every save until the learner quits. The default is the current exercise, or the recommended
+/// next one if none was started.
 pub(super) fn watch(
     exercise: Option<&'static Exercise>,
     language: Option<Language>,
@@ -120,7 +120,7 @@ impl Watch<'_> {
         terminal.offer("To continue: ", &format!("kvorum exercise watch {number}"))
     }
 
-    /// Makes the exercise at hand the one that other commands mean.
+    /// Makes the watched exercise and its language the default for the other `kvorum exercise` commands.
     fn turn_to_sheet(&mut self) -> Result<(), Stop> {
         self.workshop.settings.language = self.sheet.language;
         self.workshop.settings.exercise = Some(self.sheet.exercise.card.id.clone());
@@ -171,7 +171,7 @@ impl Watch<'_> {
     }
 
     fn obey(&mut self, key: char, screen: &mut Screen<'_>) -> Result<(), Stop> {
-        // Another command may have changed it since.
+        // Reload the workshop settings, because another command may have changed them.
         self.workshop = workshop()?;
         match key {
             'c' => self.bench.check(&self.sheet),
@@ -214,7 +214,7 @@ impl Watch<'_> {
         Ok(())
     }
 
-    /// What goes on, the keys, and how much of the course is passed.
+    /// Returns the footer's three lines: the status message, the key bindings and a progress bar for the course.
     fn footer(&self, screen: &Screen<'_>) -> [String; 3] {
         let (passed, all) = (self.course.passed(), exercises().len());
         let columns = screen.columns() - 1;

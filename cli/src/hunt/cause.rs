@@ -1,4 +1,4 @@
-//! What a learner is asked after a find: what was wrong.
+//! The multiple-choice question about the root cause, asked after the learner has reproduced a bug.
 
 use std::io::Write as _;
 
@@ -10,10 +10,11 @@ use crate::name::typed;
 use crate::quiz::{Wanted, ask_for};
 use crate::terminal::{BAD, COMMAND, GOOD, TITLE, Terminal, wrapped};
 
-/// Columns before a cause.
+/// The indentation of each option's text, in columns.
 const INDENT: usize = 5;
 
-/// Asks for the cause until it is right, then tells what there is to know of it. False where the input ended before.
+/// Asks for the root cause until the learner picks the right one, then explains the bug. Returns `false` if the input
+/// ends first.
 pub(super) fn ask(hunt: &Hunt, terminal: &mut Terminal) -> Result<bool, Stop> {
     let causes = hunt.causes();
     let count = causes.len();
@@ -59,9 +60,9 @@ pub(super) fn ask(hunt: &Hunt, terminal: &mut Terminal) -> Result<bool, Stop> {
     }
 }
 
-/// A text behind a word that stands out.
+/// Prints wrapped `text` after the highlighted label `lead`.
 fn told(lead: &str, text: &str, terminal: &mut Terminal) -> Result<(), Stop> {
-    // Styles take no columns.
+    // Wrap without the ANSI style codes, because they take up no screen width.
     let plain = anstream::adapter::strip_str(lead).to_string();
     let lines = wrapped(&format!("{plain} {}", typed(text)), terminal.columns());
     for (at, line) in lines.iter().enumerate() {

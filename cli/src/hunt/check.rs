@@ -1,4 +1,4 @@
-//! `kvorum hunt check`.
+//! `kvorum hunt check`: decides whether the learner's script exposes the bug.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -18,12 +18,12 @@ use crate::name::list_commands;
 use crate::record;
 use crate::terminal::{ASIDE, BAD, COMMAND, GOOD, TITLE, Terminal, clipped, printable};
 
-/// Lines of the picture in characters that say how a run ended.
+/// The number of lines shown from the end of a run's text diagram.
 const EVENT_LINES: usize = 12;
-/// Columns before what is said about a line.
+/// The indentation of the result printed under a failed script line, in columns.
 const INDENT: usize = 6;
 
-/// Runs the learner's script on both clusters, keeps what came of it, and says it.
+/// Runs the learner's script on the broken cluster and on a healthy one, then saves and prints the verdict.
 pub(super) fn check(
     hunt: &'static Hunt,
     mut workshop: Workshop,
@@ -63,7 +63,8 @@ pub(super) fn check(
     Ok(Exit::of_check(is_found))
 }
 
-/// Keeps what a script came to in the record, as a check of an exercise. The script that one begins with is no try.
+/// Saves the verdict in the progress database as an exercise attempt. Running the unmodified starter script doesn't
+/// count as an attempt.
 fn keep(
     hunt: &Hunt,
     text: &str,
@@ -119,7 +120,7 @@ fn keep(
     workshop.keep().map_err(refused)
 }
 
-/// Says what a script shows, and what happened.
+/// Prints the verdict, the lines that failed and the last events of the run.
 fn tell(hunt: &Hunt, judged: &Judged, terminal: &mut Terminal) -> Result<(), Stop> {
     let Judged {
         verdict,
@@ -178,7 +179,7 @@ fn tell(hunt: &Hunt, judged: &Judged, terminal: &mut Terminal) -> Result<(), Sto
     }
 }
 
-/// What to think of next, for a script that a sound cluster does not hold.
+/// Returns advice for a script that also fails on the healthy cluster.
 fn objection(broken: &Played, sound: &Played) -> String {
     let fails_there = |step: &&Step| sound.failed().any(|other| other.line == step.line);
     if let Some(step) = broken.failed().find(|step| !fails_there(step)) {
@@ -202,7 +203,7 @@ fn objection(broken: &Played, sound: &Played) -> String {
     }
 }
 
-/// What to think of next, for a script that shows nothing.
+/// Returns advice for a script that passes on the broken cluster.
 fn nudge(broken: &Played) -> &'static str {
     if !broken.has_claims() {
         "Your script doesn't check anything yet. Add the expected result after a read, as in `get order-1 -> \
@@ -221,7 +222,7 @@ fn headline(text: &str, terminal: &mut Terminal) -> Result<(), Stop> {
     Ok(())
 }
 
-/// The lines that failed, with what came instead.
+/// Prints each failed script line with its actual result.
 fn fails(played: &Played, terminal: &mut Terminal) -> Result<(), Stop> {
     for step in played.failed() {
         let source = printable(&step.source);
@@ -233,7 +234,7 @@ fn fails(played: &Played, terminal: &mut Terminal) -> Result<(), Stop> {
             terminal,
             "{line:>4}  {COMMAND}{source}{expected}{COMMAND:#}"
         )?;
-        // Below a checker's words there may be a picture of its own.
+        // Show only the first line, because a checker's message may be followed by a diagram.
         let got = step.printed.lines().next().unwrap_or_default();
         let got = match got.strip_prefix("failed: ") {
             Some(words) => words.to_owned(),

@@ -1,4 +1,4 @@
-//! `kvorum hunt`: the hunts there are, what was found, and what comes next.
+//! `kvorum hunt` without a subcommand: lists the hunts with their status, and recommends the next one.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -11,10 +11,11 @@ use crate::exercise::CourseLearner;
 use crate::exit::{Exit, Stop};
 use crate::terminal::{ASIDE, GOOD, TITLE, Terminal};
 
-/// Columns of a row before and behind the title.
+/// The width of a row without its title, in columns.
 const AROUND_TITLE: usize = 43;
 
-/// The hunt to go on with, and why: one that was begun, then one of a weak lesson, then the easiest.
+/// Returns the recommended next hunt and the reason. A started hunt comes first, then one from a weak lesson, then the
+/// easiest.
 fn next(learner: &CourseLearner, workshop: &Workshop) -> Option<(&'static Hunt, String)> {
     let is_begun = |hunt: &Hunt| file(hunt, workshop).is_file();
     let left = hunts()
@@ -60,7 +61,7 @@ pub(super) fn list(
     Ok(Exit::Done)
 }
 
-/// Says what to go on with.
+/// Prints the recommended next hunt and how to start it.
 pub(super) fn show_next(
     workshop: &Workshop,
     db: Option<&Path>,

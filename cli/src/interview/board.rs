@@ -1,4 +1,5 @@
-//! The design: written into a file, checked whenever that is saved, and run under the interviewer's faults.
+//! The design part of a mock interview. The candidate edits a design file, which is validated on every save and then
+//! simulated under faults.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -19,19 +20,19 @@ use crate::files::write_file;
 use crate::name::quoted;
 use crate::terminal::{ASIDE, BAD, COMMAND, GOOD, TITLE, wrapped};
 
-/// The design's file.
+/// The name of the design file.
 pub(super) const DESIGN: &str = "design.toml";
-/// Bytes of a design.
+/// The maximum size of a design file, in bytes.
 pub(super) const DESIGN_BYTES_MAX: usize = 64 * 1024;
-/// How often the file is looked at.
+/// The polling interval for changes to the design file.
 const LOOK: Duration = Duration::from_millis(300);
-/// Columns before the texts of a claim.
+/// The indentation of a claim's text in the test results, in columns.
 const INDENT: usize = 8;
 
-/// A design for the scenario that is meant, where one is.
+/// Parses a design. If `meant` is given, the design must be for that scenario.
 ///
 /// # Errors
-/// All that is wrong with the file, line by line.
+/// Returns every problem in the file, each with its line number.
 pub(super) fn read_design(text: &str, meant: Option<&Scenario>) -> Result<Design, Vec<Problem>> {
     let design = Design::read(text)?;
     match meant.filter(|meant| meant.id != design.scenario.id) {
@@ -55,7 +56,7 @@ impl Room<'_> {
         self.journal.path(DESIGN)
     }
 
-    /// The candidate writes the design down. It is checked whenever it is saved, and taken once it makes sense.
+    /// Asks the candidate to fill in the design file, and waits until they submit a valid design.
     pub(super) fn design(&mut self) -> Result<Option<Ending>, Stop> {
         let path = self.design_file();
         if !path.exists() {
@@ -73,7 +74,7 @@ impl Room<'_> {
         self.edited()
     }
 
-    /// The candidate may change a design that fell, or stand by it.
+    /// Lets the candidate revise or keep a design that failed its tests.
     pub(super) fn mend(&mut self) -> Result<Option<Ending>, Stop> {
         self.interviewer(
             "You can change your design and I'll test it again, or you can keep it as it is.",
@@ -81,7 +82,8 @@ impl Room<'_> {
         self.edited()
     }
 
-    /// Waits until the file is as the candidate wants it; keeps it, or that it stays as it was.
+    /// Validates the design file on every save until the candidate submits it. Then records the new design, or that it
+    /// is unchanged.
     fn edited(&mut self) -> Result<Option<Ending>, Stop> {
         let path = self.design_file();
         self.styled(COMMAND, &path.display().to_string())?;
@@ -100,7 +102,7 @@ impl Room<'_> {
             }
             let line = match self.terminal.is_typed_into() {
                 true => self.terminal.read_key_within(LOOK).map_err(gone)?,
-                // In a pipe the file is as it is.
+                // With piped input, nobody is editing the file, so submit it as it is.
                 false => Some(Line::Text(String::new())),
             };
             match line {
@@ -129,7 +131,7 @@ impl Room<'_> {
         }
     }
 
-    /// Tells what is wrong with the file, all at once, or that it can run.
+    /// Prints all validation errors in the design, or confirms that it is valid.
     fn judged(&mut self, design: &Result<Design, Vec<Problem>>) -> Result<(), Stop> {
         match design {
             Ok(design) => {
@@ -154,7 +156,7 @@ impl Room<'_> {
         }
     }
 
-    /// The design as one would draw it, with a put and a get on their way.
+    /// Prints a whiteboard diagram of the design with the paths of a put and a get, and saves it as SVG.
     fn draw(&mut self, design: &Design) -> Result<(), Stop> {
         let drawing = drawing::text(design);
         self.write(&format!("\n{}\n", drawing.trim_end()))?;
@@ -163,7 +165,7 @@ impl Room<'_> {
         self.styled(ASIDE, &format!("Diagram saved to {}", svg.display()))
     }
 
-    /// Runs the design under the interviewer's faults, and tells what became of each claim.
+    /// Simulates the design under the interviewer's faults, and prints whether each claim passed.
     pub(super) fn run(&mut self) -> Result<(), Stop> {
         self.write("\n")?;
         self.styled(TITLE, "Testing your design under failures")?;
@@ -176,7 +178,7 @@ impl Room<'_> {
             }
         });
         told?;
-        // An earlier release may have known other settings.
+        // A design saved by an earlier release may use settings that are no longer valid.
         let Some(ran) = ran else {
             return self.note(Event::Kept);
         };
@@ -190,7 +192,7 @@ impl Room<'_> {
         self.note(ran.event)
     }
 
-    /// A claim stands, or falls with the script that shows it.
+    /// Prints PASS or FAIL for a claim. For a failure, also prints and saves a script that reproduces it.
     fn tell(&mut self, outcome: &ClaimOutcome, fell: usize) -> Result<(), Stop> {
         let (style, came) = match outcome.held {
             true => (GOOD, "PASS"),
@@ -223,7 +225,8 @@ impl Room<'_> {
         self.write(&format!("{:INDENT$}{command}\n", ""))
     }
 
-    /// What the last run said would have held, once the candidate had a word on it.
+    /// Prints a possible fix for each claim that failed in the last run. This is called after the candidate has
+    /// commented on the failure.
     pub(super) fn show_remedies(&mut self) -> Result<(), Stop> {
         let trials = self.session.transcript.trials();
         let fell = trials.last().into_iter().flat_map(|claims| claims.iter());

@@ -1,4 +1,4 @@
-//! What kind of interview it is to be, where the command line does not say.
+//! Prompts for the interview options that are missing from the command line.
 
 use std::io::Write as _;
 
@@ -15,14 +15,14 @@ use crate::name::list_commands;
 use crate::record::unusable;
 use crate::terminal::wrapped;
 
-/// An interview to be held.
+/// The chosen scenario, length and seniority level of a new interview.
 pub(super) struct Wish {
     pub(super) scenario: &'static Scenario,
     pub(super) length: Length,
     pub(super) level: Level,
 }
 
-/// Asks for what was not said, where somebody types; nothing where they leave.
+/// Fills in the missing options, with prompts if the terminal is interactive. Returns `None` if the user quits.
 pub(super) fn choose(
     args: &InterviewArgs,
     named: Option<&'static Scenario>,
@@ -65,7 +65,7 @@ pub(super) fn choose(
     }))
 }
 
-/// The scenario: for a drill, and in a pipe, the one that was held least.
+/// Asks the user to pick a scenario. For a drill or with piped input, picks the least practiced scenario instead.
 fn scenario(
     length: Length,
     record: &Record,
@@ -94,7 +94,7 @@ fn scenario(
     Ok(chosen.map(|chosen| &scenario::all()[chosen]))
 }
 
-/// Which of a few options somebody takes, by its number.
+/// Shows a numbered menu and returns the index of the chosen option, or `None` if the user quits.
 fn pick(
     question: &str,
     options: &[&str],
@@ -128,7 +128,7 @@ fn pick(
     }
 }
 
-/// The scenarios that there are, with the command for each.
+/// Lists the scenarios, each with the command that prints its interviewer's guide.
 pub(super) fn list(terminal: &mut crate::terminal::Terminal) -> Result<Exit, Stop> {
     writeln!(terminal, "Print the interviewer's guide for a scenario:")?;
     let commands: Vec<(String, &str)> = scenario::all()

@@ -1,4 +1,5 @@
-//! The marks, each beside the words that it rests on, and the verdict that they make.
+//! Scores a mock interview. Each rubric score is shown with the quotes that support it, followed by the overall
+//! verdict.
 
 use std::collections::BTreeMap;
 
@@ -19,20 +20,20 @@ use crate::files::write_file;
 use crate::record::unusable;
 use crate::terminal::{ASIDE, BAD, COMMAND, GOOD, TITLE};
 
-/// The page to keep.
+/// The file name of the saved interview report.
 pub(super) const PAGE: &str = "verdict.md";
-/// Grounds of a mark that are shown; the page has all of them.
+/// The maximum number of supporting quotes shown for a score. The saved report has all of them.
 const GROUNDS_MAX: usize = 3;
-/// Columns of a dimension's name.
+/// The width of a rubric dimension's name, in columns.
 const NAME_COLUMNS: usize = 18;
 
-/// `####`, so many of them as the mark has.
+/// Draws a score from 0 to 4 as a bar, such as `###.` for 3.
 pub(super) fn bar(mark: u8) -> String {
     let mark = usize::from(mark.min(4));
     "#".repeat(mark) + &".".repeat(4 - mark)
 }
 
-/// The last mark of each dimension before this interview.
+/// Returns the latest score for each rubric dimension from the interviews that started before `begun_ms`.
 fn earlier(record: &Record, begun_ms: i64) -> Result<BTreeMap<String, u8>, Stop> {
     let held = held(record).map_err(unusable)?;
     let before = held.into_iter().filter(|held| held.begun_ms < begun_ms);
@@ -40,7 +41,8 @@ fn earlier(record: &Record, begun_ms: i64) -> Result<BTreeMap<String, u8>, Stop>
 }
 
 impl Room<'_> {
-    /// Shows a dimension, and takes the candidate's mark where no run has settled it.
+    /// Shows one rubric dimension and saves its score. The candidate enters the score, unless the test results allow
+    /// only one value.
     pub(super) fn mark(&mut self, id: &str, record: &Record) -> Result<Option<Ending>, Stop> {
         let proposals = propose(&self.session);
         let Some(proposal) = proposals.iter().find(|one| one.dimension == id) else {
@@ -54,7 +56,7 @@ impl Room<'_> {
             self.say(text)?;
         }
         self.show(proposal)?;
-        // What was typed before is no mark.
+        // Discard type-ahead, so that it isn't read as a score.
         self.terminal.forget_typed().map_err(gone)?;
         let (least, most) = proposal.range;
         let mark = loop {
@@ -73,7 +75,7 @@ impl Room<'_> {
             match self.terminal.read_key().map_err(gone)? {
                 Line::Interrupted => return Ok(Some(Ending::Interrupted)),
                 Line::End if self.terminal.is_typed_into() => return Ok(Some(Ending::Stopped)),
-                // A pipe that is over takes what is proposed.
+                // At the end of piped input, accept the suggested score.
                 Line::End => {
                     self.write("\n")?;
                     break proposal.mark;
@@ -141,7 +143,8 @@ impl Room<'_> {
         }
     }
 
-    /// Asks whether a right limit was named unasked: no rule can tell whether it is right.
+    /// Asks the candidate to confirm that a limitation they raised unprompted is real. Keyword matching can't judge
+    /// that.
     pub(super) fn own_limit(&mut self) -> Result<Option<Ending>, Stop> {
         self.write("\n")?;
         let named = match own_limit(&self.session) {
@@ -164,7 +167,7 @@ impl Room<'_> {
         Ok(None)
     }
 
-    /// The verdict, what to do with it, and a page to keep.
+    /// Prints the verdict and study advice, and saves the full report.
     pub(super) fn verdict(&mut self, record: &Record) -> Result<(), Stop> {
         let proposals = propose(&self.session);
         let marks = self.session.marks();
@@ -214,7 +217,7 @@ impl Room<'_> {
         self.note(Event::Ended)
     }
 
-    /// Phases that took longer than they had: whoever overruns early has no time for failures.
+    /// Prints the phases that ran over time. Overrunning an early phase leaves no time to discuss failures.
     fn show_time(&mut self) -> Result<(), Stop> {
         let length = self.session.length;
         let spent = self.session.transcript.phases_ms(now_ms());

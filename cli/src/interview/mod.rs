@@ -1,7 +1,7 @@
-//! `kvorum interview`.
+//! `kvorum interview`: runs a mock interview in the terminal.
 //!
 //! ```text
-//!   Session::step --> Room: a question, a design, a run, a mark --> Session::note --> Journal, on the disk
+//!   Session::step --> Room (question, design, test run, score) --> Session::note --> Journal (on disk)
 //!         ^                                                              |
 //!         '--------------------------------------------------------------'
 //! ```
@@ -32,15 +32,15 @@ use crate::terminal::{ASIDE, TITLE, Terminal};
 use board::{DESIGN, DESIGN_BYTES_MAX, read_design};
 use room::{Room, now_ms};
 
-/// What somebody is interviewed for who does not say.
+/// The default seniority level.
 const LEVEL_USUAL: Level = Level::Senior;
 
-/// Holds a mock interview, or goes on with the one that is not over; shows those that were held, or prints the
-/// interviewer's sheet.
+/// Starts a mock interview or resumes an unfinished one. With `--review` it lists past interviews, and with `--partner`
+/// it prints the interviewer's guide.
 ///
 /// # Errors
-/// [`Stop::Usage`] for a scenario that there is not, or a design that makes no sense; [`Stop::Environment`] for a file or
-/// a record that cannot be used.
+/// Returns [`Stop::Usage`] for an unknown scenario or an invalid design. Returns [`Stop::Environment`] if a file or the
+/// progress database can't be used.
 pub fn interview(
     args: &InterviewArgs,
     db: Option<&Path>,
@@ -96,7 +96,7 @@ pub fn interview(
     Ok(exit(ending))
 }
 
-/// Whether an interview that is not over is what somebody asks for.
+/// Returns whether an unfinished interview matches the length and level given on the command line.
 fn fits(args: &InterviewArgs, session: &Session) -> bool {
     let length = args.phase.map(Length::Drill).or(args.minutes);
     length.is_none_or(|length| length == session.length)
@@ -111,7 +111,8 @@ fn named(name: &str) -> Result<&'static Scenario, Stop> {
     })
 }
 
-/// A design's file that makes sense, and its scenario: the one that was named, if any was.
+/// Reads and validates a design file, and returns its scenario and text. If `named` is given, the design must be for
+/// that scenario.
 fn design(
     path: &Path,
     named: Option<&'static Scenario>,
@@ -129,7 +130,7 @@ fn design(
 }
 
 impl Room<'_> {
-    /// Says what begins, or where it goes on.
+    /// Prints the interview's title, followed by instructions for a new interview or a notice for a resumed one.
     fn welcome(&mut self, is_new: bool) -> Result<(), Stop> {
         let length = self.session.length.told();
         let level = self.session.level.name();
@@ -161,7 +162,7 @@ impl Room<'_> {
         }
     }
 
-    /// Goes from step to step until the end, or until the candidate stops.
+    /// Runs the interview's steps until it ends or the candidate stops.
     fn hold(&mut self, record: &Record) -> Result<Ending, Stop> {
         loop {
             let stopped = match self.session.step(now_ms()) {

@@ -1,4 +1,5 @@
-//! The interviewer's sheet, for two people in a room: the clock, what to ask, what to listen for, and the marks.
+//! The interviewer's guide for practicing with a partner. It contains the schedule, questions, strong answers and
+//! scoring rubric.
 
 use std::io::Write as _;
 
@@ -11,10 +12,10 @@ use kvorum_lessons::interview::talk::{self, Ask, Shown, shared};
 use crate::exit::{Exit, Stop};
 use crate::terminal::{ASIDE, Terminal, wrapped};
 
-/// Columns before what a strong answer holds.
+/// The indentation of a model answer, in columns.
 const INDENT: usize = 6;
 
-/// Prints the sheet of a scenario.
+/// Prints the interviewer's guide for a scenario.
 pub(super) fn sheet(
     scenario: &Scenario,
     length: Length,
@@ -94,7 +95,7 @@ fn question(ask: &Ask, terminal: &mut Terminal) -> Result<(), Stop> {
     Ok(())
 }
 
-/// A text behind `lead`, its other lines below its first.
+/// Prints wrapped `text` after `lead`, with a hanging indent.
 fn prose(lead: &str, text: &str, terminal: &mut Terminal) -> Result<(), Stop> {
     let indent = lead.chars().count();
     for (at, line) in wrapped(text, terminal.columns() - indent)

@@ -1,4 +1,4 @@
-//! The interviews that somebody had, and how each dimension moved.
+//! `kvorum interview --review`: lists past interviews and the trend of each rubric score.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -17,12 +17,12 @@ use crate::name::typed;
 use crate::record;
 use crate::terminal::{ASIDE, COMMAND, Terminal};
 
-/// Interviews that are shown; earlier ones stay in the record.
+/// The maximum number of recent interviews to show. Older ones remain in the progress database.
 const SHOWN_MAX: usize = 8;
-/// Columns of a dimension's name.
+/// The width of a rubric dimension's name, in columns.
 const NAME_COLUMNS: usize = 18;
 
-/// Prints what the record and the interviews' folders have.
+/// Prints past interviews and their scores, using the progress database and the saved interview journals.
 pub(super) fn review(
     root: &Path,
     db: Option<&Path>,

@@ -1,4 +1,4 @@
-//! The room: what the interviewer says on the screen, and what the candidate answers, against the clock.
+//! The terminal dialog of a mock interview: prints the interviewer's questions and reads the candidate's timed answers.
 
 use std::io;
 use std::path::Path;
@@ -20,39 +20,39 @@ use crate::name::quoted;
 use crate::record::refused;
 use crate::terminal::{ASIDE, TITLE, printable, wrapped};
 
-/// Bytes of an answer that was written in an editor.
+/// The maximum size of an answer written in an editor, in bytes.
 const ANSWER_BYTES_MAX: usize = 64 * 1024;
-/// How often the clock moves while the candidate speaks.
+/// The interval between timer updates while the candidate is speaking.
 const TICK: Duration = Duration::from_secs(1);
 
-/// Milliseconds of speaking that say anything.
+/// The minimum duration that counts as a spoken answer, in milliseconds.
 const SPEECH_MS_MIN: i64 = 2000;
 
-/// What is typed for the clock.
+/// The help text that lists the commands available while answering.
 const HELP: &str = "Finish an answer with an empty line. Type /next to skip to the next phase, /pause to pause the \
                     timer, /edit to open your editor, or /stop to save and quit.";
 
-/// The candidate, the interviewer, and what was said.
+/// An interview in progress, with its terminal, session state and on-disk journal.
 pub(super) struct Room<'r> {
     pub(super) terminal: &'r mut dyn Terminal,
     pub(super) session: Session,
     pub(super) journal: Journal,
-    /// For a screen reader.
+    /// Whether to use plain output for a screen reader.
     pub(super) is_plain: bool,
     pub(super) columns: usize,
 }
 
-/// What came of a question.
+/// The candidate's response to a question.
 pub(super) enum Heard {
-    /// An answer; empty where the question was passed.
+    /// The answer's text. It is empty if the candidate skipped the question.
     Said(String),
-    /// On to the next phase.
+    /// The candidate asked to skip to the next phase.
     Next,
-    /// The candidate stops here.
+    /// The candidate stopped the interview.
     Stopped(Ending),
 }
 
-/// An error of the terminal: nobody may be there any more.
+/// Converts a terminal I/O error, which may just mean that the terminal or pipe was closed.
 pub(super) fn gone(error: io::Error) -> Stop {
     refused(error.into())
 }
@@ -61,7 +61,7 @@ pub(super) fn now_ms() -> i64 {
     SystemClock.now_ms()
 }
 
-/// `4:05`, or `-0:40` for what is over.
+/// Formats milliseconds as minutes and seconds, such as `4:05`, or `-0:40` for overtime.
 pub(super) fn minutes(ms: i64) -> String {
     let sign = if ms < 0 { "-" } else { "" };
     let seconds = ms.unsigned_abs() / 1000;
@@ -69,7 +69,7 @@ pub(super) fn minutes(ms: i64) -> String {
 }
 
 impl Room<'_> {
-    /// Keeps what happened.
+    /// Adds an event to the session and appends it to the journal.
     pub(super) fn note(&mut self, event: Event) -> Result<(), Stop> {
         let entry = self.session.note(now_ms(), event);
         let kept = self.journal.keep(entry);
@@ -80,17 +80,17 @@ impl Room<'_> {
         self.terminal.write(text).map_err(gone)
     }
 
-    /// Prose, in lines that fit.
+    /// Prints text wrapped to the terminal width.
     pub(super) fn say(&mut self, text: &str) -> Result<(), Stop> {
         self.block("", Style::new(), text)
     }
 
-    /// Prose in a style.
+    /// Prints wrapped text in the given style.
     pub(super) fn styled(&mut self, style: Style, text: &str) -> Result<(), Stop> {
         self.block("", style, text)
     }
 
-    /// Prose behind `lead`, its other lines below its first. A screen reader gets no blanks.
+    /// Prints wrapped `text` after `lead`, with a hanging indent. Plain output for screen readers has no indentation.
     pub(super) fn block(&mut self, lead: &str, style: Style, text: &str) -> Result<(), Stop> {
         let (lead, indent) = match self.is_plain {
             true => (lead.trim_start(), 0),
@@ -117,7 +117,7 @@ impl Room<'_> {
         }
     }
 
-    /// A phase begins: its title, its time, and what it is for.
+    /// Starts a phase, and prints its title, time limit and goal.
     pub(super) fn begin(&mut self, phase: Phase) -> Result<(), Stop> {
         self.note(Event::Phase { phase })?;
         let phases = self.session.length.phases();
@@ -140,7 +140,7 @@ impl Room<'_> {
         )
     }
 
-    /// The interviewer says something.
+    /// Prints a line of the interviewer's dialog.
     pub(super) fn interviewer(&mut self, say: &str) -> Result<(), Stop> {
         self.write("\n")?;
         let lead = "Interviewer: ";
@@ -154,7 +154,8 @@ impl Room<'_> {
         self.write(&out)
     }
 
-    /// Asks, and keeps what the candidate says. Where they ask back, the interviewer answers, and they go on.
+    /// Asks a question and records the answer. If the candidate asks a clarifying question, the interviewer replies and
+    /// the candidate continues.
     pub(super) fn ask(&mut self, say: &str) -> Result<Option<Ending>, Stop> {
         self.interviewer(say)?;
         if self.session.pending().is_none() {
@@ -183,7 +184,7 @@ impl Room<'_> {
         }
     }
 
-    /// Says that a phase's time is over, once it is.
+    /// Prints a warning if the current phase has run out of time.
     fn warn(&mut self) -> Result<(), Stop> {
         let left = self.session.left_ms(now_ms());
         if left > 0 {
@@ -195,7 +196,7 @@ impl Room<'_> {
         self.styled(ASIDE, &text)
     }
 
-    /// Reads an answer: lines up to an empty one, or what is said aloud.
+    /// Reads an answer, which is either typed and ended with an empty line, or spoken aloud.
     pub(super) fn hear(&mut self, question: &str) -> Result<Heard, Stop> {
         let mut lines: Vec<String> = Vec::new();
         loop {
@@ -222,7 +223,7 @@ impl Room<'_> {
                     if let Some(ending) = self.listen()? {
                         return Ok(Heard::Stopped(ending));
                     }
-                    // Two Enters in a row are no speech.
+                    // Pressing Enter twice in quick succession doesn't count as a spoken answer.
                     if now_ms() - begin_ms >= SPEECH_MS_MIN {
                         let text = "Now type your main points, one per line. Your scores are based on what you type.";
                         self.styled(ASIDE, text)?;
@@ -252,7 +253,7 @@ impl Room<'_> {
         }
     }
 
-    /// The candidate speaks until Enter.
+    /// Shows a running timer while the candidate speaks, until they press Enter.
     fn listen(&mut self) -> Result<Option<Ending>, Stop> {
         let begin_ms = now_ms();
         let ending = loop {
@@ -273,7 +274,7 @@ impl Room<'_> {
         Ok(ending)
     }
 
-    /// The clock stands until Enter.
+    /// Pauses the timer until the candidate presses Enter.
     fn pause(&mut self) -> Result<Option<Ending>, Stop> {
         self.note(Event::Paused)?;
         self.write("The timer is paused. Press Enter to continue. ")?;
@@ -286,7 +287,7 @@ impl Room<'_> {
         })
     }
 
-    /// An answer from the candidate's editor.
+    /// Lets the candidate write an answer in their editor, and returns it without the comment lines.
     fn written(&mut self, question: &str) -> Result<String, Stop> {
         let path = self.journal.path("answer.txt");
         let head = wrapped(question, 76).join("\n# ");
@@ -298,7 +299,7 @@ impl Room<'_> {
         Ok(said.collect::<Vec<_>>().join("\n").trim().to_owned())
     }
 
-    /// Opens a file in the candidate's editor; false where none is named.
+    /// Opens a file in the candidate's editor. Returns `false` if neither `VISUAL` nor `EDITOR` is set.
     pub(super) fn edit(&mut self, path: &Path) -> Result<bool, Stop> {
         let named = ["VISUAL", "EDITOR"].into_iter().find_map(|name| {
             let value = std::env::var(name).ok()?;
@@ -308,7 +309,7 @@ impl Room<'_> {
             self.say("No editor is configured. Set EDITOR, for example EDITOR=nano.")?;
             return Ok(false);
         };
-        // As a shell would start it: `code --wait` is an editor too.
+        // Start the editor through a shell, because the variable may include arguments, as in `code --wait`.
         let command = format!("{editor} {}", quoted(&path.to_string_lossy()));
         let mut ended = Ok(());
         let mut open = || {

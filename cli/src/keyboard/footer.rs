@@ -1,20 +1,20 @@
-//! Lines that stay at the end of what was printed.
+//! Draws a footer that stays below the scrolling output.
 
 use unicode_width::UnicodeWidthStr as _;
 
-/// The lines that stand there.
+/// The footer lines that are currently on the screen.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Footer {
     lines: Vec<String>,
 }
 
 impl Footer {
-    /// The codes that put `lines` in the place of those that stand there; nothing where they are the same.
+    /// Returns the escape codes and text that replace the current footer with `lines`, or `None` if nothing changed.
     pub(super) fn draw(&mut self, lines: &[String], columns: usize) -> Option<String> {
         if self.lines == lines {
             return None;
         }
-        // A window that was made narrower has broken them into several rows.
+        // If the window was made narrower, each old line may now wrap over several rows.
         let rows = |line: &String| line.width().max(1).div_ceil(columns.max(1));
         let above = self.lines.iter().map(rows).sum::<usize>().saturating_sub(1);
         let mut out = match above {
@@ -26,7 +26,8 @@ impl Footer {
         Some(out)
     }
 
-    /// Something else was written below: the next lines stand on rows of their own.
+    /// Forgets the current footer after another program has printed below it, so that the next draw doesn't erase that
+    /// output.
     #[cfg(unix)]
     pub(super) fn forget(&mut self) {
         self.lines.clear();
@@ -47,7 +48,7 @@ mod tests {
         let mut show = |lines: &[&str], printed: &str| {
             let lines: Vec<String> = lines.iter().map(|line| (*line).to_owned()).collect();
             let codes = footer.draw(&lines, 20).unwrap_or_default();
-            // The terminal makes a new row begin at its left.
+            // Emulate the terminal driver, which translates `\n` to `\r\n`.
             screen.process((codes + printed).replace('\n', "\r\n").as_bytes());
             let rows: Vec<String> = screen.screen().rows(0, 20).collect();
             rows

@@ -1,4 +1,4 @@
-//! `kvorum fault`: strikes a live cluster, and returns once the fault holds.
+//! `kvorum fault`: injects a fault into a live cluster and waits until it takes effect.
 
 use core::time::Duration;
 use std::io::Write as _;
@@ -13,16 +13,16 @@ use crate::args::FaultArgs;
 use crate::exit::{Exit, Stop};
 use crate::terminal::Terminal;
 
-/// For a node's answer.
+/// The timeout for a node's response.
 const PATIENCE: Duration = Duration::from_secs(5);
-/// For a node to end or to start.
+/// The timeout for a node's process to stop or start.
 const PROCESS_PATIENCE: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(10);
 
-/// Strikes, and shows the faults that hold.
+/// Injects the requested fault, if any, and prints the active faults.
 ///
 /// # Errors
-/// For words that are no fault, and where no cluster runs that takes faults.
+/// Fails if the arguments don't describe a fault, or if no cluster is running with fault injection enabled.
 pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let first = [&args.fault, &args.node, &args.with].into_iter().flatten();
     let words: Vec<&str> = first.chain(&args.more).map(String::as_str).collect();
@@ -41,7 +41,7 @@ pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
             await_supervisor(&folder, &faults, *node)?;
         }
         for node in plan.nodes() {
-            // Who does not listen reads the file when it starts.
+            // A node that is down can be skipped, because it reads the faults file when it starts.
             if let Ok(mut client) = RespClient::connect(plan.address(node), PATIENCE)
                 && client.call(&["kvorum", "faults"]).ok() != Some(Resp::OK)
             {

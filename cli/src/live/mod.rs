@@ -1,4 +1,4 @@
-//! `kvorum serve`, `top` and `fault`: a cluster of real processes.
+//! `kvorum serve`, `top` and `fault`: the commands for a live cluster of real processes.
 #![expect(clippy::disallowed_methods, reason = "real processes run in real time")]
 
 pub mod fault;
@@ -11,7 +11,7 @@ use kvorum_server::cluster::{ClusterFolder, LivePlan};
 use crate::args::DataArgs;
 use crate::exit::Stop;
 
-/// The cluster that runs in a folder.
+/// Returns the folder and configuration of the cluster running in `args.data`. Fails if none is running.
 fn running(args: &DataArgs) -> Result<(ClusterFolder, LivePlan), Stop> {
     let folder = ClusterFolder(args.data.clone());
     if !folder.is_served() {

@@ -1,4 +1,4 @@
-//! `kvorum serve`: the supervisor and what it says, and the hidden command that each of its nodes runs.
+//! `kvorum serve`, which supervises a live cluster, and the hidden `serve-node` command that runs each node.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -23,12 +23,13 @@ use crate::name::{list_commands, quoted};
 use crate::numbers::counted;
 use crate::terminal::Terminal;
 
-/// Columns of a group's name in the table of commands.
+/// The width of the group name in the list of Redis commands, in columns.
 const GROUP_COLUMNS: usize = 14;
 
 static PYTHON: OnceLock<OsString> = OnceLock::new();
 
-/// Says that this process is that Python, and no program `kvorum`: so nodes are started through it.
+/// Records that this process is the Python interpreter `python` rather than the `kvorum` binary. Nodes are then started
+/// with `python -m kvorum`.
 pub fn runs_inside(python: OsString) {
     PYTHON.get_or_init(|| python);
 }
@@ -36,7 +37,7 @@ pub fn runs_inside(python: OsString) {
 /// Runs a cluster until Ctrl-C.
 ///
 /// # Errors
-/// For settings that make no sense, and when a folder or a port cannot be had.
+/// Fails if the settings are invalid, or if the data folder or a port is unavailable.
 pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     if args.commands {
         return print_commands(terminal);
@@ -58,7 +59,7 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
             .env("NO_COLOR", "1");
         command
     };
-    // The cluster serves on where nobody reads of it.
+    // Ignore output errors, so that the cluster keeps serving after standard output is closed.
     let mut tell = |news| drop(tell(&news, &folder, &plan, terminal));
     supervisor.run(&command, &mut tell).map_err(stop)?;
     terminal.prose(&format!(
@@ -68,10 +69,10 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     Ok(Exit::Done)
 }
 
-/// Serves as one node.
+/// Runs one node of a live cluster in this process.
 ///
 /// # Errors
-/// When it cannot start, or its disk fails.
+/// Fails if the node can't start or if its disk fails.
 pub fn node(args: &ServeNodeArgs) -> Result<Exit, Stop> {
     run_node(&ClusterFolder(args.data.clone()), args.node).map_err(stop)?;
     Ok(Exit::Done)
@@ -95,11 +96,12 @@ fn settings(args: &ServeArgs) -> BTreeMap<String, String> {
 fn own_command() -> Command {
     if let Some(python) = PYTHON.get() {
         let mut command = Command::new(python);
-        // With -P no file of the working folder is taken for the package.
+        // `-P` stops Python from importing a `kvorum` module from the working directory instead of the installed
+        // package.
         command.args(["-P", "-m", "kvorum"]);
         return command;
     }
-    // What the JAR has unpacked on Linux has no file any more.
+    // On Linux, the executable that the JAR unpacks has already been deleted, so fall back to `/proc/self/exe`.
     let file = std::env::current_exe().ok().filter(|file| file.exists());
     Command::new(file.unwrap_or_else(|| "/proc/self/exe".into()))
 }

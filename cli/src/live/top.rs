@@ -1,4 +1,4 @@
-//! `kvorum top`: what each node of a live cluster has done in the last second.
+//! `kvorum top`: shows per-second statistics for each node of a live cluster.
 
 use core::time::Duration;
 use std::collections::BTreeMap;
@@ -16,7 +16,7 @@ use crate::terminal::Terminal;
 
 const EVERY: Duration = Duration::from_secs(1);
 const PATIENCE: Duration = Duration::from_secs(1);
-/// Behind node and state.
+/// The title and width of each table column after `node` and `state`.
 const COLUMNS: [(&str, usize); 9] = [
     ("process", 8),
     ("life", 5),
@@ -29,7 +29,7 @@ const COLUMNS: [(&str, usize); 9] = [
     ("hints", 7),
 ];
 
-/// A node's `INFO`, and when it came.
+/// A node's reply to the `INFO` command, with the time that it arrived.
 struct NodeReading {
     at: Instant,
     fields: BTreeMap<String, String>,
@@ -43,12 +43,13 @@ impl NodeReading {
             .unwrap_or(0)
     }
 
-    /// The figures of [`COLUMNS`].
+    /// Returns the value for each of the [`COLUMNS`], computed over the interval since `before`.
     fn since(&self, before: &Self) -> [String; COLUMNS.len()] {
         let more = |name: &str| self.figure(name).saturating_sub(before.figure(name));
         let seconds = (self.at - before.at).max(EVERY).as_secs_f64();
         let rate = |count: u64| format!("{:.0}", count as f64 / seconds);
-        // The reading before was a command too, and of the fastest.
+        // Exclude the previous `INFO` request, which counts as one command and is assumed to be in the fastest latency
+        // bucket.
         let others = |name: &str| more(name).saturating_sub(1);
         let commands = others("commands");
         let percentile = |percent: u64| {
@@ -79,10 +80,10 @@ impl NodeReading {
     }
 }
 
-/// Shows the nodes, anew each second for whoever watches.
+/// Prints a table of the nodes. In a terminal, the table refreshes once per second.
 ///
 /// # Errors
-/// Where no cluster runs.
+/// Fails if no cluster is running in the data folder.
 pub fn top(args: &TopArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let (folder, plan) = running(&args.folder)?;
     let mut before = read(&plan);

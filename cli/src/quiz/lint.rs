@@ -1,4 +1,4 @@
-//! `kvorum quiz lint`.
+//! `kvorum quiz lint`: validates a question bank, for course authors.
 
 use std::io::Write as _;
 
@@ -10,10 +10,10 @@ use crate::args::LintArgs;
 use crate::exit::{Exit, Stop};
 use crate::terminal::{Terminal, printable};
 
-/// Checks the bank inside the program, or the one in a folder, against the rules of its authors.
+/// Checks the built-in question bank, or one in a folder, against the authoring rules.
 ///
 /// # Errors
-/// [`Stop::Usage`] for a folder whose bank cannot be read.
+/// Returns [`Stop::Usage`] if the bank can't be read.
 pub fn lint(args: &LintArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let read = match &args.bank {
         Some(folder) => {
@@ -28,7 +28,7 @@ pub fn lint(args: &LintArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         bar.set_position(done as u64);
     });
     bar.finish_and_clear();
-    // A draft of questions needs none.
+    // A draft question bank doesn't need to include speaking prompts.
     if !prompts.is_empty() {
         lint_prompts(&prompts, &bank, &has_place, &mut report);
     }

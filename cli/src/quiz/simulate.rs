@@ -1,4 +1,4 @@
-//! `kvorum quiz simulate`.
+//! `kvorum quiz simulate`: compares review schedules using simulated learners.
 
 use std::io::Write as _;
 use std::sync::Mutex;
@@ -14,10 +14,10 @@ use crate::files;
 use crate::record;
 use crate::terminal::Terminal;
 
-/// Lets simulated learners practise under several schedules, and tells what they recall on the day.
+/// Simulates learners under several review schedules, and prints how much they recall on the day of the interview.
 ///
 /// # Errors
-/// [`Stop::Environment`] for a picture that cannot be written.
+/// Returns [`Stop::Environment`] if the chart can't be written.
 pub fn simulate(args: &SimulateArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let bank = record::bank()?;
     let options = SimulationOptions {
@@ -42,7 +42,8 @@ pub fn simulate(args: &SimulateArgs, terminal: &mut Terminal) -> Result<Exit, St
     Ok(Exit::Done)
 }
 
-/// Every learner of every law, on as many threads as there are cores; the report does not depend on how many.
+/// Simulates every learner under every forgetting model, with one thread per core. The report doesn't depend on the
+/// number of threads.
 fn report(bank: &Bank, options: &SimulationOptions, bar: &ProgressBar) -> SimulationReport {
     let learners = options.learners as usize;
     let jobs = Law::ALL.len() * learners;

@@ -1,4 +1,4 @@
-//! The parts of a lesson: prose, and what the book's directives stand for, as text.
+//! Splits a lesson into prose and book directives, and renders each part as terminal text.
 
 use kvorum::draw::{SpacetimeOptions, spacetime_text};
 use kvorum::script::{Report, RunOptions, Step, run};
@@ -11,21 +11,22 @@ use crate::markdown::rendered;
 use crate::session::ARROW_COLUMN;
 use crate::terminal::{ASIDE, COMMAND, GOOD, TITLE, wrapped};
 
-/// Lines of a run's picture at most.
+/// The maximum number of lines in a lab's space-time diagram.
 const PICTURE_LINES_MAX: usize = 60;
-/// The language whose program is shown, of those that stand side by side in the book.
+/// The language to show when the book has the same code in several language tabs.
 const LANGUAGE: &str = "python";
 
 /// A part of a lesson's text.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Part {
-    /// Markdown.
+    /// A run of Markdown text.
     Prose(String),
-    /// A directive's line.
+    /// A line that contains a book directive, such as `{{#quiz 2}}`.
     Directive(String),
 }
 
-/// A lesson's text in its parts. Programs are put in; of several languages one is shown, and the others are named.
+/// Splits a lesson into parts and inlines the included source files. For code in language tabs, keeps one language and
+/// mentions the others.
 pub fn parts(text: &str) -> Vec<Part> {
     let text = with_figures(text);
     let mut parts = Vec::new();
@@ -66,14 +67,14 @@ pub fn parts(text: &str) -> Vec<Part> {
     parts
 }
 
-/// A file of the lessons, by the path that stands in a page of the book.
+/// Returns the contents of the embedded lesson file that an `include` directive refers to.
 fn included(path: &str) -> Option<&'static str> {
     let mut files = files();
     let found = files.find(|(name, _)| path.trim().ends_with(&format!("lessons/{name}")));
     found.map(|(_, text)| text)
 }
 
-/// The text form of a diagram, as Markdown.
+/// Returns the text version of a whiteboard diagram, as Markdown.
 pub fn diagram(arguments: &Arguments) -> String {
     let read = |path: &str| {
         let file = files().find(|(name, _)| *name == path);
@@ -83,7 +84,7 @@ pub fn diagram(arguments: &Arguments) -> String {
     WhiteboardDiagram::load(arguments, read).map_or_else(|error| error, |found| found.markdown())
 }
 
-/// For whom parts are shown.
+/// Renders the parts of one lesson for a given terminal width.
 pub struct Reader<'a> {
     pub lesson: u8,
     pub columns: usize,
@@ -91,7 +92,7 @@ pub struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// The part as lines for the terminal.
+    /// Renders one part as terminal text.
     pub fn show(&self, part: &Part) -> String {
         match part {
             Part::Prose(text) => rendered(text, self.columns),
@@ -163,7 +164,7 @@ impl Reader<'_> {
         )
     }
 
-    /// A lab's question and script, and then what its lines returned.
+    /// Runs a lab, and renders its question and script, followed by the results.
     fn lab(&self, arguments: &Arguments) -> String {
         let path = arguments.words.first().map_or("", String::as_str);
         let script = files().find(|(name, _)| *name == path);
@@ -232,7 +233,7 @@ impl Reader<'_> {
         format!("{source}\n    {arrow} {GOOD}{lines}{GOOD:#}\n")
     }
 
-    /// The run, time going down, where the screen is wide enough for its nodes.
+    /// Renders the run's space-time diagram. Returns an empty string if the screen is too narrow for it.
     fn picture(&self, report: &Report) -> String {
         let options = SpacetimeOptions {
             max_lines: Some(PICTURE_LINES_MAX),

@@ -1,5 +1,5 @@
-//! Completion of the scenario language: verbs first, then what the verb's entry in the engine's table
-//! says may follow, and the nodes of the cluster at hand.
+//! Tab completion for the scenario language. It completes verbs, the arguments listed in the engine's verb table, and
+//! the current cluster's node names.
 
 use kvorum::script::{VERBS, Verb};
 use rustyline::completion::Completer;
@@ -8,10 +8,10 @@ use rustyline::hint::Hinter;
 use rustyline::validate::Validator;
 use rustyline::{Context, Helper};
 
-/// Words of the REPL itself.
+/// The commands that the REPL handles itself.
 pub const OWN_WORDS: [&str; 2] = ["help", "exit"];
 
-/// Completes from the engine's verb table.
+/// A rustyline completer that uses the engine's verb table.
 #[derive(Debug, Default)]
 pub struct ScenarioCompleter {
     /// The names of the cluster's nodes.
@@ -39,7 +39,7 @@ impl Validator for ScenarioCompleter {}
 impl Helper for ScenarioCompleter {}
 
 impl ScenarioCompleter {
-    /// Where the word before the cursor starts, and what it may become.
+    /// Returns the byte offset where the last word of `typed` starts, and the possible completions of that word.
     #[must_use]
     pub fn candidates(&self, typed: &str) -> (usize, Vec<String>) {
         let start = typed.rfind(char::is_whitespace).map_or(0, |at| {
@@ -59,7 +59,7 @@ impl ScenarioCompleter {
         (start, found)
     }
 
-    /// What may follow the words that stand after a verb already.
+    /// Returns the words that may come next in a command, given its verb and the arguments `before` the cursor.
     fn after(&self, verb: &Verb, before: &[&str]) -> Vec<String> {
         let used = |word: &str| before.contains(&word);
         let last = before.last().copied().unwrap_or_default();
@@ -90,7 +90,7 @@ impl ScenarioCompleter {
         spaced(links).into_iter().chain(options).collect()
     }
 
-    /// The nodes that were not named yet.
+    /// Returns the cluster's node names, except those in `named`.
     fn nodes(&self, named: &[&str]) -> Vec<String> {
         let left = self
             .nodes
@@ -100,15 +100,16 @@ impl ScenarioCompleter {
     }
 }
 
-/// What a verb's usage shows in the place of the next plain word.
+/// The kind of positional argument that a verb's usage string expects next.
 #[derive(Debug, PartialEq, Eq)]
 enum Next {
     Node,
-    /// One of several words; a setting's name ends in `=`.
+    /// One of several keywords. A setting's name ends in `=`.
     Choices(Vec<String>),
 }
 
-/// What the usage shows after so many plain words; of verbs with fixed words, those say it.
+/// Reads the verb's usage string to find the argument that follows `plain` positional arguments. Returns `None` for
+/// verbs that list their keywords in `Verb::words`.
 fn next(verb: &Verb, plain: usize) -> Option<Next> {
     if !verb.words.is_empty() {
         return None;
@@ -147,7 +148,7 @@ fn next(verb: &Verb, plain: usize) -> Option<Next> {
     (!choices.is_empty()).then_some(Next::Choices(choices))
 }
 
-/// The words from the verb on: a label, and `start` with a request's name, may stand before it.
+/// Skips any leading `label:` or `start name:`, and returns the words from the verb onward.
 fn command<'a, 'b>(mut words: &'a [&'b str]) -> &'a [&'b str] {
     loop {
         words = match words {
@@ -162,7 +163,7 @@ fn verbs() -> Vec<String> {
     spaced(VERBS.iter().map(|verb| verb.name).chain(OWN_WORDS))
 }
 
-/// Words that a further word follows.
+/// Appends a space to each completion, so that the user can type the next word right away.
 fn spaced<T: std::fmt::Display>(words: impl IntoIterator<Item = T>) -> Vec<String> {
     words.into_iter().map(|word| format!("{word} ")).collect()
 }

@@ -1,4 +1,4 @@
-//! `help` and `help VERB`, from the engine's verb table.
+//! The REPL's `help` and `help VERB` commands, generated from the engine's verb table.
 
 use std::io::Write as _;
 
@@ -9,10 +9,10 @@ use kvorum::script::{VERBS, Verb, nearest};
 use crate::exit::Stop;
 use crate::terminal::{COMMAND, Terminal, printable};
 
-/// Prints the language's verbs, or one of them in full.
+/// Lists the verbs of the scenario language, or prints the full help for the verb `topic`.
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub fn help(terminal: &mut Terminal, topic: Option<&str>) -> Result<(), Stop> {
     match topic {
         None => overview(terminal),
@@ -48,7 +48,7 @@ fn one(terminal: &mut Terminal, verb: &Verb) -> Result<(), Stop> {
     listed(terminal, "options", &options.join(" "))
 }
 
-/// The settings of a cluster as they usually are, and what each is.
+/// Prints each cluster setting with its default value and description.
 fn settings(terminal: &mut Terminal) -> Result<(), Stop> {
     for setting in SETTINGS {
         let usual = (setting.value)(&mut ClusterConfig::default()).to_string();
@@ -58,7 +58,7 @@ fn settings(terminal: &mut Terminal) -> Result<(), Stop> {
     Ok(())
 }
 
-/// Words behind a heading; nothing where there are none.
+/// Prints `words` after a heading. Prints nothing if `words` is empty.
 fn listed(terminal: &mut Terminal, heading: &str, words: &str) -> Result<(), Stop> {
     match words {
         "" => Ok(()),

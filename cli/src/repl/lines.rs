@@ -1,4 +1,4 @@
-//! Where the REPL's lines come from: an editor with history on a terminal, plain lines from a pipe.
+//! Reads the REPL's input, from a line editor with history in a terminal, or as plain lines from a pipe.
 
 use std::io::{self, StdinLock};
 use std::path::PathBuf;
@@ -14,41 +14,41 @@ use crate::exit::Stop;
 use crate::repl::completer::ScenarioCompleter;
 use crate::terminal::Terminal;
 
-/// Lines of history kept in the file.
+/// The maximum number of lines in the history file.
 pub const HISTORY_LINES_MAX: usize = 1_000;
-/// What stands before the cursor.
+/// The REPL's prompt.
 const PROMPT: &str = "kvorum> ";
 
-/// What came in.
+/// The result of reading one line of input.
 #[derive(Debug, PartialEq, Eq)]
 pub enum TypedLines {
-    /// A line, without its end.
+    /// A line, without its line terminator.
     Line(String),
-    /// Ctrl-C: the line was given up.
+    /// The user discarded the line with Ctrl-C.
     Abandoned,
-    /// Ctrl-D, or the end of the pipe.
+    /// The user pressed Ctrl-D, or the piped input ended.
     End,
 }
 
-/// A source of lines.
+/// The source of the REPL's input lines.
 pub enum ReplLines {
-    /// A person at a terminal.
+    /// An interactive terminal with line editing.
     Editor {
         /// The line editor.
         editor: Box<Editor<ScenarioCompleter, FileHistory>>,
-        /// Where the history is kept, when there is a place.
+        /// The path of the history file, or `None` if history isn't saved.
         history: Option<PathBuf>,
     },
-    /// A pipe.
+    /// Piped standard input.
     Plain(TextLines<StdinLock<'static>>),
 }
 
 impl ReplLines {
-    /// An editor when a person types, else the plain standard input. A history that cannot be read is
-    /// told, and the session starts without it.
+    /// Opens a line editor if `typed` is true, and plain standard input otherwise. If the history can't be loaded,
+    /// prints a warning and continues without it.
     ///
     /// # Errors
-    /// [`Stop::Environment`] when the terminal cannot be set up.
+    /// Returns [`Stop::Environment`] if the terminal can't be set up.
     pub fn open(
         typed: bool,
         history: Option<PathBuf>,
@@ -86,7 +86,7 @@ impl ReplLines {
         })
     }
 
-    /// Tells the completion which nodes there are.
+    /// Updates the node names used for tab completion.
     pub fn know(&mut self, nodes: &[NodeId]) {
         if let Self::Editor { editor, .. } = self
             && let Some(completer) = editor.helper_mut()
@@ -95,10 +95,10 @@ impl ReplLines {
         }
     }
 
-    /// The next line.
+    /// Reads the next line.
     ///
     /// # Errors
-    /// [`Stop::Usage`] for input that is not text or has a line over its limit.
+    /// Returns [`Stop::Usage`] if the input isn't text or a line is too long.
     pub fn next(&mut self) -> Result<TypedLines, Stop> {
         match self {
             Self::Plain(lines) => next_plain(lines),
@@ -111,9 +111,8 @@ impl ReplLines {
         }
     }
 
-    /// Keeps the line that came last, so that it outlives the session however that ends; the file
-    /// holds [`HISTORY_LINES_MAX`] lines. A history that cannot be written is told once; the session
-    /// goes on without it.
+    /// Appends the latest line to the history file right away, so that it survives a crash. The file holds at most
+    /// [`HISTORY_LINES_MAX`] lines. If the write fails, prints one warning and stops saving history.
     pub fn keep(&mut self, terminal: &mut Terminal) {
         let Self::Editor { editor, history } = self else {
             return;

@@ -1,19 +1,19 @@
-//! What a person at the prompt is told beside an answer: the cuts that `show members` does not see, and what
-//! siblings are.
+//! Extra explanations for interactive users. They point out network partitions, which `show members` doesn't display,
+//! and explain siblings.
 
 use kvorum::blocking::Conflict;
 use kvorum::script::{Session, Step};
 
-/// What was seen so far.
+/// The session state that determines which explanations to print.
 #[derive(Debug, Default)]
 pub struct Remarks {
-    /// The lines that cut the network, as long as they hold.
+    /// The commands that created the currently active network partitions.
     cuts: Vec<String>,
     has_told_siblings: bool,
 }
 
 impl Remarks {
-    /// What is to be said after this step, if anything.
+    /// Returns the explanation to print after `step`, if any.
     pub fn after(&mut self, step: &Step, session: &Session) -> Option<String> {
         let words: Vec<&str> = step.source.split_whitespace().collect();
         let verb = words.first().copied().unwrap_or_default();
@@ -55,7 +55,7 @@ impl Remarks {
     }
 }
 
-/// The values of an answer; a comma within quotes is a part of one.
+/// Counts the comma-separated values in a result. Commas inside quotes are part of a value.
 fn values(printed: &str) -> usize {
     let mut is_quoted = false;
     let commas = printed.chars().filter(|c| {
@@ -71,7 +71,7 @@ mod tests {
 
     use super::Remarks;
 
-    /// What is said after each line that something is said after.
+    /// Runs `script` and returns all the explanations that it triggers.
     fn said(script: &str) -> Vec<String> {
         let mut session = Session::new(&RunOptions::default());
         let mut remarks = Remarks::default();

@@ -1,8 +1,9 @@
-//! Words that people know from other stores and from books, put into the scenario language.
+//! Translates familiar commands and notation from other stores and from textbooks into the scenario language.
 
 use kvorum::script::VERBS;
 
-/// Commands of other stores, and what the language calls them. Its own verbs mean what they mean.
+/// Command aliases from other stores, each with its equivalent in the scenario language. An alias never overrides a
+/// real verb.
 const ELSEWHERE: [(&str, &str); 13] = [
     ("del", "delete"),
     ("rm", "delete"),
@@ -19,10 +20,10 @@ const ELSEWHERE: [(&str, &str); 13] = [
     ("split", "partition"),
 ];
 
-/// The letters of every book, and the settings that they stand for.
+/// The textbook quorum parameters W, R and N, each with the equivalent setting.
 const LETTERS: [(&str, &str); 3] = [("W=", "write="), ("R=", "read="), ("N=", "replication=")];
 
-/// What the language calls a command.
+/// Resolves a command alias. Any other word is returned unchanged.
 pub fn verb(word: &str) -> &str {
     let is_own = VERBS.iter().any(|verb| verb.name == word);
     let known = ELSEWHERE
@@ -31,12 +32,13 @@ pub fn verb(word: &str) -> &str {
     known.map_or(word, |(_, own)| own)
 }
 
-/// The verb that explains a command: of `show members` it is `show`.
+/// Returns the help topic for a command or alias. For example, the alias `status` means `show members`, so its topic is
+/// `show`.
 pub fn topic(word: &str) -> &str {
     verb(word).split(' ').next().unwrap_or(word)
 }
 
-/// A line with such words put into the language; nothing where it has none.
+/// Translates the aliases in `line` into the scenario language. Returns `None` if the line has no aliases.
 pub fn translated(line: &str) -> Option<String> {
     let mut out = String::with_capacity(line.len() + 16);
     let (mut is_quoted, mut is_verb_next, mut at) = (false, true, 0);
@@ -45,7 +47,7 @@ pub fn translated(line: &str) -> Option<String> {
         let letter = LETTERS.iter().find(|(letter, _)| word.starts_with(letter));
         match letter {
             _ if word.starts_with('#') && !is_quoted => {
-                // A comment says what it likes.
+                // Copy a trailing comment unchanged.
                 out.push_str(&line[at..]);
                 break;
             }

@@ -1,4 +1,5 @@
-//! `kvorum ring --compare`: what one more node moves, how evenly keys lie and what a lookup takes, by strategy.
+//! `kvorum ring --compare`: compares partitioning strategies by load balance, lookup time and the data moved when a
+//! node joins.
 #![expect(
     clippy::disallowed_methods,
     reason = "what a lookup takes is read from the real clock"
@@ -19,22 +20,22 @@ use crate::args::RingArgs;
 use crate::exit::{Exit, Stop};
 use crate::terminal::{ASIDE, Terminal};
 
-/// Keys that are counted, and looked up.
+/// The number of sample keys used to measure balance, movement and lookup time.
 const KEYS: u64 = 100_000;
-/// How often all keys are looked up; the fastest time counts.
+/// The number of times that the lookup benchmark runs. The fastest round is reported.
 const ROUNDS: usize = 3;
 
-/// One strategy's figures, and what one lookup took here.
+/// The results for one strategy, including its lookup time on this machine.
 struct Row {
     strategy: Strategy,
     figures: Figures,
     lookup_ns: f64,
 }
 
-/// Prints one row for each strategy.
+/// Prints the comparison, with one row per strategy.
 ///
 /// # Errors
-/// [`Stop::Usage`] when no node can be added.
+/// Returns [`Stop::Usage`] if the cluster is already at its maximum size, so that no node can join.
 pub fn compare(args: &RingArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     if args.nodes() >= NODES_MAX {
         return Err(Stop::Usage(format!(
@@ -74,7 +75,7 @@ fn row(strategy: Strategy, args: &RingArgs) -> Result<Row, Stop> {
     })
 }
 
-/// Nanoseconds of one lookup of all owners of a key.
+/// Measures the average time to look up all replicas of a key, in nanoseconds.
 fn lookup_ns(placed: &Placed, copies: usize) -> f64 {
     let keys: Vec<Vec<u8>> = sample_keys(KEYS).collect();
     let round = || {

@@ -1,4 +1,4 @@
-//! `kvorum store dump`: keys and values as lines of text.
+//! `kvorum store dump` and `get`: print keys and values as escaped text.
 
 use std::io::{BufWriter, Write as _};
 use std::path::Path;
@@ -19,7 +19,7 @@ pub(super) fn dump(
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     let prefix = typed("--prefix", prefix)?;
-    // What opening it writes, such as a log segment of its own, stays in memory.
+    // Opening a store writes files, such as a new WAL segment. The scratch disk keeps those writes in memory.
     let scratch = ScratchDisk::over(readable(path)?);
     let store = open(path, Arc::new(scratch))?;
     let interrupt = Interrupt::listen();
@@ -70,7 +70,8 @@ pub(super) fn get(path: &Path, key: &str, terminal: &mut Terminal) -> Result<Exi
     Ok(Exit::Done)
 }
 
-/// What somebody typed as `dump` prints it.
+/// Decodes a command-line argument that uses the same escapes as `dump` output. `what` names the argument in the error
+/// message.
 pub(super) fn typed(what: &str, text: &str) -> Result<Vec<u8>, Stop> {
     unescaped(text).ok_or_else(|| {
         Stop::Usage(format!(
@@ -79,7 +80,7 @@ pub(super) fn typed(what: &str, text: &str) -> Result<Vec<u8>, Stop> {
     })
 }
 
-/// The bytes that `dump` prints as `text`. `None` where a backslash begins nothing that it prints.
+/// Decodes the escapes that `dump` prints. Returns `None` if a backslash doesn't start a valid escape.
 pub(super) fn unescaped(text: &str) -> Option<Vec<u8>> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text.bytes();

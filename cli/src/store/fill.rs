@@ -1,4 +1,4 @@
-//! `kvorum store put` and `load`: making and filling a store.
+//! `kvorum store put` and `load`: write data to a store, creating it if necessary.
 
 use std::fs::File;
 use std::io::Read;
@@ -18,9 +18,9 @@ use crate::interrupt::Interrupt;
 use crate::numbers::counted;
 use crate::terminal::Terminal;
 
-/// Pairs that are written at once.
+/// The maximum number of key-value pairs in one write batch.
 const BATCH_PAIRS: usize = 1_000;
-/// Keys and values that are written at once, unless one pair alone has more.
+/// The maximum size of a write batch, in bytes. A larger pair gets a batch of its own.
 const BATCH_BYTES: usize = 1 << 20;
 
 pub(super) fn put(
@@ -75,14 +75,14 @@ pub(super) fn load(
     for (line, warning) in parser.warnings() {
         terminal.note(&format!("warning: {shown}:{line}: {warning}"));
     }
-    // What came before a wrong line is kept, and on the disk.
+    // Close the store before reporting a parse error, so that the pairs before the bad line are durable.
     store.close().map_err(|why| refused(path, &why))?;
     let pairs = loaded?;
     terminal.remark(format!("{} loaded", counted(pairs, "pair")));
     Ok(Exit::Done)
 }
 
-/// The store of a folder, which is made where there is nothing yet.
+/// Opens the store at `path`, or creates one if the folder is missing or empty.
 fn made(path: &Path) -> Result<LiveStore, Stop> {
     let holds_something = path
         .read_dir()

@@ -1,4 +1,4 @@
-//! `kvorum store stats`: what the files of a store say.
+//! `kvorum store stats`: prints statistics about a store's SSTables and WAL.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -58,7 +58,7 @@ fn log(inspection: &Inspection) -> String {
     format!("{} in {segments}, {waiting} not yet flushed", bytes(size))
 }
 
-/// A line for each level that has runs.
+/// Prints a table with one row for each non-empty level.
 pub(super) fn level_table(levels: &[LevelStats], terminal: &mut Terminal) -> Result<(), Stop> {
     writeln!(
         terminal,

@@ -13,7 +13,7 @@ use crate::interrupt::Interrupt;
 use crate::numbers::{bytes, counted};
 use crate::terminal::{BAD, COMMAND, GOOD, Terminal, printable};
 
-/// What one step of a compaction merges, bytes: between two steps Ctrl-C is heard.
+/// The number of bytes to merge in one compaction step. Ctrl-C is checked between steps.
 const STEP_BYTES: u64 = 8 << 20;
 
 pub(super) fn verify(path: &Path, terminal: &mut Terminal) -> Result<Exit, Stop> {

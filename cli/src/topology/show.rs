@@ -1,4 +1,4 @@
-//! A plan as text, as an object and as pictures.
+//! Formats a topology plan as text, JSON or SVG diagrams.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -14,14 +14,14 @@ use crate::exit::Stop;
 use crate::files::write_file;
 use crate::terminal::{ASIDE, Terminal};
 
-/// The pairs of nodes, and the members, that are listed one by one.
+/// The maximum number of rows in the member table and in the transfer table.
 const ROWS_MAX: usize = 32;
 
-/// Writes the placement before and after beside each other: `plan.svg` gives `plan-before.svg` and
+/// Writes diagrams of the placement before and after the change. For `plan.svg`, the files are `plan-before.svg` and
 /// `plan-after.svg`.
 ///
 /// # Errors
-/// [`Stop::Environment`] for one that cannot be written.
+/// Returns [`Stop::Environment`] if a file can't be written.
 pub(super) fn pictures(outlook: &Outlook, path: &Path) -> Result<Vec<PathBuf>, Stop> {
     let stem = path.file_stem().unwrap_or_default().to_string_lossy();
     let mut written = Vec::new();
@@ -33,10 +33,10 @@ pub(super) fn pictures(outlook: &Outlook, path: &Path) -> Result<Vec<PathBuf>, S
     Ok(written)
 }
 
-/// Prints it for a person.
+/// Prints the plan as human-readable text.
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub(super) fn text(
     args: &PlanTopologyArgs,
     outlook: &Outlook,
@@ -77,7 +77,7 @@ fn percent(share: f64) -> String {
     format!("{:.1}%", 100.0 * share)
 }
 
-/// Every node that is or will be a member, as it is before and after.
+/// Returns every current or future member, with its zone and weight before and after the change.
 fn everybody(outlook: &Outlook) -> Vec<(NodeId, Option<Member>, Option<Member>)> {
     let of = |placement: &dyn Placement, node: NodeId| {
         let mut members = placement.members().iter();
@@ -228,10 +228,10 @@ fn sender(outlook: &Outlook, sent: &RangeMove) -> Option<NodeId> {
     Some(sent.from).filter(|from| outlook.dead != Some(*from))
 }
 
-/// Prints it as one JSON object.
+/// Prints the plan as one JSON object.
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub(super) fn object(
     args: &PlanTopologyArgs,
     outlook: &Outlook,

@@ -1,4 +1,4 @@
-//! Histories for other checkers: one JSON object a line.
+//! Exports operation histories in JSON Lines format, for external consistency checkers.
 
 use std::path::Path;
 
@@ -9,10 +9,10 @@ use serde_json::json;
 use crate::exit::Stop;
 use crate::files;
 
-/// Writes the history of one seed, and returns how many operations it has.
+/// Writes the history of one seed's run to `file`, and returns the number of operations.
 ///
 /// # Errors
-/// When the file cannot be written.
+/// Fails if the file can't be written.
 pub fn write(file: &Path, seed: u64, plan: &Plan) -> Result<usize, Stop> {
     let history = history(seed, plan)?;
     let mut text = String::new();

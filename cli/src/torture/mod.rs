@@ -1,4 +1,5 @@
-//! `kvorum torture`: random workloads under random faults, one run per seed, every run checked.
+//! `kvorum torture`: runs one simulation per seed with a random workload and random faults, and checks the guarantees
+//! after each run.
 
 mod export;
 pub mod mutants;
@@ -19,13 +20,13 @@ use runs::{Runs, RunsEnded};
 use seeds::Seeds;
 use summary::Total;
 
-/// How many seeds a planted bug is hunted through where the command line does not say.
+/// The default number of seeds to try when searching for an injected bug.
 const MUTANT_SEEDS_USUAL: u64 = 500;
 
 /// Runs the seeds, stopping at the first failure.
 ///
 /// # Errors
-/// [`Stop::Interrupted`] at Ctrl-C, after saying how far it came.
+/// Returns [`Stop::Interrupted`] on Ctrl-C, after printing a summary of the completed runs.
 pub fn torture(args: &TortureArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     if args.list_mutants {
         mutants::list(terminal)?;
@@ -148,7 +149,7 @@ fn show_failure(
 ) -> Result<(), Stop> {
     writeln!(terminal, "{BAD}FAILED{BAD:#} at seed {}", failure.seed)?;
     let message = printable(&failure.message);
-    // A picture may follow the checker's words.
+    // The first line is the checker's message. Any further lines are a diagram, which must not be rewrapped.
     let (words, picture) = message.split_once('\n').unwrap_or((&message, ""));
     terminal.prose(words)?;
     if !picture.is_empty() {
@@ -161,7 +162,7 @@ fn show_failure(
     Ok(())
 }
 
-/// The command that runs this seed once more, as it was run.
+/// Prints the command that replays this seed with the same options.
 fn show_replay(seed: u64, args: &TortureArgs, terminal: &mut Terminal) -> Result<(), Stop> {
     let mut command = format!("kvorum torture --seed {seed}");
     let given = [

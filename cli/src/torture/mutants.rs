@@ -1,4 +1,4 @@
-//! The planted bugs by name: how the command line takes one, and the list of them.
+//! Parses and lists the names of the injected bugs (mutants).
 
 use std::ffi::OsStr;
 
@@ -12,10 +12,10 @@ use kvorum::script::nearest;
 use crate::exit::Stop;
 use crate::terminal::{COMMAND, Terminal};
 
-/// Columns of the names in the list.
+/// The width of a mutant's name in the list, in columns.
 const NAME_COLUMNS: usize = 22;
 
-/// Reads a mutant's name; completion knows them all.
+/// A clap value parser for mutant names. It also supplies the names for shell completion.
 #[derive(Clone, Copy, Debug)]
 pub struct MutantName;
 
@@ -45,10 +45,10 @@ impl TypedValueParser for MutantName {
     }
 }
 
-/// Prints every name, and what it breaks.
+/// Prints each mutant's name and the behavior that it breaks.
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub fn list(terminal: &mut Terminal) -> Result<(), Stop> {
     for mutant in Mutant::ALL {
         let name = format!("{COMMAND}{:<NAME_COLUMNS$}{COMMAND:#} ", mutant.name());

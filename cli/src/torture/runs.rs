@@ -1,5 +1,5 @@
-//! Running seeds on several threads. What came of them is handed on in the order of the seeds, so that the first
-//! failure is the same however many threads there are.
+//! Runs seeds on several threads. Results are delivered in seed order, so the first failure doesn't depend on the
+//! number of threads.
 
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -14,61 +14,63 @@ use kvorum::script::torture::{Failure, Outcomes, Plan, run_seed};
 use crate::exit::Stop;
 use crate::interrupt::Interrupt;
 
-/// Every so many seeds one is run a second time, and must give the same trace.
+/// A seed that is a multiple of this number runs twice, to check that both runs produce the same trace.
 const TWICE_EVERY: u64 = 10;
-/// How many seeds a run may be ahead of the one whose turn it is: so many wait to be handed on at most.
+/// How many seeds the workers may run ahead of the oldest undelivered result. This limits the number of buffered
+/// results.
 const AHEAD_MAX: u64 = 256;
-/// How often an interrupt is looked for while no run ends.
+/// The interval between checks for Ctrl-C while waiting for a result.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
-/// How the runs ended.
+/// The overall result of running a range of seeds.
 #[derive(Debug)]
 pub enum RunsEnded {
-    /// All held.
+    /// Every seed passed.
     Held,
-    /// A promise was broken.
+    /// A run violated a guarantee.
     Broken(Failure),
-    /// A seed, and the two traces that it gave.
+    /// A seed was nondeterministic. Contains the seed and its two trace hashes.
     Differs(u64, String, String),
-    /// A seed whose run panicked, and its message.
+    /// A run panicked. Contains the seed and the panic message.
     Panicked(u64, String),
-    /// Somebody pressed Ctrl-C.
+    /// The user pressed Ctrl-C.
     Interrupted,
 }
 
-/// What came of one seed.
+/// The result of running one seed.
 #[derive(Debug)]
 enum SeedRan {
-    /// Its outcomes, and the trace of its second run.
+    /// The run completed. Contains its outcomes, and the trace hash of the second run if the seed ran twice.
     Whole(Box<Outcomes>, Option<String>),
     Panicked(String),
     Refused(kvorum::Error),
 }
 
-/// See the module.
+/// Runs a range of seeds on worker threads and delivers the results in seed order.
 #[derive(Debug)]
 pub struct Runs {
     shared: Arc<Shared>,
     threads: usize,
 }
 
-/// What the threads share. Places count from 0: the seed of a place is the first seed and so many more.
+/// The state shared between the threads. A "place" is a zero-based index into the seed range, so its seed is `first +
+/// place`.
 #[derive(Debug)]
 struct Shared {
     plan: Plan,
     first: u64,
     count: u64,
-    /// The next place that nobody runs.
+    /// The index of the next seed that no worker has claimed.
     next: AtomicU64,
-    /// Nobody waits for further runs.
+    /// Set when no more results are needed, which tells the workers to exit.
     over: AtomicBool,
-    /// The place whose turn it is.
+    /// The index of the next seed whose result is to be delivered.
     turn: Mutex<u64>,
     turned: Condvar,
 }
 
 impl Runs {
-    /// Runs of `count` seeds from `first` on.
+    /// Prepares to run `count` consecutive seeds, starting at `first`.
     pub fn new(first: u64, count: u64, plan: Plan, threads: usize) -> Self {
         Self {
             shared: Arc::new(Shared {
@@ -84,11 +86,12 @@ impl Runs {
         }
     }
 
-    /// Runs all seeds up to the first failure, and hands each run's outcomes to `take`. Runs that nobody waits for
-    /// any more end by themselves; they keep nobody waiting.
+    /// Runs the seeds up to the first failure, and passes each run's outcomes to `take`. Runs that are still in
+    /// progress at that point finish in the background without delaying the return.
     ///
     /// # Errors
-    /// What `take` returns, what is wrong with the plan, and [`Stop::Environment`] where no thread starts.
+    /// Returns any error from `take`, an error if the plan is invalid, or [`Stop::Environment`] if a thread can't be
+    /// started.
     pub fn each(
         self,
         interrupt: &Interrupt,
@@ -116,7 +119,7 @@ impl Runs {
 }
 
 impl Shared {
-    /// One thread: takes the next seed, until there is none or nobody waits.
+    /// A worker thread's main loop. Claims and runs seeds until none are left or no more results are needed.
     fn work(&self, sender: &Sender<(u64, SeedRan)>) {
         loop {
             let place = self.next.fetch_add(1, Ordering::Relaxed);
@@ -132,7 +135,8 @@ impl Shared {
         }
     }
 
-    /// Waits until a place is not too far ahead; false when nobody waits for it any more.
+    /// Blocks until `place` is less than `AHEAD_MAX` ahead of the next result to deliver. Returns `false` if no more
+    /// results are needed.
     fn may_run(&self, place: u64) -> bool {
         let far = |turn: &mut u64| place - *turn >= AHEAD_MAX && !self.over.load(Ordering::Relaxed);
         drop(self.turned.wait_while(self.turn(), far));
@@ -140,7 +144,7 @@ impl Shared {
     }
 
     fn turn(&self) -> MutexGuard<'_, u64> {
-        // Nothing panics with the lock held.
+        // No code panics while holding this lock, so poisoning can be ignored.
         self.turn.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -151,7 +155,7 @@ impl Shared {
         self.turned.notify_all();
     }
 
-    /// Takes the runs in as they end, and hands them on in order.
+    /// Receives results as the workers finish, and passes them to `take` in seed order.
     fn hand_on(
         &self,
         receiver: &Receiver<(u64, SeedRan)>,
@@ -187,7 +191,7 @@ impl Shared {
     }
 }
 
-/// One seed's run, and its second one where it is time for one.
+/// Runs one seed. If the run passes and the seed is a multiple of `TWICE_EVERY`, runs it again to check determinism.
 fn run(seed: u64, plan: &Plan) -> SeedRan {
     let outcomes = match run_seed(seed, plan) {
         Ok(outcomes) => Box::new(outcomes),
@@ -202,7 +206,7 @@ fn run(seed: u64, plan: &Plan) -> SeedRan {
     }
 }
 
-/// What a panic said.
+/// Extracts the message from a panic payload.
 fn words(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<String>().map(String::as_str);
     let text = text.or_else(|| panic.downcast_ref::<&str>().copied());

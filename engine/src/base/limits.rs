@@ -121,7 +121,7 @@ pub const CATCH_UPS_AT_ONCE: usize = 1 << 6;
 pub const CATCH_UP_QUEUE_MAX: usize = 1 << 14;
 /// The pause after a page of keys that had nothing to purge, in milliseconds.
 pub const PURGE_PAGE_PAUSE_MS: u64 = 10;
-/// Registers that one look for deleted ones goes through.
+/// The maximum number of registers that one garbage collection pass scans for deletes.
 pub const REGISTERS_LOOKED_AT: usize = 1 << 10;
 /// The maximum number of conditions on one register update.
 pub const REGISTER_CONDITIONS_MAX: usize = 16;
@@ -150,7 +150,7 @@ pub const SCAN_KEYS_MAX: usize = 1 << 10;
 pub const SCAN_BYTES_MAX: usize = 1 << 22;
 /// Tombstones of one round of purging.
 pub const PURGE_KEYS_MAX: usize = 1 << 13;
-/// Keys that one look for tombstones goes through.
+/// The maximum number of keys examined in one scan for tombstones to purge.
 pub const PURGE_KEYS_LOOKED_AT: usize = 1 << 12;
 /// The highest valid repair epoch. Higher values are rejected.
 pub const REPAIR_EPOCH_MAX: u64 = 1 << 56;

@@ -72,7 +72,7 @@ impl fmt::Display for ExactMicros {
     }
 }
 
-/// A duration as people write it: `250us`, `1.5ms`, `2s`, `3m`.
+/// Displays a duration in a human-readable form, such as `250us`, `1.5ms` or `2s`.
 #[derive(Clone, Copy, Debug)]
 pub struct Pretty(pub Duration);
 

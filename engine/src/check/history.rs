@@ -422,7 +422,7 @@ impl History {
         self.orphaned.contains(&self.events[place].0)
     }
 
-    /// When an operation was asked; `place` is one that [`History::open`] returned.
+    /// Returns the moment at which an operation was called. `place` is an index returned by [`History::open`].
     #[must_use]
     pub fn called(&self, place: usize) -> Moment {
         Moment {

@@ -69,7 +69,7 @@ impl Caller {
         self.stop.is_stopped()
     }
 
-    /// The same of a method that tells nothing.
+    /// Calls `method` and ignores its return value.
     pub(super) fn tell(&self, method: &'static str, arguments: &[PartValue]) {
         self.ask(method, arguments, "nothing", |_| Some(()));
     }

@@ -55,7 +55,7 @@ impl UnplacedKeys {
 struct OwnPlacement {
     caller: Caller,
     unplaced: UnplacedKeys,
-    /// The members, and a list that makes sense where the object gave none.
+    /// The cluster's members. This also serves as the fallback placement if the learner's object fails.
     members: Rendezvous,
     known: Known,
 }
@@ -126,7 +126,7 @@ impl Placement for OwnPlacement {
         if self.caller.is_stopped() || self.unplaced.contains(key, copies, self.members()) {
             return self.members.owners(key, copies);
         }
-        // The object is asked with nothing locked: it may take long.
+        // Don't hold the lock while calling the learner's object, because the call may be slow.
         let Some(list) = self.ask(key, copies) else {
             self.unplaced.insert(key, copies, self.members());
             return self.members.owners(key, copies);

@@ -98,7 +98,7 @@ impl Step {
         self.detail.as_deref().filter(|_| self.printed == "ok")
     }
 
-    /// Where it is not as it should be, in what.
+    /// Describes how a failed step differed from its expected result.
     #[must_use]
     pub fn verdict(&self) -> String {
         match &self.expected {

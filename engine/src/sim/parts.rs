@@ -59,7 +59,7 @@ pub trait OwnParts: fmt::Debug + Send + Sync {
     /// Called when a client uses `key`. A custom placement that failed for this key should try again.
     fn retry_placement(&self, _key: &[u8]) {}
 
-    /// The clock of a node's next life, whose stamps lie above `seen`.
+    /// Returns the clock for a node's next incarnation. Its timestamps must be greater than `seen`.
     fn clock(&self, _node: NodeId, _seen: Stamp) -> Option<Box<dyn StampClock>> {
         None
     }

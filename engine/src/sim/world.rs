@@ -80,7 +80,7 @@ fn one_line_note(text: &str) -> EventKind {
     EventKind::Note { text }
 }
 
-/// How a request ended.
+/// The result of a completed client request.
 #[derive(Clone, Debug)]
 pub struct EndedRequest {
     /// The virtual time at which the request completed.
@@ -239,7 +239,7 @@ impl World {
         self.config.parts.as_deref()
     }
 
-    /// Ends the world, and hands out what happened in it.
+    /// Ends the simulation and returns its trace.
     #[must_use]
     pub fn into_trace(self) -> Trace {
         self.trace

@@ -1,4 +1,4 @@
-//! A thread that checks, with a process of the language that stays up between checks.
+//! Runs checks on a background thread, which reuses one Python or Java process between checks.
 
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -8,15 +8,15 @@ use std::thread::JoinHandle;
 use kvorum::base::stop::Stop;
 use kvorum_lessons::exercise::{Checked, ExerciseError, Harness, Language, Sheet, check};
 
-/// Only the check that was asked for last is told.
+/// A handle to the check thread. It reports results only for the most recently requested check.
 pub(super) struct WatchBench {
-    /// None once the bench is closed.
+    /// The job queue. `Drop` sets it to `None`, which tells the thread to exit.
     jobs: Option<Sender<WatchJob>>,
     told: Receiver<Told>,
     thread: Option<JoinHandle<()>>,
-    /// Stops the check under way, once the process is there.
+    /// Cancels the running check. This is `None` until the child process has started.
     stopper: Option<Stop>,
-    /// What was asked for last, until its end was told.
+    /// The most recently requested job, until its result has been reported.
     job: Option<WatchJob>,
     asked: u64,
 }
@@ -29,21 +29,21 @@ struct WatchJob {
 
 enum Told {
     Ready(Stop),
-    /// Of a job: so many tests hold, and this one comes next.
+    /// A progress update: the job number, the number of tests passed so far, and the name of the next test.
     Holds(u64, usize, String),
     Ended(u64, Result<Box<Checked>, ExerciseError>),
-    /// The language does not run.
+    /// The Python or Java process can't be started.
     Closed(ExerciseError),
 }
 
-/// How the latest check goes.
+/// An update about the most recently requested check.
 pub(super) enum WatchNews {
-    /// So many tests hold, and this one comes next.
+    /// The number of tests passed so far, and the name of the next test.
     Holds(usize, String),
     Checked(Box<Checked>),
-    /// The file could not be checked; the next save may do.
+    /// The check couldn't run. It may succeed after the next save.
     Unchecked(ExerciseError),
-    /// No check will ever come.
+    /// The check thread has failed, so no more checks can run.
     Closed(ExerciseError),
 }
 
@@ -53,7 +53,7 @@ impl WatchBench {
         let (tell, told) = channel();
         let work = move || {
             if let Err(error) = work(language, &cache, &orders, &tell) {
-                // Where nobody listens any more, nobody misses it.
+                // If the receiver is gone, nothing needs this error.
                 drop(tell.send(Told::Closed(error)));
             }
         };
@@ -68,7 +68,7 @@ impl WatchBench {
         }
     }
 
-    /// Checks a file, in place of what is under way.
+    /// Requests a check of `sheet`, and cancels the check in progress, if any.
     pub(super) fn check(&mut self, sheet: &Sheet) {
         self.asked += 1;
         let job = WatchJob {
@@ -77,7 +77,7 @@ impl WatchBench {
         };
         let is_busy = self.job.replace(job.clone()).is_some();
         if let Some(jobs) = &self.jobs {
-            // A thread that has ended said why.
+            // Sending fails only if the thread has exited, and it has already reported the reason.
             drop(jobs.send(job));
         }
         if let (true, Some(stopper)) = (is_busy, &self.stopper) {
@@ -85,7 +85,7 @@ impl WatchBench {
         }
     }
 
-    /// What is new, if anything is.
+    /// Returns the next update without blocking, or `None` if there isn't one.
     pub(super) fn news(&mut self) -> Option<WatchNews> {
         while let Ok(told) = self.told.try_recv() {
             match told {
@@ -93,7 +93,7 @@ impl WatchBench {
                 Told::Holds(number, count, test) if number == self.asked => {
                     return Some(WatchNews::Holds(count, test));
                 }
-                // The stop was meant for the one before.
+                // If the latest job was hit by a cancellation meant for its predecessor, submit it again.
                 Told::Ended(number, Err(ExerciseError::Stopped)) => {
                     let job = self.job.take_if(|job| job.number == number);
                     if let Some(job) = job {
@@ -113,7 +113,7 @@ impl WatchBench {
 }
 
 impl Drop for WatchBench {
-    /// Leaves no process behind, not even one that hangs.
+    /// Stops the child process, even if the learner's code hangs.
     fn drop(&mut self) {
         self.jobs = None;
         while let Ok(told) = self.told.try_recv() {
@@ -121,7 +121,7 @@ impl Drop for WatchBench {
                 self.stopper = Some(stopper);
             }
         }
-        // While the process only starts, there is nothing that could hang.
+        // Without a stopper, the process is still starting, so it isn't running any code that could hang.
         if let (Some(stopper), Some(thread)) = (&self.stopper, self.thread.take()) {
             stopper.stop();
             drop(thread.join());
@@ -129,7 +129,7 @@ impl Drop for WatchBench {
     }
 }
 
-/// Does what is asked for until nobody asks any more.
+/// The check thread's main loop. Runs jobs until the job channel is closed.
 fn work(
     language: Language,
     cache: &Path,
@@ -141,7 +141,8 @@ fn work(
     drop(tell.send(Told::Ready(stopper.clone())));
     let harness = Arc::new(Mutex::new(harness));
     while let Ok(first) = orders.recv() {
-        // In this order: a stop that comes from here on is for a job that is not the latest, or is asked for again.
+        // Clear the stop flag before taking the newest job. A stop that arrives after this point either cancels an
+        // outdated job or causes the job to be submitted again.
         stopper.resume();
         let WatchJob { number, sheet } = orders.try_iter().last().unwrap_or(first);
         let mut begun = 0;
@@ -157,7 +158,7 @@ fn work(
             break;
         }
         let mut harness = harness.lock().unwrap_or_else(PoisonError::into_inner);
-        // A process that the check has ended is up again before the next save.
+        // If the check killed the child process, restart it now so that it is ready for the next save.
         match harness.warm_up() {
             Err(ExerciseError::Stopped) | Ok(()) => {}
             Err(error) => return Err(error),

@@ -1,24 +1,24 @@
-//! Noticing that the learner has saved.
+//! Detects when the learner saves a file, by polling the folder.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-/// The sources in the folder of the learner's file: it may use others beside it.
+/// Watches all source files in the folder of the learner's solution, because the solution may import them.
 #[derive(Debug)]
 pub(super) struct Saves {
     file: PathBuf,
-    /// As they were when a save was last told.
+    /// The state of the files when a save was last reported.
     told: Option<Sources>,
-    /// As they were at the last look.
+    /// The state of the files at the previous poll.
     seen: Option<Sources>,
 }
 
-/// Each with its time and its length.
+/// The name, modification time and size in bytes of each source file.
 type Sources = Vec<(OsString, SystemTime, u64)>;
 
 impl Saves {
-    /// What is there already counts as saved.
+    /// Starts watching the folder of `file`. The existing files are reported as the first save.
     pub(super) fn of(file: &Path) -> Self {
         Self {
             file: file.to_owned(),
@@ -27,8 +27,10 @@ impl Saves {
         }
     }
 
-    /// Whether something was saved since the last time that this said so. Editors write in several steps, or write
-    /// another file and rename it: a save is over when two looks see the same, the learner's file among it.
+    /// Polls the folder and returns whether a new save has completed.
+    ///
+    /// Editors write in several steps, or write a temporary file and rename it. A save therefore counts as complete
+    /// only when two consecutive polls see the same files, including the learner's solution.
     pub(super) fn came(&mut self) -> bool {
         let now = sources(&self.file);
         let is_over = now.is_some() && now == self.seen;
@@ -41,13 +43,14 @@ impl Saves {
     }
 }
 
-/// None while the learner's file is not there, as between two steps of a save.
+/// Lists the source files next to `file`. Returns `None` if `file` is missing, which can happen in the middle of a
+/// save.
 fn sources(file: &Path) -> Option<Sources> {
     let mut sources = Vec::new();
     for entry in file.parent()?.read_dir().ok()? {
         let path = entry.ok()?.path();
         let name = path.file_name()?;
-        // A backup, a lock or a half-written file has another ending, or begins with a dot.
+        // Editors' backup, lock and temporary files have a different extension or start with a dot.
         let is_source = path.extension() == file.extension()
             && !name.as_encoded_bytes().starts_with(b".")
             && !name.as_encoded_bytes().starts_with(b"test_");

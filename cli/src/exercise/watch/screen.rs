@@ -1,4 +1,4 @@
-//! Where `watch` speaks: a terminal with keys, or a plain stream.
+//! The output of watch mode: either an interactive terminal or a plain stream.
 
 use std::time::Duration;
 
@@ -7,9 +7,9 @@ use crate::exit::Stop;
 use crate::keyboard::{Keyboard, Pressed};
 use crate::terminal::{COLUMNS_MAX, Terminal};
 
-/// Rows below what `watch` prints: the footer, and an empty one.
+/// The number of rows reserved below the output: the footer and one blank row.
 const FOOTER_ROWS: usize = 4;
-/// Rows where nobody says how many.
+/// The screen height in rows if the terminal doesn't report one.
 const ROWS_USUAL: usize = 24;
 
 pub(super) enum Screen<'t> {
@@ -18,8 +18,8 @@ pub(super) enum Screen<'t> {
 }
 
 impl Screen<'_> {
-    /// A key that comes within `patience`; [`Stop::Interrupted`] for Ctrl-C, [`Stop::ReaderGone`] where the terminal is
-    /// gone.
+    /// Waits up to `patience` for a key press. Returns [`Stop::Interrupted`] on Ctrl-C, and [`Stop::ReaderGone`] if the
+    /// terminal was closed.
     pub(super) fn press(&mut self, patience: Duration) -> Result<Option<char>, Stop> {
         match self {
             Self::Keys(keyboard) => match keyboard.press(patience)? {
@@ -35,7 +35,7 @@ impl Screen<'_> {
         }
     }
 
-    /// The terminal, to print on.
+    /// Returns the terminal for printing, after erasing the footer.
     pub(super) fn printer(&mut self) -> Result<&mut Terminal, Stop> {
         match self {
             Self::Keys(keyboard) => Ok(keyboard.printer()?),
@@ -43,7 +43,7 @@ impl Screen<'_> {
         }
     }
 
-    /// Lines that stay below what is printed, where there are keys.
+    /// Shows `lines` as a footer below the output. Does nothing on a plain stream.
     pub(super) fn show_footer(&mut self, lines: &[String]) -> Result<(), Stop> {
         match self {
             Self::Keys(keyboard) => Ok(keyboard.show_footer(lines)?),
@@ -67,7 +67,7 @@ impl Screen<'_> {
         }
     }
 
-    /// Rows for what is printed at once.
+    /// Returns the number of rows available above the footer.
     pub(super) fn rows(&self) -> usize {
         let rows = match self {
             Self::Keys(keyboard) => kvorum_quiz::Terminal::rows(&**keyboard),

@@ -178,7 +178,7 @@ pub(super) fn replace(path: &Path, text: &str) -> Result<()> {
 }
 
 pub(super) fn sync_folder(folder: &Path) -> io::Result<()> {
-    // Windows opens no folder as a file.
+    // Windows can't open a directory as a file, so the fsync is skipped there.
     if cfg!(unix) {
         kvorum::vfs::sync_all(&File::open(folder)?)?;
     }

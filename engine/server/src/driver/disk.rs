@@ -24,7 +24,7 @@ pub(super) struct LiveDisk {
     mark: HighWaterFile,
     is_mark_failing: bool,
     refill: Option<PendingRefill>,
-    /// By when what is written has to be synced.
+    /// The deadline for the next fsync, if there are unsynced writes.
     pub(super) sync_due: Option<Instant>,
     /// The pending storage operations. The node's limit on operations in progress bounds this queue.
     pub(super) queue: Vec<(OpId, StoreOp)>,

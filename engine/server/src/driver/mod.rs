@@ -277,7 +277,7 @@ impl LiveNode {
         self.folder.data_loss_warning(&self.plan).is_some()
     }
 
-    /// What the driver has counted.
+    /// Returns the driver's metrics: the number of fsyncs and of dropped messages.
     pub(crate) fn counters(&self) -> [(&'static str, u64); 2] {
         let dropped = self.links.values().map(|link| link.dropped.get()).sum();
         [

@@ -94,7 +94,8 @@ impl RegisterState {
 }
 
 impl RegisterProposer {
-    /// Every owner has accepted the tombstone under this ballot.
+    /// Tells the replicas to erase a register. The caller must know that all of them have accepted its tombstone under
+    /// `ballot`.
     pub(super) fn erase(
         &mut self,
         cx: &mut NodeContext,

@@ -81,7 +81,7 @@ pub(super) enum PaxosStep {
     Accept(u64, Ballot),
     /// A read, with the [`key_slot`] of its key.
     Query(RequestId, u16),
-    /// Nobody waits.
+    /// An erase or chosen notification, which needs no reply.
     Learn,
 }
 

@@ -52,7 +52,7 @@ pub(super) fn key_slot(key: &[u8]) -> u16 {
     hash64(key) as u16
 }
 
-/// How far a proposal has come.
+/// The phase that a Paxos proposal is in.
 #[derive(Debug)]
 enum ProposalPhase {
     /// No round is in progress.
@@ -142,7 +142,7 @@ pub(in crate::node) struct RegisterProposer {
     pub(super) background: BackgroundWork,
     /// For each [`key_slot`], a round above every proposal that timed out after it was sent.
     abandoned: BTreeMap<u16, u64>,
-    /// Changes that this life has taken, for their names.
+    /// The number of operation ids that this incarnation has assigned to changes.
     pub(super) operations: u64,
     /// The highest ballot round that this node has used or seen.
     round: u64,

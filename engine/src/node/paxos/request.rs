@@ -24,7 +24,7 @@ pub(super) enum RegisterWant {
     Collect,
     /// Anti-entropy: to bring every replica up to date, if their states differ.
     CatchUp,
-    /// To change it, where the conditions hold.
+    /// Applies `edit` to the register if all `conditions` hold.
     Change {
         conditions: Vec<Condition>,
         edit: Edit,
@@ -69,7 +69,7 @@ pub(super) struct RegisterRequest {
     pub(super) sent: Option<u64>,
     /// Whether the register may have been purged since then, together with the record of this change.
     pub(super) may_be_purged: bool,
-    /// How it ends, once the round's state is chosen.
+    /// The result to return if the current round's state is chosen.
     pub(super) outcome: Option<Result<Answer>>,
 }
 

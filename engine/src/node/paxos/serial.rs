@@ -420,7 +420,7 @@ fn replicas_differ(serial: &RegisterRequest) -> bool {
     ballots.any(|ballot| Some(ballot) != first)
 }
 
-/// When the value of a change expires.
+/// Returns the expiry time to store with an edit, or `None` if the new value never expires.
 fn edit_deadline(cx: &NodeContext, request: &Request, edit: &Edit) -> Result<Option<Wall>> {
     match edit {
         Edit::Put(_) | Edit::Add(_) => expiry(cx, &request.key, request.ttl),

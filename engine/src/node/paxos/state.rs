@@ -28,7 +28,7 @@ impl OperationId {
         number: 0,
     };
 
-    /// The one that its client has named by an idempotency key, whichever nodes take it.
+    /// Returns the operation id for a client's idempotency key, which is the same on every node.
     pub(super) const fn of_client(key: u64) -> Self {
         Self {
             node: 0,
@@ -122,7 +122,7 @@ impl RegisterState {
         self.value.is_some() && self.value_at(now).is_none()
     }
 
-    /// Forgets changes that nobody will look for again.
+    /// Removes the records of the changes for which `over` returns true, meaning that they won't be retried.
     pub fn forget(&mut self, over: impl Fn(OperationId) -> bool) {
         self.done.retain(|done| !over(done.operation));
     }

@@ -71,7 +71,7 @@ pub(super) enum PurgeAlarm {
     Look,
     /// A pause in the pass over the keys is over.
     Resume,
-    /// Not all nodes have answered in this round.
+    /// The purge round for this repair epoch has timed out.
     Round(u64),
 }
 
@@ -220,7 +220,8 @@ impl Purger {
         }
     }
 
-    /// Takes what the disk gave; `work` is what this node is doing meanwhile.
+    /// Handles the result of a storage operation of the purge protocol. `work` is the node's in-flight work, which can
+    /// block a purge.
     pub(super) fn on_stored(
         &mut self,
         cx: &mut NodeContext,
@@ -518,7 +519,7 @@ fn may_purge(cx: &NodeContext) -> bool {
     !cx.rebuilding && cx.shape.topology.coming.is_none() && cx.is_member()
 }
 
-/// The tombstones among dead cells that the grace has passed for.
+/// Returns the deleted or expired cells whose grace period has elapsed, as tombstones.
 fn old_enough(cx: &NodeContext, cells: Vec<(Bytes, u64, Wall)>) -> Vec<Tombstone> {
     let (now, grace) = (cx.now.wall.0, cx.settings.grace.as_millis());
     let grace_ms = u64::try_from(grace).unwrap_or(u64::MAX);

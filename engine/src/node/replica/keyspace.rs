@@ -138,7 +138,7 @@ pub(in crate::node) fn register_key(stored: &[u8]) -> Option<&[u8]> {
     stored.strip_prefix(&[REGISTERS])
 }
 
-/// Whether a stored key is a cell's.
+/// Returns whether a stored key holds a table's cell, as opposed to an internal record.
 pub(in crate::node) fn is_cell(key: &[u8]) -> bool {
     key.first().is_some_and(|table| *table < RECORDS)
 }

@@ -17,7 +17,7 @@ const EVENNESS: f64 = 1e-3;
 /// 2^32 divided by the golden ratio. Steps of this size spread samples evenly, whatever their number.
 const SAMPLE_STEP: u32 = 0x9E37_79B9;
 
-/// A token by its upper 32 bits, and its member.
+/// A token's position (its upper 32 bits) and the member that owns it.
 pub(super) type Cut = (u32, MemberIndex);
 
 /// A candidate position for the joining node's next token.
@@ -187,8 +187,8 @@ impl RingLayout {
             .unwrap_or_else(|| token + self.ring.len() - back)
     }
 
-    /// How long the segment that ends at a token is, in units. All tokens on one position leave all of the
-    /// ring to the first.
+    /// Returns the length of the segment that ends at `token`, in search units. If all tokens share one position, the
+    /// first token gets the whole ring.
     fn length(&self, token: usize) -> f64 {
         let before = self.segment(self.behind(token, 1)).cut.0;
         match (self.segment(token).cut.0.wrapping_sub(before), token) {

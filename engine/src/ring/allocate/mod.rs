@@ -35,7 +35,7 @@ const FULL_SEARCH_TOKENS_MAX: usize = 2048;
 /// How many segments are compared for each token in a larger ring.
 const SAMPLED_SEGMENTS: u32 = 256;
 
-/// A token in the middle of the unit that the search looks at.
+/// Converts a 32-bit search position to a 64-bit token at the midpoint of the range it represents.
 fn token(position: u32) -> Token {
     Token((u64::from(position) << 32) | (1 << 31))
 }

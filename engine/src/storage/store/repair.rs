@@ -21,7 +21,7 @@ use crate::{Error, Result};
 /// replica must not vote with it. The store itself ignores this file.
 pub const REPAIRED_FILE: &str = "REPAIRED";
 
-/// What a repair saved and what it gave up.
+/// A summary of the data that a repair kept and discarded.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RepairReport {
@@ -132,7 +132,8 @@ fn mark_repaired(vfs: &dyn Vfs) -> Result<()> {
     vfs.sync_dir()
 }
 
-/// The description of table `id`, if all of it can be read and it is as the manifest says.
+/// Verifies SSTable `id` and returns its metadata. If the file is missing, corrupt or doesn't match `expected`, records
+/// that in `report` and returns `None`.
 fn whole(
     vfs: &Arc<dyn Vfs>,
     id: FileId,
