@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { extname, join } from "node:path";
+import { extname, join, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 import { chromium } from "playwright-core";
 
@@ -28,7 +28,8 @@ export const pagesOf = (site) => readdirSync(site).filter((name) => /^(?!(print|
 export const host = async (site) => {
   const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
   const names = readdirSync(site, { recursive: true, encoding: "utf8" }).filter(extname);
-  const files = new Map(names.map((name) => [`/book/${name}`, gzipSync(readFileSync(join(site, name)))]));
+  const pathOf = (name) => `/book/${name.replaceAll(sep, "/")}`;
+  const files = new Map(names.map((name) => [pathOf(name), gzipSync(readFileSync(join(site, name)))]));
   const sent = new Map();
   const server = createServer(({ url = "" }, response) => {
     if (!files.has(url)) return response.writeHead(404).end();

@@ -1,0 +1,51 @@
+name: Tests
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: tests-${{ github.ref }}
+  cancel-in-progress: true
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  linux:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
+      # tests/run installs missing programs only when it runs as root.
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends redis-server
+      - run: tests/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs
+          path: target/tests-run
+
+  # tests/run needs Linux. The other systems run the engine's tests, then install and try every release file.
+  other-systems:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-15, windows-2025]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
+      - run: >-
+          cargo test --release --locked --no-fail-fast
+          -p kvorum -p kvorum-base -p kvorum-storage -p kvorum-node -p kvorum-sim -p kvorum-script
+      - if: ${{ !cancelled() }}
+        run: python tests/release
