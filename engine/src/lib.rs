@@ -1,54 +1,6 @@
 //! # Kvorum
 //!
-//! A distributed key-value store, whole in one crate: hash ring, replication, quorums, version
-//! vectors, a durable log, and a simulator that runs a cluster of them from one seed.
-//!
-//! The modules stand on floors, and import downwards only:
-//!
-//! | floor | modules |
-//! |---|---|
-//! | 1 | [`base`] |
-//! | 2 | [`ring`], [`causal`], [`membership`], [`vfs`], [`expiry`] |
-//! | 3 | [`storage`], [`crdt`] |
-//! | 4 | [`node`] |
-//! | 5 | [`sim`], [`check`], `live` |
-//! | 6 | [`blocking`], [`draw`], [`parts`] |
-//! | 7 | [`script`] |
-//!
-//! The words of the papers mean this here:
-//!
-//! | term | what it is | home |
-//! |---|---|---|
-//! | owner | a node that should hold a copy of a key | [`ring::Placement::owners`] |
-//! | token | a place on the ring that belongs to a node | [`ring::Token`] |
-//! | zone | nodes that fail together | [`Zone`] |
-//! | epoch | the number of a topology: who the members are, and what moves | [`ring::Topology`] |
-//! | coordinator | the node that carries out a request: it asks owners and counts answers | [`node`] |
-//! | level | whose answers are enough: R of a read, W of a write | [`node::Level`] |
-//! | stand-in | a node that takes a write for an owner that is away | [`node::HintStore`] |
-//! | hint | that write, kept until the owner is back | [`node::Hint`] |
-//! | read repair | a read that mends the replicas that it finds stale | [`node::ReadRepair`] |
-//! | Merkle tree | hashes of hashes, by which two replicas find what differs | [`node::Forest`] |
-//! | repair epoch | a number that rises with each purge of tombstones; cells sent in an earlier one are refused | [`node::purge`] |
-//! | table | keys with settings of their own, such as N | [`node::Table`] |
-//! | cell | all that a replica knows of one key | [`causal::Cell`] |
-//! | dot | the name of one write: its actor, and that actor's number for it | [`causal::Dot`] |
-//! | actor | who numbers writes: one life of one node | [`causal::Actor`] |
-//! | version vector | which writes were seen, a counter an actor | [`causal::VersionVector`] |
-//! | context | what a client has seen of a key, and hands in with its next write | [`causal::Context`] |
-//! | siblings | versions that stand beside each other, as neither writer had seen the other's | [`causal::Live`] |
-//! | tombstone | the mark that a key is deleted | [`causal::Version::tombstone`] |
-//! | stamp | a hybrid clock's time, by which the last write wins | [`causal::Stamp`] |
-//! | idempotency token | a client's name of a write, so that a retry is no second one | [`causal::Token`] |
-//! | incarnation | a number that a node alone raises, to refute that it is dead | [`membership::Incarnation`] |
-//! | suspect | a member that did not answer, and may still refute that | [`membership::Liveness`] |
-//! | register | a key on each of whose changes its owners agree | [`node::paxos`] |
-//! | ballot | the number of a proposal to them; the higher one goes first | [`node::Ballot`] |
-//! | memtable | the newest writes, sorted, in memory | [`storage::memtable`] |
-//! | sorted table | a file of sorted keys that never changes | [`storage::table`] |
-//! | compaction | the merging of sorted tables into fewer ones | [`storage::compact`] |
-//! | history | what clients asked and were told, as the checkers judge it | [`check::History`] |
-//! | trace | every step of a simulated run; one seed gives one trace | [`sim`] |
+//! A distributed key-value store, and a simulator that runs a whole cluster of it deterministically from a seed.
 //!
 //! ```
 //! use kvorum::blocking::{Cluster, ClusterConfig, GetOptions, PutOptions};
@@ -59,28 +11,62 @@
 //! assert_eq!(read.values, [b"milk".as_slice()]);
 //! # Ok::<(), kvorum::Error>(())
 //! ```
+//!
+//! This crate re-exports the modules of five crates. Each depends only on crates above it in the table.
+//! `ARCHITECTURE.md` in the repository follows a request through them.
+//!
+//! | Crate | Modules |
+//! |---|---|
+//! | `kvorum-base` | [`base`] |
+//! | `kvorum-storage` | [`storage`], [`vfs`], [`expiry`], `live` |
+//! | `kvorum-node` | [`node`], [`ring`], [`causal`], [`crdt`], [`membership`] |
+//! | `kvorum-sim` | [`sim`], [`check`], [`blocking`], [`parts`] |
+//! | `kvorum-script` | [`script`], [`draw`] |
+//!
+//! ## Where to find a concept
+//!
+//! | Term | Meaning | Code |
+//! |---|---|---|
+//! | replica (owner) | A node that stores a copy of a key | [`ring::Placement::owners`] |
+//! | virtual node (token) | A position on the hash ring that belongs to a node | [`ring::Token`] |
+//! | zone | A group of nodes that can fail together | [`Zone`] |
+//! | epoch | The version number of the cluster's topology | [`ring::Topology`] |
+//! | coordinator | The node that sends a request to the replicas and counts their replies | [`node`] |
+//! | consistency level | The replies that a request waits for: R for a read, W for a write | [`node::Level`] |
+//! | hint | A write that a node keeps for a replica that is down | [`node::Hint`] |
+//! | read repair | Updating the stale replicas that a read finds | [`node::ReadRepair`] |
+//! | Merkle tree | A tree of hashes with which two replicas find the keys that differ | [`node::Forest`] |
+//! | repair epoch | A counter that each purge of tombstones raises, so that older messages are rejected | [`node::purge`] |
+//! | table | A set of keys with its own settings, such as the replication factor | [`node::Table`] |
+//! | cell | Everything that a replica stores for one key | [`causal::Cell`] |
+//! | actor | One incarnation of one node, which numbers its writes | [`causal::Actor`] |
+//! | dot | The id of one write: an actor and that actor's counter | [`causal::Dot`] |
+//! | version vector | A set of writes, as one counter per actor | [`causal::VersionVector`] |
+//! | context | The writes of a key that a client has seen, which it passes to its next write | [`causal::Context`] |
+//! | siblings | Concurrent versions of a key | [`causal::Live`] |
+//! | tombstone | The version that marks a key as deleted | [`causal::Version::tombstone`] |
+//! | timestamp | A hybrid logical clock's time, which orders writes for last write wins | [`causal::Stamp`] |
+//! | idempotency key | A client's id for a write, so that a retry is applied only once | [`causal::Token`] |
+//! | incarnation | A counter that a node raises to refute a report that it is down | [`membership::Incarnation`] |
+//! | suspect | A member that missed a probe and can still refute the suspicion | [`membership::Liveness`] |
+//! | register | A key whose replicas agree on every change with Paxos | [`node::paxos`] |
+//! | ballot | The number of a Paxos proposal | [`node::Ballot`] |
+//! | memtable | The most recent writes, sorted in memory | [`storage::memtable`] |
+//! | SSTable | An immutable file of sorted keys | [`storage::table`] |
+//! | compaction | Merging SSTables to drop overwritten data | [`storage::compact`] |
+//! | history | The requests and responses that the checkers examine | [`check::History`] |
+//! | trace | Every event of a simulated run, which is the same for the same seed | [`sim`] |
 
-pub mod base;
-pub mod blocking;
-pub mod causal;
-pub mod check;
-pub mod crdt;
-pub mod draw;
-pub mod expiry;
+#[doc(inline)]
+pub use kvorum_base::{Code, Error, NodeId, Result, Zone, base};
+#[doc(inline)]
+pub use kvorum_node::{causal, crdt, membership, node, ring};
+#[doc(inline)]
+pub use kvorum_script::{draw, script};
+#[doc(inline)]
+pub use kvorum_sim::{blocking, check, parts, sim};
 #[cfg(feature = "live")]
-pub mod live;
-pub mod membership;
-pub mod node;
-pub mod parts;
-pub mod ring;
-pub mod script;
-pub mod sim;
-pub mod storage;
-pub mod vfs;
-
-#[cfg(test)]
-#[path = "../tests/seeded/mod.rs"]
-mod seeded;
-
-pub use base::error::{Code, Error, Result};
-pub use base::id::{NodeId, Zone};
+#[doc(inline)]
+pub use kvorum_storage::live;
+#[doc(inline)]
+pub use kvorum_storage::{expiry, storage, vfs};

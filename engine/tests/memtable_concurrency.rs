@@ -17,7 +17,7 @@ mod storage {
     }
 }
 
-/// Loom replacements for the primitives that `engine/src/storage/memtable/sync.rs` imports from the standard library.
+/// Loom replacements for the primitives that `engine/storage/src/storage/memtable/sync.rs` imports from the standard library.
 mod sync {
     use std::fmt;
 
@@ -60,7 +60,7 @@ mod sync {
     }
 }
 
-/// A replacement for `engine/src/storage/memtable/words.rs` that lets loom detect data races on each word's bytes.
+/// A replacement for `engine/storage/src/storage/memtable/words.rs` that lets loom detect data races on each word's bytes.
 mod words {
     use std::cell::UnsafeCell;
 
@@ -143,25 +143,25 @@ mod words {
     }
 }
 
-#[path = "../src/storage/memtable/append.rs"]
+#[path = "../storage/src/storage/memtable/append.rs"]
 mod append;
-#[path = "../src/storage/memtable/arena.rs"]
+#[path = "../storage/src/storage/memtable/arena.rs"]
 mod arena;
-#[path = "../src/storage/memtable/cursor.rs"]
+#[path = "../storage/src/storage/memtable/cursor.rs"]
 mod cursor;
-#[path = "../src/storage/memtable/index.rs"]
+#[path = "../storage/src/storage/memtable/index.rs"]
 mod index;
-#[path = "../src/storage/memtable/node.rs"]
+#[path = "../storage/src/storage/memtable/node.rs"]
 mod node;
-#[path = "../src/storage/memtable/radix.rs"]
+#[path = "../storage/src/storage/memtable/radix.rs"]
 mod radix;
-#[path = "../src/storage/memtable/ranges.rs"]
+#[path = "../storage/src/storage/memtable/ranges.rs"]
 mod ranges;
-#[path = "../src/storage/memtable/record.rs"]
+#[path = "../storage/src/storage/memtable/record.rs"]
 mod record;
-#[path = "../src/storage/memtable/table.rs"]
+#[path = "../storage/src/storage/memtable/table.rs"]
 mod table;
-#[path = "../src/storage/memtable/walk.rs"]
+#[path = "../storage/src/storage/memtable/walk.rs"]
 mod walk;
 
 use std::sync::Arc;

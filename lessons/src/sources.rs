@@ -8,24 +8,24 @@ macro_rules! sources {
 }
 
 const SOURCES: &[(&str, &str)] = sources![
-    "engine/src/causal/cell.rs",
-    "engine/src/causal/hlc.rs",
-    "engine/src/expiry/cache/active.rs",
-    "engine/src/membership/incarnation.rs",
-    "engine/src/membership/phi/accrual.rs",
-    "engine/src/node/level.rs",
-    "engine/src/node/read/mod.rs",
-    "engine/src/node/replica/forest/tree.rs",
-    "engine/src/node/write/mod.rs",
-    "engine/src/ring/hash_ring.rs",
-    "engine/src/storage/compact/expired.rs",
-    "engine/src/storage/compact/older.rs",
-    "engine/src/storage/options.rs",
-    "engine/src/storage/store/read.rs",
-    "engine/src/storage/store/write.rs",
+    "engine/node/src/causal/cell.rs",
+    "engine/node/src/causal/hlc.rs",
+    "engine/storage/src/expiry/cache/active.rs",
+    "engine/node/src/membership/incarnation.rs",
+    "engine/node/src/membership/phi/accrual.rs",
+    "engine/node/src/node/level.rs",
+    "engine/node/src/node/read/mod.rs",
+    "engine/node/src/node/replica/forest/tree.rs",
+    "engine/node/src/node/write/mod.rs",
+    "engine/node/src/ring/hash_ring.rs",
+    "engine/storage/src/storage/compact/expired.rs",
+    "engine/storage/src/storage/compact/older.rs",
+    "engine/storage/src/storage/options.rs",
+    "engine/storage/src/storage/store/read.rs",
+    "engine/storage/src/storage/store/write.rs",
 ];
 
-/// The text of a file of the engine, `engine/src/ring/hash_ring.rs`, where some lesson shows it.
+/// The text of a file of the engine, `engine/node/src/ring/hash_ring.rs`, where some lesson shows it.
 #[must_use]
 pub fn source(path: &str) -> Option<&'static str> {
     let found = SOURCES.iter().find(|(name, _)| *name == path)?;

@@ -27,7 +27,7 @@ pub(crate) fn excerpt(place: Place<'_>, arguments: &Arguments) -> Result<String,
 pub fn source_lines(arguments: &Arguments) -> Result<(String, usize), String> {
     arguments.only(&["from", "lines"])?;
     let [path] = arguments.words.as_slice() else {
-        return Err("expected one file path, such as engine/src/ring/hash_ring.rs".to_owned());
+        return Err("expected one file path, such as engine/node/src/ring/hash_ring.rs".to_owned());
     };
     let text = kvorum_lessons::source(path)
         .ok_or_else(|| format!("{path} is not listed in lessons/src/sources.rs"))?;

@@ -1,0 +1,24 @@
+//! One Kvorum node, as a state machine that does no I/O, and the building blocks that it is made of.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | [`node`] | The node: its local replica, its protocols and the dispatcher |
+//! | [`ring`] | Partitioning: which nodes store a key |
+//! | [`causal`] | Version vectors, hybrid logical clocks and siblings |
+//! | [`crdt`] | Counters, sets, maps and registers that merge without conflicts |
+//! | [`membership`] | Gossip and failure detection |
+
+pub mod causal;
+pub mod crdt;
+pub mod membership;
+pub mod node;
+pub mod ring;
+
+#[cfg(test)]
+#[path = "../../tests/seeded/mod.rs"]
+mod seeded;
+
+use kvorum_base::{Error, NodeId, Result, Zone, base};
+use kvorum_storage::storage;
+#[cfg(test)]
+use {kvorum_base::Code, kvorum_storage::vfs};

@@ -1,0 +1,154 @@
+//! The top-level type for messages between nodes. Each component defines its own messages, and this module combines
+//! them.
+
+use bytes::Bytes;
+
+use super::clock::TimeMessage;
+use super::hints::HintMessage;
+use super::paxos::PaxosMessage;
+use super::purge::PurgeMessage;
+use super::read::ReadMessage;
+use super::repair::RepairMessage;
+use super::scan::ScanMessage;
+use super::topology::TopologyMessage;
+use super::write::WriteMessage;
+use crate::base::id::RequestId;
+use crate::membership::Gossip;
+use crate::node::contents::{MessageContents, says, shown};
+
+/// A message between two nodes.
+///
+/// Messages that carry cells also carry the sender's repair epoch. A node in a later repair epoch rejects them, so data
+/// sent before a tombstone purge can't be applied after it (see [`super::purge`]).
+#[derive(Clone, Debug)]
+pub enum Message {
+    /// A message that forwards, replicates or acknowledges a write.
+    Write(WriteMessage),
+    /// A read request, a read reply or a read repair.
+    Read(ReadMessage),
+    /// A batch of replayed hints, or its acknowledgment.
+    Hint(HintMessage),
+    /// A range scan request or its result.
+    Scan(ScanMessage),
+    /// A Paxos message about a register.
+    Paxos(PaxosMessage),
+    /// An anti-entropy or streaming message, with the sender's repair epoch.
+    Repair(u64, RepairMessage),
+    /// A message of the protocol that purges tombstones.
+    Purge(PurgeMessage),
+    /// Rejects a message from an earlier repair epoch. Carries the rejecting node's repair epoch and, if a write should
+    /// be resent, that write's id.
+    Stale(u64, Option<RequestId>),
+    /// A message about cluster membership or a topology change.
+    Topology(TopologyMessage),
+    /// A gossip message of the failure detector.
+    Gossip(Gossip),
+    /// A message that compares clocks.
+    Time(TimeMessage),
+    /// An opaque message between two [custom nodes](super::OwnNode).
+    Own(Bytes),
+}
+
+macro_rules! from_parts {
+    ($($part:ident($type:ty),)+) => {
+        $(impl From<$type> for Message {
+            fn from(part: $type) -> Self {
+                Self::$part(part)
+            }
+        })+
+    };
+}
+
+from_parts! {
+    Write(WriteMessage),
+    Read(ReadMessage),
+    Hint(HintMessage),
+    Scan(ScanMessage),
+    Paxos(PaxosMessage),
+    Purge(PurgeMessage),
+    Topology(TopologyMessage),
+    Gossip(Gossip),
+    Time(TimeMessage),
+}
+
+impl Message {
+    #[doc(hidden)]
+    pub fn contents(&self) -> MessageContents<'_> {
+        match self {
+            Self::Write(message) => message.contents(),
+            Self::Read(message) => message.contents(),
+            Self::Hint(message) => message.contents(),
+            Self::Paxos(message) => message.contents(),
+            Self::Repair(_, message) => message.contents(),
+            Self::Scan(_) => says("a range scan request or its result"),
+            Self::Purge(_) => says("a step in agreeing that tombstones can be purged"),
+            Self::Stale(..) => says("your message is from an earlier repair epoch"),
+            Self::Topology(_) => says("cluster membership and rebalancing status"),
+            Self::Gossip(_) => says("gossip about which nodes are alive"),
+            Self::Time(_) => says("a clock reading"),
+            Self::Own(bytes) => says(shown(bytes)),
+        }
+    }
+
+    /// Returns whether this is periodic background traffic that even a healthy cluster sends.
+    #[doc(hidden)]
+    pub fn is_routine(&self) -> bool {
+        match self {
+            Self::Repair(_, message) => message.is_routine(),
+            other => matches!(other, Self::Gossip(_) | Self::Time(_)),
+        }
+    }
+
+    /// Returns a short label for this message, for traces and diagrams.
+    #[must_use]
+    pub fn label(&self) -> &'static str {
+        match self {
+            Self::Write(message) => message.label(),
+            Self::Read(message) => message.label(),
+            Self::Hint(message) => message.label(),
+            Self::Scan(message) => message.label(),
+            Self::Paxos(message) => message.label(),
+            Self::Repair(_, message) => message.label(),
+            Self::Purge(message) => message.label(),
+            Self::Stale(..) => "stale",
+            Self::Topology(message) => message.label(),
+            Self::Gossip(gossip) => gossip.label(),
+            Self::Time(_) => "time",
+            Self::Own(_) => "message",
+        }
+    }
+
+    /// Returns whether the message is processed even if its sender and receiver are in different topology epochs. Such
+    /// a message either doesn't depend on which nodes replicate a key, or asks the receiver to act on its own topology,
+    /// for example to coordinate a write.
+    #[must_use]
+    pub fn is_of_every_epoch(&self) -> bool {
+        match self {
+            Self::Write(message) => message.is_of_every_epoch(),
+            Self::Hint(message) => message.is_of_every_epoch(),
+            Self::Gossip(_)
+            | Self::Time(_)
+            | Self::Topology(_)
+            | Self::Stale(..)
+            | Self::Own(_) => true,
+            Self::Read(_) | Self::Scan(_) | Self::Paxos(_) | Self::Repair(..) | Self::Purge(_) => {
+                false
+            }
+        }
+    }
+
+    /// Returns `true` for background maintenance traffic and `false` for messages that serve a client request.
+    #[must_use]
+    pub fn is_upkeep(&self) -> bool {
+        match self {
+            Self::Write(_) | Self::Read(_) | Self::Scan(_) | Self::Paxos(_) | Self::Own(_) => false,
+            Self::Stale(_, write) => write.is_none(),
+            Self::Hint(_)
+            | Self::Repair(..)
+            | Self::Purge(_)
+            | Self::Topology(_)
+            | Self::Gossip(_)
+            | Self::Time(_) => true,
+        }
+    }
+}

@@ -1,0 +1,323 @@
+//! The on-disk format of registers: this node's Paxos acceptor state for each key.
+//!
+//! ```text
+//! key   = f3  full key
+//! value = promised  accepted  chosen  state
+//! ```
+
+use core::ops::Bound;
+
+use bytes::Bytes;
+
+use super::Replica;
+use super::forest::Forest;
+use super::keyspace::{Keyspace, REGISTERS};
+use super::metadata::FLOOR;
+use super::op::{Disk, RegisterOp};
+use super::result::StoreResult;
+use crate::Result;
+use crate::base::hash::hash64_with;
+use crate::base::time::Wall;
+use crate::node::paxos::{Acceptor, Ballot, Floor, Vote};
+use crate::node::topology::is_log_key;
+use crate::storage::Store;
+
+/// Returns the storage key under which a register's acceptor state is stored.
+pub(super) fn key_of(key: &[u8]) -> Vec<u8> {
+    let mut stored = Vec::with_capacity(key.len() + 1);
+    stored.push(REGISTERS);
+    stored.extend_from_slice(key);
+    stored
+}
+
+/// Reads the acceptor state of a register. If the register has no accepted state, because it is new or was erased, its
+/// promised ballot and version start at `floor`.
+///
+/// # Errors
+/// Returns [`Error::Corruption`](crate::Error::Corruption) if the stored state is malformed.
+pub fn read_acceptor(store: &Store, key: &[u8], floor: Floor) -> Result<Acceptor> {
+    Ok(with_floor(read_stored(store, key)?, floor))
+}
+
+fn read_stored(store: &Store, key: &[u8]) -> Result<Option<Acceptor>> {
+    let stored = store.get(&key_of(key))?;
+    stored.map(|stored| Acceptor::decode(&stored)).transpose()
+}
+
+/// Applies the floor to a register that may have been purged.
+///
+/// A stored promise was checked against the floor when it was made, and the register hasn't been purged since. Applying
+/// a later floor to it would let purges of other keys reject a proposal between its two phases.
+fn with_floor(stored: Option<Acceptor>, floor: Floor) -> Acceptor {
+    let mut acceptor = stored.unwrap_or_else(|| Acceptor {
+        promised: floor.ballot,
+        ..Acceptor::default()
+    });
+    if acceptor.accepted.is_none() {
+        acceptor.state.version = acceptor.state.version.max(floor.version);
+    }
+    acceptor
+}
+
+/// Returns the digest of a register in the Merkle trees. A register without a value has none, like one that was purged.
+pub(super) fn digest_of(acceptor: &Acceptor) -> Option<u64> {
+    let state = &acceptor.state;
+    let deadline = state.deadline.map_or(0, |deadline| deadline.0);
+    let seed = hash64_with(state.version, &deadline.to_le_bytes());
+    state.value.as_ref().map(|value| hash64_with(seed, value))
+}
+
+/// Adds a stored register to Merkle trees that are being built.
+pub(super) fn add_to_trees(
+    forest: &mut Forest,
+    keys: &Keyspace,
+    key: &[u8],
+    stored: &[u8],
+) -> Result<()> {
+    if !is_log_key(key) {
+        forest.apply(keys, key, None, digest_of(&Acceptor::decode(stored)?));
+    }
+    Ok(())
+}
+
+/// Returns the acceptor state of every client register, in key order. Excludes the registers that hold topology
+/// documents.
+///
+/// # Errors
+/// Returns the same errors as [`read_acceptor`].
+pub fn scan_acceptors(store: &Store) -> Result<Vec<(Bytes, Acceptor)>> {
+    let mut range = store.range(
+        Bound::Included(&[REGISTERS]),
+        Bound::Excluded(&[REGISTERS + 1]),
+    )?;
+    let mut registers = Vec::new();
+    while let Some((key, stored)) = range.next()? {
+        if !is_log_key(&key[1..]) {
+            registers.push((Bytes::copy_from_slice(&key[1..]), Acceptor::decode(stored)?));
+        }
+    }
+    Ok(registers)
+}
+
+/// Returns the stored low-water mark for erased registers, or the default if none is stored.
+///
+/// # Errors
+/// Returns the same errors as [`read_acceptor`].
+pub fn read_floor(store: &Store) -> Result<Floor> {
+    let stored = store.get(FLOOR)?;
+    Ok(stored
+        .map(|bytes| Floor::decode(&bytes))
+        .transpose()?
+        .unwrap_or_default())
+}
+
+impl Replica {
+    pub(super) fn register(&mut self, op: RegisterOp) -> Result<(StoreResult, Disk)> {
+        let key = match (&op, op.key()) {
+            (_, Some(key)) => key.clone(),
+            (RegisterOp::Dead(after, looks_max, now), _) => {
+                let found = self.dead_registers(after.as_deref(), *looks_max, *now)?;
+                return Ok((found, Disk::Clean));
+            }
+            (
+                RegisterOp::Scan {
+                    from,
+                    to,
+                    keys_max,
+                    bytes_max,
+                },
+                _,
+            ) => {
+                let found = self.scan_registers(from, to, *keys_max, *bytes_max)?;
+                return Ok((found, Disk::Clean));
+            }
+            (_, None) => unreachable!("only a look has no key"),
+        };
+        self.keys.check(&key)?;
+        let stored = read_stored(&self.store, &key)?;
+        let asks = matches!(op, RegisterOp::Query(_));
+        let mut floor = self.metadata.floor;
+        if asks {
+            // A reader takes a promise as a sign of an unfinished change, and the floor is not one.
+            floor.ballot = Ballot::NONE;
+        }
+        let mut acceptor = with_floor(stored, floor);
+        let old_digest = if asks { None } else { digest_of(&acceptor) };
+        let (verdict, dirty) = match op {
+            RegisterOp::Query(_) | RegisterOp::Dead(..) | RegisterOp::Scan { .. } => {
+                (Vote::Taken, false)
+            }
+            RegisterOp::Prepare(_, ballot) => {
+                let before = acceptor.promised;
+                let verdict = acceptor.prepare(ballot);
+                (verdict, before != acceptor.promised)
+            }
+            RegisterOp::Accept(_, ballot, next, state) => {
+                let before = (acceptor.accepted, acceptor.promised);
+                let verdict = acceptor.accept(ballot, *state, next);
+                (verdict, before != (acceptor.accepted, acceptor.promised))
+            }
+            RegisterOp::Chosen(_, ballot) => {
+                let news = ballot > acceptor.chosen && ballot <= acceptor.accepted;
+                if news {
+                    acceptor.chosen = ballot;
+                }
+                (Vote::Taken, news)
+            }
+            RegisterOp::Erase(_, ballot) => return self.erase_register(&key, ballot, acceptor),
+        };
+        if dirty {
+            self.put_acceptor(&key, old_digest, &acceptor);
+        }
+        if !asks {
+            // Commit even if the batch is empty, so that a poisoned store fails the operation.
+            self.commit()?;
+        }
+        let disk = if dirty { Disk::Dirty } else { Disk::Clean };
+        Ok((StoreResult::Voted(verdict, Box::new(acceptor)), disk))
+    }
+
+    /// Erases a register, unless another proposal has been promised or accepted since its tombstone was accepted under
+    /// `ballot`.
+    fn erase_register(
+        &mut self,
+        key: &Bytes,
+        ballot: Ballot,
+        acceptor: Acceptor,
+    ) -> Result<(StoreResult, Disk)> {
+        let same = acceptor.accepted == ballot && acceptor.promised <= ballot.next();
+        if same && !ballot.is_none() {
+            return self.forget_register(key, acceptor);
+        }
+        self.commit()?;
+        Ok((
+            StoreResult::Voted(Vote::Taken, Box::new(acceptor)),
+            Disk::Clean,
+        ))
+    }
+
+    /// Deletes a register's acceptor state and raises the floor to cover its ballot and version.
+    pub(super) fn forget_register(
+        &mut self,
+        key: &Bytes,
+        acceptor: Acceptor,
+    ) -> Result<(StoreResult, Disk)> {
+        let mut floor = self.metadata.floor;
+        floor.raise(Floor::under(acceptor.promised, &acceptor.state));
+        self.batch.delete(key_of(key));
+        self.stage_digest(key, digest_of(&acceptor), None);
+        self.put_floor(floor);
+        self.commit()?;
+        Ok((
+            StoreResult::Voted(Vote::Taken, Box::new(acceptor)),
+            Disk::Dirty,
+        ))
+    }
+
+    /// Raises the floor to that of a peer which streams its ranges to this node.
+    ///
+    /// The peer may have purged a register before this node promised a lower ballot for it. Stored promises don't follow
+    /// the floor, so they are raised here.
+    pub(super) fn import_floor(&mut self, theirs: Floor) -> Result<()> {
+        let mut floor = self.metadata.floor;
+        floor.raise(theirs);
+        if floor == self.metadata.floor {
+            return Ok(());
+        }
+        let mut promises = Vec::new();
+        let mut range = self.store.range(
+            Bound::Included(&[REGISTERS]),
+            Bound::Excluded(&[REGISTERS + 1]),
+        )?;
+        while let Some((key, stored)) = range.next()? {
+            let acceptor = Acceptor::decode(stored)?;
+            if acceptor.accepted.is_none() && acceptor.promised < theirs.ballot {
+                promises.push((Bytes::copy_from_slice(&key[1..]), acceptor));
+            }
+        }
+        drop(range);
+        for (key, mut acceptor) in promises {
+            acceptor.promised = theirs.ballot;
+            self.put_acceptor(&key, None, &acceptor);
+        }
+        let before = self.metadata.floor;
+        self.put_floor(floor);
+        // After a failure, the next page must raise the promises again.
+        self.commit().inspect_err(|_| self.metadata.floor = before)
+    }
+
+    pub(super) fn put_floor(&mut self, floor: Floor) {
+        let mut bytes = Vec::new();
+        floor.encode(&mut bytes);
+        self.batch.put(FLOOR, bytes);
+        // Updating the in-memory floor before the commit is safe: if the batch fails, a floor that is too high does no
+        // harm.
+        self.metadata.floor = floor;
+    }
+
+    fn dead_registers(
+        &self,
+        after: Option<&[u8]>,
+        looks_max: usize,
+        now: Wall,
+    ) -> Result<StoreResult> {
+        let from = after.map(key_of);
+        let from = from
+            .as_deref()
+            .map_or(Bound::Included(&[REGISTERS][..]), Bound::Excluded);
+        let mut range = self.store.range(from, Bound::Excluded(&[REGISTERS + 1]))?;
+        let (mut dead, mut last, mut looks) = (Vec::new(), None, 0);
+        while let Some((key, stored)) = range.next()? {
+            if looks >= looks_max {
+                return Ok(StoreResult::DeadRegisters { dead, next: last });
+            }
+            looks += 1;
+            let full = Bytes::copy_from_slice(&key[1..]);
+            let state = Acceptor::decode(stored)?.state;
+            if !is_log_key(&full) && state.dead_since(now).is_some() {
+                dead.push((full.clone(), state.buried()));
+            }
+            last = Some(full);
+        }
+        Ok(StoreResult::DeadRegisters { dead, next: None })
+    }
+
+    /// Reads a page of acceptor states in key order. Implements [`RegisterOp::Scan`].
+    fn scan_registers(
+        &mut self,
+        from: &[u8],
+        to: &[u8],
+        keys_max: usize,
+        bytes_max: usize,
+    ) -> Result<StoreResult> {
+        // Commit an empty batch, so that a poisoned store fails the scan.
+        self.commit()?;
+        let (from, to) = (key_of(from), key_of(to));
+        let mut range = self
+            .store
+            .range(Bound::Included(&from), Bound::Excluded(&to))?;
+        let (mut registers, mut bytes, mut more) = (Vec::new(), 0, false);
+        while let Some((key, stored)) = range.next()? {
+            bytes += key.len() + stored.len();
+            if registers.len() == keys_max || (bytes > bytes_max && !registers.is_empty()) {
+                more = true;
+                break;
+            }
+            registers.push((Bytes::copy_from_slice(&key[1..]), Acceptor::decode(stored)?));
+        }
+        Ok(StoreResult::Registers { registers, more })
+    }
+
+    pub(super) fn put_acceptor(
+        &mut self,
+        key: &Bytes,
+        old_digest: Option<u64>,
+        acceptor: &Acceptor,
+    ) {
+        if !is_log_key(key) {
+            self.stage_digest(key, old_digest, digest_of(acceptor));
+        }
+        acceptor.encode(&mut self.scratch);
+        self.batch.put(key_of(key), &self.scratch);
+    }
+}

@@ -1,0 +1,542 @@
+//! Runs the correctness checkers against a cluster's request history and disks.
+
+use core::time::Duration;
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+
+use super::cluster::Cluster;
+use super::options::GetOptions;
+use crate::base::hash::hash64_with;
+use crate::base::time::Wall;
+use crate::causal::Cell;
+use crate::check::{
+    self, Concurrent, Disks, History, LimitedFigure, RegisterReplicas, SkippedKeys, StandingKey,
+    Stands, StreamFigures, Survivors, Tombstones, Verdict, Violation,
+};
+use crate::node::{
+    Acceptor, Level, Policy, Purge, RegisterState, StampedBy, Table, TableId, client_key, full_key,
+};
+use crate::{NodeId, Result};
+
+/// The number of keys per page when checking a scan. It is small, so that the scan crosses many page boundaries.
+const CHECKED_PAGE: usize = 2;
+/// The timeout for the reads that a check issues.
+const CHECKED_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The rule that a check reports when it can't read the disks, and so reaches no verdict.
+#[doc(hidden)]
+pub const DISKS_UNREADABLE: &str = "disks can be read";
+
+/// One table, and what a run did to it.
+pub(super) struct CheckedTable<'a> {
+    pub(super) table: &'a Table,
+    pub(super) history: &'a History,
+    disks: Disks,
+    pub(super) survivors: &'a Survivors,
+}
+
+/// Returns the options for a read that every replica must answer.
+fn of_all_owners() -> GetOptions {
+    GetOptions {
+        read: Some(Level::All),
+        timeout: Some(CHECKED_TIMEOUT),
+        ..GetOptions::default()
+    }
+}
+
+impl Cluster {
+    /// Whether all owners of every key hold the same versions of it, no hint waits, and no node is short of data
+    /// after it lost its disk. The replicas of a register must have the same value, version and deadline, or all have
+    /// no value.
+    ///
+    /// # Errors
+    /// Returns a violation that describes how the replicas differ.
+    pub fn check_converged(&self) -> Verdict {
+        let filling = self.nodes().into_iter().find(|node| {
+            self.world
+                .node(*node)
+                .is_some_and(crate::node::Node::is_rebuilding)
+        });
+        if let Some(node) = filling {
+            let words = format!("{node} lost its disk and has not got its data back yet");
+            return Err(Violation::new("replicas agree", words));
+        }
+        let disks = self.disks()?;
+        let hints = self.stats().hints;
+        let copies = |key: &Bytes| self.copies_of(key);
+        check::converged(&disks, &*self.placement, &copies, &hints)?;
+        let registers = self.register_replicas().map_err(unreadable)?;
+        registers.iter().try_for_each(RegisterReplicas::converged)
+    }
+
+    /// Every register that any member stores, with the state of each of its replicas.
+    fn register_replicas(&self) -> Result<Vec<RegisterReplicas>> {
+        let mut held: BTreeMap<Bytes, BTreeMap<NodeId, Acceptor>> = BTreeMap::new();
+        for member in self.topology().everybody() {
+            for (key, acceptor) in self.world.acceptors(member.node)? {
+                // Acceptors also store the topology, which belongs to no table.
+                let table = key.first().and_then(|id| self.tables.get(*id));
+                if table.is_some_and(Table::is_of_registers) {
+                    held.entry(key).or_default().insert(member.node, acceptor);
+                }
+            }
+        }
+        let register = |(key, mut held): (Bytes, BTreeMap<NodeId, Acceptor>)| {
+            let owners = self
+                .placement
+                .owners(client_key(&key), self.copies_of(&key));
+            let replicas = owners.iter().map(|node| {
+                let acceptor = held.remove(node).unwrap_or_default();
+                Ok((*node, acceptor, self.world.wall(*node)?))
+            });
+            let replicas = replicas.collect::<Result<_>>()?;
+            Ok(RegisterReplicas { key, replicas })
+        };
+        held.into_iter().map(register).collect()
+    }
+
+    /// Counts the stale replicas across all keys. A replica is stale if it lacks a version that another replica has.
+    ///
+    /// # Errors
+    /// Returns [`Corruption`](crate::Error::Corruption) if a disk can't be read.
+    pub fn copies_behind(&self) -> Result<u64> {
+        let copies = |key: &Bytes| self.copies_of(key);
+        let resolve = |key: &Bytes| self.tables.of(key).resolve();
+        let cells = check::behind(&self.read_disks()?, &*self.placement, &copies, &resolve);
+        let registers = self.register_replicas()?;
+        Ok(cells + registers.iter().map(RegisterReplicas::behind).sum::<u64>())
+    }
+
+    /// Checks that every put and delete acknowledged by a majority is still stored, or was superseded by a write that
+    /// had seen it.
+    ///
+    /// # Errors
+    /// Returns a violation that describes the first lost write.
+    pub fn check_no_lost_writes(&self) -> Verdict {
+        self.each_table(&self.disks()?, |part| {
+            let (table, survivors) = (part.table, part.survivors);
+            let (history, copies) = (part.history, table.replication);
+            match table.policy {
+                Policy::Cas => {
+                    let held = self.registers().map_err(unreadable)?;
+                    check::changes_kept(history, &held, copies, survivors)
+                }
+                Policy::Crdt(kind) => {
+                    check::parts_are_kept(history, &part.disks, kind, survivors, copies)
+                }
+                _ => {
+                    check::no_lost_writes(history, &part.disks, copies, table.resolve(), survivors)
+                }
+            }
+        })
+    }
+
+    /// Checks that last-write-wins tables respect real-time order: no acknowledged write lost to a write that had
+    /// finished before it started. Hybrid logical clocks don't guarantee this if the second writer hasn't heard from
+    /// the first.
+    ///
+    /// # Errors
+    /// Returns a violation that describes the first write lost this way.
+    pub fn check_order_kept(&self) -> Verdict {
+        self.each_table(&self.disks()?, |part| {
+            if !matches!(part.table.policy, Policy::Latest) {
+                return Ok(());
+            }
+            let survivors = Survivors {
+                concurrent: Concurrent::LatestByWallWins,
+                ..part.survivors.clone()
+            };
+            let (copies, resolve) = (part.table.replication, part.table.resolve());
+            check::no_lost_writes(part.history, &part.disks, copies, resolve, &survivors)
+        })
+    }
+
+    /// Of each register the state that was accepted last, over the disks of all members.
+    pub(super) fn registers(&self) -> Result<BTreeMap<Bytes, RegisterState>> {
+        let mut latest: BTreeMap<Bytes, Acceptor> = BTreeMap::new();
+        for member in self.topology().everybody() {
+            for (key, acceptor) in self.world.acceptors(member.node)? {
+                let known = latest.entry(key).or_default();
+                if acceptor.accepted > known.accepted {
+                    *known = acceptor;
+                }
+            }
+        }
+        let state = |(key, acceptor): (Bytes, Acceptor)| (key, acceptor.state);
+        Ok(latest.into_iter().map(state).collect())
+    }
+
+    /// Checks that the history of every key with plain values is linearizable.
+    ///
+    /// # Errors
+    /// Returns a violation that names the first key that isn't linearizable and the request that proves it.
+    pub fn check_linearizable(&self) -> Verdict {
+        check::linearizable(&self.history)
+    }
+
+    /// Checks that the history of every key in one table is linearizable. A compare-and-set table must always pass.
+    ///
+    /// # Errors
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the table doesn't exist. The inner verdict is the
+    /// same as for [`Cluster::check_linearizable`].
+    pub fn check_linearizable_table(&self, table: &str) -> Result<Verdict> {
+        let (history, places) = self.history.of_table(self.table(Some(table))?);
+        Ok(check::linearizable(&history).map_err(|violation| placed(violation, &places)))
+    }
+
+    /// Checks that the history of one key is linearizable. `key` includes its table prefix.
+    ///
+    /// # Errors
+    /// Same as [`Cluster::check_linearizable`].
+    pub fn check_linearizable_key(&self, key: &Bytes) -> Verdict {
+        check::linearizable_key(&self.history, key)
+    }
+
+    /// Checks that a timed-out write or an expired value never appears in a register after a serial request found it
+    /// absent. See [`check::stays_absent`].
+    ///
+    /// # Errors
+    /// The first value that did.
+    pub fn check_stays_absent(&self) -> Verdict {
+        check::stays_absent(&self.history)
+    }
+
+    /// Checks that no write ended with [`Ambiguous`](crate::Error::Ambiguous).
+    ///
+    /// # Errors
+    /// The first write that did.
+    pub fn check_unambiguous(&self) -> Verdict {
+        check::unambiguous(&self.history)
+    }
+
+    /// Whether no session saw its own past undone.
+    ///
+    /// # Errors
+    /// Returns a violation that describes the first session that did.
+    pub fn check_sessions(&self) -> Verdict {
+        self.each_table(&Disks::new(), |part| {
+            check::sessions(part.history, part.table.resolve(), part.survivors)
+        })
+    }
+
+    /// Checks that no overwritten value reappeared, and that no strict quorum read missed a write acknowledged before
+    /// the read started.
+    ///
+    /// # Errors
+    /// Returns a violation that describes the first such value or read.
+    pub fn check_causal(&self) -> Verdict {
+        self.each_table(&self.disks()?, |part| {
+            let copies = part.table.replication;
+            check::overwritten_stays_gone(part.history, &part.disks, copies, part.survivors)
+        })
+    }
+
+    /// Checks that no deleted value reappeared.
+    ///
+    /// # Errors
+    /// Returns a violation that describes the first resurrected value.
+    pub fn check_no_resurrection(&self) -> Verdict {
+        self.each_table(&self.disks()?, |part| {
+            let (copies, survivors) = (part.table.replication, part.survivors);
+            if let Policy::Crdt(kind) = part.table.policy {
+                let (history, disks) = (part.history, &part.disks);
+                check::removed_parts_stay_gone(history, disks, kind, survivors, copies)?;
+            }
+            check::deleted_stays_gone(part.history, &part.disks, copies, survivors)
+        })
+    }
+
+    /// Checks that every write was applied only once: no value appears as its own sibling, and each counter matches its
+    /// increments. This check assumes that every put in the run wrote a unique value.
+    ///
+    /// # Errors
+    /// Returns a violation that describes the first write that was miscounted.
+    pub fn check_applied_once(&self) -> Verdict {
+        self.each_table(&self.disks()?, |part| match part.table.policy {
+            Policy::Crdt(kind) => {
+                let copies = part.table.replication;
+                check::counted_once(part.history, &part.disks, kind, part.survivors, copies)
+            }
+            _ => check::applied_once(part.history, &part.disks),
+        })
+    }
+
+    /// Checks that repair streamed little more than the data that differed, and that every queue stayed within its
+    /// limit.
+    ///
+    /// # Errors
+    /// Returns a violation that describes the first limit that was exceeded.
+    pub fn check_bounded(&self) -> Verdict {
+        let mut figures = BTreeMap::new();
+        for node in self.nodes() {
+            let Some(running) = self.world.node(node) else {
+                continue;
+            };
+            for (name, value, limit) in running.bounds() {
+                let figure = LimitedFigure {
+                    value: value as u64,
+                    limit: limit as u64,
+                };
+                figures.insert(format!("{name} of {node}"), figure);
+            }
+        }
+        check::within_limits(&figures)?;
+        let total = self.stats().total;
+        check::stream_bounded(&StreamFigures {
+            streamed_bytes: total.repair_bytes,
+            differing_bytes: total.repair_differing_bytes,
+            exchanges: total.repairs,
+        })
+    }
+
+    /// Checks that a key is available: a read at consistency level ALL must succeed within 5 seconds. In a table of
+    /// registers, the check uses a serial read, which needs only a majority. The read is recorded in the history like
+    /// any other request.
+    ///
+    /// # Errors
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the table doesn't exist. If the read fails, the
+    /// inner verdict contains its error.
+    pub fn check_available(&mut self, table: Option<&str>, key: &[u8]) -> Result<Verdict> {
+        let id = self.table(table)?;
+        let (read, rule) = match self.tables.get(id).is_some_and(Table::is_of_registers) {
+            true => (Level::Serial, "a majority answers"),
+            false => (Level::All, "every owner answers"),
+        };
+        let options = GetOptions {
+            read: Some(read),
+            table: table.map(str::to_owned),
+            ..of_all_owners()
+        };
+        Ok(self.get(key, &options).map(drop).map_err(|error| {
+            let words = format!("{}: {error}", String::from_utf8_lossy(key));
+            Violation::new(rule, words)
+        }))
+    }
+
+    /// Checks that a paged scan of the default table returns every live key exactly once, with its current value.
+    ///
+    /// # Errors
+    /// Returns an error if the scan fails. The inner verdict names any key that the scan missed or got wrong.
+    pub fn check_scan(&mut self) -> Result<Verdict> {
+        self.check_scan_table(None)
+    }
+
+    /// Checks that a paged scan of `table` returns every live key exactly once. For registers, the scan must return the
+    /// values that the replicas agreed on.
+    ///
+    /// # Errors
+    /// Same as [`Cluster::check_scan`]. Also returns [`InvalidArgument`](crate::Error::InvalidArgument) if the table
+    /// doesn't exist.
+    pub fn check_scan_table(&mut self, table: Option<&str>) -> Result<Verdict> {
+        Ok(self.check_scan_with_skips(table)?.0)
+    }
+
+    /// Like [`Cluster::check_scan_table`], and also lists what the check skipped, as [`Cluster::skipped`] does.
+    ///
+    /// # Errors
+    /// As [`Cluster::check_scan_table`].
+    pub fn check_scan_with_skips(&mut self, table: Option<&str>) -> Result<(Verdict, Vec<String>)> {
+        let id = self.table(table)?;
+        let of_registers = self.tables.get(id).is_some_and(Table::is_of_registers);
+        let options = GetOptions {
+            read: (!of_registers).then_some(Level::All),
+            table: table.map(str::to_owned),
+            ..of_all_owners()
+        };
+        let before = self.stands(id)?;
+        let (mut rows, mut cursor) = (Vec::new(), None);
+        loop {
+            // This scan is checked below, so other checks need not report it as skipped.
+            let scanned = self.scanned.clone();
+            let page = self.scan(b"", None, CHECKED_PAGE, cursor.as_ref(), &options);
+            self.scanned = scanned;
+            let page = page?;
+            rows.extend(page.rows);
+            match page.cursor {
+                Some(next) => cursor = Some(next),
+                None => break,
+            }
+        }
+        let after = self.stands(id)?;
+        let mut skipped = SkippedKeys::default();
+        for key in check::changed_during_scan(&before, &after) {
+            skipped.add("keys that changed during the scan", &full_key(id, key));
+        }
+        Ok((check::scanned(&rows, &before, &after), skipped.phrases()))
+    }
+
+    /// Returns the current state of each key in a table, merged across the disks of all members. TTLs are evaluated
+    /// with the clock of the node that coordinates the scan.
+    fn stands(&self, id: TableId) -> Result<Stands> {
+        let now = self.world.wall(self.via(None)?)?;
+        let table = self.tables.get(id).unwrap_or(self.tables.of(&[0]));
+        let members = self.placement.members().iter().map(|member| member.node);
+        if table.is_of_registers() {
+            return self.registers_stand(id, now, members);
+        }
+        let mut merged: BTreeMap<Bytes, Cell> = BTreeMap::new();
+        for node in members {
+            for (key, cell) in self.world.cells(node)? {
+                if key.first() == Some(&id) {
+                    let merged = merged.entry(key.slice(1..)).or_default();
+                    merged.merge(&cell, table.resolve());
+                }
+            }
+        }
+        let standing = |(key, cell): (Bytes, Cell)| {
+            let values = Some(table.shown(&cell, now)?);
+            let state = cell.digest();
+            Ok((key, StandingKey { state, values }))
+        };
+        merged.into_iter().map(standing).collect()
+    }
+
+    fn registers_stand(
+        &self,
+        id: TableId,
+        now: Wall,
+        members: impl Iterator<Item = NodeId>,
+    ) -> Result<Stands> {
+        let mut held: BTreeMap<Bytes, Vec<(NodeId, Acceptor)>> = BTreeMap::new();
+        for node in members {
+            for (key, acceptor) in self.world.acceptors(node)? {
+                if key.first() == Some(&id) {
+                    held.entry(key).or_default().push((node, acceptor));
+                }
+            }
+        }
+        let standing = |(key, held): (Bytes, Vec<(NodeId, Acceptor)>)| {
+            let owners = self
+                .placement
+                .owners(client_key(&key), self.copies_of(&key));
+            let accepted = |node: &NodeId| {
+                let of = held.iter().find(|(other, _)| other == node);
+                of.map(|(_, acceptor)| acceptor)
+                    .filter(|acceptor| !acceptor.accepted.is_none())
+            };
+            let of_owners: Vec<Option<&Acceptor>> = owners.iter().map(accepted).collect();
+            let ballot = |acceptor: &Option<&Acceptor>| acceptor.map(|known| known.accepted);
+            let agreed = of_owners.iter().find(|one| {
+                let same = of_owners
+                    .iter()
+                    .filter(|other| ballot(other) == ballot(one));
+                same.count() * 2 > owners.len()
+            });
+            let value = |acceptor: &Option<&Acceptor>| {
+                let value = acceptor.and_then(|known| known.state.value_at(now));
+                value.cloned().into_iter().collect()
+            };
+            let mut state = 0;
+            for (owner, acceptor) in owners.iter().zip(&of_owners) {
+                let told = format!("{owner} {:?}", ballot(acceptor));
+                state = hash64_with(state, told.as_bytes());
+            }
+            let values = agreed.map(value);
+            (key.slice(1..), StandingKey { state, values })
+        };
+        Ok(held.into_iter().map(standing).collect())
+    }
+
+    /// Judges table by table; what a verdict names are places in the whole history.
+    pub(super) fn each_table(
+        &self,
+        disks: &Disks,
+        mut check: impl FnMut(&CheckedTable<'_>) -> Verdict,
+    ) -> Verdict {
+        let survivors = self.survivors();
+        for id in 0..self.conflicts.len() as TableId {
+            let Some(table) = self.tables.get(id) else {
+                continue;
+            };
+            // Most runs have only one table, so they can use the full history without copying it.
+            let own = (self.tables.len() > 1).then(|| self.history.of_table(id));
+            let part = CheckedTable {
+                table,
+                history: own.as_ref().map_or(&self.history, |(history, _)| history),
+                disks: table_of(disks, id),
+                survivors: &Survivors {
+                    concurrent: match table.policy {
+                        Policy::Latest if table.stamped_by == StampedBy::Wall => {
+                            Concurrent::LatestByWallWins
+                        }
+                        Policy::Latest => Concurrent::LatestWins,
+                        _ => Concurrent::Kept,
+                    },
+                    ..survivors.clone()
+                },
+            };
+            check(&part).map_err(|violation| match &own {
+                Some((_, places)) => placed(violation, places),
+                None => violation,
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Returns the replication factor of a table-prefixed key in the newest epoch.
+    fn copies_of(&self, key: &Bytes) -> usize {
+        let made_with = self.tables.of(key).replication;
+        self.world.shape().copies(key, made_with)
+    }
+
+    /// Describes the data loss that the checkers must tolerate in this run, such as wiped disks and purged tombstones.
+    fn survivors(&self) -> Survivors {
+        Survivors {
+            lost: self.lost.clone(),
+            // A disk that lied about fsync or flipped a bit can't be trusted to still hold its data.
+            rolled_back: self.spoiled.clone(),
+            tombstones: match self.config.purge {
+                Purge::Off => Tombstones::Kept,
+                Purge::Safe | Purge::Grace => Tombstones::Purged,
+            },
+            concurrent: Concurrent::Kept,
+        }
+    }
+
+    fn disks(&self) -> core::result::Result<Disks, Violation> {
+        let running = self
+            .nodes()
+            .into_iter()
+            .filter_map(|node| self.world.node(node));
+        if running.into_iter().any(crate::node::Node::is_own) {
+            let words = "this looks at what the built-in nodes keep on their disks, and these are your own: ask whether \
+                         the run is linearizable, or keeps its sessions";
+            return Err(Violation::new(DISKS_UNREADABLE, words));
+        }
+        self.read_disks().map_err(unreadable)
+    }
+
+    fn read_disks(&self) -> Result<Disks> {
+        // Skip non-members: no request reaches them, and they may not know yet that they were removed.
+        let members = self.topology().everybody().map(|member| member.node);
+        let read = |node: NodeId| Ok((node, self.world.cells(node)?.into_iter().collect()));
+        members.map(read).collect()
+    }
+}
+
+fn unreadable(error: crate::Error) -> Violation {
+    Violation::new(DISKS_UNREADABLE, error.to_string())
+}
+
+/// Maps the operation indexes in a violation from one table's history to the cluster's full history.
+fn placed(mut violation: Violation, places: &[usize]) -> Violation {
+    for place in &mut violation.operations {
+        *place = places[*place];
+    }
+    violation
+}
+
+/// Returns the contents of each disk, filtered to one table.
+fn table_of(disks: &Disks, id: TableId) -> Disks {
+    let of = |cells: &BTreeMap<Bytes, Cell>| {
+        let cells = cells.iter().filter(|(key, _)| key.first() == Some(&id));
+        cells
+            .map(|(key, cell)| (key.clone(), cell.clone()))
+            .collect()
+    };
+    disks
+        .iter()
+        .map(|(node, cells)| (*node, of(cells)))
+        .collect()
+}

@@ -1,0 +1,425 @@
+//! The `Cluster` type: creating a simulated cluster, adding tables and advancing virtual time.
+
+use core::time::Duration;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use super::config::ClusterConfig;
+use super::journal::Journal;
+use super::planned::{self, PlannedActs};
+use super::policy::Conflict;
+use super::sessions::Sessions;
+use super::tickets::Tickets;
+use crate::base::limits::RUN_SECONDS_MAX;
+use crate::base::stop::Stop;
+use crate::base::time::{ExactMicros, Mono};
+use crate::check::History;
+use crate::node::{AdminCommand, TableId, Tables};
+use crate::ring::Placement;
+use crate::sim::trace::{Trace, TraceKeep};
+use crate::sim::{OwnParts, World, WorldConfig};
+use crate::vfs::Vfs;
+use crate::{Error, NodeId, Result};
+
+/// The settings, journal and trace of a cluster that has shut down.
+#[derive(Clone, Debug)]
+pub struct EndedRun {
+    /// The settings that the cluster was created with.
+    pub config: ClusterConfig,
+    /// The requests and commands that the cluster received.
+    pub journal: Journal,
+    /// The events that occurred during the run.
+    pub trace: Trace,
+}
+
+/// A simulated cluster that you can send requests to, inject faults into and inspect.
+///
+/// ```
+/// use kvorum::blocking::{Cluster, ClusterConfig, GetOptions, PutOptions};
+///
+/// let mut cluster = Cluster::simulated(ClusterConfig { seed: 7, ..ClusterConfig::default() })?;
+/// let seen = cluster.put(b"cart", b"milk", &PutOptions::default())?;
+/// cluster.put(b"cart", b"eggs", &PutOptions { context: Some(seen), ..PutOptions::default() })?;
+/// assert_eq!(cluster.get(b"cart", &GetOptions::default())?.values, [b"eggs".as_slice()]);
+/// # Ok::<(), kvorum::Error>(())
+/// ```
+#[derive(Debug)]
+pub struct Cluster {
+    pub(super) config: ClusterConfig,
+    pub(super) placement: Arc<dyn Placement>,
+    pub(super) tables: Arc<Tables>,
+    /// Each table's conflict resolution strategy, indexed by table ID.
+    pub(super) conflicts: Vec<Conflict>,
+    pub(super) world: World,
+    pub(super) history: History,
+    pub(super) sessions: Sessions,
+    /// The nodes that lost their disk, each with the time of its most recent loss.
+    pub(super) lost: BTreeMap<NodeId, Mono>,
+    /// The nodes whose disk lied about fsync or flipped a bit.
+    pub(super) spoiled: BTreeSet<NodeId>,
+    /// The tables that a client has scanned. The history doesn't record scans.
+    pub(super) scanned: BTreeSet<TableId>,
+    pub(super) tickets: Tickets,
+    pub(super) journal: Journal,
+    pub(super) planned: PlannedActs,
+}
+
+impl Cluster {
+    /// Starts recording this cluster's requests and commands in the journal.
+    pub fn keep_journal(&mut self) {
+        self.journal.keep();
+    }
+
+    /// Returns the journal of requests and commands received since recording was turned on.
+    #[must_use]
+    pub fn journal(&self) -> &Journal {
+        &self.journal
+    }
+
+    #[doc(hidden)]
+    pub fn journal_mut(&mut self) -> &mut Journal {
+        &mut self.journal
+    }
+
+    /// Runs `work` and records it in the journal as the single script line `line`, instead of call by call.
+    pub fn as_line<T>(
+        &mut self,
+        line: impl FnOnce() -> String,
+        work: impl FnOnce(&mut Self) -> T,
+    ) -> T {
+        self.journal.begin_line(line);
+        let done = work(self);
+        self.journal.end_line();
+        done
+    }
+
+    /// Creates a cluster of simulated nodes with virtual time, a seeded network and in-memory disks.
+    ///
+    /// # Errors
+    /// Returns [`Error::InvalidArgument`] for invalid settings, such as a replication factor above the number of nodes.
+    pub fn simulated(config: ClusterConfig) -> Result<Self> {
+        Self::stoppable(config, Stop::default())
+    }
+
+    /// Like [`Cluster::simulated`], but stores each node's data on the given disk, so that a later cluster can reopen
+    /// it. A node without an entry in `disks` gets an in-memory disk.
+    ///
+    /// # Errors
+    /// Same as [`Cluster::simulated`]. Also fails if a disk can't be opened.
+    pub fn on_disks(config: ClusterConfig, disks: BTreeMap<NodeId, Arc<dyn Vfs>>) -> Result<Self> {
+        let world = config.world()?;
+        let (placement, tables) = parts(&world);
+        Ok(Self::of(
+            config,
+            placement,
+            tables,
+            World::on_disks(world, disks)?,
+        ))
+    }
+
+    /// Like [`Cluster::simulated`], but takes a `stop` handle that can shut the cluster down while it runs.
+    ///
+    /// # Errors
+    /// Same as [`Cluster::simulated`].
+    pub fn stoppable(config: ClusterConfig, stop: Stop) -> Result<Self> {
+        Self::with_parts(config, None, stop)
+    }
+
+    /// Like [`Cluster::stoppable`], but replaces some built-in node components with the custom ones in `own`.
+    ///
+    /// # Errors
+    /// Same as [`Cluster::simulated`].
+    pub fn with_parts(
+        config: ClusterConfig,
+        own: Option<Arc<dyn OwnParts>>,
+        stop: Stop,
+    ) -> Result<Self> {
+        let mut world = WorldConfig {
+            stop,
+            ..config.world()?
+        };
+        let founding = world.placement.members();
+        if let Some(placement) = own
+            .as_ref()
+            .and_then(|own| own.placement(NodeId(0), founding))
+        {
+            world.placement = placement;
+        }
+        if let Some(causality) = own.as_ref().and_then(|own| own.causality()) {
+            let tables = Tables::clone(&world.settings.tables);
+            world.settings.tables = Arc::new(tables.told_by(causality));
+        }
+        if let Some(merge) = own.as_ref().and_then(|own| own.merge_values()) {
+            let tables = Tables::clone(&world.settings.tables);
+            world.settings.tables = Arc::new(tables.merged_by(merge));
+        }
+        let has_parts = own.is_some();
+        world.parts = own;
+        let (placement, tables) = parts(&world);
+        let mut cluster = Self::of(config, placement, tables, World::new(world)?);
+        if has_parts {
+            cluster.journal.note_parts();
+        }
+        Ok(cluster)
+    }
+
+    fn of(
+        config: ClusterConfig,
+        placement: Arc<dyn Placement>,
+        tables: Arc<Tables>,
+        world: World,
+    ) -> Self {
+        Self {
+            conflicts: vec![config.conflict],
+            config,
+            placement,
+            tables,
+            world,
+            history: History::default(),
+            sessions: Sessions::default(),
+            lost: BTreeMap::new(),
+            spoiled: BTreeSet::new(),
+            scanned: BTreeSet::new(),
+            tickets: Tickets::default(),
+            journal: Journal::default(),
+            planned: PlannedActs::default(),
+        }
+    }
+
+    /// Shuts the cluster down and returns its settings, journal and trace.
+    #[must_use]
+    pub fn into_run(self) -> EndedRun {
+        EndedRun {
+            config: self.config,
+            journal: self.journal,
+            trace: self.world.into_trace(),
+        }
+    }
+
+    /// Returns the cluster's settings.
+    #[must_use]
+    pub fn config(&self) -> &ClusterConfig {
+        &self.config
+    }
+
+    /// Adds a table on all nodes at once. `replication` and `ttl` default to the cluster's settings.
+    ///
+    /// # Errors
+    /// Returns [`Error::InvalidArgument`] if the name is taken or a setting is invalid, and [`Error::Overloaded`] if
+    /// there are too many tables.
+    pub fn add_table(
+        &mut self,
+        name: &str,
+        conflict: Conflict,
+        replication: Option<usize>,
+        ttl: Option<Duration>,
+    ) -> Result<()> {
+        let replication = replication.unwrap_or(self.config.replication);
+        let nodes = self.config.nodes as usize;
+        super::settings::within_copies("replication", replication, nodes, "number of nodes")?;
+        super::settings::check_ttl(ttl)?;
+        let mut tables = (*self.tables).clone();
+        tables.add(conflict.table(name, replication, ttl.or(self.config.ttl)))?;
+        self.tables = Arc::new(tables);
+        self.conflicts.push(conflict);
+        self.world.set_tables(&self.tables);
+        self.journal
+            .note_line(|| table_text(name, conflict, replication, ttl));
+        Ok(())
+    }
+
+    /// Returns the table names in creation order. The default table has no name and isn't listed.
+    #[must_use]
+    pub fn tables(&self) -> Vec<&str> {
+        self.tables.names().skip(1).collect()
+    }
+
+    /// Returns the ID of the named table, or of the default table if `name` is `None`.
+    ///
+    /// # Errors
+    /// Returns [`Error::InvalidArgument`] if no table has that name.
+    pub fn table(&self, name: Option<&str>) -> Result<TableId> {
+        let Some(name) = name else {
+            return Ok(0);
+        };
+        self.tables.id(name).filter(|id| *id > 0).ok_or_else(|| {
+            let names = self.tables().join(", ");
+            Error::invalid(match names.is_empty() {
+                true => format!("there is no table '{name}': create it first with 'table'"),
+                false => format!("there is no table '{name}': the tables are {names}"),
+            })
+        })
+    }
+
+    /// Runs the simulation for `span` of virtual time.
+    ///
+    /// # Errors
+    /// Returns [`Error::InvalidArgument`] if `span` exceeds [`RUN_SECONDS_MAX`] or the clock would pass
+    /// [`TIME_SECONDS_MAX`](crate::base::limits::TIME_SECONDS_MAX). Returns [`Error::Closed`] if the cluster is stopped
+    /// during the call.
+    pub fn run_for(&mut self, span: Duration) -> Result<()> {
+        Self::check_run(span)?;
+        let from = self.now();
+        let ran = planned::run_until(self, from.after(span));
+        // Record the elapsed time before checking for errors, because an interrupted run has still advanced the clock.
+        self.journal.note_run(self.now().since(from));
+        ran?;
+        self.collect();
+        Ok(())
+    }
+
+    /// Rejects a duration that is too long for a single `run_for` call.
+    #[doc(hidden)]
+    pub fn check_run(span: Duration) -> Result<()> {
+        if span > Duration::from_secs(RUN_SECONDS_MAX) {
+            return Err(Error::invalid(format!(
+                "run: at most {RUN_SECONDS_MAX}s at a time"
+            )));
+        }
+        Ok(())
+    }
+
+    /// Runs the simulation until every request has finished and none of their messages are in flight.
+    ///
+    /// # Errors
+    /// Returns [`Error::Overloaded`] if the cluster doesn't settle.
+    pub fn settle(&mut self) -> Result<()> {
+        self.journal.note_line(|| "settle".to_owned());
+        planned::settle(self)?;
+        self.collect();
+        Ok(())
+    }
+
+    /// Starts anti-entropy repair between `node` and each of its peers. With `None`, every node that is up does so.
+    ///
+    /// # Errors
+    /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the node doesn't exist or is down.
+    pub fn repair(&mut self, node: Option<NodeId>) -> Result<()> {
+        self.journal.note_line(|| of_one("repair", node));
+        self.command(node, &AdminCommand::Repair)
+    }
+
+    /// Starts a tombstone purge on `node`, or on every node that is up if `node` is `None`.
+    ///
+    /// # Errors
+    /// Same as [`Cluster::repair`].
+    pub fn purge(&mut self, node: Option<NodeId>) -> Result<()> {
+        self.journal.note_line(|| of_one("purge", node));
+        self.command(node, &AdminCommand::Purge)
+    }
+
+    fn command(&mut self, node: Option<NodeId>, command: &AdminCommand) -> Result<()> {
+        let nodes = match node {
+            Some(node) => vec![node],
+            None => self
+                .nodes()
+                .into_iter()
+                .filter(|node| self.is_up(*node))
+                .collect(),
+        };
+        nodes
+            .into_iter()
+            .try_for_each(|node| self.world.command(node, command.clone()))
+    }
+
+    /// Returns the latency of the most recently awaited request, or `None` if no request has been awaited yet.
+    #[must_use]
+    pub fn took(&self) -> Option<Duration> {
+        self.tickets.took
+    }
+
+    /// Returns the current virtual time.
+    #[must_use]
+    pub fn now(&self) -> Mono {
+        self.world.now()
+    }
+
+    /// Returns the IDs of all nodes, including those that are down.
+    #[must_use]
+    pub fn nodes(&self) -> Vec<NodeId> {
+        self.world.nodes()
+    }
+
+    /// Picks the node that receives a request: `via` if it is given, and otherwise the first member that is up.
+    pub(super) fn via(&self, via: Option<NodeId>) -> Result<NodeId> {
+        let nodes = self.world.nodes();
+        match via {
+            Some(node) if nodes.contains(&node) => Ok(node),
+            Some(node) => Err(Error::invalid(format!(
+                "there is no {node}: the nodes are n1 to n{}",
+                nodes.len()
+            ))),
+            None => nodes
+                .into_iter()
+                .find(|node| self.world.is_up(*node) && self.topology().has(*node))
+                .ok_or_else(|| Error::Unavailable {
+                    detail: "every node is down; restart one".to_owned(),
+                }),
+        }
+    }
+
+    /// Returns whether the node is running.
+    #[must_use]
+    pub fn is_up(&self, node: NodeId) -> bool {
+        self.world.is_up(node)
+    }
+
+    /// Returns the history of client requests and their responses.
+    #[must_use]
+    pub fn history(&self) -> &History {
+        &self.history
+    }
+
+    /// Returns the trace of simulation events.
+    #[must_use]
+    pub fn trace(&self) -> &Trace {
+        self.world.trace()
+    }
+
+    /// Sets whether the trace stores future events or only updates its hash.
+    pub fn keep_trace(&mut self, keep: TraceKeep) {
+        self.world.keep_trace(keep);
+    }
+
+    /// Returns the hash of the trace. Identical runs have the same hash on every machine and in every language binding.
+    #[must_use]
+    pub fn trace_hash(&self) -> String {
+        self.trace().hash()
+    }
+
+    /// Puts a remark into the trace, for the reader of its picture. It doesn't change the trace hash.
+    pub fn note(&mut self, text: &str) {
+        self.world.annotate(text);
+    }
+
+    #[doc(hidden)]
+    pub fn world_mut(&mut self) -> &mut World {
+        &mut self.world
+    }
+
+    /// Returns the underlying simulator, for inspection.
+    #[must_use]
+    pub fn world(&self) -> &World {
+        &self.world
+    }
+}
+
+/// Formats a script command that targets one node, or all nodes if `node` is `None`.
+fn of_one(verb: &str, node: Option<NodeId>) -> String {
+    node.map_or_else(|| verb.to_owned(), |node| format!("{verb} {node}"))
+}
+
+/// Formats the script line that creates a table.
+fn table_text(name: &str, conflict: Conflict, replication: usize, ttl: Option<Duration>) -> String {
+    let named = Conflict::NAMED.iter().find(|(_, known)| *known == conflict);
+    let conflict = named.map_or("", |(name, _)| name);
+    let ttl = ttl.map_or_else(String::new, |ttl| format!(" ttl={}", ExactMicros(ttl)));
+    format!("table {name} conflict={conflict} replication={replication}{ttl}")
+}
+
+fn parts(world: &WorldConfig) -> (Arc<dyn Placement>, Arc<Tables>) {
+    (
+        Arc::clone(&world.placement),
+        Arc::clone(&world.settings.tables),
+    )
+}

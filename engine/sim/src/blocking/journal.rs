@@ -1,0 +1,154 @@
+//! An ordered record of the requests and commands sent to a cluster, from which the run can be replayed.
+
+use core::time::Duration;
+
+use bytes::Bytes;
+
+use super::options::{Context, PutOptions, Ticket};
+use crate::base::limits::{JOURNAL_BYTES_MAX, JOURNAL_DEEDS_MAX};
+use crate::node::RequestKind;
+
+/// One entry in the journal.
+#[derive(Clone, Debug)]
+pub enum JournalDeed {
+    /// A request for one key, or a scan that starts at that key. A read stores its consistency level in the `write`
+    /// field of the options.
+    Asked(Ticket, Bytes, Box<RequestKind>, Box<PutOptions>),
+    /// A requested topology change, in script syntax.
+    Reshaped(Ticket, String),
+    /// The client received a request's result, along with this causal context.
+    Told(Ticket, Context),
+    /// Virtual time passed.
+    Ran(Duration),
+    /// Any other command, in script syntax.
+    Line(String),
+}
+
+/// The requests and commands that a cluster has received, in order.
+#[derive(Clone, Debug, Default)]
+pub struct Journal {
+    deeds: Vec<JournalDeed>,
+    /// The total size of the keys and values in the recorded entries, in bytes.
+    bytes: usize,
+    missed: u64,
+    is_kept: bool,
+    /// Whether the cluster uses custom Python or Java components, whose decisions a script can't reproduce.
+    has_parts: bool,
+    /// The nesting depth of calls that are recorded as a single line. Nothing is recorded while this is above zero.
+    within: u32,
+}
+
+impl Journal {
+    /// Returns the recorded entries, oldest first.
+    #[must_use]
+    pub fn deeds(&self) -> &[JournalDeed] {
+        &self.deeds
+    }
+
+    /// Returns the number of entries that were dropped because the journal was full.
+    #[must_use]
+    pub fn missed(&self) -> u64 {
+        self.missed
+    }
+
+    fn add(&mut self, deed: JournalDeed, bytes: usize) {
+        let fits = self.deeds.len() < JOURNAL_DEEDS_MAX && self.bytes + bytes <= JOURNAL_BYTES_MAX;
+        if self.missed > 0 || !fits {
+            self.missed += 1;
+            return;
+        }
+        self.bytes += bytes;
+        self.deeds.push(deed);
+    }
+
+    /// Returns whether the cluster used custom Python or Java components.
+    #[must_use]
+    pub fn has_parts(&self) -> bool {
+        self.has_parts
+    }
+
+    pub(super) fn note_parts(&mut self) {
+        self.has_parts = true;
+    }
+
+    /// Turns recording on.
+    pub(super) fn keep(&mut self) {
+        self.is_kept = true;
+    }
+
+    /// Records `line`, and then suppresses recording until the line [ends](Self::end_line).
+    #[doc(hidden)]
+    pub fn begin_line(&mut self, line: impl FnOnce() -> String) {
+        self.note_line(line);
+        self.begin_unnoted();
+    }
+
+    /// Suppresses recording until `end_line` is called. Use this for an action that the journal already contains.
+    pub(super) fn begin_unnoted(&mut self) {
+        self.within += 1;
+    }
+
+    #[doc(hidden)]
+    pub fn end_line(&mut self) {
+        self.within = self.within.saturating_sub(1);
+    }
+
+    fn notes(&self) -> bool {
+        self.is_kept && self.within == 0
+    }
+
+    pub(super) fn note_line(&mut self, line: impl FnOnce() -> String) {
+        if self.notes() {
+            let line = line();
+            let bytes = line.len();
+            self.add(JournalDeed::Line(line), bytes);
+        }
+    }
+
+    pub(super) fn note_reshape(&mut self, ticket: Ticket, line: impl FnOnce() -> String) {
+        if self.notes() {
+            let line = line();
+            let bytes = line.len();
+            self.add(JournalDeed::Reshaped(ticket, line), bytes);
+        }
+    }
+
+    pub(super) fn note_run(&mut self, span: Duration) {
+        if self.notes() {
+            self.add(JournalDeed::Ran(span), 0);
+        }
+    }
+
+    /// Returns a copy of a request and its options for the journal, or `None` if recording is off or suppressed.
+    pub(super) fn noted(
+        &self,
+        kind: &RequestKind,
+        options: impl FnOnce() -> PutOptions,
+    ) -> Option<(RequestKind, Box<PutOptions>)> {
+        self.notes().then(|| (kind.clone(), Box::new(options())))
+    }
+
+    pub(super) fn note_asked(
+        &mut self,
+        ticket: Ticket,
+        key: &[u8],
+        asked: Option<(RequestKind, Box<PutOptions>)>,
+    ) {
+        let Some((kind, options)) = asked else {
+            return;
+        };
+        let value = match &kind {
+            RequestKind::Put { value, .. } => value.len(),
+            _ => 0,
+        };
+        let deed = JournalDeed::Asked(ticket, Bytes::copy_from_slice(key), Box::new(kind), options);
+        self.add(deed, key.len() + value);
+    }
+
+    pub(super) fn note_told(&mut self, ticket: Ticket, seen: &Context) {
+        if self.notes() {
+            let bytes = seen.0.len();
+            self.add(JournalDeed::Told(ticket, seen.clone()), bytes);
+        }
+    }
+}

@@ -1,0 +1,453 @@
+//! Drives the simulated nodes: boots them, feeds them inputs and executes their outputs.
+
+use std::sync::Arc;
+
+use super::agenda::SimEvent;
+use super::camera;
+use super::host::{Applied, DiskEffect, DiskWork, Host, Life};
+use super::parts::{DetectorStart, WholeStart};
+use super::timers::Timers;
+use super::trace::EventKind;
+use super::world::{DetectorKind, World};
+use crate::base::hash::{hash64, hash64_with};
+use crate::base::id::{OpId, TimerId};
+use crate::base::mutant::Mutant;
+use crate::base::time::Mono;
+use crate::causal::{Hlc, Stamp, StampClock};
+use crate::membership::{Detector, Off, PhiAccrual, PhiSettings, Swim, SwimSettings};
+use crate::node::{
+    AdminCommand, Answer, Boot, Disk, Edit, HintStore, HintWindow, Input, Keyspace, Node, Outbox,
+    Output, OwnNode, Parts, Recovered, Replica, Request, RequestKind, ResolveRead, Shape, StoreOp,
+    StoreResult, Tables, read_topology,
+};
+use crate::ring::Placement;
+use crate::{Error, NodeId, Result};
+
+/// The state recovered from a node's disk, from which the node boots.
+#[derive(Debug)]
+pub(super) struct OpenedReplica {
+    replica: Replica,
+    recovered: Recovered,
+    shape: Shape,
+}
+
+impl World {
+    /// Opens the disk of a node that is down, recovers its state and starts a new incarnation on it.
+    pub(super) fn open(&mut self, id: NodeId) -> Result<OpenedReplica> {
+        let settings = &self.config.settings;
+        let founding = match self.own_placement(id) {
+            Some(own) => Shape::founding(own),
+            None => self.epochs.founding.clone(),
+        };
+        let placement = Arc::clone(&founding.owners);
+        let keys = Keyspace::new(placement, Arc::clone(&settings.tables), settings.mutant);
+        let forgets = settings.mutant == Some(Mutant::ReuseDot);
+        let host = self.host(id)?;
+        let open = |host: &Host| -> Result<(Replica, Recovered, Shape)> {
+            let store = host.open()?;
+            let shape = match read_topology(&store)? {
+                Some(topology) => founding.of(topology)?,
+                None => founding.clone(),
+            };
+            let (replica, recovered) = Replica::open(store, id, keys.shaped(shape.clone()))?;
+            Ok((replica, recovered, shape))
+        };
+        let (mut replica, mut recovered, mut shape) = open(host)?;
+        if recovered.life.is_some_and(|life| life < host.incarnation) {
+            // The disk is a backup from an earlier incarnation and lacks what the node acknowledged since, so treat it
+            // as lost.
+            drop(replica);
+            host.disk.wipe()?;
+            (replica, recovered, shape) = open(host)?;
+        }
+        if !forgets || host.incarnation == 0 {
+            host.next_incarnation()?;
+        }
+        replica.begin_life(host.incarnation)?;
+        if host.incarnation == 1 && recovered.content.is_none() {
+            recovered.content = Some(replica.format()?);
+        }
+        let parts = self.config.parts.as_ref();
+        if let Some(own) = parts.and_then(|parts| parts.diff_rows(id)) {
+            replica.compare_by(own);
+        }
+        Ok(OpenedReplica {
+            replica,
+            recovered,
+            shape,
+        })
+    }
+
+    /// Boots a new incarnation of a node from its recovered state.
+    pub(super) fn boot(&mut self, id: NodeId, opened: OpenedReplica) -> Result<()> {
+        let settings = self.config.settings.clone();
+        let now = self.now;
+        let host = self.host(id)?;
+        let (incarnation, now) = (host.incarnation, host.now(now));
+        let parts = Parts {
+            clock: self.stamp_clock(id, opened.recovered.stamp),
+            detector: self.detector(id, incarnation, &opened.shape),
+            reads: self.resolve_read(id),
+            hints: self.hint_store(id),
+            whole: self.whole_node(id, incarnation, &opened.shape),
+        };
+        let mut out = Outbox::default();
+        let boot = Boot {
+            id,
+            incarnation,
+            settings,
+            parts,
+            recovered: opened.recovered,
+            shape: opened.shape,
+        };
+        let node = Node::boot(boot, now, &mut out);
+        let host = self.host(id)?;
+        host.life = Some(Box::new(Life {
+            node,
+            replica: opened.replica,
+            timers: Timers::default(),
+            work: DiskWork::default(),
+        }));
+        self.carry_out(id, &mut out);
+        self.notice_epoch(id);
+        Ok(())
+    }
+
+    /// Returns the custom placement that node `id` uses in the first epoch, or `None` if it uses the built-in one.
+    fn own_placement(&self, id: NodeId) -> Option<Arc<dyn Placement>> {
+        let parts = self.config.parts.as_ref()?;
+        parts.placement(id, self.config.placement.members())
+    }
+
+    /// Creates the timestamp clock for a node's next incarnation: a custom one if provided, and otherwise a hybrid
+    /// logical clock.
+    fn stamp_clock(&self, id: NodeId, seen: Stamp) -> Box<dyn StampClock> {
+        let parts = self.config.parts.as_ref();
+        let own = parts.and_then(|parts| parts.clock(id, seen));
+        own.unwrap_or_else(|| Box::new(Hlc::starting_after(seen)))
+    }
+
+    fn hint_store(&self, id: NodeId) -> Box<dyn HintStore> {
+        let window = self.config.settings.hint_window;
+        let parts = self.config.parts.as_ref();
+        let own = parts.and_then(|parts| parts.hint_store(id, window));
+        own.unwrap_or_else(|| Box::new(HintWindow(window)))
+    }
+
+    fn whole_node(&self, node: NodeId, life: u32, shape: &Shape) -> Option<Box<dyn OwnNode>> {
+        let parts = self.config.parts.as_ref()?;
+        let tables = &self.config.settings.tables;
+        parts.whole_node(&WholeStart {
+            node,
+            life,
+            placement: Arc::clone(&shape.owners),
+            copies: tables.of(&[]).replication,
+            seed: self.seed_of(node, life),
+        })
+    }
+
+    /// Derives the random seed for one incarnation of a node.
+    fn seed_of(&self, id: NodeId, life: u32) -> u64 {
+        let of = [id.0.to_le_bytes(), life.to_le_bytes()].concat();
+        hash64_with(self.config.seed, &of)
+    }
+
+    fn resolve_read(&self, id: NodeId) -> Option<Box<dyn ResolveRead>> {
+        self.config.parts.as_ref()?.resolve_read(id)
+    }
+
+    /// Creates the failure detector for a node's next incarnation.
+    fn detector(&self, id: NodeId, incarnation: u32, shape: &Shape) -> Box<dyn Detector> {
+        let members: Vec<NodeId> = shape
+            .topology
+            .everybody()
+            .map(|member| member.node)
+            .collect();
+        let (period, health) = (self.config.gossip, self.config.health);
+        let start = DetectorStart {
+            node: id,
+            life: incarnation,
+            members: &members,
+            now: self.now,
+            seed: self.seed_of(id, incarnation),
+            phi: PhiSettings {
+                period,
+                mean_min: period,
+                pause_min: period / 4,
+                health,
+                ..PhiSettings::default()
+            },
+        };
+        let parts = self.config.parts.as_ref();
+        if let Some(own) = parts.and_then(|parts| parts.detector(&start)) {
+            return own;
+        }
+        let DetectorStart { seed, phi, now, .. } = start;
+        match self.config.detector {
+            DetectorKind::Off => Box::new(Off::new(&members)),
+            DetectorKind::Swim => {
+                let settings = SwimSettings {
+                    period,
+                    probe_timeout: period / 2,
+                    pause_min: period / 4,
+                    health,
+                    ..SwimSettings::default()
+                };
+                Box::new(Swim::new(id, incarnation, &members, settings, seed, now))
+            }
+            DetectorKind::Phi => {
+                Box::new(PhiAccrual::new(id, incarnation, &members, phi, seed, now))
+            }
+        }
+    }
+
+    /// Sets the table definitions on every node, including nodes that start later.
+    pub fn set_tables(&mut self, tables: &Arc<Tables>) {
+        self.config.settings.tables = Arc::clone(tables);
+        let nodes: Vec<NodeId> = self.hosts.nodes().collect();
+        for node in nodes {
+            if let Some(life) = self.living(node) {
+                life.replica.set_tables(Arc::clone(tables));
+                self.input(node, Input::Admin(AdminCommand::Tables(Arc::clone(tables))));
+            }
+        }
+    }
+
+    /// Delivers an admin command to a node.
+    ///
+    /// # Errors
+    /// Returns [`Error::InvalidArgument`] if the node doesn't exist, or [`Error::Unavailable`] if it is down.
+    pub fn command(&mut self, node: NodeId, command: AdminCommand) -> Result<()> {
+        if self.peek_host(node)?.life.is_none() {
+            return Err(Error::Unavailable {
+                detail: format!("{node} is down; restart it first"),
+            });
+        }
+        self.input(node, Input::Admin(command));
+        Ok(())
+    }
+
+    pub(super) fn input(&mut self, id: NodeId, input: Input) {
+        let mono = self.now;
+        let Some(host) = self.hosts.get_mut(id) else {
+            return;
+        };
+        let now = host.now(mono);
+        let Some(life) = host.life.as_mut() else {
+            return;
+        };
+        // All nodes can share one outbox, because a node's outputs are all executed before they cause any new input.
+        let mut out = core::mem::take(&mut self.out);
+        life.node.handle(now, input, &mut out);
+        let entered = life.node.epoch() != host.epoch;
+        self.carry_out(id, &mut out);
+        if entered {
+            self.notice_epoch(id);
+        }
+        self.out = out;
+        if self.trace.film().is_some() {
+            camera::look_at(self, id);
+        }
+    }
+
+    /// Starts a new segment ("take") of the recording. The keys of its requests are tracked until the recording has
+    /// `keys_max` keys.
+    #[doc(hidden)]
+    pub fn begin_take(&mut self, number: usize, keys_max: usize) {
+        self.trace
+            .start_film()
+            .begin_take(self.now, number, keys_max);
+    }
+
+    #[doc(hidden)]
+    pub fn end_take(&mut self) {
+        self.trace.start_film().end_take(self.now);
+        camera::look_at_all(self);
+    }
+
+    fn carry_out(&mut self, from: NodeId, out: &mut Outbox) {
+        let epoch = self.node(from).map_or(0, Node::epoch);
+        for output in out.drain() {
+            match output {
+                Output::Reply(id, result) => self.end(id, result),
+                Output::Send(to, message) => self.send(from, to, epoch, message),
+                Output::Store(op, store_op) => self.store(from, op, store_op),
+                Output::Arm(timer, at) => self.arm(from, timer, at),
+                Output::Cancel(timer) => self.cancel(from, timer),
+                Output::Event(text) => self.note(&format!("{from}: {text}")),
+            }
+        }
+    }
+
+    fn arm(&mut self, id: NodeId, timer: TimerId, at: Mono) {
+        let at = at.max(self.now);
+        let slot = self.agenda.push(at, SimEvent::Timer { node: id, timer });
+        let Some(life) = self.living(id) else {
+            return self.agenda.call_off(slot);
+        };
+        if let Some(slot) = life.timers.arm(timer, slot) {
+            self.agenda.call_off(slot);
+        }
+    }
+
+    fn cancel(&mut self, id: NodeId, timer: TimerId) {
+        let Some(life) = self.living(id) else {
+            return;
+        };
+        if let Some(Some(slot)) = life.timers.disarm(timer) {
+            self.agenda.call_off(slot);
+        }
+    }
+
+    /// Fires an expired timer, unless it was canceled.
+    pub(super) fn ring(&mut self, id: NodeId, timer: TimerId) {
+        let armed = self.living(id).and_then(|life| life.timers.disarm(timer));
+        if armed.is_some() {
+            self.input(id, Input::Timer(timer));
+        }
+    }
+
+    fn store(&mut self, id: NodeId, op: OpId, store_op: StoreOp) {
+        let changes = changes(&store_op);
+        let now = self.now;
+        let Some(host) = self.hosts.get_mut(id) else {
+            return;
+        };
+        if !host.queue(op, store_op, changes) {
+            let detail = format!("the disk of {id} has more to do than it can remember");
+            let refused = SimEvent::Refused {
+                node: id,
+                incarnation: host.incarnation,
+                op,
+                result: StoreResult::Failed(Error::Overloaded { detail }),
+            };
+            self.agenda.push(now, refused);
+            return;
+        }
+        self.unsettled += usize::from(changes == DiskEffect::Maybe);
+        self.start_work(id);
+    }
+
+    fn start_work(&mut self, id: NodeId) {
+        let Some(host) = self.hosts.get_mut(id) else {
+            return;
+        };
+        if let Some(takes) = host.start_work(&mut self.counts) {
+            let done = SimEvent::Disk {
+                node: id,
+                incarnation: host.incarnation,
+            };
+            self.agenda.push(self.now.after(takes), done);
+        }
+    }
+
+    /// Completes a node's current disk batch: fsyncs it, reports the results to the node and starts the next batch.
+    pub(super) fn work_done(&mut self, id: NodeId, incarnation: u32) {
+        let Some(host) = self.hosts.get_mut(id) else {
+            return;
+        };
+        if host.incarnation != incarnation {
+            return;
+        }
+        let Some(life) = host.life.as_mut() else {
+            return;
+        };
+        let mut batch = core::mem::take(&mut life.work.batch);
+        self.unsettled -= core::mem::take(&mut life.work.changes_under_way);
+        let changes = batch.iter().filter(|done| done.disk == Disk::Dirty).count();
+        let synced = match changes {
+            0 => Ok(()),
+            _ if self.config.settings.mutant == Some(Mutant::SkipFsync) => Ok(()),
+            _ => host.sync(&mut self.counts),
+        };
+        if synced.is_ok()
+            && let Some(error) = host.upkeep(changes, &mut self.counts)
+        {
+            self.note(&format!("{id}: upkeep of its disk: {error}"));
+        }
+        if changes > 0
+            && let Some(film) = self.trace.film_mut()
+        {
+            film.note_change(id);
+        }
+        for Applied { op, result, disk } in batch.drain(..) {
+            let result = match (&synced, disk) {
+                (Ok(()), Disk::Dirty) => self.stored(id, result),
+                // The fsync failed. Even a read or a no-op write may have seen a change from this batch, which is now
+                // lost.
+                (Err(error), _) if !matches!(result, StoreResult::Failed(_)) => {
+                    StoreResult::Undurable(error.clone())
+                }
+                (_, _) => result,
+            };
+            self.input(id, Input::Stored(op, result));
+        }
+        if let Some(life) = self.living(id) {
+            life.work.batch = batch;
+            life.work.busy = false;
+            self.start_work(id);
+        }
+    }
+
+    fn stored(&mut self, node: NodeId, result: StoreResult) -> StoreResult {
+        let text = match result {
+            StoreResult::Written(..) => "write",
+            StoreResult::Merged { .. } => "copy",
+            StoreResult::Hinted(_) => "hint",
+            StoreResult::Purged(_) => "purge",
+            // Other results, such as writes of the node's own metadata, are not shown in diagrams.
+            _ => return result,
+        };
+        let text = text.into();
+        self.trace.push(self.now, EventKind::Stored { node, text });
+        result
+    }
+
+    fn living(&mut self, id: NodeId) -> Option<&mut Life> {
+        let host: &mut Host = self.hosts.get_mut(id)?;
+        host.life.as_deref_mut()
+    }
+}
+
+fn changes(op: &StoreOp) -> DiskEffect {
+    match op {
+        StoreOp::Write { .. }
+        | StoreOp::Update { .. }
+        | StoreOp::Remove { .. }
+        | StoreOp::Merge(_)
+        | StoreOp::MergeOne(..)
+        | StoreOp::Overwrite(_)
+        | StoreOp::Register(_)
+        | StoreOp::Save(..) => DiskEffect::Maybe,
+        _ => DiskEffect::Nothing,
+    }
+}
+
+/// Hashes a request's kind, key and value for the trace.
+pub(super) fn asked_digest(request: &Request) -> u64 {
+    let (kind, value): (u64, &[u8]) = match &request.kind {
+        RequestKind::Get => (0, &[]),
+        RequestKind::Put { value, .. } => (1, value),
+        RequestKind::Delete { .. } => (2, &[]),
+        RequestKind::Update(_) | RequestKind::Remove { .. } => (3, &[]),
+        RequestKind::Scan { .. } => (4, &[]),
+        RequestKind::Reshape(_) => (8, &[]),
+        RequestKind::Cas { edit, .. } => match edit {
+            Edit::Put(value) => (5, value),
+            Edit::Delete => (6, &[]),
+            Edit::Add(_) => (7, &[]),
+        },
+    };
+    hash64_with(hash64_with(kind, &request.key), value)
+}
+
+/// Hashes a response's values, or its error code, for the trace.
+pub(super) fn told_digest(result: &Result<Answer>) -> u64 {
+    match result {
+        Ok(answer) => {
+            let values = answer.values.iter();
+            values.fold(0, |digest, value| hash64_with(digest, value))
+        }
+        Err(error) => hash64(error.code().name().as_bytes()),
+    }
+}
