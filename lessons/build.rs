@@ -1,4 +1,4 @@
-//! Lists the files of each lesson's folder, for `src/catalogue.rs` to take them into the program.
+//! Generates the list of each lesson's files, which `src/catalogue.rs` embeds in the binary.
 #![expect(
     clippy::disallowed_methods,
     reason = "a build script writes for the compiler"

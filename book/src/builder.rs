@@ -1,4 +1,4 @@
-//! Builds the book in this process, through mdBook as a library.
+//! Builds the book in-process, using mdBook as a library.
 
 mod place;
 mod plain;
@@ -14,28 +14,28 @@ use mdbook_driver::MDBook;
 use crate::preprocess::{Face, KvorumPreprocessor, Tally};
 use crate::{BookError, BookSource};
 
-/// What a build did.
+/// Statistics about a finished build.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BuildReport {
-    /// Pages with text, drafts left out.
+    /// The number of pages, excluding drafts.
     pub pages: usize,
-    /// Lab scripts that ran.
+    /// The number of lab scripts that were run.
     pub labs: usize,
-    /// `->` and `expect` lines that held.
+    /// The number of `->` and `expect` assertions that passed.
     pub expectations: usize,
-    /// Where the HTML stands.
+    /// The directory that contains the generated HTML.
     pub out_dir: PathBuf,
 }
 
-/// The files of a built site by their path in it.
+/// The contents of a built site's files, keyed by path relative to the site root.
 type Files = BTreeMap<String, Vec<u8>>;
 
-/// Builds the book into `out_dir`, which is made, or is empty, or holds an earlier build. Of that, files are
-/// replaced and removed that are as a build wrote them; all others stay.
+/// Builds the book into `out_dir`, which must be missing, be empty or contain an earlier build. Only unmodified files
+/// from an earlier build are replaced or removed. All other files are left alone.
 ///
 /// # Errors
-/// [`BookError::Page`] names file and line of a lab whose `->` does not hold; [`BookError::Render`] names files
-/// that are in the way. Nothing is written then.
+/// Returns [`BookError::Page`], with the file and line, if a lab's `->` assertion fails. Returns [`BookError::Render`]
+/// if the build would overwrite a user's files. Nothing is written in either case.
 pub fn build(source: &BookSource, out_dir: &Path) -> Result<BuildReport, BookError> {
     let out_dir = std::path::absolute(out_dir).map_err(|wrong| BookError::file(out_dir, wrong))?;
     let before = place::written(&out_dir)?;
@@ -47,12 +47,12 @@ pub fn build(source: &BookSource, out_dir: &Path) -> Result<BuildReport, BookErr
     Ok(report)
 }
 
-/// The built files of the live book, all in memory, and the lines that its labs ask for.
+/// Builds the live book in memory. Returns its files and the lab lines that readers are asked to predict.
 pub(crate) fn site(source: &BookSource) -> Result<(Files, Vec<AskedLine>), BookError> {
     render(source, Path::new(""), Face::Live).map(|(files, asked, _)| (files, asked))
 }
 
-/// Builds in a folder of its own, because mdBook empties the one that it builds into.
+/// Renders the book in a temporary directory, because mdBook deletes everything in its output directory.
 fn render(
     source: &BookSource,
     out_dir: &Path,
@@ -66,12 +66,13 @@ fn render(
     let tally = Rc::new(RefCell::new(Tally::default()));
     let mut book = MDBook::load(sources.book()).map_err(BookError::from_mdbook)?;
     book.config.build.build_dir = folder.path().join("site");
-    // Of the same name as the command in book.toml, so it takes that one's place: no PATH is asked.
+    // This preprocessor has the same name as the command in `book.toml`, so it replaces that command and mdBook doesn't
+    // search the `PATH`.
     book.with_preprocessor(KvorumPreprocessor::new(face, Rc::clone(&tally)));
     book.build().map_err(BookError::from_mdbook)?;
     let mut files = Files::new();
     gather(&book.config.build.build_dir, "", &mut files)?;
-    // A site among the book's own texts is no part of it.
+    // If the output directory is inside the book's source directory, don't copy the old output into the new site.
     let texts = std::path::absolute(book.source_dir()).unwrap_or_default();
     if let Ok(inside) = out_dir.strip_prefix(texts) {
         let inside = format!("{}/", inside.display());

@@ -1,19 +1,19 @@
-//! What can go wrong when the book is built or served.
+//! Errors from building or serving the book.
 
 use std::io;
 use std::path::PathBuf;
 
-/// What went wrong, and what to do about it.
+/// An error from building or serving the book. The message says what failed and how to fix it.
 #[derive(Debug, thiserror::Error)]
 pub enum BookError {
-    /// A page asks for something that is wrong: a directive, a lab, an expectation. Nothing was written.
+    /// A page has an invalid directive, or a lab or assertion that fails. Nothing was written.
     #[error("{file}:{line}: {message}")]
     Page {
-        /// The file as a path from the book's folder, or a lesson's path.
+        /// The path of the file relative to the book's directory, or the path of a lesson file.
         file: String,
-        /// Line in that file, from 1.
+        /// The 1-based line number in `file`.
         line: usize,
-        /// What is wrong and what would be right.
+        /// A description of the problem and how to fix it.
         message: String,
     },
     /// mdBook could not load or render the book.
@@ -22,27 +22,27 @@ pub enum BookError {
     /// A file or folder could not be read or written.
     #[error("{path}: {source}")]
     File {
-        /// Which one.
+        /// The path of the file or directory.
         path: PathBuf,
-        /// What the system said.
+        /// The underlying I/O error.
         source: io::Error,
     },
-    /// Another program listens on the port. Nothing was served.
+    /// Another program is listening on the port, so the server didn't start.
     #[error(
         "port {port} is in use; stop the program that is using it, or choose another port with --port (0 picks any \
          free port)"
     )]
     PortInUse {
-        /// The port that was asked for.
+        /// The requested port.
         port: u16,
     },
-    /// The server could not start or stopped by itself.
+    /// The server failed to start or stopped unexpectedly.
     #[error("the book server failed: {0}")]
     Server(#[source] io::Error),
-    /// The learner's record could not be opened or written.
+    /// The learner's progress database could not be opened or written.
     #[error("cannot use the progress database: {0}")]
     Record(String),
-    /// The questions inside this program do not read: a mistake of ours.
+    /// The embedded question bank failed to parse, which is a bug in Kvorum.
     #[error("cannot load the question bank: {0}")]
     Bank(String),
     /// Standard input was not what mdBook sends to a preprocessor.
@@ -51,7 +51,7 @@ pub enum BookError {
 }
 
 impl BookError {
-    /// Our own error out of mdBook's, or mdBook's with its causes.
+    /// Recovers a `BookError` that mdBook wrapped, or converts any other mdBook error along with its causes.
     pub(crate) fn from_mdbook(error: mdbook_preprocessor::errors::Error) -> Self {
         match error.downcast::<Self>() {
             Ok(ours) => ours,

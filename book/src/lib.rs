@@ -1,8 +1,8 @@
-//! The book: the preprocessor that runs its labs, the builder, and the server that shows it.
+//! The Kvorum book: the preprocessor that runs its labs, the site builder and the local server.
 //!
-//! In come the Markdown of `book/` and `lessons/`; out goes HTML whose every lab really ran. The same
-//! preprocessor serves the stock `mdbook` (through `kvorum mdbook-preprocess`) and [`build`], which needs
-//! no mdbook installed. [`serve`] builds the book and shows it on loopback, with labs that can be edited.
+//! This crate turns the Markdown in `book/` and `lessons/` into HTML, running every lab along the way. The same
+//! preprocessor is used by a standard `mdbook` install (through `kvorum mdbook-preprocess`) and by [`build`], which
+//! doesn't need `mdbook` installed. [`serve`] builds the book and serves it on loopback, with editable labs.
 
 mod builder;
 mod diagram;

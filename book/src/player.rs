@@ -1,4 +1,4 @@
-//! The player as one file, with the engine in it.
+//! Generates the simulation player as a single HTML file with the engine embedded.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use kvorum_stage::PAGE_SCRIPT_BYTES_MAX;
@@ -7,12 +7,12 @@ use kvorum_stage::html::escape;
 use crate::BookError;
 use crate::source::theme_file;
 
-/// `book/stage/build` makes it.
+/// The engine as gzipped WebAssembly, produced by `book/stage/build`.
 const ENGINE: &[u8] = include_bytes!("../stage/engine.wasm.gz");
 
 const STYLES: [&str; 3] = ["site/alone.css", "kvorum.css", "player/player.css"];
 
-/// After `page.js` and the engine; each builds on those before it.
+/// The player's scripts in dependency order. They load after `page.js` and the engine.
 const SCRIPTS: [&str; 14] = [
     "engine.js",
     "fit.js",
@@ -30,7 +30,8 @@ const SCRIPTS: [&str; 14] = [
     "player/sandbox.js",
 ];
 
-/// The engine as a script: a page in a folder may run the files beside it, but not read them.
+/// Wraps the engine in a JavaScript file, because a page opened from disk can load scripts but can't read other local
+/// files.
 pub(crate) fn engine_script() -> String {
     format!(
         "kvorum.files.engine = \"{}\";\n",
@@ -38,11 +39,11 @@ pub(crate) fn engine_script() -> String {
     )
 }
 
-/// A page that plays a script, and needs no other file and no network. [`kvorum::script::replay`] gives the script of a
-/// cluster.
+/// Returns a self-contained HTML page that plays a scenario script offline. Use [`kvorum::script::replay`] to get the
+/// script for a cluster.
 ///
 /// # Errors
-/// [`BookError::Render`] for a script that is longer than a page takes.
+/// Returns [`BookError::Render`] if the script exceeds the player's size limit.
 pub fn player_page(title: &str, script: &str) -> Result<String, BookError> {
     if script.len() > PAGE_SCRIPT_BYTES_MAX {
         return Err(BookError::Render(format!(
@@ -52,7 +53,7 @@ pub fn player_page(title: &str, script: &str) -> Result<String, BookError> {
         )));
     }
     let script = kvorum::base::text::plain(script);
-    // Among them may be that the run had parts which no script holds.
+    // Show the script's comments, which may warn that the run used custom components that a script can't express.
     let comments: Vec<&str> = script
         .lines()
         .filter_map(|line| line.strip_prefix('#'))

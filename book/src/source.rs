@@ -1,4 +1,4 @@
-//! The book's sources inside this program, so that a wheel or an installed binary needs no checkout.
+//! Embeds the book's sources in the binary, so that a wheel or an installed binary doesn't need a checkout.
 
 use std::path::{Path, PathBuf};
 
@@ -7,10 +7,10 @@ use crate::BookError;
 /// Where the book's sources come from.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum BookSource {
-    /// The copy inside this program: no checkout is needed.
+    /// The copy embedded in the binary, which needs no checkout.
     #[default]
     Embedded,
-    /// A folder with a `book.toml`, its lessons in `../lessons`.
+    /// A directory that contains a `book.toml`, with the lessons in `../lessons`.
     Folder(PathBuf),
 }
 
@@ -18,7 +18,7 @@ macro_rules! embedded {
     ($($path:literal),* $(,)?) => { &[$(($path, include_str!(concat!("../", $path)))),*] };
 }
 
-/// The files of `book/` that make pages.
+/// The path and contents of each file in `book/` that is needed to build the site.
 const FILES: &[(&str, &str)] = embedded![
     "book.toml",
     "predictions.toml",
@@ -106,7 +106,7 @@ const FILES: &[(&str, &str)] = embedded![
     "theme/toys/wheel.js",
 ];
 
-/// A file of `book/theme`.
+/// Returns the contents of an embedded file from `book/theme`.
 pub(crate) fn theme_file(name: &str) -> &'static str {
     let found = FILES
         .iter()
@@ -114,17 +114,17 @@ pub(crate) fn theme_file(name: &str) -> &'static str {
     found.expect("every file of the theme is embedded").1
 }
 
-/// A folder that holds `book/` and `lessons/` for as long as this value lives.
+/// The book's sources on disk. They exist for at least as long as this value.
 #[derive(Debug)]
 pub(crate) enum Sources {
-    /// Someone else's.
+    /// An existing book directory, which is never deleted.
     Borrowed(PathBuf),
-    /// Written out of this program; removed at the end.
+    /// A temporary copy of the embedded `book/` and `lessons/`, which is deleted on drop.
     Written(tempfile::TempDir),
 }
 
 impl Sources {
-    /// The folder of `book.toml`.
+    /// Returns the directory that contains `book.toml`.
     pub(crate) fn book(&self) -> PathBuf {
         match self {
             Self::Borrowed(folder) => folder.clone(),
@@ -134,7 +134,7 @@ impl Sources {
 }
 
 impl BookSource {
-    /// The sources as files.
+    /// Returns the sources as files on disk, extracting the embedded copy to a temporary directory if necessary.
     pub(crate) fn files(&self) -> Result<Sources, BookError> {
         match self {
             Self::Folder(folder) if folder.join("book.toml").is_file() => {

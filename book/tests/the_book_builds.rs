@@ -1,4 +1,5 @@
-//! The real book, from the checkout and from inside the program, and a book that must not build.
+//! Tests that the real book builds from both the checkout and the embedded sources, and that a broken book fails to
+//! build.
 
 #![expect(
     clippy::disallowed_methods,
@@ -145,7 +146,7 @@ fn the_embedded_book_is_the_book_of_the_checkout_and_builds_the_same_twice() {
     ] {
         assert_eq!(page(one.path(), name), page(two.path(), name), "{name}");
     }
-    // Into the same folder again: an earlier build is replaced.
+    // Building into the same directory again replaces the earlier build.
     build(&BookSource::Embedded, two.path()).unwrap();
 }
 

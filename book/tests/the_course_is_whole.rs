@@ -1,4 +1,4 @@
-//! Every lesson keeps the skeleton, every link leads somewhere, no page is heavy, nothing is misspelt.
+//! Checks the whole course for a consistent lesson structure, broken links, oversized pages and spelling mistakes.
 #![expect(clippy::unwrap_used, reason = "a test may panic")]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use kvorum_book::{BookSource, build};
 use kvorum_lessons::{cheatsheet, lessons};
 
-/// Bytes of one page; the page for printing holds the whole book.
+/// The maximum size of a page, in bytes. The print page is exempt because it contains the whole book.
 const PAGE_BYTES_MAX: u64 = 300_000;
-/// Pages that hold everything at once.
+/// Pages that cover the whole book, which are exempt from the per-page checks.
 const WHOLE: [&str; 2] = ["print.html", "toc.html"];
 
 /// The headings that every lesson has, in order.
@@ -32,7 +32,7 @@ const SKELETON: [&str; 13] = [
 
 /// The length of a lesson's summary and essentials together, in words.
 const ESSENTIALS_WORDS_MAX: usize = 1_500;
-/// Diagrams that a lesson shows without a click.
+/// The minimum number of diagrams that a lesson must show outside collapsed sections.
 const DIAGRAMS_MIN: usize = 5;
 
 /// The standard terms that each lesson's model answer has to use.
@@ -55,7 +55,7 @@ fn between<'t>(text: &'t str, from: &str, to: &str) -> &'t str {
     rest.split_once(&format!("\n{to}\n")).unwrap().0
 }
 
-/// The words of prose, without directives and punctuation marks.
+/// Counts the words of prose, ignoring directives and punctuation marks.
 fn word_count(text: &str) -> usize {
     let lines = text.lines().filter(|line| !line.starts_with("{{#"));
     let words = lines.flat_map(str::split_whitespace);
@@ -224,7 +224,7 @@ fn every_link_leads_somewhere() {
     assert!(checked > 100, "{checked}");
 }
 
-/// What stands between `before` and the next quote, again and again.
+/// Returns the text between each occurrence of `before` and the next double quote.
 fn values<'p>(page: &'p str, before: &str) -> impl Iterator<Item = &'p str> {
     page.split(before)
         .skip(1)
@@ -247,7 +247,7 @@ fn no_page_is_heavy_and_none_asks_for_a_byte_from_elsewhere() {
             let outside = values(&page, attribute).find(|value| value.contains("://"));
             assert_eq!(outside, None, "{name}");
         }
-        // Whoever does not see a picture is told what is on it.
+        // Every diagram must have a text alternative for screen readers.
         let pictures = page.matches("<svg").count();
         let named = page.matches("role=\"img\" aria-label=\"").count();
         let drawn = ["class=\"kv-pic\"", "class=\"diagram-svg\""];
@@ -293,11 +293,11 @@ fn markdown(folder: &Path) -> Vec<PathBuf> {
     found
 }
 
-/// The text without its code and without what Kvorum replaces.
+/// Returns the prose of a Markdown text, without code or Kvorum directives.
 fn prose(text: &str) -> String {
     let mut out = String::new();
     let mut in_fence = false;
-    // Sources keep the spelling of their titles.
+    // Skip the Sources section, because cited titles keep their original spelling.
     let text = text.split("\n## Sources\n").next().unwrap_or(text);
     for line in text.lines() {
         if line.trim_start().starts_with("```") {

@@ -1,4 +1,4 @@
-//! The toys and curves show what their lessons teach, and refuse what is past their limits.
+//! Tests that the interactive figures and charts match what the lessons teach, and that they reject out-of-range input.
 #![expect(clippy::unwrap_used, reason = "a test may panic")]
 
 use kvorum::base::stop::Stop;

@@ -1,53 +1,54 @@
-//! The estimation worksheet of lesson 10: from a workload to a number of nodes, each step with its formula.
+//! The capacity estimation worksheet of lesson 10. It derives a node count from a workload and shows the formula for
+//! each step.
 //!
-//! Rates are of the busiest hour, sizes in bytes of 10^9 a gigabyte. A step that is not decisive is there too:
-//! which one decides is the point of the exercise.
+//! Rates are for the peak hour, and sizes use decimal units (1 GB is 10^9 bytes). The worksheet includes every
+//! constraint, because finding the bottleneck is the point of the exercise.
 
-/// What is known or assumed of a workload and of the machines.
+/// The assumptions about the workload and the hardware.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Inputs {
-    /// People who use it on a day.
+    /// The number of daily active users.
     pub users: f64,
-    /// Requests of one of them on a day.
+    /// The number of requests per user per day.
     pub requests_a_day: f64,
-    /// The busiest hour over the mean.
+    /// The ratio of peak-hour traffic to average traffic.
     pub peak: f64,
-    /// Of the requests, those that write, 0 to 1.
+    /// The fraction of requests that are writes, from 0 to 1.
     pub write_share: f64,
-    /// Items that are stored.
+    /// The number of stored items.
     pub items: f64,
-    /// Bytes of one, with its key and what is kept beside it.
+    /// The size of one item in bytes, including its key and metadata.
     pub item_bytes: f64,
-    /// N: copies of each item.
+    /// The replication factor, N.
     pub copies: f64,
-    /// R: replicas that a read asks.
+    /// The number of replicas that a read contacts, R.
     pub read_replicas: f64,
-    /// Bytes on the disk for one byte of live data.
+    /// The number of bytes on disk per byte of live data.
     pub space_amplification: f64,
-    /// Bytes written to the disk for one byte of a write.
+    /// The number of bytes written to disk per byte that clients write.
     pub write_amplification: f64,
-    /// Of the reads at a replica, those that go to the disk, 0 to 1.
+    /// The fraction of a replica's reads that miss the cache and go to disk, from 0 to 1.
     pub miss_rate: f64,
-    /// Bytes that such a read takes from the disk.
+    /// The number of bytes read from disk per cache miss.
     pub read_bytes: f64,
-    /// Bytes of one node's disk.
+    /// The disk capacity of one node, in bytes.
     pub disk_bytes: f64,
-    /// How full a disk may be, 0 to 1: compaction and a lost neighbour need the rest.
+    /// The maximum disk utilization, from 0 to 1. The rest is headroom for compaction and for data from a failed node.
     pub disk_fill: f64,
-    /// Bytes a second that a node's disk is planned for.
+    /// The planned disk throughput of one node, in bytes per second.
     pub disk_rate: f64,
-    /// Bytes a second that a node's network is planned for.
+    /// The planned network throughput of one node, in bytes per second.
     pub network_rate: f64,
-    /// Bytes a second at which a lost node is rebuilt.
+    /// The rate at which a failed node is rebuilt, in bytes per second.
     pub rebuild_rate: f64,
-    /// Zones that the copies lie in.
+    /// The number of availability zones that the replicas are spread across.
     pub zones: f64,
-    /// Seconds that a node may be away while hints are kept for it.
+    /// How long hints are stored for a node that is down, in seconds.
     pub outage: f64,
 }
 
 impl Default for Inputs {
-    /// The worked example of lesson 10: a hundred million carts.
+    /// Returns the worked example of lesson 10, which stores 100 million shopping carts.
     fn default() -> Self {
         Self {
             users: 100e6,
@@ -76,31 +77,31 @@ impl Default for Inputs {
 /// One step of the worksheet.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
-    /// What is computed.
+    /// The name of the computed quantity.
     pub name: &'static str,
-    /// How, with the names of the inputs and of earlier steps.
+    /// The formula, in terms of the inputs and earlier steps.
     pub formula: &'static str,
-    /// What comes out.
+    /// The computed value, in `unit`.
     pub value: f64,
-    /// Its unit: `/s`, `B`, `B/s`, `nodes`, `s`.
+    /// The unit of the value: `/s`, `B`, `B/s`, `nodes` or `s`.
     pub unit: &'static str,
 }
 
-/// The whole worksheet.
+/// A completed capacity estimate.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Worksheet {
     /// The steps, in order.
     pub steps: Vec<Step>,
-    /// Nodes in all, with one zone to spare.
+    /// The total number of nodes, sized to survive the loss of one zone.
     pub nodes: f64,
-    /// The step that decides their number.
+    /// The name of the bottleneck step that determines the node count.
     pub decisive: &'static str,
 }
 
-/// Fills the worksheet in; the error names an input that makes no sense.
+/// Computes the worksheet for the given inputs.
 ///
 /// # Errors
-/// For an input that is not finite, not positive, or, where it is a share, more than 1.
+/// Returns a message that names the invalid input if a value is not finite, is not positive, or is a fraction above 1.
 pub fn estimate(inputs: &Inputs) -> Result<Worksheet, String> {
     check(inputs)?;
     let i = inputs;
@@ -182,7 +183,7 @@ pub fn estimate(inputs: &Inputs) -> Result<Worksheet, String> {
         .into_iter()
         .find(|(nodes, _)| *nodes >= most)
         .map_or("N", |(_, name)| name);
-    // The zones that are left carry everything, and all zones are of one size.
+    // All zones have the same size, and the remaining zones must carry the full load if one fails.
     let spare = (most / (i.zones - 1.0).max(1.0)).ceil() * i.zones;
     let nodes = sheet.step(
         "nodes, one zone to spare",
@@ -284,7 +285,7 @@ fn check(inputs: &Inputs) -> Result<(), String> {
     Ok(())
 }
 
-/// A value with its unit, as people write it: `34.7k/s`, `684 GB`, `19 min`.
+/// Formats a value and its unit for display, such as `34.7k/s`, `684 GB` or `19 min`.
 #[must_use]
 pub fn shown(value: f64, unit: &str) -> String {
     let scaled = |steps: &[(f64, &str)]| {

@@ -1,6 +1,6 @@
-//! The ten lessons: their catalogue, the text and cheat sheets of those that are done, and the lab scripts there are.
+//! The ten lessons, with their text, cheat sheets, lab scripts, exercises, bug hunts and mock interview.
 //!
-//! Everything stands in this program, so that an installed command or a wheel needs no checkout.
+//! All content is embedded in the binary, so an installed command or a wheel doesn't need a checkout.
 
 mod catalogue;
 pub mod estimate;

@@ -1,13 +1,14 @@
-//! What a lesson says under one of its headings, as plain text: the quiz gives it as a hint.
+//! Extracts the start of a lesson section as plain text, which the quiz shows as a hint.
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 
 use crate::by_slug;
 use crate::place::slug;
 
-/// Characters at most, but for the first block: about twelve lines of a terminal.
+/// The maximum length of an excerpt in characters, which is about twelve terminal lines. The first block is always
+/// included in full.
 const CHARS_MAX: usize = 900;
-/// How far code stands from the left edge.
+/// The indentation added to code blocks.
 const CODE_INDENT: &str = "    ";
 
 /// Returns the first paragraphs of the section that an anchor names, such as `02-consistent-hashing#the-hash-ring`.
@@ -31,7 +32,7 @@ pub fn paragraph(anchor: &str) -> Option<String> {
     first_of(&blocks(&with_figures(lesson.text()?), heading))
 }
 
-/// The text with each figure that the book checks, `{{#measured 16.4% lab=... }}`, told as its figure.
+/// Replaces each directive such as `{{#measured 16.4% lab=... }}` with the number that it quotes.
 #[must_use]
 pub fn with_figures(text: &str) -> String {
     const OPEN: &str = "{{#measured ";
@@ -62,7 +63,8 @@ fn first_of(blocks: &[String]) -> Option<String> {
     Some(text)
 }
 
-/// The blocks under the heading, up to the next one; those before all sections where none is named.
+/// Returns the plain text blocks between `heading` and the next heading. If `heading` is `None`, returns the blocks
+/// before the first section.
 fn blocks(markdown: &str, heading: Option<&str>) -> Vec<String> {
     let mut reader = Reader::default();
     let mut title: Option<String> = None;
@@ -87,16 +89,16 @@ fn blocks(markdown: &str, heading: Option<&str>) -> Vec<String> {
     reader.blocks
 }
 
-/// Turns a stretch of Markdown into plain blocks.
+/// Converts Markdown parser events to blocks of plain text.
 #[derive(Debug, Default)]
 struct Reader {
     blocks: Vec<String>,
     text: String,
-    /// Within a list, what its next item begins with.
+    /// The bullet or number to put before the current list item.
     item: Option<String>,
     number: Option<u64>,
     code: Option<bool>,
-    /// Cells before this one in its row.
+    /// The number of cells seen so far in the current table row.
     cells: usize,
 }
 
@@ -151,7 +153,7 @@ impl Reader {
     fn finish(&mut self) {
         let text = std::mem::take(&mut self.text);
         let text = text.trim().trim_matches(';').trim();
-        // A directive of the book stands in a paragraph of its own.
+        // Skip the book's directives, each of which is a paragraph of its own.
         if !text.is_empty() && !text.starts_with("{{#") {
             let lead = self.item.take().unwrap_or_default();
             self.blocks.push(format!("{lead}{text}"));

@@ -1,8 +1,8 @@
-//! Places of the course: what the anchors of questions and misconceptions name.
+//! Resolves the anchors that link quiz questions and misconceptions to lesson sections.
 
 use crate::catalogue::lessons;
 
-/// Whether a place of the course exists: a lesson's folder, and a heading in its text.
+/// Returns whether an anchor of the form `folder` or `folder#heading` refers to an existing lesson and heading.
 #[must_use]
 pub fn has_place(anchor: &str) -> bool {
     let (folder, heading) = match anchor.split_once('#') {
@@ -20,13 +20,13 @@ pub fn has_place(anchor: &str) -> bool {
     }
 }
 
-/// What the book calls the headings of a Markdown text.
+/// Returns the URL slug of each heading in a Markdown text.
 fn headings(text: &str) -> impl Iterator<Item = String> {
     let headings = text.lines().filter(|line| line.starts_with('#'));
     headings.map(|line| slug(line.trim_start_matches('#')))
 }
 
-/// What the book calls a heading.
+/// Converts a heading to the URL slug that the book uses for it.
 pub(crate) fn slug(title: &str) -> String {
     let is_kept = |c: &char| c.is_alphanumeric() || matches!(c, ' ' | '-' | '_');
     let title = title.trim().to_lowercase();

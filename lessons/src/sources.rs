@@ -1,5 +1,4 @@
-//! Files of the engine that lessons show lines of. They stand in the program, so that the book of an installed
-//! command shows them too.
+//! The engine source files that lessons quote. They are embedded so that an installed command can build the book.
 
 macro_rules! sources {
     ($($path:literal),* $(,)?) => {
@@ -25,7 +24,7 @@ const SOURCES: &[(&str, &str)] = sources![
     "engine/src/storage/store/write.rs",
 ];
 
-/// The text of a file of the engine, `engine/src/ring/hash_ring.rs`, where some lesson shows it.
+/// Returns the text of an embedded engine source file, given a path such as `engine/src/ring/hash_ring.rs`.
 #[must_use]
 pub fn source(path: &str) -> Option<&'static str> {
     let found = SOURCES.iter().find(|(name, _)| *name == path)?;

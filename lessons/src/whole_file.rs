@@ -1,4 +1,4 @@
-//! Files that are written whole, or not at all.
+//! Atomic file writes, using a temporary file and a rename.
 
 use std::fs::{self, File, Metadata, OpenOptions};
 use std::io::{self, Write as _};
@@ -6,17 +6,17 @@ use std::path::{Path, PathBuf};
 
 use tempfile::NamedTempFile;
 
-/// Whether a file that is there already may be replaced.
+/// Whether an existing file may be overwritten.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Existing {
-    /// By the new one, once that is whole.
+    /// Replace the existing file once the new one is complete.
     Replaced,
-    /// It may be all that is left of something.
+    /// Fail if the file exists, because it may be the only copy of some data.
     Kept,
 }
 
-/// A file that is written beside its place, and gets its name when all of it is on the disk: whatever happens before,
-/// what was there is there.
+/// An atomic file writer. It writes to a temporary file in the same directory, then fsyncs and renames it, so the old
+/// file stays intact until the new one is complete.
 #[derive(Debug)]
 pub struct WholeFile {
     place: PathBuf,
@@ -28,17 +28,18 @@ pub struct WholeFile {
 #[derive(Debug)]
 enum Part {
     Beside(NamedTempFile),
-    /// What takes no file beside it is written to.
+    /// The destination is written directly, because a temporary file can't be used.
     InPlace(File),
 }
 
 impl WholeFile {
-    /// Begins a file.
+    /// Starts writing the file at `path`.
     ///
     /// # Errors
-    /// `AlreadyExists` for one that is there and is kept, and those of the system. Nothing was changed then.
+    /// Returns `AlreadyExists` if the file exists and `existing` is `Kept`, or any I/O error. Nothing is changed after
+    /// an error.
     pub fn begin(path: &Path, existing: Existing) -> io::Result<Self> {
-        // A link stays one.
+        // Resolve symlinks, so that the rename replaces the target and keeps the link.
         let place = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
         let there = fs::metadata(&place).ok();
         if there.is_some() && existing == Existing::Kept {
@@ -46,10 +47,10 @@ impl WholeFile {
         }
         let in_place = || OpenOptions::new().write(true).truncate(true).open(&place);
         let part = match &there {
-            // A pipe or a device.
+            // A pipe or a device must be written in place.
             Some(there) if !there.is_file() => Part::InPlace(in_place()?),
             _ => match beside(&place) {
-                // One may write to a file in a folder that takes no other.
+                // The file may be writable even though its directory doesn't allow new files.
                 Err(error)
                     if there.is_some() && error.kind() == io::ErrorKind::PermissionDenied =>
                 {
@@ -66,17 +67,17 @@ impl WholeFile {
         })
     }
 
-    /// Writes a text in place of what is there.
+    /// Atomically writes `text` to `path`, replacing any existing file.
     ///
     /// # Errors
-    /// Those of the system.
+    /// Returns any I/O error.
     pub fn write(path: &Path, text: &str) -> io::Result<()> {
         let mut whole = Self::begin(path, Existing::Replaced)?;
         whole.file().write_all(text.as_bytes())?;
         whole.finish()
     }
 
-    /// Where to write to.
+    /// Returns the open file that the caller should write to.
     pub fn file(&mut self) -> &mut File {
         match &mut self.part {
             Part::Beside(part) => part.as_file_mut(),
@@ -84,10 +85,10 @@ impl WholeFile {
         }
     }
 
-    /// Gives it its name.
+    /// Fsyncs the temporary file and renames it to the destination path.
     ///
     /// # Errors
-    /// `AlreadyExists` where another file was made meanwhile that is kept, and those of the system.
+    /// Returns `AlreadyExists` if the mode is `Kept` and the destination was created in the meantime, or any I/O error.
     pub fn finish(self) -> io::Result<()> {
         let Part::Beside(part) = self.part else {
             return Ok(());
@@ -124,7 +125,7 @@ fn fsync_if_unsupported(file: &File, error: io::Error) -> io::Result<()> {
     }
 }
 
-/// A file in the same folder, gone unless it is given a name.
+/// Creates a temporary file in the same directory as `place`. The file is deleted on drop unless it is persisted.
 fn beside(place: &Path) -> io::Result<NamedTempFile> {
     let mut part = tempfile::Builder::new();
     part.prefix(".kvorum-").suffix(".part");

@@ -1,5 +1,5 @@
-//! Every exercise keeps what its authors promise, in each language that this machine has. `EXERCISE=ring` looks at one
-//! alone.
+//! Tests that every starter fails, every solution passes and every mutant is caught, in both languages. Set
+//! `EXERCISE=ring` to test a single exercise.
 
 use kvorum_lessons::exercise::lint::lint;
 use kvorum_lessons::exercise::{Exercise, Language, exercises};

@@ -1,4 +1,5 @@
-//! A call that works for ever or waits for ever is ended, with the function where it stands; the next one is answered.
+//! Tests that a call that spins or sleeps forever times out and reports its function, and that the next call still
+//! works.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 #![expect(clippy::disallowed_methods, reason = "a learner's file is a real file")]
 

@@ -1,4 +1,5 @@
-//! What the authors of the hunts promise: a first script shows nothing, a solution finds the bug, and nobody is told it.
+//! Validates the bug hunts: the starter script passes, the solution finds the bug, and the report and hints don't give
+//! it away.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -6,7 +7,7 @@ use std::collections::BTreeSet;
 
 use kvorum_lessons::hunt::{Hunt, Verdict, find, hunts, incident, judge, play};
 
-/// Words of mechanisms. Somebody on call tells what customers see.
+/// Technical terms that an incident report must avoid, because it should describe only what customers see.
 const MECHANISMS: [&str; 17] = [
     "ack",
     "cache",
@@ -26,9 +27,9 @@ const MECHANISMS: [&str; 17] = [
     "tombstone",
     "version",
 ];
-/// Lines of a solution at most, so that a person can write it.
+/// The maximum number of lines in a solution, so that a learner can reasonably write it.
 const SOLUTION_LINES_MAX: usize = 15;
-/// Columns of a title, so that the list fits.
+/// The maximum width of a title in columns, so that the list of hunts fits a terminal.
 const TITLE_COLUMNS_MAX: usize = 36;
 
 fn words(text: &str) -> BTreeSet<String> {
@@ -117,7 +118,7 @@ fn there_are_ten_from_easy_to_nasty_for_lessons_two_to_nine() {
     assert_eq!(distinct(|hunt| hunt.mutant.name().to_owned()), 10);
     let lessons: BTreeSet<u8> = all.iter().map(|hunt| hunt.lesson).collect();
     assert_eq!(lessons, (2..=9).collect());
-    // Who always types the same number must not be right.
+    // The position of the correct cause must vary, so that always picking the same number doesn't work.
     let place = |hunt: &Hunt| hunt.causes().iter().position(|(_, but)| but.is_none());
     let places: BTreeSet<_> = all.iter().map(place).collect();
     assert!(places.len() >= 3, "{places:?}");
@@ -130,7 +131,7 @@ fn there_are_ten_from_easy_to_nasty_for_lessons_two_to_nine() {
 
 #[test]
 fn luck_is_no_find() {
-    // Who reads one copy at once may come too early on any cluster.
+    // With R = W = 1, a read right after a write can be stale even on a healthy cluster.
     let hasty = "cluster nodes=3 read=1 write=1 seed=SEED\nput a b via n1\nget a via n2 -> b\n";
     for seed in 0..40 {
         let script = hasty.replace("SEED", &seed.to_string());
@@ -142,7 +143,7 @@ fn luck_is_no_find() {
 #[test]
 fn a_script_that_misses_the_bug_by_chance_is_nearly_there() {
     let hunt = find("new-disk").unwrap();
-    // Whom n1 asks besides itself differs from key to key.
+    // The second replica that n1 reads from depends on the key.
     let other_key = hunt.solution.replace("order-7", "order-1");
     let judged = judge(hunt, "other.kv", &other_key).unwrap();
     let Verdict::Nearly(seed, _) = judged.verdict else {

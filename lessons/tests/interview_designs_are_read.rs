@@ -1,11 +1,11 @@
-//! What a candidate is told while the design's file is not right yet.
+//! Tests the error messages for invalid design files in the mock interview.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
 use kvorum_lessons::interview::design::{Design, Problem, template};
 use kvorum_lessons::interview::scenario;
 
-/// Columns of a terminal.
+/// The width of a terminal, in columns.
 const COLUMNS_MAX: usize = 80;
 
 fn problems(text: &str) -> Vec<Problem> {

@@ -1,6 +1,6 @@
-//! What the authors of the interview's scenarios promise: sound designs hold under every fault, and trap designs fall
-//! where their text says so. The texts are read as they stand in the folder, so a change of them needs no build.
-//! `SCENARIO=cart` runs one scenario, `DESIGN=set` one design of it.
+//! Validates the mock interview's sample designs. Correct designs must pass under every fault, and flawed designs must
+//! fail exactly where their scenario says. The files are read from disk, so editing them doesn't require a rebuild. Set
+//! `SCENARIO=cart` to run one scenario, and `DESIGN=set` to run one design.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -15,14 +15,14 @@ use kvorum_lessons::interview::scenario::{self, Sample, Scenario};
 use kvorum_lessons::interview::trial::{self, ClaimOutcome};
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/10-mock-interview/interview");
-/// Lines of a script that a candidate reads while the clock runs.
+/// The maximum number of lines in a trial's script, which the candidate must read under time pressure.
 const SCRIPT_LINES_MAX: usize = 20;
-/// Designs that no single change would mend.
+/// The ids of the sample designs that can't be fixed by changing a single setting.
 const TWO_CHANGES: [&str; 2] = ["two-zones", "exact"];
-/// Columns of a terminal.
+/// The width of a terminal, in columns.
 const COLUMNS_MAX: usize = 80;
 
-/// The scenarios as they stand in the folder.
+/// Returns the scenarios, read from disk instead of from the embedded copies.
 fn scenarios() -> &'static [Scenario] {
     static READ: LazyLock<Vec<Scenario>> = LazyLock::new(|| {
         let text = |path: &str| {
@@ -50,7 +50,7 @@ fn read(scenario: &'static Scenario, sample: &Sample) -> Design {
     read.unwrap_or_else(|wrong| panic!("{}/{}: {wrong:#?}", scenario.id, sample.id))
 }
 
-/// What is printed where a design does not do as its text says.
+/// Formats a claim's outcome for a test failure message.
 fn told(outcome: &ClaimOutcome) -> String {
     let ClaimOutcome {
         claim, why, script, ..
@@ -58,7 +58,7 @@ fn told(outcome: &ClaimOutcome) -> String {
     format!("{claim}, under {}: {why}\n{script}", outcome.under.id)
 }
 
-/// What is wrong with a design's claims.
+/// Returns the differences between a sample design's actual results and those that its scenario declares.
 fn wrongs(scenario: &'static Scenario, sample: &Sample) -> Vec<String> {
     let design = read(scenario, sample);
     let name = format!("{}/{}", scenario.id, sample.id);
@@ -80,7 +80,7 @@ fn wrongs(scenario: &'static Scenario, sample: &Sample) -> Vec<String> {
         if !is_as_said {
             wrong.push(format!("{name}: {}", told(&outcome)));
         }
-        // The script that is shown says the same to whoever runs it.
+        // Running the displayed script on its own must reproduce the same result.
         let report = run("shown.kv", &outcome.script, &RunOptions::default()).unwrap();
         let step = report
             .steps
@@ -245,7 +245,7 @@ fn a_mended_design_is_compared_with_the_one_before() {
     assert!(rows.iter().any(|row| row.what == "nodes"));
 }
 
-/// A file that somebody might write: nothing in it is wrong by itself.
+/// Generates a random design file in which each value is valid, although the combination may not be.
 fn drawn(scenario: &Scenario, rng: &mut Rng) -> String {
     let mut one_of = |choices: &[&str]| choices[rng.index(choices.len())].to_owned();
     let sentences = sentences(scenario);

@@ -1,5 +1,5 @@
-//! A strong and a weak candidate go through each scenario, and the rules tell them apart, each mark with its words.
-//! Both were written for these tests.
+//! Tests that the scoring rules rank a strong candidate above a weak one in each scenario, and that every score cites a
+//! quote. The transcripts were written for these tests.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -17,7 +17,7 @@ use kvorum_lessons::interview::transcript::{Claimed, Entry, Event};
 use kvorum_lessons::interview::trial::run;
 use kvorum_lessons::interview::verdict::{own_limit, propose, verdict};
 
-/// What a candidate says in each phase.
+/// A candidate's answers, keyed by phase name.
 type Script = BTreeMap<String, Vec<String>>;
 
 fn read(scenario: &str, who: &str) -> Script {
@@ -26,8 +26,8 @@ fn read(scenario: &str, who: &str) -> Script {
     toml::from_str(&std::fs::read_to_string(&path).expect(&path)).unwrap()
 }
 
-/// Goes through the interview. Each answer is the next one of its phase, whatever was asked; what is left when a phase
-/// is over is said at its end.
+/// Runs an interview with scripted answers. Each question gets the phase's next answer, regardless of what was asked.
+/// Unused answers are given at the end of the phase.
 fn play(
     scenario: &'static Scenario,
     who: &str,
@@ -83,7 +83,7 @@ fn play(
     session
 }
 
-/// The interviewer's faults.
+/// Runs the design under the scenario's faults and returns the resulting transcript event.
 fn faults(scenario: &'static Scenario, design: &Design) -> Event {
     let trial = run(scenario, design, &mut |_| {});
     let claims = trial.claims.iter().map(|outcome| Claimed {
@@ -99,7 +99,7 @@ fn faults(scenario: &'static Scenario, design: &Design) -> Event {
     }
 }
 
-/// Each proposed mark, with the words that it rests on.
+/// Returns the proposed score for each dimension, and asserts that each score quotes the candidate or the design.
 fn marks(session: &Session) -> Vec<(&'static str, u8)> {
     let proposals = propose(session);
     let transcript = &session.transcript;
@@ -123,7 +123,7 @@ fn marks(session: &Session) -> Vec<(&'static str, u8)> {
     marks.collect()
 }
 
-/// `SCENARIO=cart` takes one alone.
+/// Set `SCENARIO=cart` to test a single scenario.
 #[test]
 fn the_rules_tell_a_strong_candidate_from_a_weak_one() {
     let wanted = std::env::var("SCENARIO").ok();

@@ -1,4 +1,4 @@
-//! The test files that a learner gets compile beside the solutions, and their examples hold.
+//! Tests that the generated `pytest` and JUnit files compile and pass with the reference solutions.
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 #![expect(
     clippy::disallowed_methods,
@@ -10,10 +10,10 @@ use std::process::Command;
 
 use kvorum_lessons::exercise::{Language, Workshop, exercises};
 
-/// As much of JUnit as the files name.
+/// A stub of JUnit's `@Test` annotation, which is the only part of JUnit that the generated files use.
 const TEST: &str = "package org.junit.jupiter.api;
 @java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME) public @interface Test {}";
-/// Runs the examples of the test classes that it is given.
+/// A minimal Java test runner that runs the example tests of the classes named in its arguments.
 const RUN: &str = "import org.junit.jupiter.api.Test;
 class Run {
     public static void main(String[] names) throws Exception {
@@ -38,7 +38,7 @@ fn has(command: &[&str]) -> bool {
     version.is_ok_and(|output| output.status.success())
 }
 
-/// The folder of somebody who has solved everything.
+/// Creates an exercise folder in which every exercise has its reference solution.
 fn solved(folder: &Path, language: Language) -> Workshop {
     let mut workshop = Workshop::around(folder, 7).unwrap();
     for exercise in exercises() {

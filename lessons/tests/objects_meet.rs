@@ -1,4 +1,4 @@
-//! A learner's objects are handed to one another, in each language that this machine has.
+//! Tests that one learner object can be passed as an argument to another, in both languages.
 #![expect(clippy::disallowed_methods, reason = "a learner's file is a real file")]
 
 use kvorum_lessons::call;

@@ -1,5 +1,5 @@
-//! Records that a learner's file declares, and random numbers from a seed, are made of what the checks send, in each
-//! language that this machine has.
+//! Tests that the harness converts record arguments to the learner's own classes and to seeded random number
+//! generators, in both languages.
 #![expect(clippy::disallowed_methods, reason = "a learner's file is a real file")]
 
 use kvorum_lessons::exercise::{Harness, Language, Value};

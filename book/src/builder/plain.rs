@@ -1,4 +1,5 @@
-//! What makes plain files whole without a server: the engine, the bank, and a worker that keeps all for offline.
+//! Adds the files that a static site needs to work without a server: the engine, the question bank, and a service
+//! worker that caches the site for offline use.
 
 use kvorum::base::hash::hash64_with;
 use kvorum_quiz::Bank;
@@ -9,7 +10,8 @@ use super::Files;
 use crate::player::engine_script;
 use crate::source::theme_file;
 
-/// The whole book once more, and what some hosts do not hand out.
+/// Files that the service worker doesn't cache. `print.html` duplicates the whole book, and some hosts don't serve the
+/// other two.
 const NOT_KEPT: [&str; 3] = ["print.html", "404.html", ".nojekyll"];
 
 pub(super) fn complete(files: &mut Files, asked: &[AskedLine]) {

@@ -1,20 +1,20 @@
-//! `{{#lab 02-consistent-hashing/move.kv picture=trace}}` and the info strings of fences: words and
-//! settings, with quotes around what holds spaces.
+//! Parses directives such as `{{#lab 02-consistent-hashing/move.kv picture=trace}}` and the info strings of code
+//! fences. Both consist of words and `name=value` settings. Values that contain spaces must be quoted.
 
 /// The words and `name=value` settings after a directive's or a fence's name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Arguments {
-    /// What has no name, in its order.
+    /// The positional arguments, in order.
     pub words: Vec<String>,
-    /// Names and values.
+    /// The `name=value` arguments, as pairs.
     pub settings: Vec<(String, String)>,
 }
 
 impl Arguments {
-    /// Reads `text`.
+    /// Parses `text` into words and settings.
     ///
     /// # Errors
-    /// Says what is wrong with it.
+    /// Returns a message if a quote is not closed.
     pub fn parse(text: &str) -> Result<Self, String> {
         let mut arguments = Self::default();
         for token in tokens(text)? {
@@ -28,7 +28,7 @@ impl Arguments {
         Ok(arguments)
     }
 
-    /// The value of a setting.
+    /// Returns the value of the setting called `name`.
     #[must_use]
     pub fn setting(&self, name: &str) -> Option<&str> {
         self.settings
@@ -37,7 +37,8 @@ impl Arguments {
             .map(|(_, value)| value.as_str())
     }
 
-    /// The script that draws a ring: the settings but for the title are those of the cluster, the words name keys.
+    /// Returns a script that draws a hash ring. All settings except `title` configure the cluster, and the words are
+    /// the keys to show.
     #[must_use]
     pub fn ring_script(&self) -> String {
         let settings = self.settings.iter().filter(|(name, _)| name != "title");
@@ -46,7 +47,7 @@ impl Arguments {
         format!("cluster {settings}\nshow ring {}\n", self.words.join(" "))
     }
 
-    /// An error for a setting that is none of `known`.
+    /// Returns an error if any setting's name is not in `known`.
     pub(crate) fn only(&self, known: &[&str]) -> Result<(), String> {
         match self
             .settings
@@ -97,13 +98,13 @@ fn tokens(text: &str) -> Result<Vec<String>, String> {
 /// A directive that fills a whole line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Directive<'a> {
-    /// `lab`
+    /// The directive's name, such as `lab`.
     pub name: &'a str,
-    /// What follows the name.
+    /// The unparsed arguments after the name.
     pub rest: &'a str,
 }
 
-/// The directive on this line, if it is nothing but one.
+/// Parses `line` as a directive. Returns `None` unless the directive is the only text on the line.
 #[must_use]
 pub fn on_line(line: &str) -> Option<Directive<'_>> {
     let inner = line.trim().strip_prefix("{{#")?.strip_suffix("}}")?;
@@ -120,7 +121,7 @@ pub(crate) struct Fence<'a> {
 }
 
 impl<'a> Fence<'a> {
-    /// The fence that this line opens.
+    /// Parses `line` as an opening code fence, or returns `None` if it isn't one.
     pub(crate) fn open(line: &'a str) -> Option<Self> {
         let text = line.trim_start_matches(' ');
         if line.len() - text.len() > 3 {
@@ -132,7 +133,7 @@ impl<'a> Fence<'a> {
         (length >= 3 && !(mark == '`' && info.contains('`'))).then_some(Self { mark, length, info })
     }
 
-    /// Its words and settings. Commas divide them too, as in `rust,ignore`, but not between quotes.
+    /// Parses the fence's info string. Unquoted commas also separate arguments, as in `rust,ignore`.
     pub(crate) fn arguments(&self) -> Result<Arguments, String> {
         let parts = self
             .info
@@ -145,7 +146,7 @@ impl<'a> Fence<'a> {
         Arguments::parse(&parts.collect::<Vec<_>>().join("\""))
     }
 
-    /// Whether this line closes it.
+    /// Returns whether `line` closes this fence.
     pub(crate) fn closed_by(&self, line: &str) -> bool {
         let text = line.trim();
         text.chars().count() >= self.length && text.chars().all(|c| c == self.mark)

@@ -1,4 +1,4 @@
-//! The exercises and hunts of a lesson, from their catalogues: `{{#exercises 2}}`.
+//! Expands `{{#exercises 2}}` into tables of the lesson's exercises and bug hunts.
 
 use kvorum_lessons::exercise::overview;
 use kvorum_lessons::hunt;
@@ -6,7 +6,7 @@ use kvorum_lessons::hunt;
 use super::expand::Place;
 use crate::BookError;
 
-/// The lesson's exercises, with what they take and how to begin.
+/// Renders a lesson's exercises and bug hunts, with their difficulty, duration and start commands.
 pub(crate) fn of_lesson(place: Place<'_>, words: &[String]) -> Result<String, BookError> {
     let lesson: u8 = match words {
         [lesson] => lesson.parse().ok(),
@@ -17,7 +17,7 @@ pub(crate) fn of_lesson(place: Place<'_>, words: &[String]) -> Result<String, Bo
         None => {
             "This lesson has no exercises. Run `kvorum exercise list` to see the others.".to_owned()
         }
-        // The page's script opens them where they are listed, if there is a server to ask.
+        // When `kvorum learn` serves the page, its JavaScript lets the reader open each exercise from this table.
         Some(table) => format!(
             "<div class=\"exercises\">\n\n{table}\n\
              To work in a terminal, run `kvorum exercise start {lesson}.1` to create a starter file. Add \

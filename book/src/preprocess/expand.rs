@@ -1,4 +1,4 @@
-//! Walks a page line by line, leaves code fences alone, and replaces what is Kvorum's.
+//! Expands Kvorum's directives in a page, line by line. Ordinary code fences are left unchanged.
 
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
@@ -13,7 +13,7 @@ use super::tabs::Tab;
 use super::{Tally, exercises, figures, poll, quiz, reading_time, source, tabs, toy};
 use crate::{BookError, WhiteboardDiagram};
 
-/// Directives that mdBook itself knows.
+/// Directives that mdBook handles itself.
 const MDBOOK_DIRECTIVES: [&str; 5] = [
     "include",
     "rustdoc_include",
@@ -22,7 +22,7 @@ const MDBOOK_DIRECTIVES: [&str; 5] = [
     "template",
 ];
 
-/// The directives of a line.
+/// Kvorum's whole-line directives, which are listed in the error for an unknown directive.
 const DIRECTIVES: [&str; 14] = [
     "#lesson",
     "#lab",
@@ -40,39 +40,39 @@ const DIRECTIVES: [&str; 14] = [
     "#simulation",
 ];
 
-/// How a measured figure begins, anywhere in a line.
+/// The opening of a `#measured` directive, which can appear anywhere in a line.
 const MEASURED: &str = "{{#measured ";
 
-/// One file of a lesson, bytes.
+/// The maximum size of a lesson file, in bytes.
 const LESSON_BYTES_MAX: usize = 1 << 24;
 
-/// How deep one file may bring in another.
+/// The maximum depth of nested `#lesson` includes.
 const NESTING_MAX: usize = 4;
 
-/// A lab's script, and where it stands.
+/// A lab's script and its source location.
 #[derive(Clone, Copy, Debug)]
 struct LabText<'a> {
     file: &'a str,
-    /// Lines of `file` before the script's first.
+    /// The number of lines in `file` before the script starts.
     line_base: usize,
     name: &'a str,
     script: &'a str,
-    /// What predictions of it are recorded under: its path in `lessons/`, or its page and name.
+    /// The key under which predictions for this lab are recorded: its path in `lessons/`, or its page and name.
     path: &'a str,
 }
 
-/// The expansion of one book.
+/// The state shared while expanding all pages of a book.
 #[derive(Debug)]
 pub(crate) struct Expansion {
     lessons: PathBuf,
     tally: Tally,
-    /// By the paths of their labs.
+    /// The multiple-choice predictions, keyed by lab path.
     guesses: BTreeMap<String, LabGuesses>,
     figures: Measured,
     depth: usize,
 }
 
-/// A line of a page, for errors.
+/// A source location for error messages.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Place<'a> {
     pub(crate) file: &'a str,
@@ -100,7 +100,7 @@ impl Expansion {
         }
     }
 
-    /// Takes the predictions that labs offer, where the book has such a file.
+    /// Loads the labs' multiple-choice predictions from `file`, if it exists.
     pub(crate) fn read_guesses(&mut self, file: &Path) -> Result<(), BookError> {
         if file.exists() {
             let text = read_text(file, LESSON_BYTES_MAX).map_err(|wrong| wrong.to_string());
@@ -115,7 +115,7 @@ impl Expansion {
         self.tally
     }
 
-    /// The text of `file` with everything of Kvorum's replaced.
+    /// Returns `text` with all Kvorum directives and fences expanded. `file` is used in error messages.
     pub(crate) fn expand(&mut self, file: &str, text: &str) -> Result<String, BookError> {
         self.expand_from(file, &text.lines().collect::<Vec<_>>(), 0)
     }
@@ -245,7 +245,7 @@ impl Expansion {
         }
     }
 
-    /// The line with every `{{#measured ...}}` in it checked, and shown as its figure.
+    /// Replaces each `{{#measured ...}}` in `line` with its number, after checking the number against a lab run.
     fn measured(&mut self, place: Place<'_>, line: &str) -> Result<String, BookError> {
         let mut out = String::new();
         let mut rest = line;
@@ -307,7 +307,8 @@ impl Expansion {
         Ok(end + 1)
     }
 
-    /// Gathers the tabs that follow `first`, with nothing but blank lines between.
+    /// Renders `first` and the tab fences that follow it, separated only by blank lines, as one tab group. Returns the
+    /// index of the line after the group.
     fn tab_group(
         &mut self,
         lines: &[&str],
@@ -337,7 +338,7 @@ impl Expansion {
         Ok(after)
     }
 
-    /// Runs a lab.
+    /// Runs a lab and returns its HTML.
     fn lab(
         &mut self,
         place: Place<'_>,
@@ -370,7 +371,7 @@ impl Expansion {
         Ok(ran.html())
     }
 
-    /// The file in `lessons/` that the directive's only word names: its path and text.
+    /// Returns the path and text of the file in `lessons/` that the directive's only positional argument names.
     fn lesson_file(
         &self,
         place: Place<'_>,
@@ -403,7 +404,7 @@ fn read_lesson(lessons: &Path, path: &str) -> Result<String, String> {
         .map_err(|wrong| format!("cannot read lessons/{path}: {wrong}"))
 }
 
-/// Whether a path stays inside the folder that it is taken from.
+/// Returns whether `path` is relative and can't escape its base directory.
 fn is_inside(path: &str) -> bool {
     let mut parts = Path::new(path).components();
     parts.all(|part| matches!(part, Component::Normal(_)))

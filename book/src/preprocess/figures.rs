@@ -1,4 +1,4 @@
-//! Figures about the quiz: what its bank holds, and whether adapting helps.
+//! Renders statistics about the quiz: the contents of the question bank, and the effect of adaptive scheduling.
 
 use kvorum_quiz::Bank;
 use kvorum_quiz::lint::figures;
@@ -9,10 +9,10 @@ use kvorum_stage::steps::figure;
 use super::expand::Place;
 use crate::BookError;
 
-/// The command whose figures the book tells.
+/// The command that produces the simulation results shown in the book.
 const SIMULATE: &str = "kvorum quiz simulate";
 
-/// The figures of the bank as a table, those of single lessons left out.
+/// Renders the question bank's statistics as a table, omitting per-lesson rows.
 pub(crate) fn bank(place: Place<'_>) -> Result<String, BookError> {
     let bank = Bank::embedded().map_err(|wrong| place.error(wrong.to_string()))?;
     let mut html = String::from(
@@ -35,7 +35,7 @@ pub(crate) fn bank(place: Place<'_>) -> Result<String, BookError> {
     Ok(html)
 }
 
-/// The picture of the simulation, and the same as a table.
+/// Renders the results of the quiz simulation as a chart and a table.
 pub(crate) fn simulation() -> String {
     let report = SimulationReport::published();
     let caption = format!(

@@ -1,5 +1,5 @@
-//! A lab: a script that is run while the page is built. The page shows the script without its
-//! expectations, so that a reader can predict, and folds away what really happened.
+//! Runs and renders labs. A lab is a script that runs at build time. The page shows the script without its assertions,
+//! so that the reader can predict the result, and hides the actual output in a collapsed section.
 
 use kvorum::script::{self, Report, RunOptions, Step};
 use kvorum_stage::AskedLine;
@@ -10,43 +10,43 @@ use kvorum_stage::steps::{figure, highlighted, steps_html};
 use super::expand::Place;
 use crate::BookError;
 
-/// How a line begins that only states what must hold.
+/// The prefix of a script line that only makes an assertion.
 const EXPECT: &str = "expect ";
 
 /// Markers in a lab's HTML: where its explanation goes, and where the lab ends.
 const SUMMARY_END: &str = "</summary><!-- explanation -->\n";
 const LAB_END: &str = "</details>\n</div><!-- lab -->";
 
-/// Which pictures a lab shows.
+/// Selects which diagrams a lab shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Pictures {
-    /// Those of its `show` lines.
+    /// Only the diagrams produced by the script's `show` lines.
     Shown,
-    /// Those, and the space-time diagram of the whole run.
+    /// The diagrams of the `show` lines, plus a space-time diagram of the whole run.
     Trace,
 }
 
-/// A lab as its page names it.
+/// A lab as declared in a page, before it is run.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Lab<'a> {
     pub(crate) file: &'a str,
-    /// Lines of `file` before the script's first.
+    /// The number of lines in `file` before the script starts.
     pub(crate) line_base: usize,
     pub(crate) name: &'a str,
     pub(crate) title: Option<&'a str>,
     pub(crate) script: &'a str,
     pub(crate) pictures: Pictures,
-    /// What predictions of it are recorded under: its path in `lessons/`, or its page and name.
+    /// The key under which predictions for this lab are recorded: its path in `lessons/`, or its page and name.
     pub(crate) path: &'a str,
     /// The label of the line that the reader predicts.
     pub(crate) ask: Option<&'a str>,
     /// The question in words. Without one, the page asks what the labeled line prints.
     pub(crate) question: Option<&'a str>,
-    /// The predictions to pick from.
+    /// The multiple-choice predictions offered to the reader.
     pub(crate) guesses: Option<&'a LabGuesses>,
 }
 
-/// A lab that ran and whose expectations hold.
+/// A lab that has run and passed all of its assertions.
 #[derive(Debug)]
 pub(crate) struct LabRan<'a> {
     lab: Lab<'a>,
@@ -81,7 +81,7 @@ impl<'a> Lab<'a> {
         Ok(LabRan { lab: self, report })
     }
 
-    /// The steps that did not go as the lab says, as one error at the first of them.
+    /// Combines all failed steps into one error, located at the first failure. Returns `None` if no step failed.
     fn broken(&self, steps: &[Step]) -> Option<BookError> {
         let mut wrong = steps
             .iter()
@@ -98,7 +98,7 @@ impl<'a> Lab<'a> {
     }
 }
 
-/// What a lab's author must hear about a step, if anything.
+/// Returns a message for the lab's author if the step failed or printed an unexpected error.
 fn complaint(step: &Step) -> Option<String> {
     match &step.expected {
         Some(expected) if !step.ok => Some(format!(
@@ -114,7 +114,7 @@ fn complaint(step: &Step) -> Option<String> {
     }
 }
 
-/// The step with this label.
+/// Returns the step that has the given label.
 pub(crate) fn labelled<'s>(steps: &'s [Step], label: &str) -> Option<&'s Step> {
     steps
         .iter()
@@ -122,7 +122,7 @@ pub(crate) fn labelled<'s>(steps: &'s [Step], label: &str) -> Option<&'s Step> {
 }
 
 impl LabRan<'_> {
-    /// The line that the reader predicts, and what came of it.
+    /// Returns the script line that the reader is asked to predict, with its actual output.
     pub(crate) fn asked_line(&self) -> Option<AskedLine> {
         let ask = self.lab.ask?;
         Some(AskedLine {
@@ -137,7 +137,7 @@ impl LabRan<'_> {
         })
     }
 
-    /// What the page's script needs to ask for a prediction.
+    /// Returns the HTML data attributes that the page's JavaScript needs to ask for a prediction.
     fn asked(&self) -> String {
         let Some(line) = self.asked_line() else {
             return String::new();
@@ -156,13 +156,13 @@ impl LabRan<'_> {
         )
     }
 
-    /// How many lines stated what must happen.
+    /// Returns the number of script lines that make an assertion.
     pub(crate) fn expectations(&self) -> usize {
         let stated = |step: &&Step| step.expected.is_some() || step.source.starts_with(EXPECT);
         self.report.steps.iter().filter(stated).count()
     }
 
-    /// The lab in its page.
+    /// Renders the lab as HTML.
     pub(crate) fn html(&self) -> String {
         let lab = &self.lab;
         let trace = match lab.pictures {
@@ -204,7 +204,7 @@ pub(crate) fn add_explanation(page: &mut String, markdown: &str) -> bool {
     true
 }
 
-/// The picture of a ring, from a script of two lines.
+/// Runs a two-line script (`cluster` and `show ring`) and renders the resulting hash ring as a figure.
 pub(crate) fn ring(
     place: Place<'_>,
     script: &str,
@@ -227,8 +227,7 @@ pub(crate) fn ring(
     Ok(figure(&picture.svg, title.unwrap_or(&picture.title)))
 }
 
-/// The script as a reader sees it before predicting: lines lose the result that they state, and those that
-/// do nothing but state one are left out.
+/// Returns the script as the reader sees it before predicting, with `-> expected` suffixes and `expect` lines removed.
 fn without_expectations(script: &str, steps: &[Step]) -> String {
     let mut shown: Vec<Option<String>> = script.lines().map(|line| Some(line.to_owned())).collect();
     for step in steps {
@@ -245,7 +244,7 @@ fn without_expectations(script: &str, steps: &[Step]) -> String {
     shown.join("\n").trim_matches('\n').to_owned()
 }
 
-/// A line without `-> expected`; its comment stays.
+/// Removes `-> expected` from a line, keeping any trailing comment.
 fn without_result(line: &str, expected: &str) -> String {
     let states = |at: usize| line[at + 2..].trim_start().starts_with(expected);
     let Some((cut, _)) = line.rmatch_indices("->").find(|(at, _)| states(*at)) else {

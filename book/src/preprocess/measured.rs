@@ -1,4 +1,5 @@
-//! Figures in the text that a lab measured: the build runs the lab again and compares.
+//! Verifies measurements quoted in the text. The build reruns the lab that produced each number and compares the
+//! results.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -12,14 +13,15 @@ use super::expand::{Place, lesson_text};
 use super::lab::labelled;
 use crate::BookError;
 
-/// The labs that figures were taken from, each run once.
+/// A cache of lab results, so that each lab runs only once however often it is quoted.
 #[derive(Debug, Default)]
 pub(crate) struct Measured {
     runs: BTreeMap<String, Vec<Step>>,
 }
 
 impl Measured {
-    /// The figure as HTML, when the run agrees with it.
+    /// Renders a quoted measurement as HTML, or returns an error if it differs from the lab's output by more than the
+    /// tolerance.
     pub(crate) fn measured(
         &mut self,
         place: Place<'_>,
@@ -83,7 +85,7 @@ impl Measured {
     }
 }
 
-/// `16.4%`, `9 ms`, `1,000 keys`: the number and its unit.
+/// Splits text such as `16.4%`, `9 ms` or `1,000 keys` into a number and a unit.
 fn figure(text: &str) -> Option<(f64, &str)> {
     let end = text.find(|c: char| !(c.is_ascii_digit() || matches!(c, '.' | ',' | '-')));
     let (digits, unit) = text.split_at(end.unwrap_or(text.len()));

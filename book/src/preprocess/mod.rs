@@ -1,29 +1,27 @@
-//! The mdBook preprocessor. In comes a book as Markdown with Kvorum's directives and fences; out goes a
-//! book as Markdown and HTML, in which every lab was run.
+//! The mdBook preprocessor. It expands Kvorum's directives and fences into Markdown and HTML, and runs every lab.
 //!
-//! | in a page | becomes |
+//! | Syntax | Output |
 //! |---|---|
-//! | `{{#lesson 02-x/lesson.md}}` | the text of that file in `lessons/`, itself expanded |
-//! | `{{#lab 02-x/move.kv}}`, or a fence `kv lab=NAME` | script, a fold with what really happened, pictures |
+//! | `{{#lesson 02-x/lesson.md}}` | that file from `lessons/`, expanded recursively |
+//! | `{{#lab 02-x/move.kv}}`, or a fence `kv lab=NAME` | the script, with its output and diagrams collapsed |
 //! | `{{#result}}` ... `{{#end}}`, right after a lab | text that stays hidden until the reader answers or skips the lab |
 //! | `{{#diagram 02-x/lookup}}` | a diagram from that lesson's `diagrams.toml` |
 //! | `{{#level senior}}` | the label of a deep dive: `senior` or `staff` |
-//! | `{{#ring nodes=5 tokens=1}}` | the ring of such a cluster, drawn by the engine |
-//! | `{{#toy ring}}`, `{{#toy tree}}` | a toy to play with |
-//! | `{{#curve latency title="..."}}` | a curve that is measured in the page: `staleness`, `latency`, `hits` |
-//! | `{{#poll 3 opening}}` | one of the two votes of a lesson's poll |
-//! | `{{#exercises 3}}` | the lesson's exercises, and how to begin |
-//! | `{{#misconceptions id id}}` | what people get wrong, as the bank tells it |
-//! | `{{#source engine/src/x.rs from="fn walk" lines=10}}` | these lines of the engine's own file |
-//! | `{{#measured 16.4% lab=02-x/move.kv step=moved tolerance=0.5}}`, anywhere in a line | the figure, checked against a run |
+//! | `{{#ring nodes=5 tokens=1}}` | the hash ring of a cluster with these settings, drawn by the engine |
+//! | `{{#toy ring}}`, `{{#toy tree}}` | an interactive hash ring or LSM tree |
+//! | `{{#curve latency title="..."}}` | a chart that is measured in the page: `staleness`, `latency` or `hits` |
+//! | `{{#poll 3 opening}}` | the opening or closing vote of a lesson's poll |
+//! | `{{#exercises 3}}` | the lesson's exercises and how to start them |
+//! | `{{#misconceptions id id}}` | common misconceptions from the question bank |
+//! | `{{#source engine/src/x.rs from="fn walk" lines=10}}` | an excerpt from the engine's source |
+//! | `{{#measured 16.4% lab=02-x/move.kv step=moved tolerance=0.5}}`, anywhere in a line | the number, checked against a lab run |
 //! | `{{#quiz 2}}` | the questions of lesson 2, graded in the page |
-//! | `{{#bank}}` | the figures of the question bank, with their limits |
-//! | `{{#simulation}}` | what simulated learners recall under several schedules |
+//! | `{{#bank}}` | statistics about the question bank, with their limits |
+//! | `{{#simulation}}` | the recall of simulated learners under several review schedules |
 //! | consecutive fences `python tab`, `java tab` | one block with a tab for each language |
 //! | a fence `poll` | a question with two answers, each with its reply |
 //!
-//! A `->` that does not hold, and any directive that cannot be understood, fails the build with file
-//! and line.
+//! A failed `->` assertion or an invalid directive fails the build, and the error gives the file and line.
 
 mod directive;
 mod exercises;
@@ -54,16 +52,16 @@ use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
 use crate::BookError;
 use expand::Expansion;
 
-/// Who will show the pages.
+/// How the built pages will be served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Face {
-    /// Files on a disk or any web server: the engine runs in the page, and answers stay in the browser.
+    /// Static files on disk or on any web server. The engine runs in the page, and answers are stored in the browser.
     Plain,
-    /// `kvorum learn`: the command answers, and answers go to the record.
+    /// Served by `kvorum learn`, which handles the API calls and stores answers in the progress database.
     Live,
 }
 
-/// What the labs of a build amounted to.
+/// Totals collected from the labs of one build.
 #[derive(Debug, Default)]
 pub(crate) struct Tally {
     pub(crate) asked: Vec<AskedLine>,
@@ -71,7 +69,7 @@ pub(crate) struct Tally {
     pub(crate) expectations: usize,
 }
 
-/// The preprocessor `kvorum` of `book.toml`.
+/// The `kvorum` preprocessor declared in `book.toml`.
 #[derive(Debug)]
 pub(crate) struct KvorumPreprocessor {
     face: Face,
@@ -81,7 +79,7 @@ pub(crate) struct KvorumPreprocessor {
 impl KvorumPreprocessor {
     pub(crate) const NAME: &'static str = "kvorum";
 
-    /// A preprocessor that adds what it ran to `tally`.
+    /// Creates a preprocessor that stores its lab totals in `tally`.
     pub(crate) fn new(face: Face, tally: Rc<RefCell<Tally>>) -> Self {
         Self { face, tally }
     }
@@ -133,12 +131,12 @@ impl Preprocessor for KvorumPreprocessor {
     }
 }
 
-/// The preprocessor's side of mdBook's protocol: `args` are what follows `mdbook-preprocess`. Returns the
-/// exit code: 0 done (or the renderer is supported), 1 not supported.
+/// Implements mdBook's preprocessor protocol. `args` are the arguments after `mdbook-preprocess`. Returns exit code 0
+/// on success or for a supported renderer, and 1 for an unsupported renderer.
 ///
 /// # Errors
-/// [`BookError::Page`] for a lab that does not hold, [`BookError::Protocol`] for input that mdBook would
-/// not send. Nothing was written to `stdout` then.
+/// Returns [`BookError::Page`] if a lab fails, and [`BookError::Protocol`] for input that mdBook would not send.
+/// Nothing is written to `stdout` in either case.
 pub fn run_as_preprocessor(
     stdin: impl Read,
     mut stdout: impl Write,

@@ -1,5 +1,5 @@
-//! A poll: a question and two answers to choose between before reading on. Each answer unfolds its
-//! reply, with no script needed; opening one closes the other.
+//! Renders polls. A poll is a question with two answers that the reader chooses between before reading on. Choosing an
+//! answer reveals its reply and collapses the other one, without JavaScript.
 //!
 //! ```text
 //! You add a sixth node. How many keys move?
@@ -13,11 +13,11 @@ use kvorum_stage::html::{escape, prose};
 use super::expand::Place;
 use crate::BookError;
 
-/// What is said to both sides before the lesson.
+/// The reply to either answer in a lesson's opening vote.
 const BEFORE: &str =
     "Keep your answer in mind. You will find out in this lesson whether it is correct.";
 
-/// A vote of the lesson's poll in the bank: `{{#poll 3 opening}}`.
+/// Renders a vote of a lesson's poll from the question bank, for a directive such as `{{#poll 3 opening}}`.
 pub(crate) fn of_bank(place: Place<'_>, words: &[String]) -> Result<String, BookError> {
     let [lesson, when] = words else {
         return Err(place.error("expected a lesson number and a vote, as in {{#poll 3 opening}}"));
@@ -65,7 +65,7 @@ fn html(data: &str, name: &str, question: &str, answers: &[(String, String)]) ->
     html
 }
 
-/// A poll's answers.
+/// The number of answers that a poll must have.
 const ANSWERS: usize = 2;
 
 pub(crate) fn render(place: Place<'_>, body: &str) -> Result<String, BookError> {

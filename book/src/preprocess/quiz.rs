@@ -1,5 +1,5 @@
-//! The questions of a lesson in its page. Any reader can unfold the answer; the page's
-//! script turns each into a form, and the examiner grades and records what is sent.
+//! Renders a lesson's quiz questions. Without JavaScript, the reader can expand each answer. With JavaScript, each
+//! question becomes a form, and the examiner grades and records the submissions.
 
 use kvorum_quiz::{AnswerVerdict, Bank, DrawnQuestion, QuestionView, anchor_heading};
 use kvorum_stage::PAGE_SEED;
@@ -9,7 +9,7 @@ use kvorum_stage::steps::highlighted;
 use super::expand::Place;
 use crate::BookError;
 
-/// The questions that the page of this lesson asks.
+/// Renders the quiz questions for a lesson's page as HTML.
 pub(crate) fn questions(place: Place<'_>, lesson: &str) -> Result<String, BookError> {
     let number: u8 = lesson.parse().map_err(|_| {
         place.error(format!(
@@ -34,7 +34,8 @@ pub(crate) fn questions(place: Place<'_>, lesson: &str) -> Result<String, BookEr
     Ok(html)
 }
 
-/// What people get wrong, as the bank tells it: `{{#misconceptions perfect-balance vnodes-cure-hot-key}}`.
+/// Renders misconceptions from the question bank, for a directive such as `{{#misconceptions perfect-balance
+/// vnodes-cure-hot-key}}`.
 pub(crate) fn misconceptions(place: Place<'_>, ids: &[String]) -> Result<String, BookError> {
     let bank = Bank::embedded().map_err(|wrong| place.error(wrong.to_string()))?;
     let mut html = String::from("<ul class=\"misconceptions\">\n");
@@ -59,7 +60,7 @@ pub(crate) fn misconceptions(place: Place<'_>, ids: &[String]) -> Result<String,
     Ok(html)
 }
 
-/// How many questions the lesson has besides those of its page, and the command that asks them.
+/// Renders a note with the number of the lesson's questions that aren't on its page, and the command to practice them.
 fn more(bank: &Bank, lesson: u8) -> String {
     let mut rest = bank.lesson_questions(lesson);
     rest.retain(|question| !question.on_page && !question.is_exam);
@@ -76,7 +77,7 @@ fn more(bank: &Bank, lesson: u8) -> String {
     )
 }
 
-/// What would be said to some answer: the right answer and the reasons come with it.
+/// Grades a placeholder answer in order to get the verdict, which includes the correct answer and its explanation.
 fn told(asked: &DrawnQuestion<'_>) -> Result<AnswerVerdict, String> {
     let line = match asked.view().input {
         "order" => (1..=asked.options().len())

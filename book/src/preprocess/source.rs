@@ -1,4 +1,4 @@
-//! Lines of the engine's own files, taken from the files themselves.
+//! Embeds excerpts of the engine's source code in the book.
 
 use kvorum_stage::html::escape;
 
@@ -6,10 +6,10 @@ use super::directive::Arguments;
 use super::expand::Place;
 use crate::BookError;
 
-/// Lines of one excerpt at most: those that matter, not the file.
+/// The maximum number of lines in an excerpt, which keeps excerpts focused.
 const LINES_MAX: usize = 16;
 
-/// The lines of `{{#source PATH from="TEXT" lines=10}}` in its page.
+/// Renders a `{{#source PATH from="TEXT" lines=10}}` directive as a code block with a caption.
 pub(crate) fn excerpt(place: Place<'_>, arguments: &Arguments) -> Result<String, BookError> {
     let (lines, first) = source_lines(arguments).map_err(|wrong| place.error(wrong))?;
     let path = arguments.words.first().map_or("", String::as_str);
@@ -19,11 +19,11 @@ pub(crate) fn excerpt(place: Place<'_>, arguments: &Arguments) -> Result<String,
     ))
 }
 
-/// The lines of `{{#source PATH from="TEXT" lines=10}}`, from the first that contains the text, without their common
-/// indent; and the number of the first.
+/// Returns the excerpt for a `{{#source PATH from="TEXT" lines=10}}` directive, and its starting line number. The
+/// excerpt starts at the first line that contains `TEXT` and has its common indentation removed.
 ///
 /// # Errors
-/// Says what is wrong with the directive.
+/// Returns a message if the directive is invalid or the text is not found.
 pub fn source_lines(arguments: &Arguments) -> Result<(String, usize), String> {
     arguments.only(&["from", "lines"])?;
     let [path] = arguments.words.as_slice() else {

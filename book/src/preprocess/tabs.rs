@@ -1,9 +1,9 @@
-//! The same few lines in several languages. Without JavaScript the blocks stand below each other, each
-//! under its language's name; the page's script makes tabs of them.
+//! Renders the same snippet in several languages. The page's JavaScript turns the code blocks into tabs. Without
+//! JavaScript they are stacked, each under the name of its language.
 
 use super::directive::Arguments;
 
-/// One language's block.
+/// The code block for one language.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Tab {
     language: String,
@@ -11,7 +11,7 @@ pub(crate) struct Tab {
 }
 
 impl Tab {
-    /// The tab of a fence whose info string says `LANGUAGE tab`.
+    /// Returns a tab if the fence's info string is `LANGUAGE tab`.
     pub(crate) fn of(arguments: &Arguments, body: &str) -> Option<Self> {
         match arguments.words.as_slice() {
             [language, word] if word == "tab" => Some(Self {
@@ -33,7 +33,7 @@ fn title(language: &str) -> &str {
     }
 }
 
-/// A longer run of backticks than any in `body`.
+/// Returns a code fence that is longer than any run of backticks in `body`.
 fn fence_for(body: &str) -> String {
     let mut longest = 0;
     let mut run = 0;
@@ -44,7 +44,7 @@ fn fence_for(body: &str) -> String {
     "`".repeat(3.max(longest + 1))
 }
 
-/// The group as HTML around Markdown fences, so that mdBook highlights them as any other code.
+/// Renders the tabs as HTML wrapped around Markdown fences, so that mdBook highlights them like any other code.
 pub(crate) fn render(group: &[Tab]) -> String {
     let mut out = String::from("<div class=\"tabs\">\n");
     for tab in group {

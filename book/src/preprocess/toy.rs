@@ -1,4 +1,5 @@
-//! `{{#toy ring}}`, `{{#toy tree}}` and `{{#curve latency}}`: a still picture, which the page's scripts bring to life.
+//! Expands `{{#toy ring}}`, `{{#toy tree}}` and `{{#curve latency}}` into static figures, which the page's JavaScript
+//! makes interactive.
 
 use kvorum::base::stop::Stop;
 use kvorum_stage::html::escape;
@@ -9,7 +10,7 @@ use super::expand::Place;
 use super::lab;
 use crate::BookError;
 
-/// Steps after which the tree has several levels to show.
+/// The number of steps to simulate, chosen so that the LSM tree has several levels to show.
 const TREE_STEPS: usize = 129;
 
 pub(super) fn toy(place: Place<'_>, words: &[String]) -> Result<String, BookError> {
@@ -61,7 +62,7 @@ pub(super) fn curve(place: Place<'_>, arguments: &Arguments) -> Result<String, B
     ))
 }
 
-/// The picture, and the whole answer.
+/// Makes an API call at build time and returns the figure's HTML and the full JSON response.
 fn performed(place: Place<'_>, call: &str, asked: &Value) -> Result<(String, Value), BookError> {
     let told = kvorum_stage::perform(call, asked, &Stop::default());
     let told = told.map_err(|declined| place.error(declined.message))?;

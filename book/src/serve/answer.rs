@@ -1,4 +1,4 @@
-//! `POST /api/answer` and the other calls of the examiner, on the learner's record.
+//! Handles `POST /api/answer` and the examiner's other calls, which use the learner's progress database.
 
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -14,7 +14,7 @@ use serde_json::Value;
 use super::live::{Refusal, off_thread, reply};
 use crate::BookError;
 
-/// Who judges answers, and where they are kept.
+/// The examiner that grades answers, and the progress database that stores them.
 #[derive(Debug)]
 pub(crate) struct Answers {
     examiner: Examiner,
@@ -22,7 +22,7 @@ pub(crate) struct Answers {
 }
 
 impl Answers {
-    /// Opens the record at `path`, or in its usual place.
+    /// Loads the question bank and opens the progress database at `path`.
     pub(crate) fn open(path: &Path, asked: Vec<AskedLine>) -> Result<Self, BookError> {
         let bank = Bank::embedded().map_err(|wrong| BookError::Bank(wrong.to_string()))?;
         Ok(Self {
@@ -33,7 +33,7 @@ impl Answers {
         })
     }
 
-    /// Does something with the record while no other request does.
+    /// Runs `deed` while holding the lock on the progress database.
     pub(crate) fn in_record<T>(&self, deed: impl FnOnce(&Record) -> T) -> T {
         deed(&self.record.lock().unwrap_or_else(PoisonError::into_inner))
     }
@@ -45,14 +45,14 @@ impl Answers {
         })?)
     }
 
-    /// Keeps an answer that was judged elsewhere.
+    /// Appends an already graded attempt to the progress database.
     pub(crate) fn keep(&self, attempt: &Attempt) -> Result<(), Refusal> {
         let record = self.record.lock().unwrap_or_else(PoisonError::into_inner);
         let kept = record.append(attempt);
         kept.map(drop).map_err(|wrong| unkept(wrong.into()))
     }
 
-    /// The ids of the exercises that were ever passed.
+    /// Returns the ids of the exercises that the learner has passed at least once.
     pub(crate) fn passed_exercises(&self) -> Result<Vec<String>, Refusal> {
         let record = self.record.lock().unwrap_or_else(PoisonError::into_inner);
         let exercises = record.items(AttemptKind::Exercise);
@@ -95,7 +95,7 @@ mod tests {
         cases.map(|case| case.as_array().unwrap().clone()).collect()
     }
 
-    /// The table that the terminal's tests run too: what a page sends is judged alike.
+    /// Runs the same test cases as the terminal's tests, to check that the browser and the terminal grade alike.
     #[test]
     fn a_page_s_predictions_and_answers_are_judged_as_the_table_says() {
         let folder = tempfile::tempdir().unwrap();

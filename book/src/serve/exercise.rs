@@ -1,17 +1,18 @@
-//! `POST /api/exercise/...`: the learner's exercises in the page. Files, hints and record are those of the terminal.
+//! Handles `POST /api/exercise/...`, which lets the learner solve exercises in the browser. The files, hints and
+//! progress database are shared with the command line.
 //!
-//! | request | sent | told |
+//! | Call | Request | Response |
 //! |---|---|---|
-//! | `open` | `exercise`, and `language` if it was chosen | the task, and the file: as it stands, or begun |
-//! | `look` | `exercise`, `language`, `version` | the `version`; what was `found` where it is another one by now |
-//! | `save` | the same, and the `text` | the same; only over this version anything is written |
-//! | `hint` | `exercise`, `language` | the next hint, with those before it |
-//! | `check` | `exercise`, `language` | what holds, or the first failure; see `check.rs` |
-//! | `doing` | nothing | what the check under way is at |
-//! | `passed` | nothing | the numbers of the exercises that were passed |
-//! | `run` | `exercise`, `language` | what the playground's program printed |
+//! | `open` | `exercise`, and optionally `language` | the task and the learner's file, which is created if missing |
+//! | `look` | `exercise`, `language`, `version` | the `version`, or the current file in `found` if it has changed |
+//! | `save` | as for `look`, plus `text` | as for `look`; the file is written only if `version` still matches |
+//! | `hint` | `exercise`, `language` | the next hint and all earlier ones |
+//! | `check` | `exercise`, `language` | the tests that passed, or the first failure; see `check.rs` |
+//! | `doing` | empty | the progress of the running check |
+//! | `passed` | empty | the numbers of the exercises that were passed |
+//! | `run` | `exercise`, `language` | the output of the playground program |
 //!
-//! `"exercise": "playground"` is a file of the learner's that solves nothing.
+//! `"exercise": "playground"` selects a scratch file that doesn't belong to any exercise.
 
 mod check;
 
@@ -33,27 +34,27 @@ use self::check::Bench;
 use super::answer::Answers;
 use super::live::{Refusal, off_thread, refuse, reply, text};
 
-/// The learner's folder, and what checks it.
+/// The state of the exercise API: the learner's exercise folder and the runner for checks.
 #[derive(Debug)]
 pub(crate) struct Exercises {
-    /// The folder lies in or above this one.
+    /// The directory from which to search upward for the exercise folder.
     from: PathBuf,
     answers: Arc<Answers>,
-    /// Held while something in the folder is read and written.
+    /// Serializes read-modify-write access to the exercise folder.
     folder: Mutex<()>,
     bench: Bench,
 }
 
-/// What a request is about.
+/// The exercise and language that a request names.
 #[derive(Clone, Copy, Debug)]
 struct Wanted {
-    /// None for the playground.
+    /// The exercise, or `None` for the playground.
     exercise: Option<&'static Exercise>,
-    /// None for that in which it is gone on with.
+    /// The language, or `None` for the one that the learner last used.
     language: Option<Language>,
 }
 
-/// The name of the playground in place of an exercise's.
+/// The exercise name that selects the playground.
 const PLAYGROUND: &str = "playground";
 
 impl Wanted {
@@ -80,7 +81,7 @@ impl Wanted {
         })
     }
 
-    /// The exercise, where only one will do.
+    /// Returns the exercise, or a 404 error if the request names the playground.
     fn exercise(&self) -> Result<&'static Exercise, Refusal> {
         let none = "the playground has no checks and no hints";
         self.exercise
@@ -95,7 +96,7 @@ impl Wanted {
         self.language.unwrap_or_else(usual)
     }
 
-    /// The learner's file.
+    /// Returns the path of the learner's source file.
     fn file(&self, workshop: &Workshop) -> PathBuf {
         let language = self.language(workshop);
         match self.exercise {
@@ -104,7 +105,7 @@ impl Wanted {
         }
     }
 
-    /// The same, begun where there is none.
+    /// Returns the path of the learner's source file, creating it from the starter if it is missing.
     fn begun(&self, workshop: &mut Workshop) -> Result<PathBuf, ExerciseError> {
         let language = self.language(workshop);
         let Some(exercise) = self.exercise else {
@@ -131,7 +132,7 @@ impl Exercises {
         Workshop::around(&self.from, SystemClock.now_ms().unsigned_abs()).map_err(unusable)
     }
 
-    /// Does something that may change the folder, while no other request does.
+    /// Runs `deed` while holding the lock on the exercise folder.
     fn in_folder<T>(
         &self,
         deed: impl FnOnce(&mut Workshop) -> Result<T, Refusal>,
@@ -167,7 +168,7 @@ impl Exercises {
         }))
     }
 
-    /// A path as one would type it where the server was started.
+    /// Formats a path relative to the directory in which the server was started, if possible.
     fn shown(&self, file: &Path) -> String {
         let short = file.strip_prefix(&self.from).unwrap_or(file);
         short.display().to_string()
@@ -201,7 +202,7 @@ impl Exercises {
         })
     }
 
-    /// The exercises that were passed, here or in a terminal.
+    /// Lists the exercises that were passed, either in the browser or in a terminal.
     fn passed(&self, _: &Value) -> Result<Value, Refusal> {
         let passed = self.answers.passed_exercises()?;
         let numbers = passed.iter().filter_map(|id| Some(&find(id)?.card.number));
@@ -221,7 +222,8 @@ impl Exercises {
     }
 }
 
-/// What stands on the disk in place of what a page knows; nulls where the file is gone.
+/// Builds the response for a file that differs from the page's version. The text and version are null if the file was
+/// deleted.
 fn found(there: Option<Draft>) -> Value {
     let (text, version) = there.map(|draft| (draft.text, draft.version)).unzip();
     json!({ "found": { "text": text, "version": version } })
@@ -231,7 +233,7 @@ fn unusable(error: ExerciseError) -> Refusal {
     refuse(StatusCode::SERVICE_UNAVAILABLE, error.to_string())
 }
 
-/// A request that does something with the files.
+/// Creates a POST route that runs a file-accessing handler on a blocking thread.
 fn deed<S: Clone + Send + Sync + 'static>(
     exercises: &Arc<Exercises>,
     deed: fn(&Exercises, &Value) -> Result<Value, Refusal>,
@@ -245,7 +247,7 @@ fn deed<S: Clone + Send + Sync + 'static>(
     post(answer).with_state(Arc::clone(exercises))
 }
 
-/// The requests.
+/// Returns the routes of the exercise API.
 pub(crate) fn routes<S: Clone + Send + Sync + 'static>(exercises: &Arc<Exercises>) -> Router<S> {
     Router::new()
         .route("/api/exercise/open", deed(exercises, Exercises::open))

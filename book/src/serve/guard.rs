@@ -1,11 +1,12 @@
-//! Who may ask: requests for this very server, from its own pages or typed into the browser.
+//! Blocks requests from other websites. A request must be addressed to this server, and must come from one of its own
+//! pages or from the browser's address bar.
 
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 
-/// What every answer says to the browser. mdBook's pages hold scripts and styles in line.
+/// The security headers added to every response. Inline scripts and styles are allowed because mdBook's pages use them.
 const HEADERS: [(HeaderName, &str); 5] = [
     (
         header::CONTENT_SECURITY_POLICY,
@@ -24,7 +25,7 @@ const HEADERS: [(HeaderName, &str); 5] = [
 /// The host names that no website can point at its own server.
 const LOOPBACK_NAMES: [&str; 3] = ["127.0.0.1", "localhost", "[::1]"];
 
-/// The port of an `http` address that names none.
+/// The default port for an `http` URL.
 const HTTP_PORT: u16 = 80;
 
 /// Returns the port of a `name:port` pair, or `None` if the name is not a loopback name.

@@ -1,20 +1,20 @@
-//! `POST /api/interview/...`: the mock interview in the page. It is the one of `kvorum interview`: either goes on where the
-//! other stopped.
+//! Handles `POST /api/interview/...`, which runs the mock interview in the browser. The state is shared with `kvorum
+//! interview`, so the learner can switch between the two.
 //!
-//! | request | sent | told |
+//! | Call | Request | Response |
 //! |---|---|---|
-//! | `look` | nothing | the scenarios and, where one is under way, the interview |
+//! | `look` | empty | the scenarios, and the interview if one is in progress |
 //! | `begin` | `scenario`, `level`, and `minutes` or a `phase` | the interview |
-//! | `say` | the answer's `text`; an empty one passes the question | the interview |
-//! | `next` | nothing | the interview, in its next phase |
-//! | `pause`, `resume` | nothing | the interview |
-//! | `check` | a design's `text` | its `problems`, or its `drawing` |
-//! | `design` | the `text`; none stands by the last one | the interview |
-//! | `run` | nothing | the interview, with what became of each claim |
+//! | `say` | the answer's `text`; empty text skips the question | the interview |
+//! | `next` | empty | the interview, in its next phase |
+//! | `pause`, `resume` | empty | the interview |
+//! | `check` | a design's `text` | the design's `problems` or its `drawing` |
+//! | `design` | the `text`; omit it to keep the previous design | the interview |
+//! | `run` | empty | the interview, with the result for each claim |
 //! | `mark` | `dimension`, `mark` | the interview |
-//! | `limit` | whether it was `named` | the interview, which is over |
+//! | `limit` | whether the candidate `named` a limitation | the finished interview |
 //!
-//! An interview is told as what was said so far, the clock, and the `step` that comes next.
+//! The interview in a response consists of the transcript so far, the remaining time and the next `step`.
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -40,19 +40,19 @@ use serde_json::{Value, json};
 use super::answer::Answers;
 use super::live::{Refusal, off_thread, refuse, reply, text};
 
-/// An answer, bytes; a design is as long at most.
+/// The maximum size of an answer or a design, in bytes.
 const TEXT_BYTES_MAX: usize = 1 << 16;
 
-/// Where interviews are kept, and the learner's record.
+/// The state of the interview API: the directory of saved interviews and the progress database.
 #[derive(Debug)]
 pub(crate) struct Interviews {
     root: PathBuf,
     answers: Arc<Answers>,
-    /// One request at a time reads and notes.
+    /// Serializes requests that read or append to an interview's journal.
     turn: Mutex<()>,
 }
 
-/// The interview that is under way.
+/// The interview that is in progress.
 struct OpenInterview {
     journal: Journal,
     session: Session,
@@ -64,7 +64,7 @@ impl OpenInterview {
         self.journal.keep(entry).map_err(unkept)
     }
 
-    /// Takes the steps that ask nothing of the candidate.
+    /// Advances the interview until it needs input from the candidate.
     fn go_on(&mut self) -> Result<(), Refusal> {
         while let Step::Begin(phase) = self.session.step(now_ms()) {
             self.note(Event::Phase { phase })?;
@@ -77,7 +77,8 @@ impl OpenInterview {
         Ok(())
     }
 
-    /// The question that is open: also one to which the candidate asked back, and was told something to go on with.
+    /// Returns the unanswered question, if any. A question stays open when the candidate asks a clarifying question and
+    /// gets a useful reply.
     fn asked(&self) -> Option<&String> {
         for event in self.session.transcript.events().rev() {
             match event {
@@ -104,7 +105,7 @@ fn unkept(error: impl std::fmt::Display) -> Refusal {
     refuse(StatusCode::SERVICE_UNAVAILABLE, why)
 }
 
-/// What a request has to send.
+/// Returns a 400 error that shows an example of the expected request body.
 fn wanted(sent: &str) -> Refusal {
     refuse(
         StatusCode::BAD_REQUEST,
@@ -113,7 +114,7 @@ fn wanted(sent: &str) -> Refusal {
 }
 
 impl Interviews {
-    /// In the folder of the learner's record.
+    /// Creates the API state. Interviews are stored next to the progress database at `record`.
     pub(crate) fn new(record: &std::path::Path, answers: Arc<Answers>) -> Self {
         Self {
             root: record.with_file_name(FOLDER),
@@ -126,7 +127,7 @@ impl Interviews {
         self.turn.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Does something in the interview that is under way, and tells how it stands then.
+    /// Applies `deed` to the interview in progress and returns the updated state as JSON.
     fn within(
         &self,
         deed: impl FnOnce(&mut OpenInterview) -> Result<(), Refusal>,
@@ -304,7 +305,7 @@ impl Interviews {
         self.within(|room| room.note(Event::OwnLimit { named }))
     }
 
-    /// How the interview stands. One in which everything is marked ends here.
+    /// Returns the interview's state as JSON. Ends the interview if all dimensions have been scored.
     fn told(&self, room: &mut OpenInterview) -> Result<Value, Refusal> {
         let now = now_ms();
         let step = room.session.step(now);
@@ -344,7 +345,7 @@ impl Interviews {
         }))
     }
 
-    /// The verdict, and the page to keep.
+    /// Ends the interview, writes `verdict.md` and returns the verdict as JSON.
     fn over(&self, room: &mut OpenInterview) -> Result<Value, Refusal> {
         let session = &room.session;
         let (proposals, marks) = (propose(session), session.marks());
@@ -381,7 +382,7 @@ impl Interviews {
     }
 }
 
-/// A text that was sent, and is not too long.
+/// Returns the request's `text` field, or an error if it is missing or too long.
 fn long(sent: &Value) -> Result<&str, Refusal> {
     let text = text(sent, "text").ok_or_else(|| wanted("{\"text\": \"...\"}"))?;
     match text.len() > TEXT_BYTES_MAX {
@@ -393,7 +394,7 @@ fn long(sent: &Value) -> Result<&str, Refusal> {
     }
 }
 
-/// What happened, as the page shows it.
+/// Converts an event to a transcript line for the page. Returns `None` for events that aren't shown.
 fn line(event: &Event) -> Option<Value> {
     Some(match event {
         Event::Phase { phase } => json!({ "who": "phase", "text": phase.title() }),
@@ -407,7 +408,7 @@ fn line(event: &Event) -> Option<Value> {
     })
 }
 
-/// A dimension with its levels, and what speaks for a mark.
+/// Converts a proposed score to JSON, with the rubric's levels and the evidence for the score.
 fn marked(proposal: &Proposal) -> Value {
     let dimension = rubric().dimension(proposal.dimension);
     let grounds = proposal.grounds.iter();
@@ -425,7 +426,7 @@ fn marked(proposal: &Proposal) -> Value {
     })
 }
 
-/// What a request does, given what was sent.
+/// A request handler that takes the JSON request body.
 type Deed = fn(&Interviews, &Value) -> Result<Value, Refusal>;
 
 fn deed<S: Clone + Send + Sync + 'static>(
@@ -441,7 +442,7 @@ fn deed<S: Clone + Send + Sync + 'static>(
     post(answer).with_state(Arc::clone(interviews))
 }
 
-/// The requests.
+/// Returns the routes of the interview API.
 pub(crate) fn routes<S: Clone + Send + Sync + 'static>(interviews: &Arc<Interviews>) -> Router<S> {
     let deeds: [(&str, Deed); 11] = [
         ("look", Interviews::look),

@@ -1,4 +1,5 @@
-//! `POST /api/run` and the other calls of labs and toys: a few at a time, and none for long.
+//! Handles `POST /api/run` and the other calls for labs and interactive figures, with a concurrency limit and a
+//! timeout.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,13 +15,13 @@ use kvorum_stage::{Declined, PERFORMED, perform};
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
-/// Live labs that run at the same time.
+/// The maximum number of labs that can run concurrently.
 const LIVE_RUNS_MAX: usize = 4;
 
-/// How long a live lab may run before it is stopped; the labs of the book take milliseconds.
+/// The timeout for a live lab. The book's own labs take milliseconds.
 const LIVE_WAIT: Duration = Duration::from_secs(20);
 
-/// Room for live labs.
+/// The concurrency limit and timeout for live labs.
 #[derive(Debug)]
 pub(crate) struct LiveRuns {
     room: Arc<Semaphore>,
@@ -36,13 +37,13 @@ impl LiveRuns {
     }
 }
 
-/// JSON as an answer.
+/// Builds a JSON response.
 pub(crate) fn reply(status: StatusCode, value: &Value) -> Response {
     let kind = [(header::CONTENT_TYPE, "application/json")];
     (status, kind, value.to_string()).into_response()
 }
 
-/// What was wrong with a request, and what to do.
+/// An HTTP error response, with a message that says what was wrong and how to fix it.
 #[derive(Debug)]
 pub(crate) struct Refusal {
     pub(crate) status: StatusCode,
@@ -71,8 +72,8 @@ pub(crate) fn refuse(status: StatusCode, message: impl Into<String>) -> Refusal 
     }
 }
 
-/// The body of a request from our own pages. A page elsewhere cannot send this content type without
-/// asking first, and nobody answers that question.
+/// Parses a JSON request body. Requiring `application/json` blocks cross-origin requests, because that content type
+/// needs a CORS preflight, which this server never approves.
 pub(crate) fn body(headers: &HeaderMap, bytes: &Bytes) -> Result<Value, Refusal> {
     let kind = headers
         .get(header::CONTENT_TYPE)
@@ -87,12 +88,12 @@ pub(crate) fn body(headers: &HeaderMap, bytes: &Bytes) -> Result<Value, Refusal>
         .map_err(|wrong| refuse(StatusCode::BAD_REQUEST, format!("not JSON: {wrong}")))
 }
 
-/// A text that was sent under this name.
+/// Returns the string field `name` of a request body.
 pub(crate) fn text<'v>(sent: &'v Value, name: &str) -> Option<&'v str> {
     sent.get(name).and_then(Value::as_str)
 }
 
-/// Does something off the server's own thread, because reading and keeping wait for the disk.
+/// Parses the request body and runs `deed` on a blocking thread, because handlers wait for disk I/O.
 pub(crate) async fn off_thread<S: Send + Sync + 'static, T: Send + 'static>(
     state: Arc<S>,
     headers: HeaderMap,
@@ -117,7 +118,7 @@ pub(crate) fn routes<S: Clone + Send + Sync + 'static>() -> Router<S> {
     routes.with_state(Arc::new(LiveRuns::new()))
 }
 
-/// Answers a call off the server's own thread.
+/// Runs an API call on a blocking thread, subject to the concurrency limit and the timeout.
 async fn run(
     call: &'static str,
     State(runs): State<Arc<LiveRuns>>,
@@ -131,7 +132,7 @@ async fn run(
             "other labs are still running; try again in a moment",
         ));
     };
-    // Dropped with this request when the reader leaves, and with it the run stops.
+    // This guard stops the run when the request is dropped, for example when the reader leaves the page.
     let stop = StopOnDrop(Stop::default());
     let stopped = stop.0.clone();
     let ran = tokio::task::spawn_blocking(move || {
@@ -152,7 +153,7 @@ async fn run(
     }
 }
 
-/// Stops a run that nobody waits for any more.
+/// Cancels a run when dropped.
 pub(crate) struct StopOnDrop(pub(crate) Stop);
 
 impl Drop for StopOnDrop {
@@ -194,7 +195,7 @@ mod tests {
             let (late, crowded) = tokio::join!(send(), send());
             assert_eq!(late.unwrap_err().status, StatusCode::SERVICE_UNAVAILABLE);
             assert_eq!(crowded.unwrap_err().status, StatusCode::TOO_MANY_REQUESTS);
-            // Left alone it would run for minutes; the place is free as soon as it has noticed.
+            // The script would run for minutes, but it releases its permit as soon as it notices the cancellation.
             let freed = tokio::time::timeout(Duration::from_secs(60), runs.room.acquire()).await;
             assert!(freed.is_ok(), "the stopped lab has ended");
         });

@@ -1,7 +1,7 @@
-//! `kvorum learn`: the book on loopback, with labs that run what the reader wrote.
+//! The server behind `kvorum learn`. It serves the book on loopback and runs the labs that the reader edits.
 //!
-//! The whole site is built once and kept in memory, so a request can name no file of this machine. Only
-//! 127.0.0.1 is bound. The `guard` module keeps out other websites in the reader's browser, and the `access` module
+//! The whole site is built once and kept in memory, so a request path can't reach the file system. The server binds
+//! only to 127.0.0.1. The `guard` module keeps out other websites in the reader's browser, and the `access` module
 //! keeps out other accounts on this machine.
 
 mod access;
@@ -33,40 +33,42 @@ use interview::Interviews;
 use kvorum_quiz::default_path;
 use site::Site;
 
-/// The port of `kvorum learn` when none is asked for.
+/// The default port of `kvorum learn`.
 pub const PORT_DEFAULT: u16 = 4004;
 
-/// A request's body, bytes: a script of a page and its JSON around it.
+/// The maximum size of a request body in bytes, which fits a lab script and the JSON around it.
 const BODY_BYTES_MAX: usize = 1 << 17;
 
-/// How long a stopping server waits for answers under way.
+/// How long the server waits for in-flight responses when it shuts down.
 const STOP_WAIT: Duration = Duration::from_secs(1);
 
-/// The library of the editor, which a page asks for when it opens one. `book/editor` makes it.
+/// The name and contents of the code editor's JavaScript bundle, which pages load on demand. It is built in
+/// `book/editor`.
 const EDITOR: (&str, &[u8]) = ("editor.js", include_bytes!("../../editor/editor.js"));
 
-/// Settings of [`serve`].
+/// The options for [`serve`].
 #[derive(Clone, Debug, Default)]
 pub struct ServeOptions {
-    /// The port on 127.0.0.1; [`PORT_DEFAULT`] when none, 0 takes any free one.
+    /// The port on 127.0.0.1. Defaults to [`PORT_DEFAULT`]. Use 0 to pick any free port.
     pub port: Option<u16>,
     /// The book to show.
     pub source: BookSource,
-    /// The learner's record; the platform's place when none.
+    /// The path of the progress database. Defaults to the platform's standard location.
     pub record: Option<PathBuf>,
-    /// Where the learner's folder of exercises is looked for, and made; the current folder when none.
+    /// The directory in which to find or create the learner's exercise folder. Defaults to the current directory.
     pub exercises: Option<PathBuf>,
-    /// Puts the commands in a text as they are typed here; as they are written when none.
+    /// Rewrites the `kvorum` commands in each page to match how the program was launched, such as `java -jar
+    /// kvorum.jar`. If `None`, pages are unchanged.
     pub typed: Option<fn(&str) -> Cow<'_, str>>,
 }
 
-/// Builds the book and serves it on 127.0.0.1 until Ctrl-C or a request to end. `ready` is called once,
-/// when requests are answered, with the link to print. The link contains this run's access token. On Linux,
-/// the learner's own account doesn't need the token, unless the environment variable `KVORUM_REQUIRE_TOKEN` is 1.
+/// Builds the book and serves it on 127.0.0.1 until Ctrl-C or a termination signal. `ready` is called once the server
+/// accepts connections, with the link to print. The link contains this run's access token. On Linux, the learner's own
+/// account doesn't need the token, unless the environment variable `KVORUM_REQUIRE_TOKEN` is 1.
 ///
 /// # Errors
-/// [`BookError::PortInUse`], those of [`crate::build`], and [`BookError::Record`] for a record that
-/// cannot be opened. Nothing is served then.
+/// Returns [`BookError::PortInUse`], any error from [`crate::build`], or [`BookError::Record`] if the progress database
+/// can't be opened. The server doesn't start in these cases.
 pub fn serve(options: &ServeOptions, ready: impl FnOnce(&str)) -> Result<(), BookError> {
     let require_token = std::env::var_os("KVORUM_REQUIRE_TOKEN")
         .is_some_and(|value| !value.is_empty() && value != "0");
@@ -75,7 +77,7 @@ pub fn serve(options: &ServeOptions, ready: impl FnOnce(&str)) -> Result<(), Boo
     server.run(asked_to_stop())
 }
 
-/// A bound server, not yet answering.
+/// A server that has bound its port but is not yet handling requests.
 #[derive(Debug)]
 pub(crate) struct Server {
     listener: TcpListener,
@@ -88,7 +90,7 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    /// Takes the port, then builds the site.
+    /// Binds the port, then builds the site.
     pub(crate) fn bind(options: &ServeOptions, require_token: bool) -> Result<Self, BookError> {
         let port = options.port.unwrap_or(PORT_DEFAULT);
         let listener =
@@ -138,7 +140,7 @@ impl Server {
         )
     }
 
-    /// Answers until `stop` is done, then lets answers under way finish for a moment.
+    /// Serves requests until `stop` completes, then waits briefly for in-flight responses.
     pub(crate) fn run(
         self,
         stop: impl Future<Output = ()> + Send + 'static,
@@ -164,7 +166,7 @@ impl Server {
                 stop.await;
                 drop(stopping);
             });
-            // A browser may hold an answer open for long; a stop waits only so long for it.
+            // A browser may keep a connection open for a long time, so limit how long shutdown waits.
             let patience = async move {
                 let _ = stopped.changed().await;
                 tokio::time::sleep(STOP_WAIT).await;
@@ -174,7 +176,7 @@ impl Server {
                 () = patience => Ok(()),
             }
         });
-        // A lab that is still running has no one to answer to any more.
+        // Don't wait for labs that are still running, because their connections are closed.
         runtime.shutdown_background();
         served.map_err(BookError::Server)
     }
@@ -203,7 +205,7 @@ fn router(
         .layer(middleware::from_fn_with_state(port, guard::check))
 }
 
-/// Done at Ctrl-C, or when the system asks the process to end.
+/// Completes on Ctrl-C or SIGTERM.
 async fn asked_to_stop() {
     let interrupt = tokio::signal::ctrl_c();
     #[cfg(unix)]
@@ -217,7 +219,7 @@ async fn asked_to_stop() {
             return;
         }
     }
-    // Without a way to hear of Ctrl-C, Ctrl-C ends the process as the system sees fit.
+    // If the signal handler can't be installed, keep serving. Ctrl-C then has its default effect.
     if interrupt.await.is_err() {
         std::future::pending::<()>().await;
     }

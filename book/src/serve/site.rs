@@ -1,4 +1,4 @@
-//! The built pages, in memory.
+//! Serves the built site from memory.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,10 +8,10 @@ use axum::extract::State;
 use axum::http::{HeaderValue, Method, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 
-/// The page for what is not there; mdBook builds it.
+/// The path of the "not found" page, which mdBook generates.
 const NOT_FOUND: &str = "/404.html";
 
-/// Every file of the site by its path.
+/// The site's files, keyed by URL path.
 #[derive(Debug)]
 pub(crate) struct Site {
     files: BTreeMap<String, Bytes>,
@@ -27,7 +27,7 @@ impl Site {
         }
     }
 
-    /// The file that a path names. There is nothing to climb out of: a path is only looked up.
+    /// Looks up the file for a URL path. Path traversal is impossible, because the path is only used as a map key.
     fn find(&self, path: &str) -> Option<(&str, &Bytes)> {
         let index = path
             .strip_suffix('/')
@@ -38,7 +38,7 @@ impl Site {
     }
 }
 
-/// Answers with a file of the site, or the page that says there is none.
+/// Responds with the requested file, or with the 404 page.
 pub(crate) async fn file(State(site): State<Arc<Site>>, method: Method, uri: Uri) -> Response {
     if method != Method::GET && method != Method::HEAD {
         return (

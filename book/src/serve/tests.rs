@@ -1,4 +1,4 @@
-//! Real HTTP over loopback, against the real book.
+//! Tests the server with the real book, using HTTP over loopback.
 
 mod access;
 mod exercise;
@@ -13,14 +13,14 @@ use tokio::sync::Notify;
 
 use super::*;
 
-/// A server on a free port, with a record of its own; stopped when dropped.
+/// A test server on a free port, with its own progress database. It stops when dropped.
 struct Running {
     port: u16,
     token: String,
     record: PathBuf,
     stop: Arc<Notify>,
     thread: Option<thread::JoinHandle<Result<(), BookError>>>,
-    /// With the record and the exercises.
+    /// The temporary directory that holds the progress database and the exercises.
     folder: tempfile::TempDir,
 }
 
@@ -68,7 +68,7 @@ impl Running {
         format!("127.0.0.1:{}", self.port)
     }
 
-    /// Sends a request as it stands; returns status, head and body.
+    /// Sends a raw HTTP request and returns the response's status, headers and body.
     fn send(&self, request: &str) -> (u16, String, String) {
         let mut stream = TcpStream::connect(self.host()).unwrap();
         stream.write_all(request.as_bytes()).unwrap();
@@ -119,7 +119,7 @@ impl Drop for Running {
     }
 }
 
-/// One server for all tests of this file: building the book takes a moment.
+/// Returns a server shared by the tests in this file, because building the book is slow.
 fn server() -> MutexGuard<'static, Running> {
     static SERVER: OnceLock<Mutex<Running>> = OnceLock::new();
     SERVER
@@ -174,7 +174,7 @@ fn a_page_from_elsewhere_is_refused() {
     let body = json!({ "script": "cluster nodes=3" }).to_string();
     let headers = "Content-Type: application/json\r\nOrigin: http://evil.example\r\n";
     assert_eq!(server.post_as("/api/run", headers, &body).0, 403);
-    // What a form of another page can send without asking first.
+    // A cross-origin form can send `text/plain` without a CORS preflight.
     let (status, _) = server.post_as("/api/run", "Content-Type: text/plain\r\n", &body);
     assert_eq!(status, 415);
 }
@@ -327,7 +327,7 @@ fn an_answer_that_fits_nothing_is_refused_and_not_kept() {
     assert_eq!(kept(), before);
 }
 
-/// The answers that the record of a server holds for items that begin so.
+/// Returns the recorded attempts whose item id starts with `item`.
 fn kept_of(server: &Running, item: &str) -> Vec<kvorum_quiz::Attempt> {
     let record = kvorum_quiz::Record::open(&server.record).unwrap();
     let all = record

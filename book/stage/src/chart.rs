@@ -1,4 +1,4 @@
-//! Lines over a few steps, drawn as wide as a phone is, and the same as a table.
+//! Renders a line chart as an SVG that fits a phone screen, together with a table of its values.
 
 use crate::html::escape;
 
@@ -8,15 +8,15 @@ const TOP: f64 = 28.0;
 const BOTTOM: f64 = 172.0;
 const GRID_LINES: u8 = 4;
 
-/// What was measured.
+/// The data and labels of a line chart.
 pub(crate) struct Chart {
-    /// What the height says, and its unit.
+    /// The label of the y axis, including its unit.
     pub(crate) upward: &'static str,
     pub(crate) across: &'static str,
     pub(crate) steps: Vec<String>,
-    /// Each with a name, and a figure for each step.
+    /// The data series. Each has a name and one value for each step on the x axis.
     pub(crate) lines: Vec<(String, Vec<f64>)>,
-    /// How it was measured.
+    /// A note below the chart that describes how the data was measured.
     pub(crate) method: String,
 }
 
@@ -39,7 +39,7 @@ impl Chart {
         )
     }
 
-    /// A round number between two lines of the grid.
+    /// Returns the spacing of the horizontal grid lines, as a round number.
     fn grid_step(&self) -> f64 {
         let most = self
             .lines

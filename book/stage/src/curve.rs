@@ -1,4 +1,4 @@
-//! `curve`: figures that are measured when they are asked for, each with one knob.
+//! Implements the `curve` call, which measures a chart on demand. Each chart has one adjustable parameter.
 
 use kvorum::NodeId;
 use kvorum::base::rng::Rng;
@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use crate::chart::Chart;
 use crate::{Declined, within};
 
-/// Requests for each point of a cluster's curve.
+/// The number of requests per data point in the staleness and latency charts.
 const TRIALS: usize = 200;
 const CACHE_KEYS: u32 = 2_000;
 const CACHE_READS: usize = 10_000;
@@ -26,7 +26,8 @@ pub(crate) struct CurveAsked {
 
 type Measure = fn(usize) -> Result<Chart, Declined>;
 
-/// Its name; its knob, with the least, the usual and the most; how it is measured.
+/// For each chart: its name, its parameter's label, the parameter's minimum, default and maximum, and the function that
+/// measures it.
 const CURVES: [(&str, &str, [usize; 3], Measure); 3] = [
     ("staleness", "replication factor N", [2, 3, 5], staleness),
     ("latency", "replication factor N", [2, 5, 7], latency),
@@ -52,7 +53,7 @@ pub(crate) fn curve(asked: &CurveAsked) -> Result<Value, Declined> {
     }))
 }
 
-/// Every node holds every key, and nothing mends what a write has not reached yet.
+/// Creates a cluster in which every node is a replica of every key, with read repair and anti-entropy turned off.
 fn cluster(copies: usize, read: usize, write: usize) -> Result<Cluster, Declined> {
     let script = format!(
         "cluster nodes={copies} replication={copies} read={read} write={write} seed=3 \

@@ -1,4 +1,5 @@
-//! What a page was told, judged and kept. The page's scripts judge nothing, so that the terminal and the book agree.
+//! Grades and records the answers submitted from a page. Grading happens here and not in JavaScript, so that the
+//! terminal and the book agree.
 
 use kvorum_quiz::{
     Bank, Circumstances, DrawnQuestion, LESSON_COUNT, LabLine, Ledger, PollRound, QuizError,
@@ -10,16 +11,17 @@ use serde_json::{Value, json};
 use crate::guesses::WrongGuess;
 use crate::{Declined, read};
 
-/// What the parameters and the order of options in a page are drawn from: a page asks the same each time.
+/// The seed for the parameters and option order of a page's questions. It is fixed so that a page always asks the same
+/// questions.
 pub const PAGE_SEED: u64 = 0;
 
-/// The longest time that an answer is taken to have needed, milliseconds (a day): a page may stay open.
+/// The cap on the recorded answer time, in milliseconds (one day), because a page may be left open.
 const ELAPSED_MS_MAX: u64 = 86_400_000;
 
-/// More hints than any question has.
+/// The cap on the reported number of hints. It exceeds the number that any question has.
 const HINTS_MAX: u64 = 100;
 
-/// The lesson that predictions beside all lessons are kept under: a number that none has.
+/// The placeholder lesson number for predictions on pages that don't belong to a lesson.
 const BESIDE_LESSONS: u8 = 99;
 
 /// A line of a lab that readers predict.
@@ -29,9 +31,9 @@ pub struct AskedLine {
     pub lab: String,
     /// The line's label.
     pub step: String,
-    /// What it printed.
+    /// The line's actual output.
     pub printed: String,
-    /// What readers expect instead.
+    /// Common wrong predictions for this line.
     pub wrong: Vec<WrongGuess>,
 }
 
@@ -54,7 +56,7 @@ impl AskedLine {
     }
 }
 
-/// Who knows the questions, and what the labs' asked lines printed.
+/// Grades answers against the question bank, and predictions against the labs' actual output.
 #[derive(Debug)]
 pub struct Examiner {
     bank: Bank,
@@ -62,19 +64,19 @@ pub struct Examiner {
 }
 
 impl Examiner {
-    /// The calls that it answers.
+    /// The names of the API calls that the examiner handles.
     pub const CALLS: [&str; 5] = ["answer", "mark", "vote", "predict", "recall"];
 
-    /// One for this bank and these labs.
+    /// Creates an examiner for the given question bank and lab lines.
     #[must_use]
     pub fn new(bank: Bank, asked: Vec<AskedLine>) -> Self {
         Self { bank, asked }
     }
 
-    /// Answers a call, once what it tells is in the ledger.
+    /// Handles an API call. Any attempt is stored in `ledger` before the response is returned.
     ///
     /// # Errors
-    /// [`Declined`] for what is no answer, or cannot be kept.
+    /// Returns [`Declined`] if the request is invalid or the attempt can't be stored.
     pub fn examine(
         &self,
         call: &str,
@@ -82,7 +84,7 @@ impl Examiner {
         ledger: &dyn Ledger,
         at_ms: i64,
     ) -> Result<Value, Declined> {
-        // As far as a page can be believed.
+        // Clamp the numbers that the page reports, because they can't be trusted.
         let number = |name: &str, most: u64| sent[name].as_u64().unwrap_or(0).min(most);
         let how = Circumstances {
             at_ms,
@@ -100,7 +102,7 @@ impl Examiner {
         }
     }
 
-    /// Keeps a side of a poll, and says where the idea stands by now.
+    /// Records a poll vote. The response to a closing vote includes the reader's opening vote, for comparison.
     fn vote(
         &self,
         sent: &Value,
@@ -153,7 +155,7 @@ impl Examiner {
         Ok(self.judged(asked, told, predicted.attempt, predicted.right))
     }
 
-    /// The last prediction of each of these labs, as it was judged.
+    /// Returns the most recent graded prediction for each of `labs`.
     fn recall(&self, labs: &[String], ledger: &dyn Ledger) -> Result<Value, Declined> {
         let mut told = json!({});
         for asked in self.asked.iter().filter(|asked| labs.contains(&asked.lab)) {
@@ -193,7 +195,8 @@ impl Examiner {
         Ok(json!(kvorum_quiz::answer(ledger, &asked, &input, how)?))
     }
 
-    /// Keeps the learner's own mark: the points that a short answer made, or that an answer was right.
+    /// Records the learner's self-assessment: either the key points that a short answer covered, or that an answer was
+    /// correct.
     fn mark(&self, sent: &Value, ledger: &dyn Ledger) -> Result<Value, Declined> {
         let Some(attempt) = sent["attempt"].as_i64() else {
             return Err(send(
@@ -204,7 +207,7 @@ impl Examiner {
             kvorum_quiz::had_that(ledger, attempt)?;
             return Ok(Value::Null);
         };
-        // What is no place is place 0, which no question has.
+        // Map invalid entries to 0, which is never a valid point number.
         let had: Vec<usize> = had.iter().map(|place| read(place).unwrap_or(0)).collect();
         Ok(json!(kvorum_quiz::mark(
             ledger,

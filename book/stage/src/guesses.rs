@@ -1,41 +1,41 @@
-//! What readers predict of a lab, and what is said to those who are wrong: `book/predictions.toml`.
+//! Parses `book/predictions.toml`, which lists each lab's multiple-choice predictions and the feedback for wrong ones.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// The predictions that a lab offers.
+/// The multiple-choice predictions for one lab.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LabGuesses {
-    /// What it prints, in short.
+    /// The correct prediction, which is a short form of the lab's output.
     pub right: String,
-    /// What it does not.
+    /// The incorrect predictions.
     pub wrong: Vec<WrongGuess>,
 }
 
-/// A prediction that tempts.
+/// A plausible but incorrect prediction.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct WrongGuess {
-    /// As a reader would type it.
+    /// The prediction as a reader would type it.
     pub answer: String,
-    /// The id of the misconception that it shows.
+    /// The id of the misconception that this prediction reveals.
     pub misconception: Option<String>,
-    /// Why this run goes otherwise.
+    /// An explanation of why the lab produces a different result.
     pub feedback: String,
 }
 
 impl LabGuesses {
-    /// Those of all labs, by their paths.
+    /// Parses the predictions for all labs, keyed by lab path.
     ///
     /// # Errors
-    /// Says where the text is wrong.
+    /// Returns the TOML parser's message if the text is invalid.
     pub fn read(text: &str) -> Result<BTreeMap<String, Self>, String> {
         toml::from_str(text).map_err(|wrong| wrong.to_string())
     }
 
-    /// All answers, in an order that gives nothing away.
+    /// Returns all choices in sorted order, so that the order doesn't reveal the correct one.
     #[must_use]
     pub fn offered(&self) -> Vec<&str> {
         let mut all: Vec<&str> = self

@@ -1,8 +1,7 @@
-//! Small pieces of HTML that survive Markdown: text with its special characters replaced, and pictures
-//! that can stand in one page together.
+//! Helpers for generating HTML that can be embedded in Markdown, including text escaping and inline SVG.
 
-/// Text as HTML text or attribute value. Line breaks become references, because a blank line would end
-/// the HTML block in Markdown.
+/// Escapes text for use as HTML content or an attribute value. Line breaks become character references, because a blank
+/// line would end the HTML block in Markdown.
 pub fn escape(text: &str) -> String {
     let mut html = String::with_capacity(text.len());
     for character in text.chars() {
@@ -20,7 +19,7 @@ pub fn escape(text: &str) -> String {
     html
 }
 
-/// Author's prose with `code` in backticks, as HTML.
+/// Escapes text as HTML and converts spans in backticks to `<code>` elements.
 pub fn prose(text: &str) -> String {
     let mut html = String::new();
     for (index, part) in text.split('`').enumerate() {
@@ -35,8 +34,8 @@ pub fn prose(text: &str) -> String {
     html
 }
 
-/// A standalone SVG document made fit for a page: no prolog, and no blank line. The engine's pictures use
-/// no ids, so any number of them can stand in one page.
+/// Prepares an SVG document for inlining by removing its XML prolog and blank lines. The engine's SVGs use no ids, so a
+/// page can contain any number of them.
 pub fn embed_svg(svg: &str) -> String {
     let start = svg.find("<svg").unwrap_or(0);
     svg[start..]

@@ -1,14 +1,14 @@
-//! What the book's pages ask of the engine. JSON comes in and JSON goes out, and nothing is remembered in between.
+//! The stateless JSON API through which the book's pages call the engine.
 //!
-//! `kvorum learn` answers with this crate as it is compiled into the command; plain files answer with the same crate as
-//! WebAssembly, which the script `build` beside it makes.
+//! `kvorum learn` links this crate natively. The static site loads the same crate as WebAssembly, which is compiled by
+//! the `build` script in this directory.
 //!
-//! | call | what it answers |
+//! | Call | Response |
 //! |---|---|
-//! | `run` | what each line of a script did, and the films of its clusters |
-//! | `ring`, `tree` | a toy after what was done to it |
-//! | `curve` | a figure, measured by many runs |
-//! | `answer`, `mark`, `vote`, `predict`, `recall` | what the [`Examiner`] says, and keeps |
+//! | `run` | the output of each script line, and a recording of each cluster |
+//! | `ring`, `tree` | the state of an interactive figure after the reader's actions |
+//! | `curve` | a chart measured from many simulated requests |
+//! | `answer`, `mark`, `vote`, `predict`, `recall` | the result that the [`Examiner`] computes and stores |
 
 mod chart;
 mod curve;
@@ -31,15 +31,15 @@ use serde_json::Value;
 pub use examiner::{AskedLine, Examiner, PAGE_SEED};
 pub use run::PAGE_SCRIPT_BYTES_MAX;
 
-/// The calls that [`perform`] answers.
+/// The names of the API calls that [`perform`] handles.
 pub const PERFORMED: [&str; 4] = ["run", "ring", "tree", "curve"];
 
-/// Why a call has no answer, and what to do.
+/// The error returned by an API call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Declined {
-    /// Its kind, as HTTP numbers them.
+    /// The HTTP status code that classifies the error.
     pub status: u16,
-    /// For the reader.
+    /// The message shown to the reader.
     pub message: String,
 }
 
@@ -68,10 +68,11 @@ impl From<kvorum::Error> for Declined {
     }
 }
 
-/// Answers a call that needs no record. `stop` ends a script from another thread.
+/// Handles an API call that doesn't use the progress database. Another thread can cancel a running script through
+/// `stop`.
 ///
 /// # Errors
-/// [`Declined`] for what is no such call, or is past a limit.
+/// Returns [`Declined`] if the call is unknown, is malformed or exceeds a limit.
 pub fn perform(call: &str, sent: &Value, stop: &Stop) -> Result<Value, Declined> {
     match call {
         "run" => run::run(sent, stop),

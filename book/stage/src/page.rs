@@ -1,4 +1,5 @@
-//! The way in and out of WebAssembly: the page asks for room, writes its call there, and finds the answer in its place.
+//! The WebAssembly entry points. The page allocates a buffer, writes a JSON request into it, and reads the response
+//! from the same buffer.
 #![expect(unsafe_code, reason = "a page finds functions by their names")]
 
 use std::cell::RefCell;
@@ -15,7 +16,8 @@ thread_local! {
     static EXAMINER: RefCell<Option<Examiner>> = RefCell::default();
 }
 
-/// What a page hands in before its first answer: so the bank may change, and this program stay.
+/// The question bank, which the page sends before its first answer. Loading it at run time lets the bank change without
+/// a rebuild of the WebAssembly module.
 #[derive(Deserialize)]
 struct BankTexts {
     questions: Vec<String>,
@@ -24,7 +26,7 @@ struct BankTexts {
     asked: Vec<AskedLine>,
 }
 
-/// Where so many bytes stand; those that are there stay.
+/// Resizes the shared buffer to `bytes` bytes, preserving its contents, and returns a pointer to it.
 #[unsafe(no_mangle)]
 extern "C" fn stage_room(bytes: usize) -> *mut u8 {
     BYTES.with_borrow_mut(|room| {
@@ -33,7 +35,7 @@ extern "C" fn stage_room(bytes: usize) -> *mut u8 {
     })
 }
 
-/// Answers the call that stands in the room, and returns the answer's length.
+/// Handles the request in the shared buffer, replaces it with the response, and returns the response's length in bytes.
 #[unsafe(no_mangle)]
 extern "C" fn stage_call() -> usize {
     let asked = serde_json::from_slice(&BYTES.take()).map_err(Declined::impossible);

@@ -1,4 +1,5 @@
-//! `ring`: a ring whose tokens the reader has put, what its last change moved, and what that would move elsewhere.
+//! Implements the `ring` call for the interactive hash ring. It reports which keys the reader's last change moved, and
+//! how many other placement algorithms would move.
 
 use std::sync::Arc;
 
@@ -10,9 +11,9 @@ use serde_json::{Value, json};
 
 use crate::{Declined, within};
 
-/// As many as there are colours.
+/// The maximum number of nodes, which is limited by the number of available colors.
 const NODES_MAX: usize = 8;
-/// For each unit of weight.
+/// The maximum number of virtual nodes per unit of weight.
 const TOKENS_MAX: usize = 64;
 const WEIGHT_MAX: usize = 4;
 const KEYS_DRAWN: u64 = 120;
@@ -34,7 +35,7 @@ pub(crate) struct RingAsked {
 
 #[derive(Deserialize, Serialize)]
 struct ToyRing {
-    /// Tokens for each unit of weight.
+    /// The number of virtual nodes per unit of weight.
     each: u32,
     members: Vec<ToyMember>,
 }
@@ -44,12 +45,12 @@ struct ToyMember {
     node: u32,
     zone: u32,
     weight: u32,
-    /// Fractions of a turn.
+    /// The positions of the node's tokens, as fractions of the ring from 0 to 1.
     tokens: Vec<f64>,
 }
 
 impl ToyRing {
-    /// Draws the tokens that a member lacks, and takes away those that it has too many.
+    /// Adds or removes tokens until each member has the number that its weight requires, then builds the ring.
     fn complete(&mut self) -> Result<Ring, Declined> {
         within("nodes", self.members.len(), 1, NODES_MAX)?;
         within("tokens", self.each as usize, 1, TOKENS_MAX)?;
@@ -63,7 +64,7 @@ impl ToyRing {
                 .tokens
                 .extend(missing.map(|index| Token::of_node(SEED, node, index).turn()));
             for turn in &member.tokens {
-                // Two that are dragged onto one spot differ in their lowest bits.
+                // Put the token's index in the low bits, so that two tokens dragged to the same spot stay distinct.
                 let position = (turn.rem_euclid(1.0) * f64::from(u32::MAX)) as u64;
                 tokens.push((Token(position << 32 | tokens.len() as u64), node));
             }
@@ -104,7 +105,7 @@ pub(crate) fn ring(mut asked: RingAsked) -> Result<Value, Declined> {
         .iter()
         .map(|(node, share)| (node.0.to_string(), json!([after.share(*node), share])));
     let mut figures = vec![compared(&before, &after, copies)];
-    // Only a ring has tokens to move.
+    // Compare with other algorithms only when the membership changed, because they have no tokens to drag.
     if before.members() != after.members() {
         for kind in RIVALS {
             figures.push(rival(kind, before.members(), after.members(), copies)?);

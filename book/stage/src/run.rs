@@ -1,4 +1,4 @@
-//! `run`: a script, filmed.
+//! Implements the `run` call, which runs a script and records it for the player.
 
 use kvorum::base::stop::Stop;
 use kvorum::script::{self, Report, RunOptions, ScriptError, Session, Step};
@@ -8,16 +8,18 @@ use crate::Declined;
 use crate::scene::scene;
 use crate::steps::steps_html;
 
-/// A script in a page, bytes; a lab of the book is a few hundred.
+/// The maximum size of a script run from a page, in bytes. A typical lab has a few hundred bytes.
 pub const PAGE_SCRIPT_BYTES_MAX: usize = 1 << 16;
 
-/// What a script may print, draw and film, bytes. A ring is some 30,000.
+/// The maximum total size of a script's output, diagrams and recordings, in bytes. One ring diagram takes about 30,000
+/// bytes.
 const SHOWN_BYTES_MAX: usize = 8 << 20;
 
-/// The name of a page's script in messages.
+/// The file name that error messages use for a script run from a page.
 const FILE: &str = "lab.kv";
 
-/// With `"edited": true` nothing is held against a line: what it states was written for another script.
+/// Runs the script in the request. With `"edited": true`, assertions are ignored, because they were written for the
+/// original script.
 pub(crate) fn run(sent: &Value, stop: &Stop) -> Result<Value, Declined> {
     let Some(script) = sent["script"].as_str() else {
         return Err(Declined::new(
@@ -48,7 +50,7 @@ pub(crate) fn run(sent: &Value, stop: &Stop) -> Result<Value, Declined> {
     }))
 }
 
-/// Runs the script line by line, because what its lines print and draw must end before it fills the memory.
+/// Runs and records the script one line at a time, so that it can be stopped before its output exhausts memory.
 fn filmed(script: &str, is_edited: bool, stop: &Stop) -> Result<(Report, Vec<Value>), Declined> {
     let script = script::check(FILE, script).map_err(Declined::impossible)?;
     let mut session = Session::filmed(&RunOptions {
@@ -83,7 +85,8 @@ fn filmed(script: &str, is_edited: bool, stop: &Stop) -> Result<(Report, Vec<Val
     Ok((Report { steps, cluster }, scenes))
 }
 
-/// A line that builds on a request which was never sent, as one to a node that the reader has killed.
+/// Returns a placeholder step for a line that depends on a request that was never sent, such as a request to a node
+/// that the reader killed.
 fn not_run(line: &str, wrong: ScriptError) -> Step {
     Step {
         line: wrong.line,

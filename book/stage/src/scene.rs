@@ -1,4 +1,5 @@
-//! The film of one cluster as the player reads it: `Scene` and `Frame` in `book/theme.d.ts`. Times are nanoseconds.
+//! Converts a cluster's recording to the JSON format that the player reads (`Scene` and `Frame` in `book/theme.d.ts`).
+//! Times are in nanoseconds.
 
 use kvorum::NodeId;
 use kvorum::blocking::{Cluster, SETTINGS};
@@ -7,7 +8,7 @@ use kvorum::ring::Token;
 use kvorum::sim::trace::{EventKind, Film, FilmFrame, Lost, NodeSight, ShownVersion};
 use serde_json::{Value, json};
 
-/// None where no line was run on it.
+/// Returns the cluster's recording as JSON, or `None` if no script line ran on the cluster.
 pub(crate) fn scene(cluster: &Cluster) -> Option<Value> {
     let film = cluster.trace().film()?;
     let nodes = around_the_ring(cluster, film);
@@ -35,7 +36,8 @@ pub(crate) fn scene(cluster: &Cluster) -> Option<Value> {
     }))
 }
 
-/// The nodes as a walk from the first key meets them, so that its owners stand together.
+/// Returns the nodes in ring order, starting from the first key, so that the key's replicas are drawn next to each
+/// other.
 fn around_the_ring(cluster: &Cluster, film: &Film) -> Vec<NodeId> {
     let mut nodes = cluster.nodes();
     if let (Some(ring), Some(key)) = (cluster.placement().as_ring(), film.keys().first()) {
@@ -82,7 +84,8 @@ fn sight(node: NodeId, seen: &NodeSight) -> Value {
 
 fn event(film: &Film, nodes: &[NodeId], what: &EventKind) -> Value {
     let of_node = |kind: &str, node: &NodeId| json!({ "kind": kind, "node": node.0, "text": what.to_string() });
-    // Nothing gets from a group to a later one; nor back, unless it is `oneway` or `hold`.
+    // These events block messages from each group to later groups. The reverse direction is blocked too, except for
+    // `oneway` and `hold`.
     let between = |kind: &str, groups: &[&[NodeId]]| {
         let groups: Value = groups.iter().map(|group| numbers(group)).collect();
         json!({ "kind": kind, "groups": groups, "text": what.to_string() })

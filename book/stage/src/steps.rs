@@ -1,10 +1,10 @@
-//! A script, and what its lines did, as HTML.
+//! Renders a script and its output as HTML.
 
 use kvorum::script::Step;
 
 use crate::html::{embed_svg, escape, prose};
 
-/// A picture with its caption.
+/// Wraps an SVG and its caption in a `<figure>` element.
 pub fn figure(svg: &str, caption: &str) -> String {
     format!(
         "<figure class=\"picture\">\n{}\n<figcaption>{}</figcaption></figure>",
@@ -13,7 +13,8 @@ pub fn figure(svg: &str, caption: &str) -> String {
     )
 }
 
-/// What each line did: a list with the lines' output and pictures. No blank line stands in it.
+/// Renders the steps as a list with their output and diagrams. The HTML contains no blank lines, so it can be embedded
+/// in Markdown.
 pub fn steps_html(steps: &[Step]) -> String {
     let mut html = String::from("<ol class=\"steps\">\n");
     for step in steps {
@@ -32,7 +33,7 @@ pub fn steps_html(steps: &[Step]) -> String {
         ));
         let printed = step.printed.trim_end();
         if printed.contains('\n') && step.picture.is_some() {
-            // The text is the picture once more, for a terminal.
+            // Skip the printed text, which is only the terminal version of the diagram.
         } else if printed.contains('\n') {
             html.push_str(&format!("<pre class=\"printed\">{}</pre>", escape(printed)));
         } else if !printed.is_empty() {
@@ -61,7 +62,7 @@ pub fn steps_html(steps: &[Step]) -> String {
     html
 }
 
-/// A script with its parts in spans: comment, verb, setting, node.
+/// Highlights a script by wrapping its comments, labels, verbs and settings in `<span>` elements.
 pub fn highlighted(script: &str) -> String {
     let lines: Vec<String> = script.lines().map(highlighted_line).collect();
     lines.join("&#10;")

@@ -1,4 +1,5 @@
-//! `tree`: the engine's store, very small, on a disk in memory. Each call does all that the reader did, from the start.
+//! Implements the `tree` call for the interactive LSM tree, using a tiny instance of the real store on an in-memory
+//! disk. Each call replays all of the reader's actions from the start.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,16 +23,17 @@ const DEEDS_MAX: usize = 1_000;
 const MEMTABLE_BYTES: u64 = 8 << 10;
 const VALUE_WORDS: usize = 25;
 const WRITES_A_POUR: usize = 12;
-/// A merge takes several steps, so that it can be killed in the middle.
+/// The byte budget for one background step. It is small so that a compaction takes several steps and can be interrupted
+/// by a crash.
 const STEP_BYTES: u64 = 2 * MEMTABLE_BYTES;
-/// Each deed takes a second.
+/// The simulated time that each action takes, in milliseconds.
 const DEED_MS: u64 = 1_000;
 const TTL_MS: u64 = 20_000;
 
 #[derive(Deserialize)]
 pub(crate) struct TreeAsked {
     policy: TreePolicy,
-    /// Of a filter, for each key; 0 is none.
+    /// The number of Bloom filter bits per key, or 0 for no filter.
     bits: u8,
     deeds: Vec<TreeDeed>,
 }
@@ -47,7 +49,8 @@ enum TreePolicy {
 #[derive(Clone, Copy, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum TreeDeed {
-    /// Upkeep where some is due; else writes, of which so many in a hundred are deletes, and so many expire.
+    /// Runs one step of pending flush or compaction work, or writes random keys if there is none. The fields are the
+    /// percentage of deletes and the percentage of writes with a TTL.
     Pour(u8, u8),
     Put(u16),
     Delete(u16),
@@ -61,9 +64,9 @@ struct ToyTree {
     clock: Arc<ManualClock>,
     store: Store,
     rng: Rng,
-    /// What was acknowledged: by key, the value and its deadline.
+    /// The acknowledged writes, as a map from key to value and expiration time in milliseconds.
     promised: BTreeMap<u16, (Vec<u8>, u64)>,
-    /// Of the store's earlier lives: bytes given to it, and bytes that it wrote.
+    /// The user bytes received and the disk bytes written before the store's last restart.
     past: (u64, u64),
 }
 
@@ -144,7 +147,7 @@ impl ToyTree {
         })
     }
 
-    /// Does it, and says what came of it.
+    /// Applies an action to the store and returns a description of the result for the reader.
     fn take(&mut self, deed: TreeDeed) -> Result<String> {
         self.clock.set(Wall(self.clock.now().0 + DEED_MS));
         Ok(match deed {
@@ -261,7 +264,7 @@ impl ToyTree {
         ))
     }
 
-    /// What a read must find.
+    /// Returns the value that a read of `key` must return, or `None` if the key is absent or expired.
     fn due(&self, key: u16) -> Option<&[u8]> {
         let (value, deadline_ms) = self.promised.get(&key)?;
         (*deadline_ms > self.clock.now().0).then_some(value)

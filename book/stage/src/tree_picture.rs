@@ -1,9 +1,9 @@
-//! A store's levels as HTML, which fits any width: each table lies over the keys that it spans.
+//! Renders the levels of an LSM tree as HTML that scales to any width. Each SSTable is a bar that spans its key range.
 
 use kvorum::storage::describe::TableMeta;
 use kvorum::storage::{Store, StoreStats};
 
-/// The toy's keys are `k000` to `k999`.
+/// The number of keys in the interactive LSM tree, which are named `k000` to `k999`.
 pub(crate) const KEYS: u16 = 1_000;
 
 pub(crate) fn key_name(key: u16) -> String {
@@ -21,7 +21,8 @@ fn percent(keys: u16) -> f64 {
     100.0 * f64::from(keys) / f64::from(KEYS)
 }
 
-/// Tables after `newest_before` are shown as new. `amplification` is that of writes and of space.
+/// Renders the store's memtable and levels. SSTables with an id above `newest_before` are highlighted as new.
+/// `amplification` holds the write amplification and the space amplification.
 pub(crate) fn picture(
     store: &Store,
     newest_before: u64,

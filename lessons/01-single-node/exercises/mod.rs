@@ -9,7 +9,7 @@ mod versioned_map;
 #[path = "wal-codec/check.rs"]
 mod wal_codec;
 
-/// In their order.
+/// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("01-single-node/exercises/wal-codec", wal_codec),
     folder!("01-single-node/exercises/versioned-map", versioned_map),

@@ -9,7 +9,7 @@ mod plan_moves;
 #[path = "ring/check.rs"]
 mod ring;
 
-/// In their order.
+/// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("02-consistent-hashing/exercises/ring", ring, part),
     folder!("02-consistent-hashing/exercises/jump-hash", jump_hash),

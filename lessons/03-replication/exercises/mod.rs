@@ -9,7 +9,7 @@ mod quorum_write;
 #[path = "resolve-read/check.rs"]
 mod resolve_read;
 
-/// In their order.
+/// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("03-replication/exercises/quorum-write", quorum_write),
     folder!("03-replication/exercises/resolve-read", resolve_read, part),

@@ -9,7 +9,7 @@ mod session_client;
 #[path = "stale-probability/check.rs"]
 mod stale_probability;
 
-/// In their order.
+/// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!(
         "04-consistency/exercises/stale-probability",

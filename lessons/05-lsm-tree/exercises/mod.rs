@@ -9,7 +9,7 @@ mod merge_runs;
 #[path = "mini-lsm/check.rs"]
 mod mini_lsm;
 
-/// In their order.
+/// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("05-lsm-tree/exercises/bloom", bloom, part),
     folder!("05-lsm-tree/exercises/merge-runs", merge_runs),

@@ -9,7 +9,7 @@ mod phi_detector;
 #[path = "swim-node/check.rs"]
 mod swim_node;
 
-/// In their order.
+/// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("06-gossip/exercises/phi-detector", phi_detector, part),
     folder!("06-gossip/exercises/merge-member", merge_member),

@@ -12,7 +12,7 @@ mod vectors;
 #[path = "version-vector/check.rs"]
 mod version_vector;
 
-/// In their order.
+/// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("07-conflicts/exercises/version-vector", version_vector),
     folder!("07-conflicts/exercises/dvv-cell", dvv_cell, part),

@@ -1,4 +1,4 @@
-//! Version vectors as the exercises send and get them: a map from a server's name to its count.
+//! The version vector format that the exercises use: a map from server name to counter.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -8,12 +8,12 @@ use kvorum::causal::{Actor, Dot, VersionVector};
 
 use crate::exercise::Value;
 
-/// Each server's count, none of 0.
+/// A version vector. Servers whose counter is 0 are omitted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Vector(pub(super) BTreeMap<String, u64>);
 
 impl Vector {
-    /// The vector that a value is, with counts from 1.
+    /// Parses a map from server names to positive counters. Returns `None` for any other value.
     pub(super) fn read(value: &Value) -> Option<Self> {
         let Value::Map(pairs) = value else {
             return None;
@@ -30,14 +30,14 @@ impl Vector {
         self.0.get(server).copied().unwrap_or(0)
     }
 
-    /// The first server of whose writes this one has seen more.
+    /// Returns the first server whose counter is higher in `self` than in `other`, with that counter.
     pub(super) fn ahead_of(&self, other: &Self) -> Option<(&str, u64)> {
         let mut counts = self.0.iter();
         let ahead = counts.find(|(server, count)| **count > other.count(server));
         ahead.map(|(server, count)| (server.as_str(), *count))
     }
 
-    /// The same in the engine's own type.
+    /// Converts this vector to the engine's `VersionVector`.
     pub(super) fn engine(&self) -> VersionVector {
         let mut vector = VersionVector::default();
         for (server, count) in &self.0 {
@@ -47,7 +47,7 @@ impl Vector {
         vector
     }
 
-    /// What an engine's vector counts of these servers.
+    /// Converts the engine's `VersionVector`, keeping only the counters of `servers`.
     pub(super) fn of_engine<'a>(
         vector: &VersionVector,
         servers: impl IntoIterator<Item = &'a str>,
@@ -59,7 +59,8 @@ impl Vector {
     }
 }
 
-/// The engine's name of a server. The last letters of the names in an exercise differ.
+/// Maps a server name to an engine actor id. It uses only the name's last character, which is unique within an
+/// exercise.
 pub(super) fn actor(server: &str) -> Actor {
     let last = server.bytes().last().unwrap_or_default();
     Actor::new(NodeId(u32::from(last)), 1)

@@ -9,7 +9,7 @@ mod merkle;
 #[path = "repair-pair/check.rs"]
 mod repair_pair;
 
-/// In their order.
+/// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("08-anti-entropy/exercises/hint-store", hint_store, part),
     folder!("08-anti-entropy/exercises/merkle", merkle, part),

@@ -1,9 +1,10 @@
-//! A learner's cache in front of a running cluster, and the engine's own policy beside it, on the same requests.
+//! Runs the learner's cache in front of a simulated cluster, using the cache-aside pattern. The engine's eviction
+//! policy gets the same requests, for comparison.
 //!
 //! ```text
-//!   get k7 --> cache --there--> the value that it has
-//!                '------not---> cluster --> the cache is given the value
-//!   put k7 --> cluster --acknowledged--> what the cache has is not valid any more
+//!   get k7 --> cache --hit---> return the cached value
+//!                '----miss---> cluster --> fill the cache
+//!   put k7 --> cluster --acknowledged--> invalidate the cached value
 //! ```
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,34 +21,36 @@ use kvorum::script::{RunOptions, Session};
 
 use crate::exercise::Stage;
 
-/// Keys that the cache has room for.
+/// The capacity of the cache, in keys.
 pub(super) const CAPACITY: u32 = 12;
-/// So many keys get most of the requests, and these, now and then, the others.
+/// The number of hot keys. They get the fraction `HOT_SHARE` of requests, and the other keys up to `KEYS` get the rest.
 const HOT: u64 = 8;
 const HOT_SHARE: f64 = 0.8;
 const KEYS: u64 = 79;
-/// What a report reads, each once.
+/// The keys that a scan reads, once each.
 const SCANNED: core::ops::RangeInclusive<u64> = 80..=99;
-/// Requests between two reports.
+/// The number of requests between two scans.
 const REQUESTS: usize = 200;
-/// Of a hundred reads the cache may answer so many fewer than the engine's own. Chance makes two or three.
+/// How far the learner's hit rate may fall below the engine's, in percentage points. Random variation accounts for two
+/// or three.
 const FEWER_MAX: usize = 6;
-/// With fewer reads chance decides.
+/// The minimum number of reads for a meaningful comparison of hit rates.
 const READS_MIN: usize = 100;
 
-/// The learner's cache, as whoever stands between the clients and the cluster uses it.
+/// The operations that a cache-aside client performs on the learner's cache.
 pub(super) trait Cache {
-    /// The value of a key, where it is there.
+    /// Returns the cached value, or `None` on a miss.
     fn get(&mut self, key: u64) -> Option<String>;
 
-    /// The cluster has given the value of a key that was not there.
+    /// Stores a value that was read from the cluster after a miss.
     fn fill(&mut self, key: u64, value: &str);
 
-    /// The cluster has taken another value.
+    /// Invalidates the cached value after a write to the cluster.
     fn invalidate(&mut self, key: u64);
 }
 
-/// A few hot keys, a report that reads others once, and the hot keys again; nodes die and come back meanwhile.
+/// Generates script lines that alternate between a scan of cold keys and traffic on a few hot keys. Nodes are killed
+/// and restarted along the way.
 pub(super) fn requests(rng: &mut Rng) -> Vec<String> {
     let (mut lines, mut down) = (Vec::new(), None);
     for _ in 0..2 {
@@ -70,7 +73,7 @@ pub(super) fn requests(rng: &mut Rng) -> Vec<String> {
     lines
 }
 
-/// Runs requests with a cache in front, and the engine's `policy` in another one of the same size.
+/// Runs the requests through the learner's cache, and through a cache of the same size that uses the engine's `policy`.
 pub(super) fn run(
     lines: &[String],
     stage: &Stage,
@@ -111,7 +114,7 @@ pub(super) fn run(
                 }
             }
             (["put", _, value], Some(key)) => {
-                // Of a write that failed nobody knows whether it took effect.
+                // A failed write may or may not have been applied, so the key's value becomes unknown.
                 let taken = ask(line).map(|_| (*value).to_owned());
                 run.newest.insert(key, taken);
                 engine.put(key);
@@ -135,16 +138,16 @@ pub(super) fn run(
     })
 }
 
-/// The engine's own policy.
+/// The reference cache, which uses the engine's eviction policy.
 struct Engine {
     name: &'static str,
     replay: Replay,
-    /// Keys whose value has been replaced since it was read.
+    /// Cached keys that were overwritten after they were last read.
     invalid: BTreeSet<u64>,
 }
 
 impl Engine {
-    /// Whether it answers a read.
+    /// Simulates a read and returns whether it is a cache hit.
     fn get(&mut self, key: u64, now_ms: u64) -> bool {
         let there = self.replay.access(key, now_ms);
         !self.invalid.remove(&key) && there
@@ -157,16 +160,16 @@ impl Engine {
     }
 }
 
-/// What was seen so far.
+/// The results collected so far in one run.
 #[derive(Default)]
 struct Run {
-    /// What the cluster has taken or told last; none where that is not known.
+    /// The latest value written to or read from the cluster for each key, or `None` if it is unknown.
     newest: BTreeMap<u64, Option<String>>,
     reads: usize,
-    /// Reads that the learner's cache answered, and the engine's.
+    /// The number of hits in the learner's cache and in the engine's cache, in that order.
     answered: [usize; 2],
     script: Vec<String>,
-    /// Keys that were read since the last line of the script.
+    /// The keys that were read since the last line was added to `script`.
     read: Vec<u64>,
     acted_until: Mono,
     broken: Option<String>,
@@ -187,7 +190,7 @@ impl Run {
         }
     }
 
-    /// One more line, and before it the reads, of which the first and the last are told.
+    /// Appends the pending reads and then `line` to the script. A long run of reads is shortened to its first and last.
     fn tell(&mut self, line: Option<&String>) {
         let read = core::mem::take(&mut self.read);
         let get = |key: &u64| format!("get k{key}");

@@ -10,7 +10,7 @@ mod tiny_lfu;
 #[path = "ttl-map/check.rs"]
 mod ttl_map;
 
-/// In their order.
+/// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("09-expiry/exercises/ttl-map", ttl_map),
     folder!("09-expiry/exercises/sampled-lru", sampled_lru, front),

@@ -9,7 +9,7 @@ mod estimate;
 #[path = "tiny-dynamo/check.rs"]
 mod tiny_dynamo;
 
-/// In their order.
+/// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("10-mock-interview/exercises/estimate", estimate),
     folder!("10-mock-interview/exercises/choose-config", choose_config),

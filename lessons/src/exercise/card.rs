@@ -1,4 +1,4 @@
-//! An exercise's `exercise.toml`.
+//! The format of an exercise's `exercise.toml`.
 
 use serde::Deserialize;
 
@@ -7,78 +7,78 @@ use super::form::Layer;
 use super::language::Language;
 use super::workshop::WORKSHOP;
 
-/// What is known of an exercise before its code is looked at.
+/// An exercise's metadata, as read from `exercise.toml`.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Card {
-    /// Its name in the record and on the command line. It never changes.
+    /// The exercise's name in the progress database and on the command line. It must never change.
     pub id: String,
-    /// The lesson and its place in it: `2.1`.
+    /// The lesson number and the exercise's position in the lesson, such as `2.1`.
     pub number: String,
-    /// Its title.
+    /// The title shown to the learner.
     pub title: String,
-    /// 1 to 5.
+    /// The difficulty, from 1 (easiest) to 5 (hardest).
     pub difficulty: u8,
-    /// What it usually takes.
+    /// The typical time to solve it, in minutes.
     pub minutes: u32,
-    /// What it practises.
+    /// The concepts that the exercise practices.
     pub concepts: Vec<String>,
-    /// Ids of the exercises that it builds on.
+    /// The ids of the prerequisite exercises.
     pub builds_on: Vec<String>,
-    /// The class whose object is checked. Without one the functions of the file are.
+    /// The class under test. If `None`, the checks call the file's top-level functions.
     pub class: Option<String>,
-    /// The learner's file in Python.
+    /// The name of the learner's Python file.
     pub python: String,
-    /// The learner's file in Java: its name is that of its class.
+    /// The name of the learner's Java file, which must match its class name.
     pub java: String,
-    /// Three hints: where to look, what to do, nearly how.
+    /// Three increasingly specific hints: where to look, what to do, and almost how to do it.
     pub hints: [String; 3],
-    /// What a strong answer also does.
+    /// Additional points that a strong interview answer would cover.
     pub strong: String,
-    /// What the solution costs, in time and memory.
+    /// The time and memory complexity of the solution.
     pub cost: String,
-    /// What an interviewer asks next, and what to say.
+    /// An interviewer's likely follow-up question, with its answer.
     pub follow_up: String,
-    /// Mistakes that people make.
+    /// Common mistakes that the checks must catch.
     #[serde(rename = "mutant")]
     pub mutants: Vec<Mutant>,
 }
 
-/// A mistake that people make, as a change of the solution.
+/// A common mistake, expressed as an edit to the reference solution.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Mutant {
-    /// Its name.
+    /// The name that identifies this mutant in lint findings.
     pub name: String,
-    /// The mistake, in a sentence.
+    /// A one-sentence description of the mistake.
     pub mistake: String,
-    /// The layer that must be the first to catch it.
+    /// The test layer that must be the first to catch this mistake.
     pub caught_by: Layer,
-    /// In the Python solution.
+    /// The edit to the Python solution.
     pub python: Change,
-    /// In the Java solution.
+    /// The edit to the Java solution.
     pub java: Change,
 }
 
-/// A piece of a solution, which stands there once, and what stands in its place.
+/// A text replacement in a reference solution.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Change {
-    /// The piece.
+    /// The text to replace, which must occur exactly once in the solution.
     pub from: String,
-    /// What replaces it.
+    /// The replacement text.
     pub to: String,
 }
 
 impl Card {
-    /// The lesson's number.
+    /// Returns the number of the lesson that this exercise belongs to.
     #[must_use]
     pub fn lesson(&self) -> u8 {
         let (lesson, _) = self.number.split_once('.').unwrap_or_default();
         lesson.parse().unwrap_or_default()
     }
 
-    /// What is told after a pass, each text with its title.
+    /// Returns the notes shown after the learner passes, as pairs of title and text.
     #[must_use]
     pub fn beyond(&self) -> [(&'static str, &str); 3] {
         [
@@ -88,7 +88,7 @@ impl Card {
         ]
     }
 
-    /// The name of the learner's file.
+    /// Returns the name of the learner's file for `language`.
     #[must_use]
     pub fn file(&self, language: Language) -> &str {
         match language {
@@ -97,18 +97,18 @@ impl Card {
         }
     }
 
-    /// That name without its ending.
+    /// Returns the name of the learner's file without its extension.
     pub(super) fn stem(&self, language: Language) -> &str {
         let file = self.file(language);
         file.split_once('.').map_or(file, |(stem, _)| stem)
     }
 
-    /// Where a check keeps the picture of a failure, from the folder in which the learner's is.
+    /// Returns the path of the failure diagram, relative to the parent of the `kvorum-exercises` folder.
     pub(super) fn picture(&self) -> String {
         format!("{WORKSHOP}/{}/{PICTURE}", self.folder())
     }
 
-    /// The learner's folder for it: `2.1-ring`.
+    /// Returns the name of the learner's folder for this exercise, such as `2.1-ring`.
     #[must_use]
     pub fn folder(&self) -> String {
         format!("{}-{}", self.number, self.id)
@@ -116,7 +116,7 @@ impl Card {
 }
 
 impl Mutant {
-    /// The solution with this mistake; none where the piece does not stand there once.
+    /// Returns `solution` with this mistake applied, or `None` if the text to replace doesn't occur exactly once.
     #[must_use]
     pub fn applied(&self, solution: &str, language: Language) -> Option<String> {
         let Change { from, to } = match language {

@@ -1,5 +1,4 @@
-//! The exercises that there are. An exercise is a folder; it takes part by its lines in `exercises/mod.rs` of its
-//! lesson.
+//! The catalog of exercises. Each exercise is a folder that is registered in its lesson's `exercises/mod.rs`.
 
 use std::borrow::Cow;
 use std::path::Path;
@@ -14,7 +13,7 @@ use super::form::Checks;
 use super::language::Language;
 use super::whole::Ordeal;
 
-/// The files of an exercise, as they stand in the program.
+/// An exercise's checks and embedded files.
 struct Folder {
     path: &'static str,
     checks: Checks,
@@ -24,7 +23,7 @@ struct Folder {
     texts: [&'static str; TEXTS.len()],
 }
 
-/// The files of an exercise's folder that are read as text.
+/// The names of the text files that every exercise folder contains.
 const TEXTS: [&str; 6] = [
     "exercise.toml",
     "task.md",
@@ -34,7 +33,8 @@ const TEXTS: [&str; 6] = [
     "java/solution.java",
 ];
 
-/// The folder of an exercise, and the module of its `check.rs`; then `part`, `front` or `whole` where there is more.
+/// Builds a `Folder` from an exercise's path and its `check.rs` module. Add `part`, `front` or `whole` if the exercise
+/// also has cluster tests.
 macro_rules! folder {
     ($path:literal, $module:ident, part) => {
         Folder {
@@ -94,7 +94,7 @@ mod lesson_09;
 #[path = "../../10-mock-interview/exercises/mod.rs"]
 mod lesson_10;
 
-/// In the order of the course.
+/// The exercises of each lesson, in course order.
 static FOLDERS: [&[Folder]; 10] = [
     lesson_01::FOLDERS,
     lesson_02::FOLDERS,
@@ -108,20 +108,20 @@ static FOLDERS: [&[Folder]; 10] = [
     lesson_10::FOLDERS,
 ];
 
-/// An exercise.
+/// A coding exercise, with its task, checks, starter files and reference solutions.
 #[derive(Clone, Debug)]
 pub struct Exercise {
-    /// Its folder in `lessons/`.
+    /// The path of the exercise's folder in `lessons/`.
     pub path: &'static str,
-    /// Its card.
+    /// The metadata from `exercise.toml`.
     pub card: Card,
-    /// What is checked.
+    /// The examples and property tests.
     pub checks: Checks,
-    /// How a cluster runs on it, where it is a part of one.
+    /// The cluster test, if the learner's code is a component inside each node.
     pub part: Option<Part>,
-    /// How a cluster runs behind it, where it stands in front of one.
+    /// The cluster test, if the learner's code runs in front of a cluster.
     pub front: Option<Front>,
-    /// What a whole node has to bear, where the learner writes one.
+    /// The fault scenarios, if the learner implements a whole node.
     pub ordeal: Option<Ordeal>,
     task: Cow<'static, str>,
     starters: [Cow<'static, str>; 2],
@@ -150,19 +150,19 @@ impl Exercise {
         })
     }
 
-    /// What a cluster goes through with it, where one does.
+    /// Returns the exercise's cluster test (`front` or `part`), if it has one.
     pub(super) fn play(&self) -> Option<&dyn Play> {
         let front = self.front.as_ref().map(|front| front as &dyn Play);
         front.or(self.part.as_ref().map(|part| part as &dyn Play))
     }
 
-    /// The text of the task, Markdown.
+    /// Returns the task as Markdown, with identifiers in the naming style of `language`.
     #[must_use]
     pub fn task(&self, language: Language) -> String {
         language.told(&self.task)
     }
 
-    /// The file that a learner begins with: the task, an example, and a stub that runs.
+    /// Returns the starter file, which contains the task, an example and a runnable stub.
     #[must_use]
     pub fn starter(&self, language: Language) -> String {
         let examples = (self.checks.examples)();
@@ -177,7 +177,7 @@ impl Exercise {
                 .into_iter()
                 .find_map(|(gap, lines)| Some((line.split_once(gap)?.0, lines?)));
             match filled {
-                // Each line begins as the gap's own does: ` * `, or nothing.
+                // Give each inserted line the same prefix as the placeholder, such as ` * ` in a Javadoc comment.
                 Some((margin, lines)) => lines.iter().for_each(|line| {
                     text.push_str(format!("{margin}{line}").trim_end());
                     text.push('\n');
@@ -188,13 +188,13 @@ impl Exercise {
         text
     }
 
-    /// A solution.
+    /// Returns the reference solution for `language`.
     #[must_use]
     pub fn solution(&self, language: Language) -> &str {
         of(&self.solutions, language)
     }
 
-    /// Which text of the task was solved: it changes with the text.
+    /// Returns a hash of the task text, which identifies the revision that a learner solved.
     #[must_use]
     pub fn revision(&self) -> String {
         format!("{:016x}", hash64(self.task.as_bytes()))
@@ -208,10 +208,10 @@ fn of<'a>(texts: &'a [Cow<'static, str>; 2], language: Language) -> &'a str {
     }
 }
 
-/// Every exercise, in the order of the course.
+/// Returns all exercises in course order.
 ///
 /// # Panics
-/// Never: the tests read every card.
+/// Panics if an embedded `exercise.toml` is invalid, which the tests rule out.
 #[must_use]
 pub fn exercises() -> &'static [Exercise] {
     static ALL: LazyLock<Vec<Exercise>> = LazyLock::new(|| {
@@ -223,11 +223,11 @@ pub fn exercises() -> &'static [Exercise] {
     &ALL
 }
 
-/// Every exercise, its texts read from a `lessons` folder: what their author is writing. The checks are those inside
-/// the program.
+/// Returns all exercises with their text files read from the `lessons` directory, so that authors can test edits
+/// without rebuilding. The checks are still the compiled-in ones.
 ///
 /// # Errors
-/// [`ExerciseError`] for a file that is missing or malformed.
+/// Returns [`ExerciseError`] if a file is missing or malformed.
 pub fn exercises_in(lessons: &Path) -> Result<Vec<Exercise>, ExerciseError> {
     let read = |folder: &Folder| {
         let mut texts = [const { Cow::Borrowed("") }; TEXTS.len()];
@@ -244,7 +244,8 @@ pub fn exercises_in(lessons: &Path) -> Result<Vec<Exercise>, ExerciseError> {
 /// Exercises above this difficulty are hard.
 const HARD_ABOVE: u8 = 3;
 
-/// The exercise of a lesson whose pass shows that the lesson is known: the hardest, where it is a hard one.
+/// Returns the exercise that lets a learner test out of a lesson. It is the lesson's hardest exercise, provided that it
+/// is rated hard.
 #[must_use]
 pub fn tests_out(lesson: u8) -> Option<&'static Exercise> {
     let all = exercises().iter();
@@ -252,7 +253,8 @@ pub fn tests_out(lesson: u8) -> Option<&'static Exercise> {
     hard.max_by_key(|one| one.card.difficulty)
 }
 
-/// The exercises of a lesson, with what they take and how to begin, in Markdown; nothing for a lesson without any.
+/// Returns a Markdown table of a lesson's exercises with their difficulty, duration and start command, or `None` if the
+/// lesson has no exercises.
 #[must_use]
 pub fn overview(lesson: u8) -> Option<String> {
     let cards = exercises().iter().map(|exercise| &exercise.card);
@@ -277,7 +279,7 @@ pub fn overview(lesson: u8) -> Option<String> {
     })
 }
 
-/// The exercise of a number, `2.1` or `E2.1`, or of a name.
+/// Finds an exercise by its number (`2.1` or `E2.1`) or by its id.
 #[must_use]
 pub fn find(name: &str) -> Option<&'static Exercise> {
     let number = name.trim_start_matches(['E', 'e']);

@@ -1,4 +1,4 @@
-//! Running the checks of an exercise on a learner's file, layer by layer, until the first failure.
+//! Runs an exercise's checks on the learner's file, one test layer at a time, and stops at the first failure.
 #![expect(
     clippy::disallowed_methods,
     reason = "this reads the learner's file, draws a picture beside it, and keeps to a learner's patience"
@@ -22,57 +22,58 @@ use super::harness::{Harness, Raised};
 use super::language::Language;
 use super::value::Value;
 
-/// How long all tests together draw cases while a learner waits: a slow solution is checked by fewer.
+/// The total time budget for random test cases in an interactive check. A slow solution gets fewer cases.
 const DRAWING: Duration = Duration::from_secs(7);
-/// The same of a whole node.
+/// The total time budget for random scenarios when the learner implements a whole node.
 const WHOLE_DRAWING: Duration = Duration::from_secs(18);
-/// How long a test draws cases at most where nobody waits.
+/// The time budget for each test's random cases in a non-interactive run, such as the linter.
 const PATIENT_DRAWING: Duration = Duration::from_secs(120);
-/// Cases that are drawn however slow the solution is.
+/// The minimum number of random cases per property, however slow the solution is.
 const CASES_MIN: u32 = 10;
-/// How long a failure may be made smaller.
+/// The time limit for shrinking a failing case.
 const SHRINKING: Duration = Duration::from_secs(3);
-/// How often, at most.
+/// The maximum number of attempts when shrinking a failing case.
 pub(super) const SHRINK_TRIES_MAX: usize = 2_000;
-/// Characters kept of what all steps of a case print.
+/// The limit on the output captured from all steps of a test case, in characters.
 pub(super) const PRINTED_CHARS_MAX: usize = 4_000;
 
-/// What a check came to.
+/// The result of checking a learner's file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Checked {
-    /// What ran, in order; the last one failed if there is a failure.
+    /// The tests that ran, in order. If there is a failure, it belongs to the last test.
     pub tests: Vec<Tested>,
-    /// The first failure, at its smallest.
+    /// The first failure, shrunk to a minimal case.
     pub failure: Option<Failure>,
 }
 
-/// One test that ran.
+/// A test that was run during a check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tested {
-    /// What should hold.
+    /// The test's name, which states the expected behavior.
     pub name: String,
-    /// Its layer.
+    /// The test layer that the test belongs to.
     pub layer: Layer,
-    /// How many cases of it were tried.
+    /// The number of test cases that were run.
     pub cases: u32,
 }
 
-/// Who waits for a check.
+/// The audience of a check, which determines its time budget and whether failures are shrunk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Reader {
-    /// Somebody who has just saved.
+    /// A learner who has just saved the file and is waiting for the result.
     Learner,
-    /// An author: what is found must not depend on how busy the machine is.
+    /// An exercise author. The time budget is generous, so that the results don't depend on machine load.
     Author,
-    /// Nobody reads the failure, so it stays as it is found.
+    /// An automated caller that doesn't display failures, so they aren't shrunk.
     Nobody,
 }
 
-/// Checks a file. `seed` decides which cases are drawn; `tell` hears the name of each test before it runs.
+/// Checks a learner's file. `seed` determines the random test cases, and `tell` is called with each test's name before
+/// it runs.
 ///
 /// # Errors
-/// [`ExerciseError`] for what is not the learner's fault; [`ExerciseError::Stopped`] where the harness's
-/// [`stopper`](Harness::stopper) was set.
+/// Returns [`ExerciseError`] for problems that the learner's code didn't cause, including [`ExerciseError::Stopped`] if
+/// the harness's [`stopper`](Harness::stopper) was set.
 pub fn check(
     exercise: &Exercise,
     harness: &Arc<Mutex<Harness>>,
@@ -86,7 +87,7 @@ pub fn check(
 }
 
 pub(super) fn locked(harness: &Mutex<Harness>) -> MutexGuard<'_, Harness> {
-    // A harness is whole after a panic: at worst its process is gone, and it starts another one.
+    // Ignore lock poisoning. At worst a panic leaves the harness without a process, and it then starts a new one.
     harness.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -100,10 +101,10 @@ pub(super) struct Trial<'a> {
     tests: Vec<Tested>,
 }
 
-/// A case that failed.
+/// A failed test case.
 #[derive(Debug)]
 pub(super) struct Miss {
-    /// The steps up to the one that failed.
+    /// The steps up to and including the one that failed.
     pub(super) steps: Vec<Step>,
     pub(super) what: What,
     pub(super) printed: String,
@@ -138,7 +139,7 @@ impl<'a> Trial<'a> {
         })
     }
 
-    /// Runs every test, without the layers before `first`.
+    /// Loads the learner's file and runs the tests, skipping the layers before `first`.
     pub(super) fn check_from(
         mut self,
         first: Layer,
@@ -152,7 +153,7 @@ impl<'a> Trial<'a> {
         Ok(self.ended(failure))
     }
 
-    /// What it came to.
+    /// Finishes the check and returns its result.
     pub(super) fn ended(self, failure: Option<Failure>) -> Checked {
         Checked {
             tests: self.tests,
@@ -160,7 +161,8 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// Loads the learner's file, with the adapter of its exercise.
+    /// Loads the learner's file and the exercise's adapter into the harness. Returns a failure if the file doesn't
+    /// load.
     pub(super) fn load(&self, file: &Path) -> Result<Option<Failure>, ExerciseError> {
         let mut harness = locked(self.harness);
         let adapters = self.exercise.checks.adapters;
@@ -195,7 +197,7 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// When a test that begins now draws no more cases.
+    /// Returns the deadline after which a test that starts now stops generating random cases.
     pub(super) fn drawing_ends(&self) -> Instant {
         let exercise = self.exercise;
         let span = match (self.reader, &exercise.ordeal) {
@@ -210,7 +212,7 @@ impl<'a> Trial<'a> {
         Instant::now() + span
     }
 
-    /// When a failure that takes so long to make smaller is small enough.
+    /// Returns the deadline for shrinking, which is `span` from now, or `None` if failures shouldn't be shrunk.
     pub(super) fn shrinking_ends(&self, span: Duration) -> Option<Instant> {
         (self.reader != Reader::Nobody).then(|| Instant::now() + span)
     }
@@ -263,7 +265,7 @@ impl<'a> Trial<'a> {
         });
     }
 
-    /// Takes the steps one by one, up to the first that fails.
+    /// Runs the steps and validates each result in order. Returns the first failure, if any.
     fn carry_out(&self, steps: &[Step], judge: Judge<'_>) -> Result<Option<Miss>, ExerciseError> {
         let replies = locked(self.harness).calls(steps)?;
         let (mut done, mut printed, mut more) = (Vec::new(), String::new(), 0);
@@ -295,7 +297,7 @@ impl<'a> Trial<'a> {
         Ok(None)
     }
 
-    /// Leaves out steps and makes arguments simpler, for as long as something still fails.
+    /// Shrinks a failing case by removing steps and simplifying arguments for as long as it still fails.
     fn smallest(&self, miss: Miss, judge: Judge<'_>) -> Result<Miss, ExerciseError> {
         let Some(end) = self.shrinking_ends(SHRINKING) else {
             return Ok(miss);
@@ -324,7 +326,7 @@ impl<'a> Trial<'a> {
     }
 }
 
-/// The steps with one argument simpler, or one left out at the end, that still fail.
+/// Finds a variant of `steps` that still fails after one argument is simplified or a call's last argument is dropped.
 fn simpler(
     steps: &[Step],
     fails: &mut dyn FnMut(&[Step]) -> Result<bool, ExerciseError>,

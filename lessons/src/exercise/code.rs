@@ -1,15 +1,15 @@
-//! Steps as the lines of a program: what a failure shows, and what a learner can paste.
+//! Formats test steps as Python or Java code that a learner can read in a failure report and paste into a program.
 
 use super::card::Card;
 use super::form::{Example, Step};
 use super::language::Language;
 use super::value::Value;
 
-/// Where a long line is broken: it stands in a comment, or behind a margin.
+/// The maximum line length in characters, which leaves room for a comment prefix or indentation.
 const LINE_CHARS_MAX: usize = 72;
 
 impl Card {
-    /// The call of a step: `ring.add("n1")`.
+    /// Formats a step as a call, such as `ring.add("n1")`.
     pub(super) fn call(&self, step: &Step, language: Language) -> String {
         let with: Vec<String> = step.with.iter().map(|value| value.code(language)).collect();
         let with = with.join(", ");
@@ -24,7 +24,7 @@ impl Card {
         }
     }
 
-    /// What methods are called on: an object has the name of its class, `ttl_map` or `ttlMap`.
+    /// Returns the receiver's name. A lone object is named after its class, such as `ttl_map` or `ttlMap`.
     fn object(&self, number: u64, language: Language) -> String {
         if number > 0 {
             return Value::Object(number).code(language);
@@ -45,13 +45,13 @@ impl Card {
         name
     }
 
-    /// The steps as lines of a program.
+    /// Formats the steps as lines of code, wrapping long lines.
     pub(super) fn program(&self, steps: &[Step], language: Language) -> Vec<String> {
         let calls = self.calls(steps, language);
         calls.iter().flat_map(|call| wrapped(call)).collect()
     }
 
-    /// The steps, one line each, however long.
+    /// Formats each step as one line of code, without wrapping.
     pub(super) fn calls(&self, steps: &[Step], language: Language) -> Vec<String> {
         let end = match language {
             Language::Python => "",
@@ -61,7 +61,7 @@ impl Card {
         lines.collect()
     }
 
-    /// An example as lines of a program, with what the last one gives.
+    /// Formats an example as code, with the expected result in a trailing comment.
     pub(super) fn shown(&self, example: &Example, language: Language) -> Vec<String> {
         let mut lines = self.program(&example.steps, language);
         let comment = match language {
@@ -82,11 +82,11 @@ impl Card {
     }
 }
 
-/// A long line in several, broken after commas. What stands in brackets three deep stays together, and so does a record.
+/// Wraps a long line after commas. It never breaks inside a string, a record, or brackets nested three deep.
 pub(super) fn wrapped(line: &str) -> Vec<String> {
     let (mut lines, mut written, mut piece) = (Vec::new(), String::new(), String::new());
     let (mut quoted, mut escaped) = (false, false);
-    // Whether each bracket that is open is that of a record.
+    // For each open bracket, whether it belongs to a record constructor.
     let mut open: Vec<bool> = Vec::new();
     for c in line.chars() {
         match c {
@@ -109,7 +109,7 @@ pub(super) fn wrapped(line: &str) -> Vec<String> {
     lines
 }
 
-/// Adds a piece to the line that is written, or begins the next one with it.
+/// Appends `piece` to the current line, or starts a new line if it doesn't fit.
 fn take(lines: &mut Vec<String>, written: &mut String, piece: &str) {
     let chars = written.chars().count() + piece.trim_end().chars().count();
     if chars > LINE_CHARS_MAX && !written.is_empty() {

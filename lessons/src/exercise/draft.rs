@@ -1,6 +1,6 @@
-//! A learner's file as a text that several write: the page of the served book, and an editor of the learner's own.
+//! Optimistic concurrency control for a learner's file, which can be edited both in the browser and in a local editor.
 //!
-//! Who saves says which version the text began as. What somebody else wrote meanwhile is never overwritten unseen.
+//! Each save names the version that it is based on, so it never silently overwrites a concurrent edit.
 #![expect(
     clippy::disallowed_methods,
     reason = "this reads the files that the learner writes"
@@ -14,24 +14,25 @@ use kvorum::base::hash::hash64;
 use super::error::ExerciseError;
 use crate::WholeFile;
 
-/// Bytes of a file that are taken as a text; the longest solution has some 8,000.
+/// The maximum size of an editable file, in bytes. The longest reference solution has about 8,000 bytes.
 pub const DRAFT_BYTES_MAX: usize = 1 << 16;
 
-/// A text as it stands on the disk.
+/// The contents and version of a file on disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Draft {
-    /// The text.
+    /// The contents of the file.
     pub text: String,
-    /// Which text it is: equal texts have the same one.
+    /// A hash of `text` that serves as its version.
     pub version: String,
 }
 
-/// What came of saving a text.
+/// The outcome of saving a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Saved {
-    /// It stands on the disk, as this version.
+    /// The text is on disk and has this version.
     As(String),
-    /// Something else stands there than the text began as, or no file any more. Nothing was written.
+    /// Nothing was written, because the file was changed or deleted after the base version was read. Holds the current
+    /// file, if any.
     Changed(Option<Draft>),
 }
 
@@ -41,10 +42,10 @@ impl Draft {
         Self { text, version }
     }
 
-    /// Reads a file; none where there is none.
+    /// Reads a file, or returns `None` if it doesn't exist.
     ///
     /// # Errors
-    /// [`ExerciseError::File`] for one that cannot be read, is no text, or is over [`DRAFT_BYTES_MAX`].
+    /// Returns [`ExerciseError::File`] if the file can't be read, is not UTF-8, or is larger than [`DRAFT_BYTES_MAX`].
     pub fn read(path: &Path) -> Result<Option<Self>, ExerciseError> {
         let file = match std::fs::File::open(path) {
             Ok(file) => file,
@@ -59,10 +60,11 @@ impl Draft {
         Ok(Some(Self::of(text)))
     }
 
-    /// Writes a text in place of the one of this version; where there is no file, of none.
+    /// Writes `text` if the file on disk still has `version`. A `version` of `None` means that the file must not exist.
     ///
     /// # Errors
-    /// As [`read`](Self::read), and [`ExerciseError::File`] for a file that cannot be written. It stays as it is then.
+    /// Returns the same errors as [`read`](Self::read), and [`ExerciseError::File`] if the write fails. The file is
+    /// unchanged after an error.
     pub fn save(path: &Path, text: &str, version: Option<&str>) -> Result<Saved, ExerciseError> {
         fits(path, text)?;
         let there = Self::read(path)?;
@@ -110,7 +112,7 @@ mod tests {
             panic!("it was seen");
         };
         assert_eq!(std::fs::read_to_string(&path).unwrap(), "mine");
-        // Who has the same text is at one with the disk, whatever it began as.
+        // Saving text that is already on disk succeeds, even with an outdated version.
         assert_eq!(mine(Some(&first)), Saved::As(mine_now.clone()));
         std::fs::remove_file(&path).unwrap();
         assert_eq!(mine(Some(&mine_now)), Saved::Changed(None));

@@ -1,7 +1,8 @@
-//! What a store must hold after power cuts: a plain map, in which a call that was cut off may be done or not.
+//! A durability model for stores under power failures. The store must act as a plain map, except that an interrupted
+//! call may or may not take effect.
 //!
-//! The steps are `put(key, value)`, `delete(key)` and `get(key)`; others change no value. A call in which the power
-//! failed is answered with [`CUT`].
+//! The model tracks `put(key, value)`, `delete(key)` and `get(key)`. No other call may change a value. A call that a
+//! power failure interrupted returns [`CUT`].
 
 use core::ops::RangeInclusive;
 use std::collections::BTreeMap;
@@ -9,10 +10,10 @@ use std::collections::BTreeMap;
 use super::form::{Done, Wrong};
 use super::value::Value;
 
-/// What an adapter answers for a call in which the power failed.
+/// The result that an adapter returns for a call that a power failure interrupted.
 pub(super) const CUT: &str = "power cut";
 
-/// What each key may be.
+/// The set of values that each key may legally have.
 #[derive(Debug, Default)]
 pub(super) struct Durable<'a> {
     keys: BTreeMap<&'a [u8], Known>,
@@ -21,15 +22,15 @@ pub(super) struct Durable<'a> {
 #[derive(Debug)]
 struct Known {
     may_be: Vec<Option<Vec<u8>>>,
-    /// The call that changed or showed it last.
+    /// The index of the last call that wrote or read this key.
     by: usize,
 }
 
 impl<'a> Durable<'a> {
-    /// Judges the last answer by all before it, where it is that of a `get`; else gives what the keys may be.
+    /// Replays the calls, validates each `get`, and returns the possible values of every key.
     ///
     /// # Errors
-    /// [`Wrong`] for a value that the key cannot have.
+    /// Returns [`Wrong`] if a `get` returned a value that the key can't have.
     pub(super) fn judged(done: &'a [Done]) -> Result<Self, Wrong> {
         let mut store = Self::default();
         for (at, Done { step, answer }) in done.iter().enumerate() {
@@ -53,7 +54,7 @@ impl<'a> Durable<'a> {
                     if !known.may_be.contains(&found) {
                         return Err(known.lost(&done[known.by..at], key));
                     }
-                    // What was seen once stays.
+                    // Once a read has observed a value, that value must persist.
                     known.may_be = vec![found];
                     known.by = at;
                 }
@@ -63,7 +64,7 @@ impl<'a> Durable<'a> {
         Ok(store)
     }
 
-    /// How many keys have a value: those that surely have one, up to those that may.
+    /// Returns the minimum and maximum possible number of live keys.
     pub(super) fn living(&self) -> RangeInclusive<usize> {
         let surely = |known: &&Known| known.may_be.iter().all(Option::is_some);
         let perhaps = |known: &&Known| known.may_be.iter().any(Option::is_some);
@@ -72,7 +73,7 @@ impl<'a> Durable<'a> {
 }
 
 impl Known {
-    /// Why a `get` is wrong; `since` begins with the call that changed or showed the key last.
+    /// Explains why a `get` returned the wrong value. `since` starts at the last call that wrote or read the key.
     fn lost(&self, since: &[Done], key: &[u8]) -> Wrong {
         let key = String::from_utf8_lossy(key);
         let opened =
@@ -143,7 +144,7 @@ mod tests {
             calls.truncate(2);
             calls.push(done(call!("get", b"a"), &seen[..]));
             assert_eq!(Durable::judged(&calls).is_ok(), is_right);
-            // What was seen stays.
+            // A second read must return the same value as the first.
             calls.push(done(call!("get", b"a"), &b"1"[..]));
             assert_eq!(Durable::judged(&calls).is_ok(), seen == b"1");
         }

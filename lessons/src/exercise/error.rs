@@ -1,37 +1,37 @@
-//! What keeps an exercise from being checked, apart from the learner's code.
+//! Errors that prevent a check from running and aren't caused by the learner's code.
 
 use std::io;
 use std::path::PathBuf;
 
-/// Why nothing could be checked. Nothing of the learner's was changed.
+/// An error that prevented a check from running. The learner's files are unchanged.
 #[derive(Debug, thiserror::Error)]
 pub enum ExerciseError {
     /// Python or the JDK is missing, is too old or fails to start. The text gives the cause.
     #[error("{0}")]
     NoLanguage(String),
-    /// Somebody set the harness's [`stopper`](super::Harness::stopper).
+    /// The check was canceled through the harness's [`stopper`](super::Harness::stopper).
     #[error("the check was stopped")]
     Stopped,
-    /// A file or folder that cannot be read or written.
+    /// A file or folder could not be read or written.
     #[error("{path}: {source}")]
     File {
-        /// Which.
+        /// The path of the file or folder.
         path: PathBuf,
-        /// Why.
+        /// The underlying I/O error.
         source: io::Error,
     },
-    /// An exercise's own files are not as they must be: its author's fault.
+    /// The exercise's own definition is invalid, which is a mistake by its author.
     #[error("exercise {exercise}: {what}")]
     Malformed {
-        /// Its folder.
+        /// The path of the exercise's folder.
         exercise: String,
-        /// What is wrong.
+        /// A description of the problem.
         what: String,
     },
 }
 
 impl ExerciseError {
-    /// For `map_err`: an error of this file.
+    /// Returns a closure for `map_err` that attaches `path` to an I/O error.
     pub(super) fn file(path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
         let path = path.into();
         move |source| Self::File { path, source }

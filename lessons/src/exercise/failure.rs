@@ -1,102 +1,103 @@
-//! What a learner reads when a check fails: the line, the smallest case, what was expected, and why.
+//! The report that a learner sees when a check fails: the source line, a minimal failing case, the expected result and
+//! an explanation.
 
 use serde_json::Value as Json;
 
 use super::form::Layer;
 use super::harness::CALL_SECONDS_MAX;
 
-/// Lines shown of what the learner's code printed.
+/// The maximum number of lines of the learner's output to show.
 const PRINTED_LINES_MAX: usize = 10;
-/// Characters shown of a line that the learner's code printed.
+/// The maximum number of characters to show from each line of the learner's output.
 const PRINTED_CHARS_MAX: usize = 400;
-/// Columns that everything fits into.
+/// The width of a failure report, in columns.
 const COLUMNS_MAX: usize = 80;
-/// Lines shown of an answer.
+/// The maximum number of lines to show for an expected or actual result.
 const ANSWER_LINES_MAX: usize = 4;
 
-/// The picture of a failure's run, in the exercise's folder.
+/// The file name of a failed run's diagram, which is written to the exercise's folder.
 pub(super) const PICTURE: &str = "failure.svg";
 
-/// The first check that failed, at its smallest.
+/// The first failed test of a check, shrunk to a minimal case.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Failure {
-    /// Which layer found it.
+    /// The test layer that found the failure.
     pub layer: Layer,
-    /// What should hold.
+    /// The name of the failed test, which states the expected behavior.
     pub test: String,
-    /// The learner's file, and the line that matters most.
+    /// The name of the learner's file.
     pub file: String,
-    /// That line, where there is one.
+    /// The most relevant line number in `file`, if known.
     pub line: Option<u32>,
     /// The method that was called last.
     pub method: String,
-    /// What happened.
+    /// The kind of failure and its details.
     pub happened: Happened,
-    /// The steps that show it, as a program of the learner's language.
+    /// Python or Java code that reproduces the failure, one line per element.
     pub program: Vec<String>,
-    /// The run of a cluster that shows it, where it took one.
+    /// The cluster run that reproduces the failure, if a cluster test found it.
     pub run: Option<Run>,
-    /// What the learner's code printed.
+    /// The captured output of the learner's code.
     pub printed: String,
-    /// Lines printed beyond that.
+    /// The number of output lines that were dropped from `printed`.
     pub more: u64,
 }
 
-/// What went wrong.
+/// The ways in which the learner's code can fail a test.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Happened {
-    /// The file does not compile, or does not load: the words of the compiler.
+    /// The file failed to compile or load. Holds the error message.
     NotLoaded(String),
-    /// The answer is not right.
+    /// A call returned the wrong result.
     Wrong {
-        /// What came.
+        /// The actual result.
         got: String,
-        /// What should have, where one answer alone is right.
+        /// The expected result, if only one result is correct.
         expected: Option<String>,
-        /// Why.
+        /// An explanation of why the result is wrong.
         why: String,
     },
-    /// An exception.
+    /// A call threw an exception.
     Raised {
-        /// Its type and words.
+        /// The exception's type and message.
         text: String,
-        /// The learner's lines that it came through, each with its source.
+        /// The stack frames in the learner's code, each with its source line.
         frames: Vec<(Frame, String)>,
     },
-    /// A call did not end.
+    /// A call timed out.
     Stuck,
-    /// The process ended.
+    /// The learner's process exited. Holds a description of how it exited.
     Gone(String),
-    /// A cluster in which the learner's code ran did not keep what it promises: which promise, and how it was seen.
+    /// A cluster running the learner's code violated a guarantee. Holds a description of the violation.
     Broken(String),
 }
 
-/// A cluster's run that failed, at its smallest.
+/// A failed cluster run, shrunk to a minimal script.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
-    /// Its lines in the scenario language. The last one fails.
+    /// The lines of the scenario script. The last line is the one that fails.
     pub script: Vec<String>,
-    /// Its last events, as a picture in characters.
+    /// The lines of a text diagram of the run's last events.
     pub events: Vec<String>,
-    /// The whole of it, as an SVG document.
+    /// An SVG diagram of the whole run.
     pub picture: String,
-    /// Where a check keeps that picture, from the folder in which the learner's is.
+    /// The path at which the SVG is saved, relative to the parent of the `kvorum-exercises` folder.
     pub kept: String,
 }
 
-/// A line of the learner's that a call was in.
+/// A stack frame in the learner's code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Frame {
     /// The file's name.
     pub file: String,
-    /// The line, from 1.
+    /// The 1-based line number.
     pub line: u32,
-    /// The function.
+    /// The function's name.
     pub function: String,
 }
 
 impl Frame {
-    /// Reads what a harness tells.
+    /// Parses a frame from the harness's JSON format, `[file, line, function]`.
     pub(super) fn read(frame: &Json) -> Option<Self> {
         Some(Self {
             file: frame[0].as_str()?.to_owned(),
@@ -107,7 +108,7 @@ impl Frame {
 }
 
 impl Failure {
-    /// The first line: where, and what.
+    /// Returns the first line of the report, which gives the location and a summary of the failure.
     #[must_use]
     pub fn headline(&self) -> String {
         let place = match self.line {
@@ -126,7 +127,8 @@ impl Failure {
         format!("{place}  {what}")
     }
 
-    /// What follows the first line, in lines that are laid out; a text that can be wrapped has no margin.
+    /// Returns the lines of the report after the headline. Indented lines are preformatted, and the caller may wrap the
+    /// others.
     #[must_use]
     pub fn details(&self) -> Vec<String> {
         let mut lines = Vec::new();
@@ -171,7 +173,7 @@ impl Failure {
         lines
     }
 
-    /// What the learner's code printed, cut.
+    /// Formats the output of the learner's code, truncating it if it is long.
     fn said(&self) -> Vec<String> {
         let printed: Vec<&str> = self.printed.lines().collect();
         if printed.is_empty() {
@@ -188,7 +190,7 @@ impl Failure {
     }
 }
 
-/// The first `chars_max` characters of a text, the mark that there are more among them.
+/// Truncates `text` to `chars_max` characters, including a trailing ellipsis.
 fn cut(text: &str, chars_max: usize) -> String {
     const MORE: &str = " ...";
     match text.chars().count() > chars_max {
@@ -201,21 +203,22 @@ fn cut(text: &str, chars_max: usize) -> String {
     }
 }
 
-/// The place of the first character that two texts do not have in common.
+/// Returns the index of the first character at which two strings differ.
 fn differ_at(one: &str, other: &str) -> usize {
     let both = one.chars().zip(other.chars());
     both.take_while(|(a, b)| a == b).count()
 }
 
-/// An answer behind its label, in a few lines, broken after spaces. Of a long one the part is shown in which `place` lies.
+/// Formats a result after `label`, wrapped at spaces. For a long result, shows only the part around the character index
+/// `place`.
 fn laid_out(label: &str, answer: &str, place: usize) -> Vec<String> {
     const GAP: &str = "... ";
     let columns = COLUMNS_MAX - label.len();
     let chars: Vec<char> = answer.chars().collect();
-    // Lines end early, where a space is.
+    // Allow one line of slack, because wrapping at spaces leaves lines partly empty.
     let room = (ANSWER_LINES_MAX - 1) * columns;
     let begin = match chars.len() > room {
-        // What comes before the place tells where in the answer it is.
+        // Start one line before `place`, to give some context.
         true => place.saturating_sub(columns).min(chars.len() - room),
         false => 0,
     };

@@ -1,34 +1,35 @@
-//! What the author of an exercise writes in its `check.rs`.
+//! The types and macros that an exercise's `check.rs` uses to define its tests.
 
 use kvorum::base::rng::Rng;
 
 use super::value::Value;
 
-/// Everything that is checked of an exercise. Steps are data, so that a failure can be made small and be shown as a
-/// few lines of the learner's own language.
+/// The tests of an exercise. Test steps are plain data, so that a failing case can be shrunk and shown as a few lines
+/// of Python or Java.
 #[derive(Clone, Copy, Debug)]
 pub struct Checks {
-    /// The examples of the text.
+    /// Returns the examples from the task.
     pub examples: fn() -> Vec<Example>,
-    /// Whether the text allows these steps: nothing else is ever sent.
+    /// Returns whether the task allows this sequence of calls. The learner's code never receives any other sequence.
     pub fits: fn(&[Step]) -> bool,
-    /// What holds for drawn steps; in the order of their [`Layer`].
+    /// The property tests, ordered by [`Layer`].
     pub properties: &'static [Property],
-    /// What stands between the steps and the learner's code, where arguments are more than values.
+    /// Glue code between the steps and the learner's code, for exercises whose arguments aren't plain values.
     pub adapters: Option<Adapters>,
 }
 
-/// For each language a source that may have a function for each method of the steps. It gets the learner's object
-/// and the arguments, and is called in the method's place; `new` (in Java `make`) makes the object.
+/// The source of an exercise's adapter in each language. An adapter can define a function for any method in the steps.
+/// The harness calls that function instead of the method, passing the learner's object and the arguments. `new` (`make`
+/// in Java) creates the object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Adapters {
-    /// `python/adapter.py`; the learner's module is there as `learner`.
+    /// The contents of `python/adapter.py`, which can refer to the learner's module as `learner`.
     pub python: &'static str,
-    /// `java/Adapter.java`: a class `Adapter` with static methods.
+    /// The contents of `java/Adapter.java`, which defines a class `Adapter` with static methods.
     pub java: &'static str,
 }
 
-/// The [`Adapters`](crate::exercise::Adapters) beside a `check.rs`.
+/// Embeds the [`Adapters`](crate::exercise::Adapters) from the folder of the calling `check.rs`.
 #[macro_export]
 macro_rules! adapters {
     () => {
@@ -39,35 +40,35 @@ macro_rules! adapters {
     };
 }
 
-/// What a check belongs to. They run in this order.
+/// The layers of tests, in the order in which they run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Layer {
-    /// The examples of the text.
+    /// The examples from the task.
     Examples,
-    /// Rules that every answer keeps.
+    /// Property tests, which check invariants on random cases.
     Properties,
-    /// The engine's own piece is asked the same.
+    /// Differential tests, which compare the results with the engine's implementation.
     Engine,
-    /// A cluster runs on the learner's code, under faults.
+    /// Tests that run the learner's code in a simulated cluster with injected faults.
     Cluster,
 }
 
-/// One call.
+/// A single call to the learner's code.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
-    /// The method, as Python writes it; `new` makes the object.
+    /// The method's name in Python style (snake case). The name `new` calls the constructor.
     pub method: &'static str,
-    /// The arguments.
+    /// The arguments of the call.
     pub with: Vec<Value>,
-    /// Whether an exception is an answer here: then it is the text of its name.
+    /// Whether an exception is a valid outcome. If so, the result is the exception's type name.
     pub may_raise: bool,
-    /// Which object it is called on, where there are several.
+    /// The number of the object that receives the call, or 0 if the test has only one object.
     pub on: u64,
 }
 
 impl Step {
-    /// A call; see [`call!`](crate::call).
+    /// Creates a step. The [`call!`](crate::call) macro is a shorthand for this.
     #[must_use]
     pub fn new(method: &'static str, with: Vec<Value>) -> Self {
         Self {
@@ -78,14 +79,15 @@ impl Step {
         }
     }
 
-    /// The same call on one of several objects: 1 is shown as `a`, 2 as `b`. [`Value::Object`] hands one to another.
+    /// Directs the call to one of several objects. Object 1 is shown as `a`, object 2 as `b`, and so on. Use
+    /// [`Value::Object`] to pass one object to another.
     #[must_use]
     pub fn on(mut self, object: u64) -> Self {
         self.on = object;
         self
     }
 
-    /// The same call, which may be answered by an exception.
+    /// Marks an exception as a valid outcome of this call.
     #[must_use]
     pub fn or_raise(mut self) -> Self {
         self.may_raise = true;
@@ -93,7 +95,7 @@ impl Step {
     }
 }
 
-/// A [`Step`](crate::exercise::Step): `call!("add", "n1", 2)`.
+/// Creates a [`Step`](crate::exercise::Step), as in `call!("add", "n1", 2)`.
 #[macro_export]
 macro_rules! call {
     ($method:literal $(, $argument:expr)* $(,)?) => {
@@ -101,7 +103,8 @@ macro_rules! call {
     };
 }
 
-/// A [`Value::Record`], made by a class of the learner's file: `record!("Reply", "n1", 3)`.
+/// Creates a [`Value::Record`], which the harness instantiates with the class of that name in the learner's file, as in
+/// `record!("Reply", "n1", 3)`.
 #[macro_export]
 macro_rules! record {
     ($name:literal $(, $field:expr)* $(,)?) => {
@@ -109,9 +112,9 @@ macro_rules! record {
     };
 }
 
-/// What the text shows, as it shows it: `"A get gives the last value": new(), put("a", 1), get("a") => 1;`. Where
-/// there are several objects, `b.get("a")` calls the one whose number `b` is. Steps that all examples begin with stand
-/// above them: `after vec![call!("new")];`.
+/// Defines a task's examples, as in `"A get gives the last value": new(), put("a", 1), get("a") => 1;`. With several
+/// objects, `b.get("a")` calls the object whose number is in the variable `b`. To share setup steps among all examples,
+/// start with `after vec![call!("new")];`.
 #[macro_export]
 macro_rules! examples {
     (after $first:expr; $($examples:tt)+) => {{
@@ -137,8 +140,9 @@ macro_rules! examples {
     };
 }
 
-/// What holds for drawn steps: `rule "A merge changes no value": 100 of quiet => right;` draws `quiet` a hundred times,
-/// and has each step judged by `right`. `engine` in the place of `rule` is for what the engine is asked, too.
+/// Defines property tests. For example, `rule "A merge changes no value": 100 of quiet => right;` generates 100 cases
+/// with `quiet` and validates each step with `right`. Write `engine` instead of `rule` for a test that compares results
+/// with the engine.
 #[macro_export]
 macro_rules! properties {
     ($($layer:ident $name:literal: $cases:literal of $draw:ident => $judge:ident;)+) => {
@@ -154,52 +158,52 @@ macro_rules! properties {
     (@ engine) => { $crate::exercise::Layer::Engine };
 }
 
-/// A step that was answered.
+/// A completed call and its result.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Done {
-    /// What was called.
+    /// The call that was made.
     pub step: Step,
-    /// What came back.
+    /// The value that the call returned.
     pub answer: Value,
 }
 
-/// An example of the text: what the last step gives.
+/// An example from the task: a sequence of calls and the expected result of the last one.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Example {
-    /// What it shows, a sentence without its full stop.
+    /// The behavior that the example shows, as a sentence without a final period.
     pub name: &'static str,
-    /// The steps.
+    /// The calls to make, in order.
     pub steps: Vec<Step>,
-    /// What the last one gives.
+    /// The expected result of the last call.
     pub expected: Value,
 }
 
-/// Something that holds for all steps that are drawn.
+/// A property test, which checks an invariant on randomly generated call sequences.
 #[derive(Clone, Copy, Debug)]
 pub struct Property {
-    /// What holds, a sentence without its full stop.
+    /// The property being tested, as a sentence without a final period.
     pub name: &'static str,
-    /// [`Layer::Properties`] or [`Layer::Engine`].
+    /// The test layer, either [`Layer::Properties`] or [`Layer::Engine`].
     pub layer: Layer,
-    /// How many cases are drawn.
+    /// The number of random cases to generate.
     pub cases: u32,
-    /// Draws the steps of a case.
+    /// Generates the calls for one random case.
     pub draw: fn(&mut Rng) -> Vec<Step>,
-    /// Judges the last answer by all before it. It is asked after every step.
+    /// Validates the latest result, given all earlier calls. It is called after every step.
     pub judge: fn(&[Done]) -> Result<(), Wrong>,
 }
 
-/// What is wrong with an answer.
+/// A description of an incorrect result.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Wrong {
-    /// What it must be, where there is one right answer.
+    /// The expected result, if only one result is correct.
     pub expected: Option<Value>,
-    /// The rule that it breaks, in a sentence or two that name what is in the steps.
+    /// One or two sentences that explain the violated rule, using the values from the failing case.
     pub why: String,
 }
 
 impl Wrong {
-    /// For a rule that leaves several answers right.
+    /// Creates a failure for a rule that allows several correct results.
     #[must_use]
     pub fn rule(why: impl Into<String>) -> Self {
         Self {
@@ -208,7 +212,7 @@ impl Wrong {
         }
     }
 
-    /// For one right answer.
+    /// Creates a failure for a call whose only correct result is `expected`.
     #[must_use]
     pub fn answer(expected: impl Into<Value>, why: impl Into<String>) -> Self {
         Self {

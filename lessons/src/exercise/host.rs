@@ -1,12 +1,12 @@
-//! Programs on the learner's machine, and the one whose package brought this command.
+//! Locates executables on the learner's machine, including the runtime that launched this command.
 
 use std::env::consts::EXE_SUFFIX;
 use std::path::{Path, PathBuf};
 
 use super::language::Language;
 
-/// The program that exercises in a language run with, where an environment variable names one. A package sets its own:
-/// the wheel the Python that it is installed in, the JAR the Java that runs it.
+/// Returns the executable named by `KVORUM_PYTHON` or `KVORUM_JAVA`. The wheel sets the former to the Python that it is
+/// installed in, and the JAR sets the latter to the Java that runs it.
 pub(super) fn named(language: Language) -> Option<PathBuf> {
     let variable = match language {
         Language::Python => "KVORUM_PYTHON",
@@ -21,14 +21,14 @@ pub(super) fn jar() -> Option<PathBuf> {
     jar.is_file().then_some(jar)
 }
 
-/// A program below the folder that an environment variable names, where there is one.
+/// Returns the path of `program` under the directory in the environment variable `variable`, if that file exists.
 pub(super) fn below(variable: &str, program: &str) -> Option<PathBuf> {
     let program = format!("{program}{EXE_SUFFIX}");
     let program = PathBuf::from(std::env::var_os(variable)?).join(program);
     program.is_file().then_some(program)
 }
 
-/// The program that a shell starts for this name.
+/// Searches the `PATH` for an executable called `name`.
 #[must_use]
 pub fn on_path(name: &str) -> Option<PathBuf> {
     let name = format!("{name}{EXE_SUFFIX}");

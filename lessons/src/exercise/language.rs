@@ -15,7 +15,7 @@ pub enum Language {
 }
 
 impl Default for Language {
-    /// Python, unless the command came with Java.
+    /// Returns Python, unless `KVORUM_JAVA` is set, as it is when the command runs from the JAR.
     fn default() -> Self {
         match named(Self::Java) {
             Some(_) => Self::Java,
@@ -25,10 +25,10 @@ impl Default for Language {
 }
 
 impl Language {
-    /// Both.
+    /// All supported languages.
     pub const ALL: [Self; 2] = [Self::Python, Self::Java];
 
-    /// Its folder in an exercise, and its name after `--lang`.
+    /// Returns the lowercase name, which is used for exercise subfolders and the `--lang` option.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -37,7 +37,7 @@ impl Language {
         }
     }
 
-    /// Its name in a sentence.
+    /// Returns the capitalized name, for use in messages.
     #[must_use]
     pub fn title(self) -> &'static str {
         match self {
@@ -46,7 +46,7 @@ impl Language {
         }
     }
 
-    /// A name of the task, `preference_list`, as the language writes it.
+    /// Converts a snake case identifier such as `preference_list` to this language's naming style.
     #[must_use]
     pub fn named(self, name: &str) -> String {
         match self {
@@ -55,7 +55,7 @@ impl Language {
         }
     }
 
-    /// A text of the task, in which names between backticks are as the language writes them.
+    /// Converts every identifier between backticks in `text` to this language's naming style.
     #[must_use]
     pub fn told(self, text: &str) -> String {
         let parts = text.split('`').enumerate();
@@ -67,7 +67,7 @@ impl Language {
     }
 }
 
-/// `preference_list` is `preferenceList`; what is no such name stays.
+/// Converts snake case names such as `preference_list` to camel case, leaving other text unchanged.
 fn camel(text: &str) -> String {
     let mut written = String::with_capacity(text.len());
     let mut chars = text.chars().peekable();

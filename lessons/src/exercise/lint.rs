@@ -1,9 +1,10 @@
-//! What the authors promise of every exercise, checked: by the tests, by `tests/run`, and by `kvorum exercise lint`.
+//! Validates the exercises: every starter must fail, every solution must pass, and every mutant must be caught. The
+//! tests, `tests/run` and `kvorum exercise lint` all use this module.
 //!
 //! ```text
-//!   exercises x languages x (starter, solution, each mutant) --> jobs --> a worker for each core, with a process of
-//!                                                                          each language
-//!                                                       Report <-- News <------'
+//!   exercises x languages x (starter, solution, each mutant) --> jobs --> one worker per core, with one process
+//!                                                                          per language
+//!                                                   Report <-- LintNews <------'
 //! ```
 #![expect(
     clippy::disallowed_methods,
@@ -26,21 +27,21 @@ use super::language::Language;
 
 mod texts;
 
-/// The seed that everything here is drawn from.
+/// The seed for all random test cases in a lint run.
 const SEED: u64 = 1;
 
-/// What a linter's run came to.
+/// The results of a lint run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
-    /// In which languages.
+    /// The languages that were checked.
     pub languages: Vec<Language>,
-    /// The other ones, and what this machine lacks for them.
+    /// For each language that was skipped, a message that says what is missing on this machine.
     pub left_out: Vec<String>,
-    /// Mutants tried, in all languages.
+    /// The number of mutants that were tested, across all languages.
     pub mutants: usize,
-    /// Of them caught by the layer that is meant to, for each layer.
+    /// For each test layer, the number of mutants that it caught as intended.
     pub caught: BTreeMap<Layer, usize>,
-    /// What is wrong, each with the exercise's name before it.
+    /// The problems that were found, each prefixed with the exercise's id.
     pub findings: Vec<String>,
 }
 
@@ -54,22 +55,23 @@ impl Report {
     }
 }
 
-/// How far the linter is.
+/// A progress update from the linter.
 #[derive(Debug)]
 pub enum LintNews<'a> {
-    /// So many checks are over, of so many.
+    /// The number of finished jobs and the total number of jobs.
     Checked(usize, usize),
-    /// Everything of an exercise is, and this is what came of it.
+    /// All jobs for this exercise have finished, with this report.
     Whole(&'a Exercise, &'a Report),
 }
 
-/// The processes of one worker, one for each language.
+/// One worker's harness processes, one for each language.
 type Processes = Vec<Arc<Mutex<Harness>>>;
 
-/// Checks exercises in `languages`, or in those of them that this machine has, on all cores. `watch` hears how far it is.
+/// Lints the exercises on all cores, in each of `languages` that is installed. Reports progress through `watch`.
 ///
 /// # Errors
-/// [`ExerciseError::NoLanguage`] where it has none, and others that are no exercise's fault.
+/// Returns [`ExerciseError::NoLanguage`] if none of the languages is installed, or another error if a check couldn't
+/// run.
 pub fn lint(
     exercises: &[&Exercise],
     languages: &[Language],
@@ -114,7 +116,7 @@ pub fn lint(
             match report {
                 Ok(report) => reports[at].add(report),
                 Err(error) => {
-                    // Nobody takes another job.
+                    // Mark all jobs as taken, so that the workers stop.
                     next.store(jobs.len(), Ordering::Relaxed);
                     return Err(error);
                 }
@@ -131,7 +133,7 @@ pub fn lint(
     Ok(all)
 }
 
-/// Does one job after the other, until none is left or nobody listens.
+/// Runs jobs until none are left or the receiver is dropped.
 fn work(
     processes: &Processes,
     jobs: &[LintJob<'_>],
@@ -145,15 +147,15 @@ fn work(
     }
 }
 
-/// One thing to look at.
+/// A single lint check of one exercise.
 struct LintJob<'a> {
-    /// The place of its exercise.
+    /// The index of the job's exercise in the list being linted.
     at: usize,
     exercise: &'a Exercise,
     what: LintedCheck<'a>,
 }
 
-/// The number is the language's.
+/// The kind of check that a job runs. Each `usize` is the index of the language.
 enum LintedCheck<'a> {
     Texts,
     Starter(usize),
@@ -209,7 +211,7 @@ impl<'a> LintJob<'a> {
     }
 }
 
-/// One exercise in one language.
+/// Runs the lint checks for one exercise in one language.
 struct LintBench<'a> {
     exercise: &'a Exercise,
     harness: &'a Arc<Mutex<Harness>>,
@@ -217,7 +219,7 @@ struct LintBench<'a> {
 }
 
 impl LintBench<'_> {
-    /// It runs, and fails.
+    /// Checks that the starter file loads and then fails a test.
     fn starter(&self) -> Result<Report, ExerciseError> {
         let title = self.language.title();
         let starter = self.exercise.starter(self.language);
@@ -231,7 +233,7 @@ impl LintBench<'_> {
         })
     }
 
-    /// It passes.
+    /// Checks that the reference solution passes all tests.
     fn solution(&self) -> Result<Report, ExerciseError> {
         let solution = self.exercise.solution(self.language);
         let failure = self.failure(Layer::Examples, Reader::Author, solution)?;
@@ -242,7 +244,7 @@ impl LintBench<'_> {
         }))
     }
 
-    /// It is caught by the layer that is meant to.
+    /// Checks that a mutant is caught by the intended test layer.
     fn mutant(&self, mutant: &Mutant) -> Result<Report, ExerciseError> {
         let (title, name) = (self.language.title(), &mutant.name);
         let solution = self.exercise.solution(self.language);
@@ -274,7 +276,8 @@ impl LintBench<'_> {
         Ok(report)
     }
 
-    /// A cluster that runs on the learner's code sees mistakes: where none is left to it, it sees one that others do.
+    /// Checks that the cluster test, run on its own, catches at least one mutant. This covers exercises in which
+    /// earlier layers catch every mutant.
     fn cluster(&self) -> Result<Report, ExerciseError> {
         let solution = self.exercise.solution(self.language);
         for mutant in &self.exercise.card.mutants {

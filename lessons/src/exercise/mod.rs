@@ -1,21 +1,21 @@
-//! Exercises: a learner builds a part of the store in Python or Java, and one set of checks judges both.
+//! Coding exercises. A learner implements part of the store in Python or Java, and the same checks test both languages.
 //!
 //! ```text
-//!   check.rs: steps as data --> a process of its own: harness --> the learner's ring.py or Ring.java
+//!   check.rs: steps as data --> harness (a child process) --> the learner's ring.py or Ring.java
 //!        ^                                                              |
-//!        '---- answers, exceptions, hangs, and what was printed --------'
+//!        '---- results, exceptions, timeouts and output ----------------'
 //! ```
 //!
-//! - [`Exercise`]: a folder of a lesson: its card, its text, its [`Checks`], and for each [`Language`] a starter
-//!   and a solution. [`exercises`] has them all.
-//! - [`Harness`]: the process that runs a learner's file. Nothing that the file does brings this one down.
-//! - [`check()`]: the layers in their order: the examples of the text, properties over drawn cases, the engine as
-//!   oracle, a cluster that runs on the learner's [`Part`]. The first failure alone is told, at its smallest.
-//! - [`whole`]: exercises whose learner writes a whole node: a simulated network, and what nodes have to bear in it.
-//! - [`Workshop`]: the learner's folder.
-//! - [`lint()`](lint::lint): what its authors promise of an exercise, checked.
+//! - [`Exercise`] holds an exercise's metadata, task and [`Checks`], plus a starter and a solution for each
+//!   [`Language`]. [`exercises`] lists them all.
+//! - [`Harness`] runs the learner's file in a child process, so that the learner's code can't crash this one.
+//! - [`check()`] runs the test layers in order: the task's examples, property tests, comparisons with the engine, and a
+//!   cluster that uses the learner's [`Part`]. It reports only the first failure, shrunk to a minimal case.
+//! - [`whole`] simulates a faulty network for exercises in which the learner implements a whole node.
+//! - [`Workshop`] manages the learner's exercise folder.
+//! - [`lint()`](lint::lint) validates the exercises themselves.
 //!
-//! How to add one: `lessons/README.md`.
+//! `lessons/README.md` explains how to add an exercise.
 
 mod card;
 mod catalogue;

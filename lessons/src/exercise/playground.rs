@@ -1,4 +1,4 @@
-//! The playground: a file in each language that solves nothing, and has the bindings at hand.
+//! The playground: a scratch file in each language for experimenting with the Kvorum bindings.
 
 use std::path::PathBuf;
 
@@ -8,13 +8,13 @@ use super::host::jar;
 use super::language::Language;
 use super::workshop::{Workshop, write_new};
 
-/// Its folder in the learner's.
+/// The name of the playground's subfolder in the learner's exercise folder.
 const FOLDER: &str = "playground";
-/// Where the JAR lies in a clone of this repository, once it is built.
+/// The path of the built JAR in a clone of this repository.
 const LIBRARY: &str = "bindings/java/target/kvorum.jar";
 
 impl Workshop {
-    /// The playground's file.
+    /// Returns the path of the playground file for `language`.
     #[must_use]
     pub fn playground(&self, language: Language) -> PathBuf {
         let name = match language {
@@ -24,10 +24,10 @@ impl Workshop {
         self.root().join(FOLDER).join(name)
     }
 
-    /// Writes the playground's file where there is none, and gives it.
+    /// Creates the playground file if it is missing, and returns its path.
     ///
     /// # Errors
-    /// [`ExerciseError::File`] for what cannot be written.
+    /// Returns [`ExerciseError::File`] if the file can't be written.
     pub fn start_playground(&self, language: Language) -> Result<PathBuf, ExerciseError> {
         let file = self.playground(language);
         let text = match language {
@@ -47,7 +47,7 @@ impl Workshop {
 }
 
 impl Ran {
-    /// How to get the bindings, where the program failed for want of them.
+    /// Returns instructions for building the bindings if the program failed because they are missing.
     #[must_use]
     pub fn advice(&self, language: Language) -> Option<String> {
         let (missing, build) = match language {

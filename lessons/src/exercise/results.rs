@@ -1,4 +1,4 @@
-//! `results.json`, as Exercism's test runners write it: version 3 of their interface.
+//! Generates `results.json` in version 3 of the Exercism test runner format.
 
 use serde_json::{Value as Json, json};
 
@@ -6,10 +6,10 @@ use super::catalogue::Exercise;
 use super::check::Checked;
 use super::failure::{Failure, Happened};
 
-/// Characters of output that the interface takes.
+/// The maximum number of output characters that the Exercism format allows.
 const OUTPUT_CHARS_MAX: usize = 500;
 
-/// The results of a check.
+/// Converts the result of a check to Exercism's JSON format.
 #[must_use]
 pub fn results(exercise: &Exercise, checked: &Checked) -> Json {
     let failure = checked.failure.as_ref();
@@ -42,7 +42,7 @@ pub fn results(exercise: &Exercise, checked: &Checked) -> Json {
     })
 }
 
-/// The program or, where it took a cluster, the script.
+/// Returns the code that reproduces a failure, or the scenario script if a cluster test found it.
 fn shown_by(failure: &Failure) -> String {
     let script = failure.run.as_ref().map(|run| run.script.join("\n"));
     script.unwrap_or_else(|| failure.program.join("\n"))

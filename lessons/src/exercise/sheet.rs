@@ -1,4 +1,4 @@
-//! What a check leaves behind: its results beside the learner's file, and an answer for the record.
+//! Records the outcome of a check, both as result files for other tools and as an attempt for the progress database.
 
 use std::path::PathBuf;
 
@@ -14,26 +14,26 @@ use super::results::results;
 use super::workshop::Workshop;
 use crate::WholeFile;
 
-/// A learner's file, and what its cases are drawn from.
+/// The inputs to a check: the exercise, the learner's file and the random seed.
 #[derive(Clone, Debug)]
 pub struct Sheet {
-    /// What it solves.
+    /// The exercise being solved.
     pub exercise: &'static Exercise,
-    /// In which language.
+    /// The language of the learner's file.
     pub language: Language,
-    /// Where it lies.
+    /// The path of the learner's file.
     pub file: PathBuf,
-    /// What its cases are drawn from.
+    /// The seed for the random test cases.
     pub seed: u64,
 }
 
 impl Sheet {
-    /// Writes down how a check went for other tools, and gives the answer that the record is to have: none for an
-    /// untouched stub, which is no try, and for what comes out as it did before. Once the record has it, the
-    /// workshop's settings are to be [kept](Workshop::keep).
+    /// Writes the result files for other tools, and returns the attempt to store in the progress database. Returns
+    /// `None` if the file is an unmodified starter or the outcome is the same as last time. After storing the attempt,
+    /// the caller must [save](Workshop::keep) the workshop's settings.
     ///
     /// # Errors
-    /// [`ExerciseError::File`] for results that cannot be written.
+    /// Returns [`ExerciseError::File`] if the result files can't be written.
     pub fn conclude(
         &self,
         checked: &Checked,
@@ -84,7 +84,7 @@ impl Sheet {
             item: card.id.clone(),
             revision: self.exercise.revision(),
             lesson: card.lesson(),
-            // The record's numbers end at 2^63.
+            // The progress database stores signed 64-bit integers, so clear the top bit.
             seed: self.seed & i64::MAX.unsigned_abs(),
             answer: headline.unwrap_or_else(|| "passed".to_owned()),
             right: checked.failure.is_none(),

@@ -1,4 +1,4 @@
-//! The learner's own test files: the examples of the text, and one test that is the whole check.
+//! Generates the learner's test files, with one test for each example in the task and one that runs the full check.
 
 use super::card::Card;
 use super::catalogue::Exercise;
@@ -8,10 +8,11 @@ use super::language::Language;
 use super::value::Value;
 
 impl Exercise {
-    /// A test file of the learner's, for `pytest` or JUnit.
+    /// Returns the contents of the learner's `pytest` or JUnit test file.
     #[must_use]
     pub fn tests(&self, language: Language) -> String {
-        // What an adapter stands before cannot be called as it is shown, and an exception is no answer in a test.
+        // Skip examples that can't be written as a plain assertion: those that need an adapter, and those that may
+        // throw.
         let may_raise = |example: &Example| example.steps.iter().any(|step| step.may_raise);
         let mut examples = match self.checks.adapters {
             None => (self.checks.examples)(),
@@ -23,7 +24,8 @@ impl Exercise {
             Language::Java => {
                 let text = self.card.junit(&examples);
                 let starter = self.starter(language);
-                // A class without a package cannot be imported from. `Random` is nobody's record.
+                // Qualify the names of nested records, because Java can't import from a class in the default package.
+                // `Random` isn't a record in the starter, so it stays unqualified.
                 let nested = records(&examples).into_iter().filter(|name| {
                     let record = format!("record {name}(");
                     starter.contains(&record) && !starter.contains(&format!("\n{record}"))
@@ -99,7 +101,7 @@ impl Card {
     }
 }
 
-/// The words of a sentence, as a name can have them: a digit does not begin one.
+/// Splits a sentence into lowercase words for a test name, adding a prefix if the name would start with a digit.
 fn words(sentence: &str) -> Vec<String> {
     let sentence = sentence.to_lowercase();
     let words = sentence.split(|c: char| !c.is_ascii_alphanumeric());
@@ -116,7 +118,7 @@ fn words(sentence: &str) -> Vec<String> {
     words
 }
 
-/// `[the, first, 3, 5]` is `theFirst3_5`.
+/// Joins words in camel case, separating adjacent numbers. For example, `[the, first, 3, 5]` becomes `theFirst3_5`.
 fn camel(words: &[String]) -> String {
     let mut name = String::new();
     for word in words {
@@ -133,7 +135,7 @@ fn camel(words: &[String]) -> String {
     name
 }
 
-/// The names of the records that stand in examples.
+/// Returns the distinct names of the record types that the examples use.
 fn records(examples: &[Example]) -> Vec<&'static str> {
     fn collect(value: &Value, names: &mut Vec<&'static str>) {
         match value {

@@ -1,40 +1,41 @@
-//! What goes into a learner's code and comes out of it, in no language's own types.
+//! Language-neutral values that are passed to and returned from the learner's code.
 
 use serde_json::{Number, Value as Json, json};
 
 use super::language::Language;
 
-/// An argument or an answer.
+/// An argument or a return value of a call to the learner's code.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Value {
-    /// `None`, `null`.
+    /// Python's `None` or Java's `null`.
     Nothing,
-    /// A truth value.
+    /// A boolean.
     Bool(bool),
     /// An integer of up to 64 bits.
     Int(i128),
-    /// A number with a fraction.
+    /// A floating-point number.
     Float(f64),
-    /// Text.
+    /// A string.
     Text(String),
-    /// Bytes.
+    /// A byte string.
     Bytes(Vec<u8>),
-    /// A list or tuple; of a record that came out its fields.
+    /// A list or a tuple. A record that the learner's code returns also becomes a list of its fields.
     List(Vec<Value>),
-    /// A record that goes in, with its fields: a class of the learner's file. See [`record!`](crate::record).
+    /// A record argument, given as the name of a class in the learner's file and its fields. See
+    /// [`record!`](crate::record).
     Record(&'static str, Vec<Value>),
-    /// A map. One that came out is in the order of its keys.
+    /// A map. In a map that the learner's code returns, the entries are sorted by key.
     Map(Vec<(Value, Value)>),
-    /// A function that looks its argument up.
+    /// A function argument that looks up its input in these key-value pairs.
     Lookup(Vec<(Value, Value)>),
-    /// An object that `new` made [on](super::Step::on) this number.
+    /// A reference to the object that a `new` step created [on](super::Step::on) this object number.
     Object(u64),
-    /// Something else that came out, as its language prints it.
+    /// A return value of any other type, as formatted by Python or Java.
     Other(String),
 }
 
 impl Value {
-    /// The text, where it is one.
+    /// Returns the string if this value is `Text`.
     #[must_use]
     pub fn text(&self) -> Option<&str> {
         match self {
@@ -43,7 +44,7 @@ impl Value {
         }
     }
 
-    /// The integer, where it is one.
+    /// Returns the integer if this value is an `Int`.
     #[must_use]
     pub fn int(&self) -> Option<i128> {
         match self {
@@ -52,7 +53,7 @@ impl Value {
         }
     }
 
-    /// The number, where it is one.
+    /// Returns the value as an `f64` if it is an `Int` or a `Float`.
     #[must_use]
     pub fn number(&self) -> Option<f64> {
         match self {
@@ -62,8 +63,8 @@ impl Value {
         }
     }
 
-    /// Whether an answer is this value. Fractions are compared to nine digits: two right ways to compute one round
-    /// differently.
+    /// Returns whether `answer` matches this expected value. Floats are compared to nine significant digits, because
+    /// correct solutions can round differently.
     #[must_use]
     pub fn is_met_by(&self, answer: &Self) -> bool {
         match (self, answer) {
@@ -79,7 +80,7 @@ impl Value {
         }
     }
 
-    /// The items of a list, or the fields of a record.
+    /// Returns the items of a list or the fields of a record.
     #[must_use]
     pub fn items(&self) -> Option<&[Self]> {
         match self {
@@ -88,7 +89,7 @@ impl Value {
         }
     }
 
-    /// As it comes back: records are lists of their fields.
+    /// Converts records to lists of their fields, which is the form in which the learner's code returns them.
     #[must_use]
     pub fn plain(&self) -> Self {
         let all = |pairs: &[(Self, Self)]| {
@@ -104,7 +105,7 @@ impl Value {
         }
     }
 
-    /// The texts of a list of texts.
+    /// Returns the strings if this value is a list of strings.
     #[must_use]
     pub fn texts(&self) -> Option<Vec<&str>> {
         match self {
@@ -113,7 +114,7 @@ impl Value {
         }
     }
 
-    /// Values that are a step simpler: what shrinking tries in its place, the simplest first.
+    /// Returns slightly simpler values for shrinking to try in place of this one, simplest first.
     pub(super) fn simpler(&self) -> Vec<Self> {
         let without = |len: usize| (0..len).rev();
         match self {
@@ -185,7 +186,7 @@ impl Value {
                 Some((kind, Json::Array(pairs))) if kind == "map" => {
                     let pair = |pair: &Json| (Self::from_json(&pair[0]), Self::from_json(&pair[1]));
                     let mut pairs: Vec<_> = pairs.iter().map(pair).collect();
-                    // Each language has an order of its own, or none.
+                    // Sort by key, because map iteration order differs between languages.
                     pairs.sort_by_cached_key(|(key, _)| key.code(Language::Python));
                     Self::Map(pairs)
                 }
@@ -195,7 +196,7 @@ impl Value {
         }
     }
 
-    /// As an argument stands in a program.
+    /// Formats the value as a source code expression in `language`.
     #[must_use]
     pub fn code(&self, language: Language) -> String {
         let is_python = language == Language::Python;
@@ -212,7 +213,7 @@ impl Value {
             Self::Bool(true) if is_python => "True".to_owned(),
             Self::Bool(false) if is_python => "False".to_owned(),
             Self::Bool(truth) => truth.to_string(),
-            // Java reads a literal of more than 31 bits as a long only with the L.
+            // Java requires the `L` suffix on a literal that doesn't fit in an `int`.
             Self::Int(number) if !is_python && i32::try_from(*number).is_err() => {
                 format!("{}L", *number as i64)
             }
@@ -243,7 +244,7 @@ impl Value {
         }
     }
 
-    /// As an answer is told: lists and records in brackets, whatever the language.
+    /// Formats the value for a failure report. Lists and records are shown in square brackets in both languages.
     #[must_use]
     pub fn told(&self, language: Language) -> String {
         match self {
@@ -261,7 +262,7 @@ fn left_out<T: Clone>(items: &[T], at: usize) -> Vec<T> {
     fewer
 }
 
-/// The same items with one of them simpler, in every way that there is.
+/// Yields every variant of `items` in which exactly one item is simplified.
 fn one_simpler(items: &[Value]) -> impl Iterator<Item = Vec<Value>> {
     items.iter().enumerate().flat_map(move |(at, item)| {
         let changed = move |other| {
@@ -277,7 +278,7 @@ fn joined(parts: impl Iterator<Item = String>) -> String {
     parts.collect::<Vec<_>>().join(", ")
 }
 
-/// In double quotes, which both languages read alike for printable text.
+/// Formats `text` as a double-quoted string literal. For printable text, the literal is valid in both Python and Java.
 fn quoted(text: &str) -> String {
     let mut quoted = String::from("\"");
     for c in text.chars() {
@@ -375,7 +376,7 @@ mod tests {
                 "b\"\\xff\\x00\"",
                 "new byte[] {-1, 0}",
             ),
-            // Bytes that are a letter in UTF-8 are not one here.
+            // Non-ASCII bytes are shown as bytes, even if they are valid UTF-8.
             (
                 Value::from(b"\xce\x9d"),
                 "b\"\\xce\\x9d\"",

@@ -1,4 +1,5 @@
-//! The learner's folder, `kvorum-exercises`: a project in each language, which is theirs.
+//! Manages the learner's exercise folder, `kvorum-exercises`, which contains a Python project and a Java project that
+//! the learner owns.
 //!
 //! ```text
 //!   kvorum-exercises/
@@ -8,7 +9,7 @@
 //!       src/main/java/  Ring.java
 //!       src/test/java/  RingTest.java  Kvorum.java
 //!     playground/     playground.py  Playground.java
-//!     .kvorum/                               the command's own
+//!     .kvorum/                               settings and caches
 //! ```
 #![expect(
     clippy::disallowed_methods,
@@ -28,18 +29,18 @@ use super::error::ExerciseError;
 use super::host::jar;
 use super::language::Language;
 
-/// The folder's name.
+/// The name of the learner's exercise folder.
 pub const WORKSHOP: &str = "kvorum-exercises";
-/// What the command keeps in it, for itself.
+/// The name of the subfolder that holds Kvorum's settings and caches.
 const KEPT: &str = ".kvorum";
-/// The Maven project of all exercises in Java.
+/// The name of the subfolder that holds the Maven project for all Java exercises.
 const JAVA: &str = "java";
 /// The file in [`KEPT`] that holds the path of the JAR. `Kvorum.java` and `conftest.py` read it to run the full check.
 const JAR_PATH: &str = "jar-path";
-/// A learner's own seed is below this, so that it can be typed.
+/// The exclusive upper bound on a learner's seed, which keeps it easy to type.
 const SEEDS: u64 = 10_000;
 
-/// What makes the folder a project in every language, and in one.
+/// The project files shared by both languages, as path and contents. The language-specific files follow.
 const PROJECT: [(&str, &str); 1] = [(".gitignore", include_str!("project/gitignore"))];
 const PYTHON_PROJECT: [(&str, &str); 2] = [
     ("pyproject.toml", include_str!("project/pyproject.toml")),
@@ -53,47 +54,47 @@ const JAVA_PROJECT: [(&str, &str); 2] = [
     ),
 ];
 
-/// The learner's folder.
+/// The learner's exercise folder and its settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Workshop {
     root: PathBuf,
-    /// What was chosen last.
+    /// The settings stored in `.kvorum/settings.toml`.
     pub settings: Settings,
 }
 
-/// What the learner chose last.
+/// The learner's latest choices and work in progress, which persist between commands.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Settings {
-    /// The language.
+    /// The most recently used language.
     pub language: Language,
-    /// What this learner's cases are drawn from.
+    /// The seed for this learner's random test cases.
     pub seed: u64,
     /// The id of the exercise that was started last.
     pub exercise: Option<String>,
-    /// Hints taken since the last pass, by the exercise's id.
+    /// The number of hints shown since the last pass, keyed by exercise id.
     pub hints: BTreeMap<String, u32>,
-    /// Work that the record does not have yet, by the exercise's id.
+    /// Work that is not yet in the progress database, keyed by exercise id.
     pub work: BTreeMap<String, Work>,
 }
 
-/// Work on an exercise since its latest answer in the record.
+/// The work done on an exercise since its last attempt in the progress database.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Work {
-    /// When the learner was last seen at it, milliseconds since 1970 UTC.
+    /// The time of the learner's last activity, in milliseconds since the Unix epoch.
     pub last_ms: i64,
-    /// How long it took so far, milliseconds.
+    /// The working time so far, in milliseconds.
     pub spent_ms: u64,
-    /// What the latest check came to: the name of the test that failed, or that it passed.
+    /// The outcome of the latest check: the name of the failed test, or `passed`.
     pub outcome: Option<String>,
 }
 
-/// Who is not seen for longer than this was away, milliseconds.
+/// The idle timeout, in milliseconds. A longer gap between activities doesn't count as working time.
 const AWAY_MS: u64 = 30 * 60 * 1000;
 
 impl Work {
-    /// The learner is seen at it; whether they were away.
+    /// Records activity at `now_ms` and updates the working time. Returns whether the learner had been idle.
     pub fn go_on(&mut self, now_ms: i64) -> bool {
         let since_ms = now_ms.abs_diff(self.last_ms);
         let was_away = since_ms > AWAY_MS;
@@ -104,8 +105,8 @@ impl Work {
         was_away
     }
 
-    /// The learner sees what a check came to. Gives the milliseconds since the latest answer in the record where this is a
-    /// new one: what comes out as it did before is none.
+    /// Records the outcome of a check. If it counts as a new attempt, returns the working time in milliseconds since
+    /// the previous one. A repeated outcome counts only if the learner was idle in between.
     pub fn conclude(&mut self, now_ms: i64, outcome: &str) -> Option<u64> {
         let was_away = self.go_on(now_ms);
         if !was_away && self.outcome.as_deref() == Some(outcome) {
@@ -117,18 +118,19 @@ impl Work {
 }
 
 impl Workshop {
-    /// The folder in or above `from`; where there is none, the one to make there, whose cases are drawn from `seed`.
+    /// Finds the exercise folder in `from` or one of its ancestors. If there is none, returns a workshop to be created
+    /// in `from`, whose test cases use `seed`.
     ///
     /// # Errors
-    /// [`ExerciseError::File`] for settings that cannot be read.
+    /// Returns [`ExerciseError::File`] if the settings can't be read.
     pub fn around(from: &Path, seed: u64) -> Result<Self, ExerciseError> {
         Self::named(WORKSHOP, from, seed)
     }
 
-    /// The same for a folder of another name, for what a learner does besides exercises.
+    /// Finds a workshop folder with a custom name, for activities other than exercises, such as bug hunts.
     ///
     /// # Errors
-    /// As [`Workshop::around`].
+    /// Returns the same errors as [`Workshop::around`].
     pub fn named(folder: &str, from: &Path, seed: u64) -> Result<Self, ExerciseError> {
         let found = from.ancestors().find_map(|above| {
             let is_it = above.file_name().is_some_and(|name| name == folder);
@@ -152,19 +154,20 @@ impl Workshop {
         Ok(Self { root, settings })
     }
 
-    /// Its path.
+    /// Returns the path of the workshop's folder.
     #[must_use]
     pub fn root(&self) -> &Path {
         &self.root
     }
 
-    /// What the command keeps for itself, such as compiled classes; it may be deleted.
+    /// Returns the directory for Kvorum's internal files, such as compiled classes. It is safe to delete.
     #[must_use]
     pub fn kept(&self) -> PathBuf {
         self.root.join(KEPT)
     }
 
-    /// The learner's file of an exercise. One in Java that was begun beside that in Python stays there.
+    /// Returns the path of the learner's file for an exercise. A Java file that already exists next to the Python file
+    /// is used instead of the Maven project's path.
     #[must_use]
     pub fn file(&self, exercise: &Exercise, language: Language) -> PathBuf {
         let name = exercise.card.file(language);
@@ -177,7 +180,8 @@ impl Workshop {
         }
     }
 
-    /// The language in which an exercise is gone on with: the last one, unless only the other one was started.
+    /// Returns the language in which to continue an exercise. This is the most recently used language, unless the
+    /// exercise was started only in the other one.
     #[must_use]
     pub fn language(&self, exercise: &Exercise) -> Language {
         let usual = self.settings.language;
@@ -186,18 +190,18 @@ impl Workshop {
         started.unwrap_or(usual)
     }
 
-    /// Takes the next hint: gives it with those before it. Each counts in the record with the next check.
+    /// Reveals the next hint and returns all hints revealed so far. The hint count is recorded with the next check.
     ///
     /// # Errors
-    /// [`ExerciseError::File`] when that cannot be kept.
+    /// Returns [`ExerciseError::File`] if the settings can't be saved.
     pub fn hint<'a>(&mut self, exercise: &'a Exercise) -> Result<&'a [String], ExerciseError> {
         self.next_hint(&exercise.card.id, &exercise.card.hints)
     }
 
-    /// The same for `hints` to whatever has this id.
+    /// Reveals the next of `hints` for the item called `id`, and returns all hints revealed so far.
     ///
     /// # Errors
-    /// As [`Workshop::hint`].
+    /// Returns the same errors as [`Workshop::hint`].
     pub fn next_hint<'a>(
         &mut self,
         id: &str,
@@ -223,22 +227,22 @@ impl Workshop {
         }
     }
 
-    /// The exercise's own folder.
+    /// Returns the path of the exercise's subfolder.
     fn folder(&self, exercise: &Exercise) -> PathBuf {
         self.root.join(exercise.card.folder())
     }
 
-    /// Where the results of a check are for other tools, in either language.
+    /// Returns the path of the exercise's `results.json`, which is the same for both languages, and creates its folder.
     ///
     /// # Errors
-    /// [`ExerciseError::File`] for a folder that cannot be made.
+    /// Returns [`ExerciseError::File`] if the folder can't be created.
     pub fn results(&self, exercise: &Exercise) -> Result<PathBuf, ExerciseError> {
         let folder = self.folder(exercise);
         std::fs::create_dir_all(&folder).map_err(ExerciseError::file(&folder))?;
         Ok(folder.join("results.json"))
     }
 
-    /// The exercise in whose folder `from` is.
+    /// Returns the exercise whose folder contains the path `from`.
     #[must_use]
     pub fn exercise_at(&self, from: &Path) -> Option<&'static Exercise> {
         let inside = from.strip_prefix(&self.root).ok()?;
@@ -247,11 +251,11 @@ impl Workshop {
         all.find(|exercise| exercise.card.folder() == folder)
     }
 
-    /// Writes what a learner begins with. A file that is there stays as it is. Gives the learner's file, and whether
-    /// it is new.
+    /// Creates the starter, test and project files for an exercise, without overwriting existing files. Returns the
+    /// path of the learner's file and whether it was just created.
     ///
     /// # Errors
-    /// [`ExerciseError::File`] for what cannot be written.
+    /// Returns [`ExerciseError::File`] if a file can't be written.
     pub fn start(
         &mut self,
         exercise: &Exercise,
@@ -270,7 +274,7 @@ impl Workshop {
                 (JAVA_PROJECT, folder.join(name))
             }
         };
-        // What was begun outside of the project cannot be tested from there.
+        // Skip the project and test files if the Java file is outside the Maven project, because Maven can't test it.
         if language == Language::Python || !file.starts_with(self.folder(exercise)) {
             for (name, text) in PROJECT.into_iter().chain(project) {
                 write_new(&self.root.join(name), text)?;
@@ -281,10 +285,11 @@ impl Workshop {
         Ok((file, is_new))
     }
 
-    /// Begins an exercise anew: the learner's file moves to a free name beside it, which is given.
+    /// Restarts an exercise from the starter. Renames the learner's file to an unused backup name and returns that
+    /// path.
     ///
     /// # Errors
-    /// [`ExerciseError::File`] for what cannot be moved or written.
+    /// Returns [`ExerciseError::File`] if a file can't be renamed or written.
     pub fn reset(
         &mut self,
         exercise: &Exercise,
@@ -300,10 +305,10 @@ impl Workshop {
         Ok(kept)
     }
 
-    /// Keeps the settings.
+    /// Saves the settings to disk.
     ///
     /// # Errors
-    /// [`ExerciseError::File`] when they cannot be written.
+    /// Returns [`ExerciseError::File`] if they can't be written.
     pub fn keep(&self) -> Result<(), ExerciseError> {
         let kept = self.kept();
         std::fs::create_dir_all(&kept).map_err(ExerciseError::file(&kept))?;
@@ -319,7 +324,7 @@ impl Workshop {
     }
 }
 
-/// Writes a file that is not there yet, with its folder, and says whether it did.
+/// Creates a file and its parent directories unless the file already exists. Returns whether the file was created.
 pub(super) fn write_new(path: &Path, text: &str) -> Result<bool, ExerciseError> {
     if let Some(folder) = path.parent() {
         std::fs::create_dir_all(folder).map_err(ExerciseError::file(folder))?;

@@ -1,4 +1,4 @@
-//! The hunts that there are.
+//! The catalog of bug hunts.
 
 use std::sync::LazyLock;
 
@@ -7,14 +7,14 @@ use kvorum::base::mutant::Mutant;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
-/// The learner's folder.
+/// The name of the folder that holds the learner's bug hunt scripts.
 pub const HUNTS: &str = "kvorum-hunts";
 
 macro_rules! texts {
     ($($path:literal),* $(,)?) => { [$(($path, include_str!(concat!("../../", $path)))),*] };
 }
 
-/// In their order: a hunt's place in it is its number.
+/// The path and contents of each hunt's file. A hunt's number is its 1-based position in this list.
 const TEXTS: [(&str, &str); 10] = texts![
     "05-lsm-tree/hunts/morning-after.toml",
     "02-consistent-hashing/hunts/one-of-five.toml",
@@ -28,57 +28,58 @@ const TEXTS: [(&str, &str); 10] = texts![
     "02-consistent-hashing/hunts/fourth-machine.toml",
 ];
 
-/// One hunt, as its file has it.
+/// A bug hunt, as defined in its TOML file.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Hunt {
-    /// Its place among the hunts, from 1.
+    /// The hunt's 1-based position in the list of hunts.
     #[serde(skip)]
     pub number: usize,
-    /// Its name in the record, on the command line and in the learner's file. It never changes.
+    /// The hunt's name in the progress database, on the command line and in the learner's file name. It must never
+    /// change.
     pub id: String,
-    /// Its title.
+    /// The title shown to the learner.
     pub title: String,
-    /// The lesson that it belongs to.
+    /// The number of the lesson that the hunt belongs to.
     pub lesson: u8,
-    /// 1 to 5.
+    /// The difficulty, from 1 (easiest) to 5 (hardest).
     pub difficulty: u8,
-    /// What it usually takes.
+    /// The typical time to solve it, in minutes.
     pub minutes: u32,
-    /// What is wrong with the broken cluster.
+    /// The bug that is injected into the cluster.
     #[serde(deserialize_with = "by_name")]
     pub mutant: Mutant,
-    /// What somebody on call would hear. It names no mechanism.
+    /// The incident report that an on-call engineer would receive. It must not name the mechanism.
     pub symptom: String,
-    /// A script that runs, and shows nothing wrong.
+    /// The starter script, which runs without revealing the bug.
     pub first: String,
-    /// Where to look, what to do, nearly how.
+    /// Three increasingly specific hints: where to look, what to do, and almost how to do it.
     pub hints: [String; 3],
-    /// A script that finds the bug.
+    /// A script that reproduces the bug.
     pub solution: String,
-    /// A run in which the bug did harm.
+    /// The script of an incident in which the bug caused damage.
     pub incident: String,
-    /// The cause.
+    /// The correct root cause, as shown in the multiple-choice question.
     pub cause: String,
-    /// What else it might be.
+    /// Three plausible but incorrect root causes.
     pub wrong: [Wrong; 3],
-    /// What the bug was.
+    /// An explanation of the bug.
     pub bug: String,
-    /// Where such a bug was seen in a real store.
+    /// A similar bug that occurred in a real database.
     pub seen: String,
-    /// Who says so.
+    /// The citation for the real-world bug in `seen`.
     pub source: String,
-    /// How an interviewer asks about it, and what to say.
+    /// A related interview question, with its answer.
     pub asked: String,
 }
 
-/// A cause that it is not.
+/// A plausible but incorrect root cause.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Wrong {
-    /// The cause.
+    /// The incorrect root cause, as shown in the multiple-choice question.
     pub cause: String,
-    /// What speaks against it.
+    /// The evidence that rules out this cause.
     pub but: String,
 }
 
@@ -87,25 +88,25 @@ fn by_name<'de, D: Deserializer<'de>>(name: D) -> Result<Mutant, D::Error> {
 }
 
 impl Hunt {
-    /// Its name among the record's exercises.
+    /// Returns the hunt's item id in the progress database, where it is stored as an exercise.
     #[must_use]
     pub fn item(&self) -> String {
         format!("hunt-{}", self.id)
     }
 
-    /// The name of the learner's script.
+    /// Returns the file name of the learner's script.
     #[must_use]
     pub fn file(&self) -> String {
         format!("{}-{}.kv", self.number, self.id)
     }
 
-    /// Which text was worked on: it changes with the report.
+    /// Returns a hash of the incident report, which identifies the revision that a learner worked on.
     #[must_use]
     pub fn revision(&self) -> String {
         format!("{:016x}", hash64(self.symptom.as_bytes()))
     }
 
-    /// The causes to choose from, each with what speaks against it; nothing speaks against the right one.
+    /// Returns the candidate root causes, each with the evidence against it. The correct cause has `None`.
     #[must_use]
     pub fn causes(&self) -> Vec<(&str, Option<&str>)> {
         let wrong = self.wrong.iter();
@@ -118,10 +119,10 @@ impl Hunt {
     }
 }
 
-/// Every hunt, the easy ones first.
+/// Returns all hunts, easiest first.
 ///
 /// # Panics
-/// Never: the tests read every one.
+/// Panics if an embedded hunt file is invalid, which the tests rule out.
 #[must_use]
 pub fn hunts() -> &'static [Hunt] {
     static ALL: LazyLock<Vec<Hunt>> = LazyLock::new(|| {
@@ -134,14 +135,15 @@ pub fn hunts() -> &'static [Hunt] {
     &ALL
 }
 
-/// The hunt of a number or a name.
+/// Finds a hunt by its number or id.
 #[must_use]
 pub fn find(name: &str) -> Option<&'static Hunt> {
     let mut all = hunts().iter();
     all.find(|hunt| hunt.number.to_string() == name || hunt.id == name)
 }
 
-/// The hunts of a lesson, with what they take and how to begin, in Markdown; nothing for a lesson without any.
+/// Returns a Markdown table of a lesson's hunts with their difficulty, duration and start command, or `None` if the
+/// lesson has no hunts.
 #[must_use]
 pub fn overview(lesson: u8) -> Option<String> {
     let rows: String = hunts()

@@ -1,4 +1,4 @@
-//! Running a script on the broken cluster and on the sound one.
+//! Judges a bug hunt script by running it on a buggy cluster and on a healthy one.
 
 use kvorum::base::mutant::Mutant;
 use kvorum::base::time::Mono;
@@ -8,75 +8,75 @@ use kvorum::script::{RunOptions, ScriptError, Session, Step, check};
 
 use super::Hunt;
 
-/// Other seeds that a script is played with, where every node has a copy of every key: what chance makes true under one
-/// seed comes out under another.
+/// Extra seeds for detecting results that depend on luck. They are tried only if every node is a replica of every key.
 const OTHER_SEEDS: core::ops::RangeInclusive<u64> = 1..=8;
 
-/// A script's run on one cluster.
+/// The result of running a script on one cluster.
 #[derive(Debug)]
 pub struct Played {
-    /// Its lines, in order.
+    /// The result of each script line, in order.
     pub steps: Vec<Step>,
     cluster: Cluster,
-    /// When the last line was done that asks for something to happen: what follows only looks.
+    /// The simulated time at which the last line other than an `expect` finished.
     acted_until: Mono,
-    /// The same, up to the first line that failed.
+    /// The value of `acted_until` at the first failed line, or its final value if no line failed.
     failed_at: Mono,
 }
 
-/// What a script shows.
+/// Whether a script reproduces a hunt's bug.
 #[derive(Debug)]
 pub enum Verdict {
-    /// The bug: a line fails on the broken cluster, and the whole script holds on the sound one.
+    /// The script found the bug: a line fails on the buggy cluster, and every line passes on the healthy one.
     Found,
-    /// Nothing: every line holds on both.
+    /// The script passes on both clusters, so it doesn't reveal the bug.
     Nothing,
-    /// Nothing under the script's seed, and the bug under this one, where it was played on the broken cluster.
+    /// The script misses the bug with its own seed but finds it with this one. Holds the run on the buggy cluster.
     Nearly(u64, Box<Played>),
-    /// A line fails on the sound cluster as well: no store promises what it claims.
+    /// A line also fails on the healthy cluster, so the script asserts something that the store doesn't guarantee.
     Overclaims,
-    /// The sound cluster holds it under the script's seed, and not under this one, where it was played.
+    /// The script passes on the healthy cluster only by luck. Holds another seed with which it fails there, and that
+    /// run.
     Luck(u64, Box<Played>),
 }
 
-/// A script that was run on both clusters.
+/// The results of running a script on both clusters.
 #[derive(Debug)]
 pub struct Judged {
-    /// What it shows.
+    /// Whether the script reproduces the bug.
     pub verdict: Verdict,
-    /// Its run on the broken cluster.
+    /// The run on the buggy cluster.
     pub broken: Played,
-    /// Its run on the sound one.
+    /// The run on the healthy cluster.
     pub sound: Played,
 }
 
 impl Played {
-    /// The lines that failed.
+    /// Returns the script lines that failed.
     pub fn failed(&self) -> impl Iterator<Item = &Step> {
         self.steps.iter().filter(|step| !step.ok)
     }
 
-    /// Whether a line states what must hold.
+    /// Returns whether the script contains at least one assertion.
     #[must_use]
     pub fn has_claims(&self) -> bool {
         let claims = |step: &Step| step.expected.is_some() || looks(step);
         self.steps.iter().any(claims)
     }
 
-    /// Whether anything struck the cluster that was not its own fault.
+    /// Returns whether any fault, such as a crash or a network partition, was injected during the run.
     #[must_use]
     pub fn has_faults(&self) -> bool {
         let faults = self.cluster.fault_counts();
         faults.iter().any(|(_, count)| count > 0)
     }
 
-    /// The run as a picture in characters.
+    /// Renders the run as a space-time diagram in plain text.
     #[must_use]
     pub fn events(&self, columns: usize) -> String {
         spacetime_text(self.cluster.trace(), &self.whole(), columns)
     }
 
-    /// The last lines of that picture, up to the first line of the script that failed.
+    /// Renders the last `lines` lines of the text diagram, ending at the first failed script line.
     #[must_use]
     pub fn end(&self, columns: usize, lines: usize) -> String {
         let options = SpacetimeOptions {
@@ -87,7 +87,7 @@ impl Played {
         spacetime_text(self.cluster.trace(), &options, columns)
     }
 
-    /// The run as an SVG document.
+    /// Renders the run as a space-time diagram in SVG.
     #[must_use]
     pub fn picture(&self) -> String {
         spacetime_svg(self.cluster.trace(), &self.whole())
@@ -100,17 +100,17 @@ impl Played {
         }
     }
 
-    /// Whether each node has a copy of each key: who answers is then the same under every seed.
+    /// Returns whether every node is a replica of every key, in which case the replica set doesn't depend on the seed.
     fn copies_are_everywhere(&self) -> bool {
         let config = self.cluster.config();
         config.nodes as usize <= config.replication && self.cluster.epoch() <= 1
     }
 }
 
-/// Runs a script on both clusters of a hunt.
+/// Runs a script on the hunt's buggy cluster and on a healthy cluster, and compares the results.
 ///
 /// # Errors
-/// [`ScriptError`] for a line that cannot be understood, or that plants a bug of its own.
+/// Returns [`ScriptError`] if a line is invalid or tries to inject its own bug.
 pub fn judge(hunt: &Hunt, file: &str, text: &str) -> Result<Judged, ScriptError> {
     let broken = play(file, text, Some(hunt.mutant), None)?;
     let sound = play(file, text, None, None)?;
@@ -128,7 +128,8 @@ pub fn judge(hunt: &Hunt, file: &str, text: &str) -> Result<Judged, ScriptError>
     })
 }
 
-/// Whom a node asks is left to chance: a script may do all that wakes the bug, and miss it.
+/// Retries a passing script with other seeds. Coordinators choose replicas at random, so a correct script can miss the
+/// bug by chance.
 fn nearly(hunt: &Hunt, file: &str, text: &str) -> Result<Verdict, ScriptError> {
     for seed in OTHER_SEEDS {
         let broken = play(file, text, Some(hunt.mutant), Some(seed))?;
@@ -145,7 +146,8 @@ fn nearly(hunt: &Hunt, file: &str, text: &str) -> Result<Verdict, ScriptError> {
     Ok(Verdict::Nothing)
 }
 
-/// What only chance makes true may come out otherwise on the broken cluster for no fault of its own.
+/// Runs the script on the healthy cluster with other seeds. If it fails there, its failure on the buggy cluster may
+/// have nothing to do with the bug.
 fn luck(file: &str, text: &str) -> Result<Verdict, ScriptError> {
     for seed in OTHER_SEEDS {
         let played = play(file, text, None, Some(seed))?;
@@ -156,18 +158,18 @@ fn luck(file: &str, text: &str) -> Result<Verdict, ScriptError> {
     Ok(Verdict::Found)
 }
 
-/// The run of a hunt in which the bug did harm.
+/// Runs the hunt's incident script on the buggy cluster.
 ///
 /// # Errors
-/// Never: the tests run every one.
+/// Returns an error only if the embedded script is invalid, which the tests rule out.
 pub fn incident(hunt: &Hunt) -> Result<Played, ScriptError> {
     play(&hunt.file(), &hunt.incident, Some(hunt.mutant), None)
 }
 
-/// Runs a script on a cluster with this bug, or with none.
+/// Runs a script on a cluster with the injected bug `mutant`, or on a healthy cluster if it is `None`.
 ///
 /// # Errors
-/// As [`judge`].
+/// Returns the same errors as [`judge`].
 pub fn play(
     file: &str,
     text: &str,
@@ -215,7 +217,7 @@ pub fn play(
     })
 }
 
-/// Whether a line only looks at what is there.
+/// Returns whether the step is an `expect` assertion.
 fn looks(step: &Step) -> bool {
     step.source.starts_with("expect ")
 }

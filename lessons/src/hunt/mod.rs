@@ -1,15 +1,15 @@
-//! Hunts: a cluster has one of the engine's planted bugs, and a learner writes the script that brings it to light.
+//! Bug hunts. A cluster has one of the engine's injected bugs, and the learner writes a script that reproduces it.
 //!
 //! ```text
-//!   the learner's script --+--> the broken cluster: a line fails  --+--> found
-//!                          '--> the sound cluster: every line holds -'
+//!   the learner's script --+--> buggy cluster: a line fails        --+--> found
+//!                          '--> healthy cluster: every line passes --'
 //! ```
 //!
-//! - [`Hunt`]: one TOML file in `hunts/` of its lesson: the report of somebody on call, a first script that shows nothing,
-//!   hints, a solution, an incident, and the causes to choose from. [`hunts`] has them all, the easy ones first.
-//! - [`judge`]: runs a script on both clusters, and says what it shows.
+//! - A [`Hunt`] is defined by one TOML file in its lesson's `hunts/` folder. The file has an incident report, a starter
+//!   script, hints, a solution, an incident script and candidate root causes. [`hunts`] lists all hunts, easiest first.
+//! - [`judge`] runs a script on both clusters and decides whether it found the bug.
 //!
-//! How to add one: `lessons/README.md`.
+//! `lessons/README.md` explains how to add a hunt.
 
 mod catalogue;
 mod judge;

@@ -1,4 +1,4 @@
-//! What a design costs.
+//! Estimates the cost of a candidate's design.
 
 use core::time::Duration;
 
@@ -9,23 +9,23 @@ use super::design::Design;
 use super::trial::{Client, ComparedRow, Rehearsal};
 use crate::estimate::{estimate, shown};
 
-/// Nodes, bytes and time.
+/// A design's node count, storage size and operation latencies.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Cost {
-    /// Nodes that the design has.
+    /// The number of nodes in the design.
     pub nodes: u32,
-    /// Nodes that its load asks for, with one zone to spare.
+    /// The number of nodes that the workload needs in order to survive the loss of one zone.
     pub needed: u32,
-    /// The line of the estimate that decides that.
+    /// The name of the bottleneck step in the capacity estimate.
     pub decisive: &'static str,
-    /// Bytes on all disks.
+    /// The total size of the data on all disks, in bytes.
     pub bytes: f64,
-    /// How long each operation takes on a quiet day, with all that its client asks.
+    /// The latency of each operation without faults, including any read that the client must do first.
     pub took: Vec<(String, Duration)>,
 }
 
 impl Cost {
-    /// Estimates a design, and times its operations in the simulator.
+    /// Estimates a design's capacity needs and measures its latencies in the simulator.
     #[must_use]
     pub fn of(design: &Design) -> Self {
         let sheet = estimate(&design.inputs()).ok();
@@ -50,7 +50,7 @@ impl Cost {
         }
     }
 
-    /// The cost beside that of an earlier design.
+    /// Returns table rows that compare this cost with that of an earlier design.
     pub(super) fn compare(&self, before: &Self) -> Vec<ComparedRow> {
         let row = |what: &str, before: String, after: String| ComparedRow {
             what: what.to_owned(),

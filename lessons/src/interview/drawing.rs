@@ -1,6 +1,6 @@
-//! A design as one would draw it on a whiteboard: the zones with the owners of a key, a write and a read on their way
-//! with their times, and what an interviewer looks for in the drawing. The engine runs both requests, so the times and
-//! the paths are its own.
+//! Draws a design as it would appear on a whiteboard: the zones and a key's replicas, the write and read paths with
+//! their latencies, and a checklist of what an interviewer looks for. The paths and latencies come from running both
+//! requests in the simulator.
 
 use core::fmt::Write;
 
@@ -13,12 +13,12 @@ use super::design::Design;
 use super::scenario::{ClientOperation, OperationKind};
 use super::trial::{Client, Rehearsal};
 
-/// Columns of the drawing in characters.
+/// The width of the text drawing, in columns.
 const COLUMNS: usize = 78;
-/// Pixels between two pictures.
+/// The vertical gap between two diagrams, in pixels.
 const GAP: f64 = 16.0;
 
-/// What an interviewer looks for in the drawing, and what this one says to it.
+/// An item on the interviewer's checklist for the drawing, with this design's answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DrawingPoint {
     /// The question that the drawing must answer.
@@ -27,7 +27,7 @@ pub struct DrawingPoint {
     pub answer: String,
 }
 
-/// What an interviewer looks for, in the order of a walk through the drawing.
+/// Returns the interviewer's checklist, in the order in which one would walk through the drawing.
 #[must_use]
 pub fn checklist(design: &Design) -> Vec<DrawingPoint> {
     let copies = design.setting("replication");
@@ -122,10 +122,10 @@ fn read(design: &Design) -> Option<&ClientOperation> {
     design.scenario.doing(OperationKind::Read)
 }
 
-/// The drawing in characters, at most 80 columns wide.
+/// Renders the drawing as plain text, at most 80 columns wide.
 ///
 /// # Panics
-/// Never: a design that was read can be built.
+/// Panics if the design can't be simulated, which doesn't happen for a design that parsed successfully.
 #[must_use]
 pub fn text(design: &Design) -> String {
     let walks = walks(design).expect("a design that was read can be built");
@@ -142,7 +142,7 @@ pub fn text(design: &Design) -> String {
     text
 }
 
-/// The nodes of each zone, and which of them have a copy of the key.
+/// Lists the nodes in each zone as text, with the key's replicas in brackets.
 fn zones(design: &Design, scene: &Rehearsal<'_>) -> String {
     let key = &design.scenario.data.key;
     let members = scene.cluster().placement().members();
@@ -181,10 +181,10 @@ fn zones(design: &Design, scene: &Rehearsal<'_>) -> String {
     text
 }
 
-/// The drawing as an SVG document: the ring with the key's owners, and below it a write and a read.
+/// Renders the drawing as an SVG document that shows the ring with the key's replicas, followed by a write and a read.
 ///
 /// # Panics
-/// Never: a design that was read can be built.
+/// Panics if the design can't be simulated, which doesn't happen for a design that parsed successfully.
 #[must_use]
 pub fn svg(design: &Design) -> String {
     let walks = walks(design).expect("a design that was read can be built");
@@ -209,21 +209,21 @@ pub fn svg(design: &Design) -> String {
     )
 }
 
-/// A picture's own width or height, pixels.
+/// Returns the value of an SVG's `width` or `height` attribute, in pixels.
 fn size(picture: &str, name: &str) -> f64 {
     let at = picture.split_once(&format!(" {name}=\""));
     let number = at.and_then(|(_, rest)| rest.split('"').next());
     number.and_then(|number| number.parse().ok()).unwrap_or(0.0)
 }
 
-/// A request on its way through a cluster of its own.
+/// A single request, traced in its own simulated cluster.
 struct Walk<'a> {
     title: String,
     scene: Rehearsal<'a>,
     options: SpacetimeOptions,
 }
 
-/// A write of this design, and a read.
+/// Simulates and traces one write and one read with this design.
 fn walks(design: &Design) -> Result<Vec<Walk<'_>>, ScriptError> {
     let operations = [written(design), read(design)].into_iter().flatten();
     let walk = |operation: &ClientOperation| {

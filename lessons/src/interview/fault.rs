@@ -1,34 +1,34 @@
-//! What the interviewer lets happen: lines of the scenario language with places for nodes, see [`InterviewFault`].
+//! The faults that the interviewer injects. Each [`InterviewFault`] is a script with placeholders for node names.
 
-/// A fault, as its file has it.
+/// A fault, as defined in its `.kv` file.
 ///
 /// ```text
-/// # A zone dies.              what happens; the interviewer says it
-/// cluster gossip=1h           settings of the cluster, if it needs some
-/// kill {rack}                 how it strikes
-/// ...                         here clients go on
-/// restart {rack}              how it ends
+/// # A zone dies.              the description that the interviewer reads out
+/// cluster gossip=1h           optional cluster settings
+/// kill {rack}                 lines that inject the fault
+/// ...                         the clients send their requests here
+/// restart {rack}              lines that end the fault
 /// ```
 ///
-/// With a second `...` the lines before it come between what the first client does and what the second one does. The
-/// places are filled in for each design, see `trial/cast.rs`.
+/// If there is a second `...`, the lines between the two run after the first client's request and before the second
+/// client's. `trial/cast.rs` fills in the placeholders for each design.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InterviewFault {
-    /// The name of its file.
+    /// The fault's file name, without the extension.
     pub id: String,
-    /// What happens, a sentence.
+    /// A one-sentence description of the fault.
     pub title: String,
-    /// Settings of the cluster, as its line has them.
+    /// Extra settings to add to the script's `cluster` line.
     pub settings: String,
-    /// How it strikes.
+    /// The script lines that inject the fault.
     pub strikes: Vec<String>,
-    /// What happens between the two clients.
+    /// The script lines that run between the two clients' requests.
     pub between: Vec<String>,
-    /// How it ends.
+    /// The script lines that end the fault.
     pub ends: Vec<String>,
 }
 
-/// Where clients go on.
+/// The marker line in a fault file at which the clients send their requests.
 const MEANWHILE: &str = "...";
 
 impl InterviewFault {
@@ -54,14 +54,14 @@ impl InterviewFault {
         }
     }
 
-    /// Whether it cuts nodes off from each other while clients ask.
+    /// Returns whether this fault partitions the network while the clients send requests.
     #[must_use]
     pub fn cuts(&self) -> bool {
         let cut = |line: &String| line.starts_with("partition ");
         self.strikes.iter().any(cut)
     }
 
-    /// Whether nothing happens at all.
+    /// Returns whether this is the baseline case in which no fault is injected.
     #[must_use]
     pub fn is_quiet(&self) -> bool {
         self.strikes.is_empty() && self.between.is_empty() && self.ends.is_empty()

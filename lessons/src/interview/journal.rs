@@ -1,5 +1,5 @@
-//! Where an interview is kept: a folder beside the record, with a line for whatever happened, on the disk before anything
-//! follows from it.
+//! Stores each interview in a folder next to the progress database. Every event is appended to a journal file and
+//! fsynced before the interview continues.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write as _};
@@ -12,24 +12,24 @@ use super::scenario::Scenario;
 use super::session::Session;
 use super::transcript::{Entry, Event};
 
-/// The folder of all interviews, beside the record.
+/// The name of the folder that holds all interviews, next to the progress database.
 pub const FOLDER: &str = "interviews";
-/// What happened, an entry a line.
+/// The file name of an interview's journal, which has one JSON entry per line.
 const ENTRIES: &str = "answers.jsonl";
-/// Bytes that an interview can have: hours of typing.
+/// The maximum size of a journal in bytes, which allows for hours of typing.
 const BYTES_MAX: usize = 16 << 20;
 
-/// The folder of one interview.
+/// The on-disk storage for one interview.
 #[derive(Clone, Debug)]
 pub struct Journal {
     folder: PathBuf,
 }
 
 impl Journal {
-    /// Begins one: `cart-1`, `cart-2`.
+    /// Starts an interview in a new numbered folder under `root`, such as `cart-1` or `cart-2`.
     ///
     /// # Errors
-    /// Those of the folder.
+    /// Returns an I/O error if the folder or the journal can't be created.
     pub fn begin(
         root: &Path,
         scenario: &Scenario,
@@ -59,13 +59,13 @@ impl Journal {
         Ok((journal, session))
     }
 
-    /// Every interview that can be read, the first one first.
+    /// Loads every readable interview under `root`, oldest first.
     #[must_use]
     pub fn all(root: &Path) -> Vec<(Self, Session)> {
         let folders = fs::read_dir(root).into_iter().flatten().flatten();
         let interview = |folder: PathBuf| {
             let text = read_text(&folder.join(ENTRIES), BYTES_MAX).ok()?;
-            // A kill may have torn the last line.
+            // Stop at the first invalid line, because a crash may have left a torn write at the end.
             let entries: Vec<Entry> = text
                 .lines()
                 .map_while(|line| serde_json::from_str(line).ok())
@@ -79,7 +79,7 @@ impl Journal {
         all
     }
 
-    /// The interview that was begun last, where it is not over.
+    /// Returns the most recently started interview, unless it has ended.
     #[must_use]
     pub fn open(root: &Path) -> Option<(Self, Session)> {
         let last = Self::all(root).pop()?;
@@ -91,10 +91,10 @@ impl Journal {
         (!is_over).then_some(last)
     }
 
-    /// Keeps an entry: when this returns, neither a kill nor a power cut takes it back.
+    /// Appends an entry to the journal and fsyncs it, so that it survives a crash or a power failure.
     ///
     /// # Errors
-    /// Those of the file.
+    /// Returns an I/O error if the write or the fsync fails.
     pub fn keep(&self, entry: &Entry) -> io::Result<()> {
         let line = format!("{}\n", serde_json::json!(entry));
         let mut file = OpenOptions::new()
@@ -105,10 +105,10 @@ impl Journal {
         file.sync_data()
     }
 
-    /// Writes a file in the folder, over one of that name.
+    /// Writes a file in the interview's folder, replacing any existing file, and returns its path.
     ///
     /// # Errors
-    /// Those of the file.
+    /// Returns an I/O error if the file can't be written.
     pub fn write(&self, name: &str, text: &str) -> io::Result<PathBuf> {
         let path = self.path(name);
         let mut options = OpenOptions::new();
@@ -117,7 +117,7 @@ impl Journal {
         Ok(path)
     }
 
-    /// A file in the folder.
+    /// Returns the path of the file `name` in the interview's folder.
     #[must_use]
     pub fn path(&self, name: &str) -> PathBuf {
         self.folder.join(name)

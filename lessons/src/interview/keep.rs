@@ -1,4 +1,4 @@
-//! A mark that was set, as the record keeps it.
+//! Converts an interview score to the form that the progress database stores.
 
 use kvorum_quiz::interview::Mark;
 
@@ -6,7 +6,7 @@ use super::phase::Level;
 use super::session::Session;
 use super::verdict::Proposal;
 
-/// The mark of a dimension, with the words that it rests on first.
+/// Builds the database entry for one dimension's score, with the first supporting quote.
 #[must_use]
 pub fn mark(session: &Session, proposal: &Proposal, mark: u8) -> Mark {
     let quotes = proposal.grounds.iter().map(|ground| &ground.quote);
@@ -16,7 +16,7 @@ pub fn mark(session: &Session, proposal: &Proposal, mark: u8) -> Mark {
         scenario: session.scenario.id.clone(),
         dimension: proposal.dimension.to_owned(),
         mark,
-        // What an answer tells about somebody, as questions of the quiz have it: 1 to 5.
+        // Map the interview level to the quiz's difficulty scale of 1 to 5.
         difficulty: match session.level {
             Level::Junior => 2,
             Level::Senior => 3,

@@ -1,27 +1,28 @@
-//! The mock interview: a scenario, the candidate's design for it, and what the simulator makes of that design's claims.
+//! The mock interview. The candidate writes a design for a scenario, and the simulator tests the design's claims.
 //!
 //! ```text
-//!   design.toml --> Design ---+--> one script for each claim and fault --> it holds, or falls at this line
+//!   design.toml --> Design ---+--> one script for each claim and fault --> pass, or the line that fails
 //!   a Scenario, its faults ---'
 //! ```
 //!
-//! - [`scenario`]: what the interviewer asks for, and what goes wrong. [`scenario::all`] has every one.
-//! - [`fault`]: what the interviewer lets happen, lines of the scenario language.
-//! - [`design`]: the file that the candidate fills in, checked as it is read; the claims are sentences of a small
-//!   vocabulary.
-//! - [`trial`]: runs a design. A claim is judged by what clients were told, in a script that `kvorum run` takes, too.
-//! - [`cost`]: what a design costs: nodes, bytes, and the time of each operation.
-//! - [`drawing`]: a design as one would draw it on a whiteboard.
+//! - [`scenario`] defines the interviewer's prompt and the faults to test. [`scenario::all`] lists every scenario.
+//! - [`fault`] defines the faults that the interviewer injects, as script lines.
+//! - [`design`] parses and validates the file that the candidate fills in. Claims use a few fixed sentence forms.
+//! - [`trial`] simulates a design. Each claim is judged by the responses that clients get, in a script that `kvorum
+//!   run` can replay.
+//! - [`cost`] computes a design's node count, storage size and latencies.
+//! - [`drawing`] draws a design as it would appear on a whiteboard.
 //!
-//! The hour around it:
+//! The remaining modules run the interview itself:
 //!
-//! - [`phase`]: seven phases, each with its time. [`rubric`]: eight dimensions, and the verdicts.
-//! - [`talk`]: what the interviewer says and listens for. [`probe`]: which of it comes next.
-//! - [`session`]: what comes next, from the [`transcript`] of what has happened.
-//! - [`verdict`]: a mark for each dimension, with the words that it rests on. [`keep`]: the same in the record.
-//! - [`journal`]: the folder that an interview is kept in. [`run`]: the design, under the interviewer's faults.
+//! - [`phase`] defines the seven timed phases. [`rubric`] defines the eight scored dimensions and the verdicts.
+//! - [`talk`] holds the interviewer's questions and the phrases to listen for. [`probe`] picks the next question.
+//! - [`session`] derives the next step from the [`transcript`] of events.
+//! - [`verdict`] proposes a score for each dimension, with supporting quotes. [`keep`] converts scores for the progress
+//!   database.
+//! - [`journal`] stores an interview on disk. [`run`] tests the current design under the interviewer's faults.
 //!
-//! How to add a scenario: `lessons/README.md`.
+//! `lessons/README.md` explains how to add a scenario.
 
 pub mod cost;
 pub mod design;

@@ -1,32 +1,32 @@
-//! The seven phases of an interview, the time of each, and who is interviewed.
+//! The seven phases of an interview, their durations, and the candidate's seniority level.
 
 use serde::{Deserialize, Serialize};
 
-/// Minutes of a drill: one phase, and its verdict.
+/// The length of a drill, which practices and scores a single phase, in minutes.
 pub const DRILL_MINUTES: u64 = 10;
 
-/// A part of the interview. The lesson says what each is for.
+/// A phase of the interview. Lesson 10 explains the purpose of each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Phase {
-    /// What may be lost, refused, stale.
+    /// Clarify the durability, availability and consistency requirements.
     Requirements,
-    /// The numbers that decide.
+    /// Estimate the load and find the bottleneck.
     Estimation,
-    /// Calls, errors, keys and values.
+    /// Define the API calls, their errors and the data model.
     Api,
-    /// Placement, replicas, a put and a get.
+    /// Describe partitioning, replication, and the read and write paths.
     HighLevel,
-    /// One mechanism, to its invariant.
+    /// Explain one mechanism in depth, including its invariant.
     DeepDive,
-    /// The interviewer's faults strike the design.
+    /// Test the design against the interviewer's faults.
     Failures,
-    /// Limits, when to switch, what to measure.
+    /// Discuss limitations, when to switch designs, and what to measure.
     WrapUp,
 }
 
 impl Phase {
-    /// In their order.
+    /// All phases, in interview order.
     pub const ALL: [Self; 7] = [
         Self::Requirements,
         Self::Estimation,
@@ -37,7 +37,7 @@ impl Phase {
         Self::WrapUp,
     ];
 
-    /// Its name on the command line.
+    /// Returns the name used on the command line.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -51,7 +51,7 @@ impl Phase {
         }
     }
 
-    /// Its title in the lesson's table.
+    /// Returns the phase's title, as it appears in the lesson's table.
     #[must_use]
     pub fn title(self) -> &'static str {
         match self {
@@ -65,7 +65,7 @@ impl Phase {
         }
     }
 
-    /// What stands on the board at its end.
+    /// Returns a summary of what should be on the whiteboard when the phase ends.
     #[must_use]
     pub fn board(self) -> &'static str {
         match self {
@@ -79,7 +79,7 @@ impl Phase {
         }
     }
 
-    /// The phase that a dimension of the rubric is best shown in: to be replayed where the mark is low.
+    /// Returns the phase that best demonstrates a rubric dimension, which is the phase to repeat after a low score.
     #[must_use]
     pub fn of(dimension: &str) -> Self {
         match dimension {
@@ -93,7 +93,7 @@ impl Phase {
         }
     }
 
-    /// Whether a drill of this phase can show a dimension of the rubric.
+    /// Returns whether a drill of this phase can be scored on the given rubric dimension.
     #[must_use]
     pub fn shows(self, dimension: &str) -> bool {
         match (self, dimension) {
@@ -105,7 +105,7 @@ impl Phase {
     }
 }
 
-/// How long an interview is.
+/// The length and format of an interview.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Length {
@@ -115,12 +115,12 @@ pub enum Length {
     /// All phases in an hour.
     #[serde(rename = "60")]
     Minutes60,
-    /// One phase in [`DRILL_MINUTES`].
+    /// A single phase that lasts [`DRILL_MINUTES`] minutes.
     Drill(Phase),
 }
 
 impl Length {
-    /// The phases that it has.
+    /// Returns the phases that an interview of this length includes.
     #[must_use]
     pub fn phases(self) -> Vec<Phase> {
         match self {
@@ -129,7 +129,7 @@ impl Length {
         }
     }
 
-    /// Minutes for a phase.
+    /// Returns the time allotted to `phase`, in minutes.
     #[must_use]
     pub fn minutes(self, phase: Phase) -> u64 {
         let (short, long) = match phase {
@@ -147,14 +147,14 @@ impl Length {
         }
     }
 
-    /// Minutes in all.
+    /// Returns the total length of the interview, in minutes.
     #[must_use]
     pub fn total(self) -> u64 {
         let phases = self.phases().into_iter();
         phases.map(|phase| self.minutes(phase)).sum()
     }
 
-    /// `45 minutes`, or `a 10-minute drill: Failures and second deep dive`.
+    /// Describes the length for display, such as `45 minutes` or `a 10-minute drill: Failures and second deep dive`.
     #[must_use]
     pub fn told(self) -> String {
         match self {
@@ -164,24 +164,24 @@ impl Length {
     }
 }
 
-/// Who is interviewed: it decides what is probed.
+/// The candidate's seniority, which determines the questions that are asked.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Level {
-    /// Mechanisms, each in the right place.
+    /// The candidate is asked about the basic mechanisms and where each one applies.
     #[default]
     Junior,
-    /// Also their edge cases, and the price of each choice.
+    /// The candidate is also asked about edge cases and the cost of each choice.
     Senior,
-    /// Also what follows for operations, and when another design wins.
+    /// The candidate is also asked about operational consequences and when another design is better.
     Staff,
 }
 
 impl Level {
-    /// From the first to the last.
+    /// All levels, from least to most senior.
     pub const ALL: [Self; 3] = [Self::Junior, Self::Senior, Self::Staff];
 
-    /// Its name on the command line.
+    /// Returns the name used on the command line.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {

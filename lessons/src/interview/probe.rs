@@ -1,4 +1,5 @@
-//! What the interviewer says next: the follow-ups that an answer calls for, then the main line.
+//! Chooses what the interviewer says next. Follow-ups that the last answer triggers come before the phase's main
+//! questions.
 
 use std::collections::BTreeSet;
 
@@ -9,21 +10,21 @@ use super::scenario::Scenario;
 use super::talk::{Ask, Shown, Talk, Trigger, shared};
 use super::transcript::{Event, Sentence, Transcript, sentences};
 
-/// Follow-ups in a row: an interviewer has more to ask about.
+/// The maximum number of consecutive follow-ups before the interviewer returns to the main questions.
 const FOLLOW_UPS_MAX: usize = 2;
-/// Words that ask for the load, as [`meant`] has them.
+/// Word stems, as produced by [`meant`], that indicate a question about the workload.
 const LOAD: [&str; 3] = ["users", "bytes", "reque"];
-/// Words that ask for what is promised.
+/// Word stems that indicate a question about the required guarantees.
 const MUST: [&str; 8] = [
     "lost", "stale", "refus", "consi", "laten", "durab", "guara", "requi",
 ];
-/// Words that a question has whatever it is about.
+/// Stop words, which are ignored when matching a candidate's question.
 const EMPTY: [&str; 16] = [
     "what", "which", "when", "that", "this", "there", "with", "have", "does", "will", "would",
     "should", "could", "they", "ever", "from",
 ];
 
-/// The next question of a phase; none where all was asked.
+/// Returns the interviewer's next question in `phase`, or `None` if there are no more.
 #[must_use]
 pub fn next<'a>(
     talk: &'a Talk,
@@ -61,7 +62,8 @@ fn question(event: &Event) -> Option<&str> {
     }
 }
 
-/// The questions that a phase always has: those of all scenarios, then the scenario's own. The scenario opens.
+/// Returns the main questions of a phase. Shared questions come before the scenario's own, except in the requirements
+/// phase, which opens with the scenario's prompt.
 pub fn main_line(talk: &Talk, phase: Phase) -> impl Iterator<Item = &Ask> {
     let (first, then) = match phase {
         Phase::Requirements => (talk, shared()),
@@ -71,7 +73,7 @@ pub fn main_line(talk: &Talk, phase: Phase) -> impl Iterator<Item = &Ask> {
     asks.filter(move |ask| ask.phase == Some(phase))
 }
 
-/// The question of these words.
+/// Finds the question or follow-up whose text is `say`.
 #[must_use]
 pub fn find<'a>(talk: &'a Talk, say: &str) -> Option<&'a Ask> {
     fn within<'a>(asks: &'a [Ask], say: &str) -> Option<&'a Ask> {
@@ -83,16 +85,18 @@ pub fn find<'a>(talk: &'a Talk, say: &str) -> Option<&'a Ask> {
     within(&talk.asks, say).or_else(|| within(&shared().asks, say))
 }
 
-/// What the interviewer answers.
+/// The interviewer's replies to the candidate's clarifying questions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Replies {
-    /// One answer after the other.
+    /// The replies, in order.
     pub say: Vec<String>,
-    /// Whether the candidate has something to go on with, and no nod alone.
+    /// Whether the interviewer waits for the candidate to continue. This is false if the reply is only an
+    /// acknowledgment.
     pub waits: bool,
 }
 
-/// What the interviewer answers to the questions in a text: facts of the scenario, or else a nod.
+/// Returns the interviewer's replies to the questions in `text`: facts from the scenario if any match, and a generic
+/// reply otherwise.
 #[must_use]
 pub fn replies(scenario: &Scenario, text: &str) -> Replies {
     let sentences = sentences(text);
@@ -118,8 +122,8 @@ pub fn replies(scenario: &Scenario, text: &str) -> Replies {
     })
 }
 
-/// The scenario's answer that has most of the question's words; else its load, or what must hold, for a question about
-/// those.
+/// Returns the scenario's answer that shares the most words with `question`. Falls back to the workload or the hard
+/// requirements if the question is about those.
 fn fact(scenario: &Scenario, question: &str) -> Option<String> {
     let asked = meant(question);
     let common = |text: &str| meant(text).intersection(&asked).count();
@@ -155,11 +159,11 @@ fn load(scenario: &Scenario) -> String {
     )
 }
 
-/// The first letters of the words that a text is about; of words that mean the same, those of the first.
+/// Returns the stems of the keywords in `text`. Each synonym is first replaced with the first word of its group.
 fn meant(text: &str) -> BTreeSet<String> {
-    /// Shorter words join others.
+    /// The minimum length of a keyword. Shorter words are mostly connectives.
     const LETTERS_MIN: usize = 4;
-    /// Endings say nothing.
+    /// The length to which keywords are truncated, which removes their endings.
     const LETTERS_MAX: usize = 5;
     let stem = |word: &str| word.chars().take(LETTERS_MAX).collect::<String>();
     let words = normal(text);
@@ -174,7 +178,7 @@ fn meant(text: &str) -> BTreeSet<String> {
         .collect()
 }
 
-/// The last answer, and what there is besides.
+/// The state that question triggers are matched against: the answers, the design and the latest simulation result.
 struct Answered<'t> {
     last: Vec<Sentence<'t>>,
     all: Vec<Sentence<'t>>,
@@ -219,7 +223,7 @@ impl<'t> Answered<'t> {
                 .all(|(path, value)| self.has(path, value))
     }
 
-    /// Whether a field of the design, such as `read.replicas`, has a value.
+    /// Returns whether the design's field at a dotted `path`, such as `read.replicas`, equals `value`.
     fn has(&self, path: &str, value: &toml::Value) -> bool {
         let mut names = path.split('.');
         let first = names.next().unwrap_or_default();

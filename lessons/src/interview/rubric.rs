@@ -1,44 +1,44 @@
-//! The rubric: eight dimensions of four levels, and which marks make which verdict. All of it is `rubric.toml`, which the
-//! lesson shows.
+//! The scoring rubric: eight dimensions with four levels each, and the rules that turn scores into a verdict. It is
+//! loaded from `rubric.toml`, which the lesson also shows.
 
 use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-/// The lowest and the highest mark.
+/// The range of valid scores.
 pub const MARKS: std::ops::RangeInclusive<u8> = 1..=4;
 
-/// The whole rubric.
+/// The contents of `rubric.toml`.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Rubric {
-    /// What the marks 1 to 4 mean, in order.
+    /// The general meaning of the scores 1 to 4, in order.
     pub marks: [String; 4],
-    /// What is marked.
+    /// The dimensions on which a candidate is scored.
     #[serde(rename = "dimension")]
     pub dimensions: Vec<Dimension>,
-    /// The verdicts, best first.
+    /// The rule for each verdict, best verdict first.
     #[serde(rename = "verdict")]
     pub verdicts: Vec<Rule>,
 }
 
-/// One of the things that are marked.
+/// A skill on which a candidate is scored, such as estimation.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Dimension {
-    /// Its name in files.
+    /// The id by which data files refer to this dimension.
     pub id: String,
-    /// Its title.
+    /// The display name.
     pub name: String,
-    /// What a mark of 1 to 4 looks like.
+    /// A description of the performance that earns each score from 1 to 4.
     pub levels: [String; 4],
 }
 
-/// When a verdict is given.
+/// The conditions for awarding a verdict.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Rule {
-    /// The verdict.
+    /// The name of the verdict, such as `strong hire`.
     pub name: String,
     average: f64,
     lowest: u8,
@@ -46,10 +46,10 @@ pub struct Rule {
     own_limit: bool,
 }
 
-/// The rubric.
+/// Returns the embedded rubric.
 ///
 /// # Panics
-/// Never: the tests read it.
+/// Panics if `rubric.toml` is invalid, which the tests rule out.
 #[must_use]
 pub fn rubric() -> &'static Rubric {
     static RUBRIC: LazyLock<Rubric> = LazyLock::new(|| {
@@ -60,14 +60,14 @@ pub fn rubric() -> &'static Rubric {
 }
 
 impl Rubric {
-    /// The dimension of a name.
+    /// Finds a dimension by its id.
     #[must_use]
     pub fn dimension(&self, id: &str) -> Option<&Dimension> {
         self.dimensions.iter().find(|dimension| dimension.id == id)
     }
 
-    /// The first verdict whose conditions hold for these marks, each with its dimension's name. `own_limit`: the
-    /// candidate named a limit of the design unasked, and it is right.
+    /// Returns the best verdict whose conditions are met by `marks`, which are pairs of dimension id and score.
+    /// `own_limit` is true if the candidate volunteered a real limitation of the design.
     #[must_use]
     pub fn verdict(&self, marks: &[(&str, u8)], own_limit: bool) -> &str {
         let sum: f64 = marks.iter().map(|(_, mark)| f64::from(*mark)).sum();
@@ -83,7 +83,7 @@ impl Rubric {
         given.or(self.verdicts.last()).map_or("", |rule| &rule.name)
     }
 
-    /// How far a verdict is from the best: 0 for that one.
+    /// Returns the rank of a verdict, where 0 is the best.
     #[must_use]
     pub fn place(&self, verdict: &str) -> Option<usize> {
         self.verdicts.iter().position(|rule| rule.name == verdict)
@@ -101,7 +101,7 @@ mod tests {
             let marks: Vec<_> = ids.zip(marks).collect();
             rubric().verdict(&marks, own_limit)
         };
-        // In the order of the rubric, as the lesson marks its two answers.
+        // The scores are in rubric order and include those of the lesson's two sample answers.
         assert_eq!(verdict([4, 4, 4, 3, 4, 4, 4, 4], true), "strong hire");
         assert_eq!(verdict([4, 4, 4, 3, 4, 4, 4, 4], false), "hire");
         assert_eq!(verdict([2, 2, 2, 2, 1, 1, 2, 2], false), "no hire");

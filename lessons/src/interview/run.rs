@@ -1,20 +1,21 @@
-//! The design that was written down last, run under the interviewer's faults.
+//! Runs the candidate's latest design under the interviewer's faults.
 
 use super::design::Design;
 use super::session::Session;
 use super::transcript::{Change, Claimed, Event};
 use super::trial::{self, ClaimOutcome, Trial};
 
-/// What came of a run.
+/// The result of simulating a design during an interview.
 #[derive(Clone, Debug)]
 pub struct Ran {
-    /// To be noted.
+    /// The event that the caller should append to the transcript.
     pub event: Event,
-    /// What the interviewer asked for, and the design does not claim.
+    /// The required guarantees that the design doesn't claim.
     pub unclaimed: Vec<String>,
 }
 
-/// Runs it, and tells of each claim as it stands or falls. Nothing where an earlier release knew other settings.
+/// Simulates the latest design and calls `told` with each claim's outcome. Returns `None` if there is no design or it
+/// no longer parses, for example because an earlier release had different settings.
 #[must_use]
 pub fn run(session: &Session, told: &mut dyn FnMut(&ClaimOutcome)) -> Option<Ran> {
     let designs = session.transcript.events().filter_map(|event| match event {
@@ -50,7 +51,7 @@ fn claimed(outcome: &ClaimOutcome) -> Claimed {
     }
 }
 
-/// What differs; a row that is the same says nothing.
+/// Returns the claims and costs that differ between two trials.
 fn changes(before: &Trial, after: &Trial) -> Vec<Change> {
     let rows = after.compare(before).into_iter();
     rows.filter(|row| row.before != row.after)

@@ -1,4 +1,4 @@
-//! The scenarios that there are: one folder each, in `lessons/10-mock-interview/interview/`.
+//! The catalog of interview scenarios. Each has a folder in `lessons/10-mock-interview/interview/`.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -7,7 +7,7 @@ use serde::Deserialize;
 
 use super::fault::InterviewFault;
 
-/// In the order in which they are offered.
+/// The scenario ids, in the order in which they are offered.
 const IDS: &[&str] = &[
     "cart", "session", "locks", "likes", "flags", "limiter", "chat", "payments",
 ];
@@ -18,7 +18,7 @@ macro_rules! texts {
     };
 }
 
-/// Every file of theirs.
+/// The path and contents of every embedded scenario, design and fault file.
 const TEXTS: &[(&str, &str)] = texts![
     "cart/burn.kv",
     "cart/designs/alone.toml",
@@ -86,113 +86,113 @@ const TEXTS: &[(&str, &str)] = texts![
     "session/scenario.toml",
 ];
 
-/// What an interviewer asks for.
+/// A system design problem for the mock interview.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
-    /// Its folder, and its name on the command line.
+    /// The scenario's name on the command line, which is also its folder name.
     pub id: String,
-    /// Its title.
+    /// The title shown to the learner.
     pub title: String,
-    /// What the interviewer says first.
+    /// The interviewer's opening question.
     pub prompt: String,
-    /// What the interviewer answers, if asked.
+    /// The interviewer's answers to clarifying questions.
     pub answers: Vec<Answer>,
-    /// The requirement that decides, as a strong candidate would say it.
+    /// The key requirement that drives the design, as a strong candidate would state it.
     pub deciding: String,
-    /// Claims that the prompt calls for. A design that makes none of them has missed it.
+    /// The claims that the prompt requires a design to make.
     pub must: Vec<String>,
-    /// What clients do.
+    /// The operations that clients perform.
     pub operations: Vec<ClientOperation>,
-    /// The data that a trial uses.
+    /// The test data used when simulating a design.
     pub data: Data,
-    /// The load, as `kvorum estimate` takes it.
+    /// The workload, with the same names and value formats as in `kvorum estimate`.
     pub load: BTreeMap<String, String>,
-    /// Settings of the design's file that matter here, besides those that always do.
+    /// The optional settings to include in this scenario's design template.
     #[serde(default)]
     pub settings: Vec<String>,
-    /// Settings that the prompt gives, and no design can change.
+    /// Settings whose values are fixed by the prompt, so that a design can't change them.
     #[serde(default)]
     pub given: BTreeMap<String, String>,
-    /// What the interviewer brings late.
+    /// The complications that the interviewer introduces late in the interview.
     pub twists: [Twist; 2],
-    /// What people say, and what is wrong with it.
+    /// Common wrong answers, with their rebuttals.
     pub traps: Vec<Trap>,
-    /// What is probed at each level.
+    /// The deep dive questions for each seniority level.
     pub probes: Probes,
-    /// Designs that were tried: those that hold, and those that fall.
+    /// Sample designs, both correct and flawed.
     pub designs: Vec<Sample>,
-    /// Names of the faults that strike, the usual ones and those of this folder.
+    /// The names of the faults to inject, which can be shared or defined in this scenario's folder.
     #[serde(rename = "faults")]
     strikes: Vec<String>,
-    /// The faults themselves; the first is a quiet day.
+    /// The parsed faults. The first is always the no-fault baseline, `quiet`.
     #[serde(skip)]
     pub faults: Vec<InterviewFault>,
 }
 
-/// A question that a good candidate asks.
+/// A question and its answer, used for both clarifying questions and deep dive questions.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Answer {
-    /// What is asked.
+    /// The text of the question.
     pub asked: String,
-    /// The interviewer's answer.
+    /// The text of the answer.
     pub said: String,
 }
 
-/// Something that clients do.
+/// An operation that the scenario's clients perform.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ClientOperation {
-    /// Its name in claims: `add`.
+    /// The name by which claims refer to the operation, such as `add`.
     pub name: String,
-    /// What it does to the data.
+    /// The operation's effect on the data.
     pub kind: OperationKind,
-    /// What it is for, in a few words.
+    /// A short description of the operation's purpose.
     pub about: String,
 }
 
-/// What an operation does.
+/// The effect of a client operation on the stored data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OperationKind {
-    /// Reads what stands there.
+    /// Reads the current value.
     Read,
-    /// Puts a value in the place of the one before.
+    /// Overwrites the current value.
     Put,
-    /// Adds an item to those that are there.
+    /// Adds an item to a collection.
     Add,
-    /// Takes an item away or, where nothing is added, the value.
+    /// Removes an item from a collection, or deletes the whole value if the scenario has no `Add` operation.
     Delete,
-    /// Adds one to a number.
+    /// Increments a counter.
     Count,
-    /// Takes what only one client may have.
+    /// Acquires a resource that only one client may hold, such as a lock.
     Take,
 }
 
-/// The data that a trial uses.
+/// The test data used when simulating a scenario's designs.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Data {
-    /// The key. Its last digit is 0, so that a load can hit it.
+    /// The key under test. It must end in 0, so that a `load` command, which numbers its keys from 0, can write to it.
     pub key: String,
-    /// What stands there at first.
+    /// The key's initial value.
     pub first: String,
-    /// What two clients write.
+    /// The values that the two clients write.
     pub words: [String; 2],
-    /// What the two clients are called.
+    /// The names of the two clients.
     pub clients: [String; 2],
-    /// How long a message takes between two nodes.
+    /// The one-way network delay between two nodes.
     pub delay: String,
-    /// How many nodes a zone has in the simulator, at most.
+    /// The maximum number of nodes per zone in the simulator.
     #[serde(default = "two")]
     pub nodes_a_zone: u32,
-    /// Whether clients sit in every zone, also where no copy lies.
+    /// Whether there are clients in every zone, including zones that have no replica of the key.
     #[serde(default)]
     pub everywhere: bool,
-    /// How long a lock is held.
+    /// The duration of a lock's lease.
     pub lease: Option<String>,
-    /// How many requests a limit lets through.
+    /// The number of requests that a rate limiter may admit.
     pub limit: Option<u64>,
 }
 
@@ -200,72 +200,72 @@ fn two() -> u32 {
     2
 }
 
-/// What the interviewer brings late.
+/// A complication that the interviewer introduces late in the interview.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Twist {
-    /// What the interviewer says.
+    /// The interviewer's description of the complication.
     pub says: String,
-    /// The fault that shows it, one of the scenario's.
+    /// The id of the scenario's fault that simulates this complication.
     pub fault: Option<String>,
-    /// The claim that it asks for.
+    /// The additional claim that this complication requires.
     pub claim: Option<String>,
-    /// What a strong answer holds.
+    /// The points that a strong answer covers.
     pub strong: String,
 }
 
-/// What people say, and what is wrong with it.
+/// A common wrong answer and its rebuttal.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Trap {
-    /// What is said.
+    /// The wrong answer, as a candidate would say it.
     pub says: String,
-    /// What speaks against it.
+    /// The reason that the answer is wrong.
     pub but: String,
 }
 
-/// What is probed at each level: questions, each with what a strong answer holds.
+/// The deep dive questions for each seniority level, each with a model answer.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Probes {
-    /// Of somebody who has built services on such stores.
+    /// Questions for a candidate who has built services on top of such a store.
     pub junior: Vec<Answer>,
-    /// Of somebody who has run one.
+    /// Questions for a candidate who has operated such a store.
     pub senior: Vec<Answer>,
-    /// Of somebody who decides for others.
+    /// Questions for a candidate who makes design decisions for other engineers.
     pub staff: Vec<Answer>,
 }
 
-/// A design that was tried.
+/// A sample design with its expected results.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Sample {
-    /// The name of its file.
+    /// The design's file name, without the extension.
     pub id: String,
-    /// What it is, in a few words.
+    /// A short description of the design.
     pub title: String,
-    /// Why it holds, or what its author missed.
+    /// An explanation of why the design works, or of what it overlooks.
     pub why: String,
-    /// Where it falls; nowhere, if it is sound.
+    /// The claims that are expected to fail. This is empty for a correct design.
     #[serde(default)]
     pub falls: Vec<ExpectedFall>,
-    /// The file.
+    /// The contents of the design file.
     #[serde(skip)]
     pub text: &'static str,
 }
 
-/// Where a design falls.
+/// A claim that a sample design is expected to fail.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExpectedFall {
-    /// The claim.
+    /// The text of the claim.
     pub claim: String,
-    /// The first fault under which it does not hold.
+    /// The id of the first fault under which the claim fails.
     pub under: String,
 }
 
 impl Scenario {
-    /// The operation of this name.
+    /// Finds an operation by name.
     #[must_use]
     pub fn operation(&self, name: &str) -> Option<&ClientOperation> {
         self.operations
@@ -273,7 +273,7 @@ impl Scenario {
             .find(|operation| operation.name == name)
     }
 
-    /// The first operation that does this.
+    /// Returns the first operation of the given kind.
     #[must_use]
     pub fn doing(&self, kind: OperationKind) -> Option<&ClientOperation> {
         self.operations
@@ -281,17 +281,17 @@ impl Scenario {
             .find(|operation| operation.kind == kind)
     }
 
-    /// The fault of this name.
+    /// Finds a fault by id.
     #[must_use]
     pub fn fault(&self, id: &str) -> Option<&InterviewFault> {
         self.faults.iter().find(|fault| fault.id == id)
     }
 }
 
-/// Every scenario.
+/// Returns all embedded scenarios.
 ///
 /// # Panics
-/// Never: the tests read every one.
+/// Panics if an embedded scenario is invalid, which the tests rule out.
 #[must_use]
 pub fn all() -> &'static [Scenario] {
     static ALL: LazyLock<Vec<Scenario>> = LazyLock::new(|| {
@@ -305,18 +305,18 @@ pub fn all() -> &'static [Scenario] {
     &ALL
 }
 
-/// The scenario of this name.
+/// Finds a scenario by id.
 #[must_use]
 pub fn find(id: &str) -> Option<&'static Scenario> {
     all().iter().find(|scenario| scenario.id == id)
 }
 
 impl Scenario {
-    /// Reads a scenario with its designs and faults. `text` has the files by their paths, `cart/scenario.toml`: those
-    /// inside this program, or an author's as they stand.
+    /// Loads a scenario with its sample designs and faults. `text` returns the contents of a file, either embedded or
+    /// from disk, given a path such as `cart/scenario.toml`.
     ///
     /// # Errors
-    /// The file that is missing, or wrong, and why.
+    /// Returns a message that names the missing or invalid file.
     pub fn read(id: &str, text: &dyn Fn(&str) -> Option<&'static str>) -> Result<Self, String> {
         let file = |path: String| text(&path).ok_or_else(|| format!("{path} does not exist"));
         let path = format!("{id}/scenario.toml");

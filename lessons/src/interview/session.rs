@@ -1,4 +1,4 @@
-//! An interview that is under way: from what has happened to what comes next.
+//! The state machine of an interview, which derives the next step from the transcript.
 
 use super::phase::{Length, Level, Phase};
 use super::probe;
@@ -7,47 +7,48 @@ use super::scenario::{self, Scenario};
 use super::talk::{self, Talk};
 use super::transcript::{Entry, Event, Transcript};
 
-/// Runs of a design: the first, and one after each change.
+/// The maximum number of simulation runs per interview, counting the first run and one after each revision.
 const RUNS_MAX: usize = 3;
 
-/// An interview.
+/// The state of an interview.
 #[derive(Clone, Debug)]
 pub struct Session {
-    /// What the interviewer says.
+    /// The interviewer's questions and scoring phrases for this scenario.
     pub talk: &'static Talk,
-    /// What it is about.
+    /// The design problem being discussed.
     pub scenario: &'static Scenario,
-    /// What is probed.
+    /// The seniority level, which determines the questions that are asked.
     pub level: Level,
-    /// How long it is to be.
+    /// The planned length of the interview.
     pub length: Length,
-    /// What has happened.
+    /// All events so far.
     pub transcript: Transcript,
 }
 
-/// What comes next.
+/// The next step of an interview.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// A phase begins.
+    /// This phase begins.
     Begin(Phase),
-    /// The interviewer asks this.
+    /// The interviewer asks this question.
     Ask(String),
-    /// The candidate writes the design down.
+    /// The candidate fills in the design file.
     Design,
-    /// The design runs under the interviewer's faults.
+    /// The simulator tests the design under the interviewer's faults.
     Run,
-    /// The candidate may change the design, or stand by it.
+    /// The candidate may revise the design or keep it unchanged.
     Mend,
-    /// The candidate marks this dimension.
+    /// The candidate scores their own performance on this dimension.
     Mark(&'static str),
-    /// The candidate says whether they named a right limit unasked.
+    /// The candidate says whether they volunteered a real limitation of the design.
     OwnLimit,
-    /// Everything is marked.
+    /// All dimensions are scored, and the interview is over.
     Over,
 }
 
 impl Session {
-    /// Takes up what happened so far; nothing where that is no interview, or one of a scenario that is not there.
+    /// Restores a session from its journal entries. Returns `None` if there is no `Began` event or the scenario is
+    /// unknown.
     #[must_use]
     pub fn of(entries: Vec<Entry>) -> Option<Self> {
         let began = entries.iter().find_map(|entry| match &entry.event {
@@ -68,24 +69,24 @@ impl Session {
         })
     }
 
-    /// When it began, milliseconds since 1970 UTC.
+    /// Returns the interview's start time, in milliseconds since the Unix epoch.
     #[must_use]
     pub fn begun_ms(&self) -> i64 {
         let first = self.transcript.entries.first();
         first.map_or(0, |entry| entry.at_ms)
     }
 
-    /// Notes what happened.
+    /// Appends an event to the transcript and returns the new entry.
     pub fn note(&mut self, at_ms: i64, event: Event) -> &Entry {
         let entries = &mut self.transcript.entries;
-        // A clock that was set back must not take time away.
+        // Keep timestamps monotonic, even if the system clock was set back.
         let last = entries.last().map_or(at_ms, |last| last.at_ms);
         let at_ms = at_ms.max(last);
         entries.push(Entry { at_ms, event });
         &entries[entries.len() - 1]
     }
 
-    /// Milliseconds left for the phase that is on; below zero once they are over.
+    /// Returns the time left in the current phase, in milliseconds. The result is negative if the phase has overrun.
     #[must_use]
     pub fn left_ms(&self, now_ms: i64) -> i64 {
         let spent = self.transcript.phases_ms(now_ms);
@@ -96,7 +97,8 @@ impl Session {
         })
     }
 
-    /// What comes next, as of `now_ms`. Where a phase's time is over nothing more is asked in it; no answer is cut off.
+    /// Returns the next step at the time `now_ms`. When a phase runs out of time, no new question is asked, but the
+    /// candidate can finish the current answer.
     #[must_use]
     pub fn step(&self, now_ms: i64) -> Step {
         let phases = self.length.phases();
@@ -107,7 +109,7 @@ impl Session {
             return Step::Ask(say.to_owned());
         }
         let is_passed = self.is_passed();
-        // Whoever goes on early still sees what becomes of their claims.
+        // Run the design even if the candidate skips ahead, so that they still see the results for their claims.
         let owes_run = phase == Phase::Failures && self.transcript.trials().is_empty();
         if (!is_passed || owes_run)
             && let Some(deed) = self.deed(phase)
@@ -129,7 +131,7 @@ impl Session {
         }
     }
 
-    /// The question that waits for an answer, as after a kill.
+    /// Returns the question that is still unanswered, for example after the program was killed.
     #[must_use]
     pub fn pending(&self) -> Option<&str> {
         let since = self.transcript.of_phase().iter().rev();
@@ -142,7 +144,7 @@ impl Session {
         }
     }
 
-    /// Whether the candidate has gone on from this phase, or marks already.
+    /// Returns whether the candidate has skipped the rest of this phase or has started scoring.
     fn is_passed(&self) -> bool {
         let mut events = self.transcript.of_phase().iter().map(|entry| &entry.event);
         events.any(|event| {
@@ -153,8 +155,8 @@ impl Session {
         })
     }
 
-    /// What is to be done in a phase besides talking: a design is written once a put and a get were drawn, and runs
-    /// once the candidate has said what will fall.
+    /// Returns the design or simulation step that is due in `phase`, if any. The design is written after the first
+    /// high-level answer, and it is simulated after the candidate has predicted what will fail.
     fn deed(&self, phase: Phase) -> Option<Step> {
         let since = self.transcript.of_phase();
         let has_answered = since
@@ -182,7 +184,7 @@ impl Session {
             let is_kept = last == Some(&Event::Kept);
             return (!is_kept && runs < RUNS_MAX).then_some(Step::Run);
         };
-        // First the candidate says why a claim fell.
+        // The candidate must explain a failed claim before revising the design.
         let is_said = since
             .iter()
             .rev()
@@ -192,7 +194,7 @@ impl Session {
         (fell && is_said && runs < RUNS_MAX).then_some(Step::Mend)
     }
 
-    /// The dimensions that this interview can show, in the order of the rubric.
+    /// Returns the dimensions on which this interview is scored, in rubric order.
     pub fn dimensions(&self) -> impl Iterator<Item = &'static Dimension> {
         let length = self.length;
         rubric().dimensions.iter().filter(move |one| match length {
@@ -201,7 +203,7 @@ impl Session {
         })
     }
 
-    /// The marks that the candidate has set; the last one of a dimension counts.
+    /// Returns the candidate's latest self-assigned score for each dimension.
     #[must_use]
     pub fn marks(&self) -> Vec<(&'static str, u8)> {
         let set = |id: &str| {
@@ -219,7 +221,8 @@ impl Session {
             .collect()
     }
 
-    /// Whether the candidate named a right limit unasked; nothing before that was settled.
+    /// Returns whether the candidate volunteered a real limitation of the design, or `None` if they haven't been asked
+    /// yet.
     #[must_use]
     pub fn own_limit(&self) -> Option<bool> {
         self.transcript

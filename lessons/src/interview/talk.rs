@@ -1,7 +1,8 @@
-//! What an interviewer says, and what to listen for: one file for each scenario, and one for all of them.
+//! The interviewer's questions and the phrases used for scoring. They come from one `talk.toml` per scenario and one
+//! shared file.
 //!
-//! All of it is data; `lessons/README.md` says how to write it. The opening, the probes of each level and the twists are
-//! the scenario's own.
+//! `lessons/README.md` describes the format. The opening prompt, the deep dive questions for each level and the twists
+//! come from the scenario's own definition.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -22,128 +23,128 @@ const TALKS: [(&str, &str); 8] = texts![
 ];
 const SHARED: &str = include_str!("../../10-mock-interview/interview/talk.toml");
 
-/// The talk of a scenario, or what all scenarios share.
+/// The contents of a `talk.toml` file, either a scenario's or the shared one.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Talk {
-    /// What the interviewer answers to questions about anything but the scenario.
+    /// The interviewer's generic replies to questions that the scenario doesn't answer.
     #[serde(rename = "reply")]
     pub replies: Vec<Reply>,
-    /// Words that mean the same in a question.
+    /// Groups of synonyms, used when matching a candidate's questions.
     pub same: Vec<Vec<String>>,
-    /// What the interviewer asks.
+    /// The interviewer's questions.
     #[serde(rename = "ask")]
     pub asks: Vec<Ask>,
-    /// What speaks for a mark.
+    /// The points that raise a candidate's score.
     pub evidence: Vec<Evidence>,
-    /// What speaks against it.
+    /// The mistakes that lower a candidate's score.
     #[serde(rename = "slip")]
     pub slips: Vec<Slip>,
-    /// Where to get better at a dimension.
+    /// The recommended study material for each rubric dimension.
     pub practise: Vec<Practise>,
 }
 
-/// An answer of the interviewer's.
+/// A generic reply from the interviewer to a candidate's question.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Reply {
-    /// A question with one of these gets it; with none, every question that nothing else answers.
+    /// The words that trigger this reply. If empty, the reply is the fallback for any question.
     #[serde(default)]
     pub about: Vec<String>,
-    /// The answer.
+    /// The text of the reply.
     pub say: String,
 }
 
-/// A question of the interviewer's.
+/// A question that the interviewer can ask.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Ask {
-    /// The phase whose main line it belongs to; none for a follow-up.
+    /// The phase in which this is a main question, or `None` for a follow-up.
     pub phase: Option<Phase>,
-    /// The question.
+    /// The text of the question.
     pub say: String,
-    /// What a strong answer holds.
+    /// The points that a strong answer covers.
     pub strong: String,
-    /// The lowest level that is asked.
+    /// The lowest seniority level at which this question is asked.
     #[serde(default)]
     pub from: Level,
-    /// What triggers it; all that is given has to be so.
+    /// The conditions for asking this question, all of which must be met.
     #[serde(default)]
     pub when: Trigger,
-    /// What may follow it.
+    /// The follow-up questions that can come after this one.
     #[serde(default)]
     pub then: Vec<Ask>,
 }
 
-/// What triggers a question.
+/// The conditions under which a question is asked. Empty fields are ignored.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Trigger {
-    /// The answer has one of these phrases, and does not deny it.
+    /// The last answer must contain one of these phrases without negating it.
     pub says: Vec<String>,
-    /// The answer has none of these.
+    /// The last answer must contain none of these phrases.
     pub lacks: Vec<String>,
-    /// Nothing that was said so far has one of these.
+    /// No answer so far may contain any of these phrases.
     pub never: Vec<String>,
-    /// Fields of the design, by their path, with their values.
+    /// The values that the design's fields must have, keyed by dotted path.
     pub design: BTreeMap<String, toml::Value>,
-    /// What the last run showed.
+    /// The required outcome of the latest simulation run.
     pub run: Option<Shown>,
 }
 
-/// What a run showed.
+/// The overall outcome of the latest simulation run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Shown {
-    /// A claim fell.
+    /// At least one claim failed.
     Fell,
-    /// All held at once.
+    /// All claims passed on the first run.
     Held,
-    /// It was a changed design.
+    /// All claims passed after the candidate revised the design.
     Mended,
 }
 
-/// Something that a strong answer has.
+/// A point that a strong answer makes, with the phrases that detect it.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Evidence {
-    /// The dimension of the rubric.
+    /// The id of the rubric dimension that this entry applies to.
     pub dimension: String,
-    /// The mark that it speaks for, 2 to 4.
+    /// The score that this point supports, from 2 to 4.
     pub level: u8,
-    /// What it is, in a few words.
+    /// A short description of the point.
     pub what: String,
-    /// A sentence has one of these phrases; `#` is a number.
+    /// A sentence must contain one of these phrases. `#` matches any number.
     pub any: Vec<String>,
-    /// And the same answer one of these, where there are any.
+    /// If this list is not empty, the same answer must also contain one of these phrases.
     #[serde(default)]
     pub with: Vec<String>,
-    /// How to say it.
+    /// A suggested way to make this point, which is shown if the candidate missed it.
     #[serde(default)]
     pub say: String,
 }
 
-/// Something that an interviewer holds against a candidate.
+/// A mistake that an interviewer would hold against a candidate.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Slip {
-    /// The dimension of the rubric.
+    /// The id of the rubric dimension that this entry applies to.
     pub dimension: String,
-    /// What is wrong with it.
+    /// A description of the mistake.
     pub what: String,
-    /// A sentence claims one of these.
+    /// The mistake is detected if a sentence contains one of these phrases without negating it.
     #[serde(default)]
     pub any: Vec<String>,
-    /// It is a number of the estimate that no later answer uses.
+    /// Whether this mistake is instead detected when no later answer uses any number from the estimation phase.
     #[serde(default)]
     pub unused_number: bool,
-    /// All is well where one of these is said anywhere.
+    /// The mistake is ignored if any answer contains one of these phrases.
     #[serde(default)]
     pub unless: Vec<String>,
-    /// The highest mark that it leaves.
+    /// The highest score that a candidate can get after making this mistake.
     #[serde(default = "highest")]
     pub leaves: u8,
-    /// What to say in its place.
+    /// A suggestion for what to say instead.
     pub instead: String,
 }
 
@@ -151,34 +152,34 @@ fn highest() -> u8 {
     *super::rubric::MARKS.end()
 }
 
-/// Where to get better at a dimension.
+/// The recommended study material for one rubric dimension.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Practise {
-    /// The dimension of the rubric.
+    /// The id of the rubric dimension that this entry applies to.
     pub dimension: String,
-    /// The lesson.
+    /// The number of the lesson to review.
     pub lesson: u8,
-    /// The place to read.
+    /// The anchor of the lesson section to read.
     pub read: String,
-    /// The number of an exercise.
+    /// The number of the exercise to do, such as `2.1`.
     pub exercise: String,
 }
 
-/// What all scenarios share.
+/// Returns the questions and scoring phrases that all scenarios share.
 ///
 /// # Panics
-/// Never: the tests read it.
+/// Panics if the embedded file is invalid, which the tests rule out.
 #[must_use]
 pub fn shared() -> &'static Talk {
     static ONE: LazyLock<Talk> = LazyLock::new(|| read("talk.toml", SHARED));
     &ONE
 }
 
-/// The talk of a scenario.
+/// Returns the questions and scoring phrases that are specific to `scenario`.
 ///
 /// # Panics
-/// Never: the tests read every one.
+/// Panics if an embedded file is invalid, which the tests rule out.
 #[must_use]
 pub fn of(scenario: &Scenario) -> &'static Talk {
     static ALL: LazyLock<BTreeMap<&str, Talk>> = LazyLock::new(|| {
@@ -189,7 +190,7 @@ pub fn of(scenario: &Scenario) -> &'static Talk {
     &ALL[scenario.id.as_str()]
 }
 
-/// The talk of a scenario's file behind what the scenario itself asks.
+/// Loads a scenario's `talk.toml` and prepends the scenario's prompt, deep dive questions and twists to its questions.
 fn whole(scenario: &Scenario) -> Talk {
     let own = TALKS.iter().find(|(name, _)| *name == scenario.id);
     let mut talk = own.map_or_else(Talk::default, |(name, text)| read(name, text));
@@ -204,7 +205,7 @@ fn whole(scenario: &Scenario) -> Talk {
     let any = Level::default();
     let opening = (scenario.prompt.as_str(), scenario.deciding.as_str());
     let mut asks = vec![ask(Phase::Requirements, any, opening)];
-    // What is probed at one's own level comes before the rest.
+    // List the most senior questions first, so that candidates start with those for their own level.
     let probes = &scenario.probes;
     for (level, probes) in [
         (Level::Staff, &probes.staff),

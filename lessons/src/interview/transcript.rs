@@ -1,5 +1,5 @@
-//! What happened in an interview, in order. Everything else follows from it, so an interview that was killed goes on
-//! where it was.
+//! The ordered log of an interview's events. All other state is derived from it, so an interrupted interview can resume
+//! where it stopped.
 
 mod sentence;
 
@@ -9,138 +9,138 @@ pub use sentence::{Sentence, sentences};
 
 use super::phase::{Length, Level, Phase};
 
-/// Something that happened, and when.
+/// A timestamped event in an interview.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Entry {
-    /// Milliseconds since 1970 UTC.
+    /// The time of the event, in milliseconds since the Unix epoch.
     pub at_ms: i64,
-    /// What.
+    /// The event that occurred.
     #[serde(flatten)]
     pub event: Event,
 }
 
-/// What can happen.
+/// An event in an interview.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "event", rename_all = "kebab-case")]
 pub enum Event {
     /// The interview began.
     Began {
-        /// The name of its scenario.
+        /// The id of the scenario.
         scenario: String,
-        /// What is probed.
+        /// The seniority level, which determines the questions that are asked.
         level: Level,
-        /// How long it is to be.
+        /// The planned length of the interview.
         length: Length,
     },
     /// A phase began.
     Phase {
-        /// Which.
+        /// The phase that began.
         phase: Phase,
     },
-    /// The interviewer asked.
+    /// The interviewer asked a question.
     Asked {
-        /// The question.
+        /// The text of the question.
         say: String,
     },
     /// The interviewer answered a question.
     Told {
-        /// The answer.
+        /// The text of the interviewer's reply.
         say: String,
     },
-    /// The candidate answered.
+    /// The candidate answered a question.
     Said {
-        /// In these words; none where the question was passed.
+        /// The text of the answer, which is empty if the candidate skipped the question.
         text: String,
     },
-    /// The candidate goes on to the next phase.
+    /// The candidate skipped ahead to the next phase.
     Passed,
-    /// The clock stands from here to [`Event::Resumed`].
+    /// The interview timer was paused until the next [`Event::Resumed`].
     Paused,
-    /// The clock runs again; what lies before is no time of the interview.
+    /// The interview timer resumed. The time since the previous event isn't counted.
     Resumed,
-    /// The candidate wrote a design down, or changed it.
+    /// The candidate submitted a new or revised design.
     Designed {
-        /// The file.
+        /// The contents of the design file.
         text: String,
     },
-    /// The candidate stands by the design as it is.
+    /// The candidate kept the design unchanged.
     Kept,
-    /// The design ran under the interviewer's faults.
+    /// The simulator tested the design under the interviewer's faults.
     Tried {
-        /// What became of each claim.
+        /// The outcome of each claim.
         claims: Vec<Claimed>,
-        /// What differs from the run before.
+        /// The differences from the previous run.
         changes: Vec<Change>,
     },
-    /// The candidate set a mark.
+    /// The candidate scored one rubric dimension.
     Marked {
-        /// The dimension of the rubric.
+        /// The id of the rubric dimension.
         dimension: String,
-        /// 1 to 4.
+        /// The score, from 1 to 4.
         mark: u8,
     },
-    /// The candidate said whether they named a right limit of the design unasked.
+    /// The candidate said whether they had volunteered a real limitation of the design.
     OwnLimit {
-        /// Whether.
+        /// True if the candidate named a limitation without being asked.
         named: bool,
     },
-    /// Everything is marked.
+    /// All dimensions were scored, and the interview ended.
     Ended,
 }
 
-/// A claim of a design after a run.
+/// The outcome of testing one claim, as stored in the transcript.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Claimed {
-    /// The claim, in the design's words.
+    /// The text of the claim.
     pub claim: String,
-    /// Whether it held.
+    /// Whether the claim passed under every fault.
     pub held: bool,
-    /// Why.
+    /// An explanation of the outcome.
     pub why: String,
-    /// The script that shows it.
+    /// The script that reproduces the outcome.
     pub script: String,
-    /// What would have held.
+    /// A suggested design change that would make a failed claim pass.
     pub instead: Option<String>,
 }
 
-/// What a changed design costs or brings.
+/// A claim result or cost metric that changed when the design was revised.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Change {
-    /// What is compared.
+    /// The name of the claim or cost metric being compared.
     pub what: String,
-    /// Before the change.
+    /// The value before the revision.
     pub before: String,
-    /// After it.
+    /// The value after the revision.
     pub after: String,
 }
 
-/// An answer, and what it answers.
+/// A candidate's answer, together with its question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Answer<'t> {
-    /// In which phase.
+    /// The phase in which the answer was given.
     pub phase: Phase,
-    /// The question.
+    /// The interviewer's question.
     pub ask: &'t str,
-    /// The answer.
+    /// The candidate's answer.
     pub text: &'t str,
-    /// After so many milliseconds of the interview.
+    /// The time of the answer, in milliseconds since the interview began, excluding pauses.
     pub at_ms: u64,
 }
 
-/// Everything that happened so far.
+/// All events of an interview so far.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Transcript {
-    /// In order.
+    /// The entries, oldest first.
     pub entries: Vec<Entry>,
 }
 
 impl Transcript {
-    /// What happened, in order.
+    /// Returns the events, oldest first.
     pub fn events(&self) -> impl DoubleEndedIterator<Item = &Event> {
         self.entries.iter().map(|entry| &entry.event)
     }
 
-    /// The phase that it is in.
+    /// Returns the current phase, or `None` if no phase has begun.
     #[must_use]
     pub fn phase(&self) -> Option<Phase> {
         self.events().rev().find_map(|event| match event {
@@ -149,7 +149,7 @@ impl Transcript {
         })
     }
 
-    /// The answers that say something.
+    /// Returns the candidate's non-empty answers.
     #[must_use]
     pub fn answers(&self) -> Vec<Answer<'_>> {
         let (mut phase, mut ask) = (Phase::Requirements, "");
@@ -170,7 +170,7 @@ impl Transcript {
         answers
     }
 
-    /// What happened since the phase began, that event left out.
+    /// Returns the entries after the event that began the current phase.
     #[must_use]
     pub fn of_phase(&self) -> &[Entry] {
         let is_begin = |entry: &Entry| matches!(entry.event, Event::Phase { .. });
@@ -178,7 +178,7 @@ impl Transcript {
         &self.entries[begin.map_or(0, |at| at + 1)..]
     }
 
-    /// The design as it is.
+    /// Returns the text of the latest design.
     #[must_use]
     pub fn design(&self) -> Option<&str> {
         self.events().rev().find_map(|event| match event {
@@ -187,7 +187,7 @@ impl Transcript {
         })
     }
 
-    /// What became of the claims in each run, the first one first.
+    /// Returns the claim outcomes of each simulation run, oldest run first.
     #[must_use]
     pub fn trials(&self) -> Vec<&[Claimed]> {
         let tried = self.events().filter_map(|event| match event {
@@ -197,7 +197,7 @@ impl Transcript {
         tried.collect()
     }
 
-    /// Each entry with the milliseconds of the interview up to it, pauses left out.
+    /// Returns each entry with the elapsed interview time in milliseconds, excluding pauses.
     pub fn timed(&self) -> impl Iterator<Item = (&Entry, u64)> {
         let mut spent = 0;
         let mut last = self.entries.first().map_or(0, |first| first.at_ms);
@@ -210,7 +210,7 @@ impl Transcript {
         })
     }
 
-    /// Milliseconds of the interview up to `now_ms`.
+    /// Returns the elapsed interview time at `now_ms`, in milliseconds, excluding pauses.
     #[must_use]
     pub fn spent_ms(&self, now_ms: i64) -> u64 {
         let last = self.timed().last();
@@ -220,7 +220,7 @@ impl Transcript {
         })
     }
 
-    /// Milliseconds that each phase took, up to `now_ms` for the one that is on.
+    /// Returns the time spent in each phase, in milliseconds. The current phase is counted up to `now_ms`.
     #[must_use]
     pub fn phases_ms(&self, now_ms: i64) -> Vec<(Phase, u64)> {
         let mut begun: Vec<(Phase, u64)> = Vec::new();
@@ -228,7 +228,7 @@ impl Transcript {
         for (entry, spent) in self.timed() {
             match entry.event {
                 Event::Phase { phase } => begun.push((phase, spent)),
-                // Marking is no phase.
+                // Time spent on scoring doesn't count toward the last phase.
                 Event::Marked { .. } | Event::OwnLimit { .. } | Event::Ended => {
                     end = end.min(spent);
                 }
@@ -243,7 +243,7 @@ impl Transcript {
             .collect()
     }
 
-    /// How often the clock was stopped on purpose.
+    /// Returns the number of times that the candidate paused the interview.
     #[must_use]
     pub fn pauses(&self) -> usize {
         self.events()
@@ -278,7 +278,7 @@ mod tests {
             (90_000, Event::Resumed),
             (91_000, said("two")),
             (92_000, phase(Phase::Estimation)),
-            // Killed here.
+            // The program was killed here, so no `Paused` event precedes this `Resumed`.
             (500_000, Event::Resumed),
             (501_000, said("three")),
         ]);

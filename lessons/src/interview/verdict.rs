@@ -1,6 +1,7 @@
-//! What an interview shows: a mark for each dimension as the rules propose it, each with the words that it rests on.
+//! Proposes a score for each rubric dimension, with supporting quotes from the interview.
 //!
-//! Rules follow no argument. So where no run has settled a mark it is a proposal, and the candidate sets it.
+//! The rules only match phrases and can't follow an argument. Each score is therefore a proposal that the candidate can
+//! change, within the range that the simulation results allow.
 
 mod advice;
 mod markdown;
@@ -17,41 +18,41 @@ use super::talk::{Evidence, Slip, shared};
 use super::transcript::{Answer, Claimed, Event, Sentence, sentences};
 use crate::estimate::{estimate, shown};
 
-/// The name under which the talk has what speaks for a limit named unasked.
+/// The pseudo-dimension in `talk.toml` whose phrases show that the candidate volunteered a limitation.
 const OWN_LIMIT: &str = "own-limit";
-/// What an estimate may be off by.
+/// The factor by which a design's node count may differ from the capacity estimate.
 const FACTOR: f64 = 2.0;
-/// Claims that a run has to hold before it speaks for a design.
+/// The minimum number of claims that a passing design needs in order to guarantee a score of 2.
 const CLAIMS_MIN: usize = 3;
 
-/// A mark as the rules see it.
+/// A proposed score for one rubric dimension, with its evidence.
 #[derive(Clone, Debug)]
 pub struct Proposal {
-    /// The dimension of the rubric.
+    /// The id of the rubric dimension.
     pub dimension: &'static str,
-    /// 1 to 4.
+    /// The proposed score, from 1 to 4.
     pub mark: u8,
-    /// What it rests on, the highest level first; never empty where the candidate has said anything.
+    /// The evidence for the score, strongest first. If the candidate said anything, this list or `slips` is non-empty.
     pub grounds: Vec<Ground>,
-    /// What a higher mark needs.
+    /// The points that the candidate would have to make for a higher score.
     pub missing: Vec<&'static Evidence>,
-    /// What an interviewer would hold against it.
+    /// The mistakes that were detected, each with the candidate's words.
     pub slips: Vec<(&'static Slip, String)>,
-    /// The lowest and the highest mark that the run or the worksheet leaves to the candidate; all of them where neither
-    /// says anything.
+    /// The lowest and highest score that the candidate may choose, given the simulation results and the capacity
+    /// estimate. It is the full range if neither applies.
     pub range: (u8, u8),
 }
 
-/// What a mark rests on.
+/// A piece of evidence for a score.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ground {
-    /// What it shows.
+    /// A description of what the quote demonstrates.
     pub what: String,
-    /// The candidate's own words, or those of the design.
+    /// A quote from the candidate's answers or design.
     pub quote: String,
 }
 
-/// What was said, ready to be searched.
+/// The candidate's answers, split into sentences for phrase matching.
 struct Heard<'t> {
     answers: Vec<(Answer<'t>, Vec<Sentence<'t>>)>,
 }
@@ -68,8 +69,8 @@ impl<'t> Heard<'t> {
         self.answers.iter().flat_map(|(_, said)| said)
     }
 
-    /// The sentence that has the evidence: one of the phase where the dimension is best shown, else the first later one,
-    /// else any.
+    /// Finds a sentence that matches `evidence`. It searches the dimension's own phase first, then later phases, then
+    /// earlier ones.
     fn finds(&self, evidence: &Evidence) -> Option<&str> {
         let phase = Phase::of(&evidence.dimension);
         let distance =
@@ -98,7 +99,8 @@ impl<'t> Heard<'t> {
         self.all().find(claims).map(|one| one.text)
     }
 
-    /// The first sentence of the estimate with a number, where no later answer has one of the estimate's.
+    /// Returns the first sentence with a number from the estimation phase, if no later answer uses any of that phase's
+    /// numbers.
     fn unused_number(&self) -> Option<&str> {
         let (estimate, later): (Vec<_>, Vec<_>) = self
             .answers
@@ -118,7 +120,7 @@ impl<'t> Heard<'t> {
         first.filter(|_| is_unused).map(|one| one.text)
     }
 
-    /// What was said where a dimension is best shown; else the last thing that was said.
+    /// Returns a fallback quote: the first sentence from the dimension's own phase, or else from the last answer.
     fn nearest(&self, dimension: &str) -> Option<&str> {
         let phase = Phase::of(dimension);
         let there = self
@@ -130,7 +132,7 @@ impl<'t> Heard<'t> {
     }
 }
 
-/// The proposed marks, in the order of the rubric.
+/// Proposes a score for each dimension, in rubric order.
 #[must_use]
 pub fn propose(session: &Session) -> Vec<Proposal> {
     let heard = Heard::of(session);
@@ -147,7 +149,7 @@ fn one(session: &Session, heard: &Heard<'_>, dimension: &'static str) -> Proposa
         .iter()
         .filter_map(|one| Some((*one, heard.finds(one)?)))
         .collect();
-    // More than half of what a level asks for.
+    // A level is reached if the candidate made more than half of its points.
     let holds = |level: u8| {
         let of = about.iter().filter(|one| one.level == level).count();
         let has = found.iter().filter(|(one, _)| one.level == level).count();
@@ -159,7 +161,7 @@ fn one(session: &Session, heard: &Heard<'_>, dimension: &'static str) -> Proposa
         (false, _) if found.is_empty() => 1,
         (false, _) => 2,
     };
-    // What a low mark asks for says nothing beside what a higher one does.
+    // Don't cite low-level evidence when the candidate has reached a higher score.
     let telling = found.iter().filter(|(one, _)| one.level >= mark.min(3));
     let mut grounds: Vec<(u8, Ground)> = telling
         .map(|(one, quote)| (one.level, ground(&one.what, quote)))
@@ -212,11 +214,11 @@ fn ground(what: &str, quote: &str) -> Ground {
     }
 }
 
-/// The lowest and the highest mark that something measured leaves, and what was measured.
+/// The minimum and maximum score that a measurement allows, and the evidence for that range.
 type Settled = (u8, u8, Vec<Ground>);
 
-/// Nodes within a factor of two of the worksheet's are what a 3 asks for; others leave a 2. They lift no mark: the
-/// design's file comes with a number.
+/// Caps the estimation score at 2 unless the design's node count is within a factor of two of the capacity estimate. A
+/// good count doesn't raise the score, because the template already contains one.
 fn nodes(session: &Session) -> Option<Settled> {
     let text = session.transcript.design()?;
     let design = Design::read(text).ok()?;
@@ -233,7 +235,8 @@ fn nodes(session: &Session) -> Option<Settled> {
     Some((1, most, vec![ground(&what, line)]))
 }
 
-/// A design whose claims all held is worth at least a 2; one that leaves with a fallen claim at most that.
+/// Bounds the failures score by the last run. A design with enough claims, all passing, scores at least 2. A design
+/// with a failing claim scores at most 2.
 fn claims(last: Option<&[Claimed]>) -> Option<Settled> {
     let claims = last.filter(|claims| !claims.is_empty())?;
     let fell: Vec<&Claimed> = claims.iter().filter(|claim| !claim.held).collect();
@@ -251,7 +254,7 @@ fn claims(last: Option<&[Claimed]>) -> Option<Settled> {
     Some((1, most, grounds.collect()))
 }
 
-/// A changed design that ran is a choice with a price, whatever was said of it.
+/// Sets a minimum trade-offs score of 2 if the candidate revised the design and the rerun showed a difference.
 fn price(session: &Session) -> Option<Settled> {
     let changes = session
         .transcript
@@ -275,7 +278,7 @@ fn price(session: &Session) -> Option<Settled> {
     Some((2, 4, vec![ground(&what, quote)]))
 }
 
-/// The words in which the candidate named a limit unasked.
+/// Returns the sentence in which the candidate named a limitation without being asked, if any.
 #[must_use]
 pub fn own_limit(session: &Session) -> Option<String> {
     let evidence = session.talk.evidence.iter().chain(&shared().evidence);
@@ -295,7 +298,7 @@ pub fn own_limit(session: &Session) -> Option<String> {
     said.find(names).map(|one| one.text.to_owned())
 }
 
-/// The verdict that the marks make; nothing for a drill, which shows too little.
+/// Returns the hiring verdict for the given scores, or `None` for a drill, which covers too little to judge.
 #[must_use]
 pub fn verdict(session: &Session, marks: &[(&str, u8)], own_limit: bool) -> Option<&'static str> {
     let is_whole = !matches!(session.length, Length::Drill(_));

@@ -27,7 +27,7 @@ fn build(files: &Files, out_dir: &Path) -> Result<(), BookError> {
     steps.iter().try_for_each(|step| step.take(out_dir))
 }
 
-/// Every file below a folder, but the list.
+/// Reads all files under `folder` recursively, except the manifest.
 #[expect(clippy::disallowed_methods, reason = "the tests look at real files")]
 fn files(folder: &Path) -> Files {
     let mut found = Files::new();
@@ -81,7 +81,7 @@ fn a_build_that_ends_at_any_step_can_be_repeated_and_harms_nothing() {
         for step in &begun[..end] {
             step.take(out_dir).unwrap();
         }
-        // Killed within a step, it leaves a part.
+        // Simulate a kill in the middle of a step, which leaves a temporary file.
         write(out_dir, PART, "half a pa");
         for wanted in [&next, &first()] {
             build(wanted, out_dir).unwrap();
@@ -107,7 +107,7 @@ fn what_no_build_wrote_is_not_replaced() {
         assert!(refused.contains(path), "{refused}");
         assert_eq!(files(out_dir), there);
     }
-    // What the site has no more and somebody changed is theirs by now.
+    // A file that was dropped from the site is kept if the user has edited it.
     write(out_dir, "index.html", "two");
     write(out_dir, "new.html", "n");
     write(out_dir, "old/page.html", "old, and mine");
@@ -116,7 +116,7 @@ fn what_no_build_wrote_is_not_replaced() {
     assert_eq!(files(out_dir)["old/page.html"], b"old, and mine");
 }
 
-/// Release 0.1.0 kept no list: its sites are known by their pages.
+/// Release 0.1.0 wrote no manifest, so its sites are recognized by the hashes of their pages.
 #[test]
 fn a_site_without_a_list_is_known_by_a_page() {
     let released = listed(FIRST_RELEASE).unwrap();
@@ -138,12 +138,12 @@ fn a_site_without_a_list_is_known_by_a_page() {
     all.insert("thesis.html".to_owned(), b"years".to_vec());
     assert_eq!(files(out_dir), all);
 
-    // The style sheet alone may be anybody's.
+    // A matching style sheet isn't enough, because it could belong to any mdBook site.
     write(out_dir, "index.html", "another site of mdBook");
     assert!(!has_page_of(&site, out_dir).unwrap());
 }
 
-/// The same for a book of one's own.
+/// A user's own book, built without a manifest, is recognized by its title.
 #[test]
 fn an_earlier_build_of_the_same_book_is_known_by_its_title() {
     let made = |title: &str, text: &str| {
@@ -160,7 +160,7 @@ fn an_earlier_build_of_the_same_book_is_known_by_its_title() {
         let now = if is_replaced { &two } else { there };
         let all = site(&[("index.html", now), ("mine.html", "by hand")]);
         assert_eq!(files(folder.path()), all);
-        // A page by hand stays, also in such a site.
+        // A handwritten page is never overwritten, even in a recognized site.
         let next = site(&[("index.html", &one), ("mine.html", "built")]);
         build(&next, folder.path()).unwrap_err();
         assert_eq!(files(folder.path()), all);
@@ -198,7 +198,7 @@ fn a_mark_of_others_is_none() {
 #[test]
 fn a_folder_that_cannot_be_written_is_named_and_left() {
     let folder = tempfile::tempdir().unwrap();
-    // A file stands where a folder has to be made, which not even root can do.
+    // Put a file in place of the parent directory, so that the build fails even when run as root.
     write(folder.path(), "file", "x");
     let refused = build(&first(), &folder.path().join("file/out")).unwrap_err();
     assert!(refused.to_string().contains("file/out"), "{refused}");

@@ -1,6 +1,7 @@
-//! `POST /api/exercise/check` and `run`: one at a time, with a process of the language that stays up in between.
+//! Handles `POST /api/exercise/check` and `run`. Only one request runs at a time, and the Python or Java process is
+//! reused between requests.
 //!
-//! The request's end is the program's: a page that closes the request, or is closed, stops it.
+//! The learner's program is stopped if the page cancels the request or is closed.
 
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -21,19 +22,19 @@ use tokio::sync::Semaphore;
 use super::{Exercises, Wanted, unusable};
 use crate::serve::live::{Refusal, StopOnDrop, body, refuse, reply};
 
-/// How long a request waits for the one before it, which may have been stopped a moment ago.
+/// How long a request waits for the previous one to finish, which may have just been canceled.
 const TURN_WAIT: Duration = Duration::from_secs(2);
 
-/// How long a check may take. Those of the book end within ten seconds on an idle machine, the longest within thirty.
+/// The timeout for a check. On an idle machine, most checks finish within 10 seconds and the longest within 30.
 const CHECK_WAIT: Duration = Duration::from_secs(180);
 
-/// Room for one program of the learner's.
+/// Runs the learner's programs, one at a time.
 #[derive(Debug)]
 pub(super) struct Bench {
     room: Arc<Semaphore>,
-    /// Of the last language.
+    /// The harness process for the most recently used language.
     harness: Mutex<Option<Arc<Mutex<Harness>>>>,
-    /// How many tests hold so far, and the one that runs.
+    /// The number of tests that have passed so far, and the name of the running test.
     doing: Mutex<(usize, String)>,
 }
 
@@ -52,7 +53,7 @@ fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Bench {
-    /// Lends the process to a deed, which `stop` ends.
+    /// Runs `deed` with the harness process for `language`. Setting `stop` cancels it.
     fn lend<T>(
         &self,
         language: Language,
@@ -82,7 +83,7 @@ impl Bench {
         })
     }
 
-    /// The process of the last deed, if it speaks the language; else a new one.
+    /// Returns the cached harness if it is for `language`, and starts a new one otherwise.
     fn harness(
         &self,
         language: Language,
@@ -97,7 +98,7 @@ impl Bench {
 }
 
 impl Exercises {
-    /// What the check under way is at.
+    /// Reports the progress of the running check.
     pub(super) fn doing(&self, _: &Value) -> Result<Value, Refusal> {
         let (hold, test) = &*locked(&self.bench.doing);
         Ok(json!({ "hold": hold, "test": test }))
@@ -126,7 +127,7 @@ impl Exercises {
         }))
     }
 
-    /// Checks the learner's file as it stands on the disk.
+    /// Checks the learner's file as it is saved on disk, and records the result.
     pub(super) fn check(&self, wanted: &Wanted, stop: Stop) -> Result<Value, Refusal> {
         let exercise = wanted.exercise()?;
         let (sheet, cache) = self.in_folder(|workshop| {
@@ -165,7 +166,7 @@ impl Exercises {
     }
 }
 
-/// What the terminal shows, in pieces.
+/// Converts a check's result to JSON, with the same content that the terminal shows.
 fn told(sheet: &Sheet, checked: &Checked) -> Value {
     let card = &sheet.exercise.card;
     let Some(failure) = &checked.failure else {
@@ -189,7 +190,7 @@ fn told(sheet: &Sheet, checked: &Checked) -> Value {
     })
 }
 
-/// A request that runs the learner's code.
+/// Creates a POST route for a handler that runs the learner's code.
 pub(super) fn post<S: Clone + Send + Sync + 'static>(
     exercises: &Arc<Exercises>,
     deed: Deed,
@@ -216,7 +217,7 @@ async fn in_turn(
             "another check is running; stop it, or wait for it to finish",
         ));
     };
-    // Dropped with this request, and with it the program ends.
+    // This guard stops the learner's program when the request is dropped.
     let stop = StopOnDrop(Stop::default());
     let heeded = stop.0.clone();
     let doing = tokio::task::spawn_blocking(move || {

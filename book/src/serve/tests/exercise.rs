@@ -1,4 +1,4 @@
-//! A learner's exercises over HTTP, checked by the Python of this machine.
+//! Tests the exercise API over HTTP, using the local Python installation.
 
 #![expect(
     clippy::disallowed_methods,
@@ -14,7 +14,7 @@ use kvorum_lessons::exercise::{DRAFT_BYTES_MAX, Language, find};
 
 use super::*;
 
-/// One server for all tests of this file, with a book of one page: the real one takes a moment to build.
+/// Returns a server shared by the tests in this file. It uses a one-page book, because the real book is slow to build.
 fn server() -> MutexGuard<'static, Running> {
     static SERVER: OnceLock<Mutex<Running>> = OnceLock::new();
     let start = || {
@@ -49,7 +49,7 @@ impl Running {
         self.post(&format!("/api/exercise/{deed}"), sent)
     }
 
-    /// Opens an exercise, and gives what was told and where its file lies.
+    /// Opens an exercise and returns the response and the path of the learner's file.
     fn opened(&self, exercise: &str) -> (Value, PathBuf) {
         let (status, told) = self.exercise("open", &about(exercise));
         assert_eq!(status, 200, "{told}");
@@ -173,7 +173,7 @@ fn one_check_runs_at_a_time_and_ends_with_its_request() {
         body.len()
     );
     held.write_all((head + &body).as_bytes()).unwrap();
-    // Until it is known to run; it would go on for eight seconds.
+    // Wait for the slow check to start. Unless it is canceled, it runs for eight seconds.
     thread::sleep(Duration::from_millis(500));
     let (status, refused) = server.exercise("check", &about("4.1"));
     assert_eq!(status, 429, "{refused}");

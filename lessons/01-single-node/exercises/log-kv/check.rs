@@ -1,4 +1,5 @@
-//! What is asked of a store in a log: the values of a plain map, through merges, restarts and power cuts.
+//! Checks for the log-structured store exercise. The store must behave like a plain map across merges, restarts and
+//! power failures.
 
 use kvorum::base::rng::Rng;
 
@@ -19,7 +20,7 @@ pub(super) const CHECKS: Checks = Checks {
 
 const CALLS_MAX: usize = 30;
 const VALUE_BYTES_MAX: usize = 3;
-/// No frame is longer.
+/// The maximum number of bytes of a torn write that survive a power failure. No frame is longer than this.
 const KEPT_MAX: i128 = 16;
 
 fn opened() -> Step {
@@ -55,7 +56,7 @@ fn fits(steps: &[Step]) -> bool {
             })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 const KEYS: [&[u8]; 3] = [b"a", b"b", b"c"];
 
@@ -105,7 +106,7 @@ fn cut_anywhere(rng: &mut Rng) -> Vec<Step> {
     then_ask(steps)
 }
 
-/// Changes of few keys in several files, and a merge that the power cuts short.
+/// Generates writes to a few keys across several log files, followed by a merge that a power failure interrupts.
 fn cut_in_a_merge(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![opened()];
     for number in 1..rng.between(3, 7) {
@@ -122,12 +123,12 @@ fn cut_in_a_merge(rng: &mut Rng) -> Vec<Step> {
     then_ask(steps)
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn right(done: &[Done]) -> Result<(), Wrong> {
     let store = Durable::judged(done)?;
     match done.last() {
-        // After a merge there is one frame for each key that has a value.
+        // After a merge, the files must contain exactly one frame for each live key.
         Some(Done { step, answer }) if step.method == "merge" && answer.text() != Some(CUT) => {
             let (frames, living) = (answer.int().unwrap_or(0) as usize, store.living());
             match living.contains(&frames) {

@@ -1,4 +1,4 @@
-//! What is asked of a map with versions. The engine's conditional writes say who is let through.
+//! Checks for the versioned map exercise. The engine's conditional writes determine which calls must succeed.
 
 use std::sync::Arc;
 
@@ -41,7 +41,7 @@ fn examples() -> Vec<Example> {
     }
 }
 
-/// The key, the value and the version of a call, as far as it has them.
+/// Extracts a call's key, value (empty if it has none) and expected version.
 fn asked(step: &Step) -> Option<(&[u8], &[u8], Option<i128>)> {
     let (key, value, version) = match (step.method, step.with.as_slice()) {
         ("get", [Value::Bytes(key)]) => (key, &[][..], None),
@@ -65,9 +65,9 @@ fn fits(steps: &[Step]) -> bool {
         })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
-/// Some puts, perhaps a delete among them, and then several writers who all saw the last version.
+/// Generates a few puts and occasional deletes, followed by three writers that all expect the latest version.
 fn race(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     let puts = rng.between(1, 3);
@@ -100,7 +100,7 @@ fn life(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn told(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
@@ -113,7 +113,7 @@ fn one_winner(done: &[Done]) -> Result<(), Wrong> {
     let Some((key, value, Some(seen))) = asked(&last.step) else {
         return Ok(());
     };
-    // A version that was given for this key, and what became of it since.
+    // Find the call that returned the expected version for this key, then look for a later write that changed the key.
     let Some(given) = before.iter().position(|done| {
         done.answer.int() == Some(seen) && asked(&done.step).is_some_and(|(of, ..)| of == key)
     }) else {
@@ -196,10 +196,11 @@ fn same(done: &[Done]) -> Result<(), Wrong> {
     Err(Wrong::answer(expected, before + &asks))
 }
 
-/// The version that a key has, and the last that it ever had.
+/// A key's current version, and the highest version that it has ever had.
 type Versions = (Option<u64>, Option<u64>);
 
-/// What the last of these steps gives on a store of the engine; and the versions of `key` before it.
+/// Replays `steps` on the engine's store. Returns the result of the last step and the versions of `key` before that
+/// step.
 fn engine<'a>(
     steps: impl Iterator<Item = &'a Step>,
     key: &[u8],

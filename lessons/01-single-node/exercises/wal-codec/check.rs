@@ -1,4 +1,5 @@
-//! What is asked of the codec of a log. The frames are taken apart here once more, each with its verdict.
+//! Checks for the WAL codec exercise. A reference decoder computes the expected entries and explains why replay stops
+//! at a frame.
 
 use kvorum::base::rng::Rng;
 
@@ -22,7 +23,7 @@ const PART_BYTES_MAX: usize = 4;
 const ZEROS_MAX: usize = 30;
 const LOG_BYTES_MAX: usize = FRAMES_MAX * (HEADER_BYTES + 2 * PART_BYTES_MAX) + ZEROS_MAX;
 
-/// A key, and its value where it has one.
+/// A key and its value, or `None` for a delete.
 type Entry = (Vec<u8>, Option<Vec<u8>>);
 
 fn put(key: &[u8], value: &[u8]) -> Entry {
@@ -72,7 +73,7 @@ fn entry_of(value: &Value) -> Option<Entry> {
     }
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 fn entry(rng: &mut Rng) -> Entry {
     let mut part = |low, high| -> Vec<u8> {
@@ -93,7 +94,7 @@ fn log(entries: &[Entry]) -> Vec<u8> {
     entries.iter().flat_map(frame).collect()
 }
 
-/// Each entry is encoded, and the log of them all is replayed.
+/// Generates calls that encode each entry and then replay the complete log.
 fn whole(rng: &mut Rng) -> Vec<Step> {
     let entries = entries(rng);
     let encoded = entries.iter().map(|entry| call!("encode", written(entry)));
@@ -102,7 +103,7 @@ fn whole(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-/// A log that is cut anywhere, or ends in zeros.
+/// Generates a replay of a log that is truncated at a random offset or padded with zeros.
 fn torn(rng: &mut Rng) -> Vec<Step> {
     let mut log = log(&entries(rng));
     match rng.below(4) {
@@ -119,7 +120,7 @@ fn flipped(rng: &mut Rng) -> Vec<Step> {
     vec![call!("replay", log.as_slice())]
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn right(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
@@ -153,7 +154,7 @@ fn right(done: &[Done]) -> Result<(), Wrong> {
     }
 }
 
-/// Where a frame is not as it should be.
+/// Explains which part of an encoded frame differs from the expected bytes.
 fn differs(got: &[u8], expected: &[u8]) -> &'static str {
     let same = got
         .iter()
@@ -178,7 +179,7 @@ fn frame((key, value): &Entry) -> Vec<u8> {
     [&crc32(&rest).to_be_bytes(), rest.as_slice()].concat()
 }
 
-/// The entries that count, and why no more do.
+/// Decodes a log. Returns the valid entries and an explanation of why replay stops.
 fn read(log: &[u8]) -> (Vec<Entry>, String) {
     let (mut entries, mut rest) = (Vec::new(), log);
     let why = loop {

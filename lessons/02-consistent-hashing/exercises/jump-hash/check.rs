@@ -1,4 +1,4 @@
-//! What is asked of jump hash. The engine's own says which bucket it must be.
+//! Checks for the jump hash exercise. The engine's implementation provides the expected buckets.
 
 use kvorum::base::rng::Rng;
 use kvorum::ring::jump_hash;
@@ -64,7 +64,7 @@ fn fits(steps: &[Step]) -> bool {
         .all(|step| sent(step).is_some_and(|(_, buckets)| (1..=BUCKETS_MAX).contains(&buckets)))
 }
 
-/// One key, while buckets are added.
+/// Generates lookups of one key with a growing number of buckets.
 fn growth(rng: &mut Rng) -> Vec<Step> {
     let key = rng.next_u64();
     let mut buckets = 1 + rng.below(12) as u32;
@@ -81,7 +81,7 @@ fn any(rng: &mut Rng) -> Vec<Step> {
     vec![call!("jump_hash", rng.next_u64(), rng.between(1, most))]
 }
 
-/// The last question, and its answer as a bucket that there is.
+/// Returns the key, bucket count and result of the last call, or an error if the result is out of range.
 fn asked(done: &[Done]) -> Result<Option<(u64, u32, u32)>, Wrong> {
     let Some((last, (key, buckets))) = done.last().and_then(|last| Some((last, sent(&last.step)?)))
     else {
@@ -128,7 +128,7 @@ fn same(done: &[Done]) -> Result<(), Wrong> {
     if bucket == expected {
         return Ok(());
     }
-    // Each number of buckets gives the place before the next move; so the moves can be read off the engine's answers.
+    // Reconstruct the jumps backward: with only `at` buckets, the key is in the bucket from which it jumped to `at`.
     let (mut moves, mut at) = (vec![expected], expected);
     while at > 0 {
         at = jump_hash(key, at);

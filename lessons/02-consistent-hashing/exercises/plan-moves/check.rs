@@ -1,4 +1,5 @@
-//! What is asked of a plan. The engine's own partitions say how few moves a join or a leave needs.
+//! Checks for the rebalancing exercise. The engine's partition placement sets the limit on the number of moves for a
+//! join or a leave.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -67,9 +68,9 @@ fn fits(steps: &[Step]) -> bool {
     })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
-/// So many of all names, in any order.
+/// Returns `count` distinct node names in random order.
 fn names(rng: &mut Rng, count: u64) -> Vec<String> {
     let mut left: Vec<String> = (1..=NAMES).map(|id| format!("n{id}")).collect();
     (0..count)
@@ -77,7 +78,7 @@ fn names(rng: &mut Rng, count: u64) -> Vec<String> {
         .collect()
 }
 
-/// Any owners, and any nodes.
+/// Generates a random partition assignment and a random set of target nodes.
 fn uneven(rng: &mut Rng) -> Vec<Step> {
     let (before, after) = (rng.between(1, 5), rng.between(1, NODES_MAX));
     let before = names(rng, before);
@@ -87,7 +88,8 @@ fn uneven(rng: &mut Rng) -> Vec<Step> {
     vec![call!("plan_moves", owners, names(rng, after))]
 }
 
-/// The engine has dealt the partitions, and one node joins or leaves. Few, as such a case cannot be made smaller.
+/// Generates a balanced assignment from the engine, after which one node joins or leaves. The case is kept small
+/// because it can't be shrunk.
 fn change(rng: &mut Rng) -> Vec<Step> {
     let count = rng.between(2, 4);
     let mut nodes = names(rng, count + 1);
@@ -112,9 +114,9 @@ fn change(rng: &mut Rng) -> Vec<Step> {
     vec![call!("plan_moves", owners, nodes)]
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// A plan that can be carried out, and who holds what after it.
+/// A valid plan, with the owner of each partition before and after the moves.
 struct Planned<'a> {
     owners: Vec<&'a str>,
     nodes: Vec<&'a str>,
@@ -220,7 +222,8 @@ fn fewest(done: &[Done]) -> Result<(), Wrong> {
     let Some(plan) = planned(done)? else {
         return Ok(());
     };
-    // Whatever the shares, some nodes keep one more than the rest; the most that can stay is counted.
+    // Count the most partitions that can stay in place. Every node can keep up to `low`, and `larger` of the nodes can
+    // keep one more.
     let (low, larger) = (
         plan.owners.len() / plan.nodes.len(),
         plan.owners.len() % plan.nodes.len(),
@@ -239,7 +242,7 @@ fn fewest(done: &[Done]) -> Result<(), Wrong> {
     }
 }
 
-/// How many partitions each node held before.
+/// Returns the number of partitions that each node owned before the moves.
 fn counts<'a>(plan: &Planned<'a>) -> BTreeMap<&'a str, usize> {
     let held = |node: &&str| plan.owners.iter().filter(|owner| *owner == node).count();
     plan.nodes.iter().map(|node| (*node, held(node))).collect()
@@ -258,7 +261,7 @@ fn too_many(plan: &Planned<'_>, enough: &str) -> Wrong {
     ))
 }
 
-// The engine's partitions.
+// Reference results, computed with the engine's partition placement.
 
 fn member(node: &str) -> Option<Member> {
     let node: NodeId = node.parse().ok()?;
@@ -274,7 +277,8 @@ fn partitions<'a>(nodes: impl Iterator<Item = &'a str>, count: u64) -> Option<Pa
     Partitions::new(members?, count as u32, 1).ok()
 }
 
-/// How many partitions the engine moves for this change, where it had dealt them like this and one node came or went.
+/// Returns the number of partitions that the engine moves for this change. Returns `None` unless the initial assignment
+/// matches the engine's and exactly one node joined or left.
 fn engine_moves(plan: &Planned<'_>) -> Option<usize> {
     let former: BTreeSet<&str> = plan.owners.iter().copied().collect();
     let nodes: BTreeSet<&str> = plan.nodes.iter().copied().collect();
@@ -292,7 +296,7 @@ fn engine_moves(plan: &Planned<'_>) -> Option<usize> {
         true => before.with(member).ok()?,
         false => before.without(member.node).ok()?,
     };
-    // A partition is known by any key in it.
+    // Owners are looked up by key, so find one sample key in each partition.
     let mut keys = BTreeMap::new();
     let mut number = 0_u32;
     while keys.len() < plan.owners.len() {

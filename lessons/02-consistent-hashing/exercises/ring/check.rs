@@ -1,4 +1,5 @@
-//! What is asked of a hash ring. The engine's own ring, on the same tokens, says what each list must be.
+//! Checks for the hash ring exercise. The engine's ring, built from the same tokens, provides the expected preference
+//! lists.
 
 use std::collections::BTreeMap;
 
@@ -92,7 +93,7 @@ fn examples() -> Vec<Example> {
     .into()
 }
 
-/// The members after these steps, with their weights.
+/// Returns the ring's members and their weights after `steps`.
 fn members(steps: &[Step]) -> BTreeMap<&str, i128> {
     let mut members = BTreeMap::new();
     for step in steps {
@@ -142,7 +143,8 @@ fn fits(steps: &[Step]) -> bool {
         })
 }
 
-/// The zone that a question names for a node.
+/// Returns the zone that a `preference_list` call assigns to `node`. If the call has no zone map, each node is its own
+/// zone.
 fn zone<'a>(asked: &'a Step, node: &'a str) -> Option<&'a str> {
     match asked.with.get(2) {
         None => Some(node),
@@ -154,11 +156,11 @@ fn zone<'a>(asked: &'a Step, node: &'a str) -> Option<&'a str> {
     }
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 fn key(rng: &mut Rng) -> Vec<u8> {
     match rng.below(8) {
-        // The place of a token.
+        // This key hashes to exactly the position of a token.
         0 => format!("n{}#{}", 1 + rng.index(NODES), rng.below(4)).into_bytes(),
         _ => format!("k{}", rng.below(1_000)).into_bytes(),
     }
@@ -197,7 +199,7 @@ fn ask(rng: &mut Rng, steps: &mut Vec<Step>) {
     steps.push(asked);
 }
 
-/// Members come and go, and keys are asked for.
+/// Generates a random mix of joins, leaves and key lookups.
 fn life(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     for _ in 0..rng.between(1, 5) {
@@ -213,7 +215,7 @@ fn life(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-/// The same keys are asked for before and after one change.
+/// Generates lookups of the same keys before and after a single join or leave.
 fn change(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     for _ in 0..rng.between(2, 6) {
@@ -231,9 +233,9 @@ fn change(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// The question that was answered last, its list, and the steps before it.
+/// If the last call was `preference_list`, returns the earlier steps, that call and its result.
 fn question(done: &[Done]) -> Option<(Vec<Step>, &Step, &Value)> {
     let (last, before) = done.split_last()?;
     let steps = before.iter().map(|done| done.step.clone()).collect();
@@ -357,7 +359,7 @@ fn same(done: &[Done]) -> Result<(), Wrong> {
     ))
 }
 
-/// Whom the walk from the key meets first.
+/// Describes the first tokens clockwise from the key, for a failure message.
 fn walk(members: &BTreeMap<&str, i128>, asked: &Step) -> String {
     let Some(ring) = ring(members, asked) else {
         return "The ring is empty.".to_owned();
@@ -370,7 +372,7 @@ fn walk(members: &BTreeMap<&str, i128>, asked: &Step) -> String {
     )
 }
 
-// The engine's ring.
+// Reference results, computed with the engine's hash ring.
 
 fn position(asked: &Step) -> Token {
     match asked.with.first() {
@@ -383,7 +385,7 @@ fn token(node: u32, index: u32) -> u64 {
     hash64(format!("n{node}#{index}").as_bytes())
 }
 
-/// The engine's ring on the task's tokens; none for no members.
+/// Builds the engine's ring from the tokens that the task specifies. Returns `None` if there are no members.
 fn ring(members: &BTreeMap<&str, i128>, asked: &Step) -> Option<Ring> {
     let mut zones: Vec<&str> = Vec::new();
     let (mut list, mut tokens) = (Vec::new(), Vec::new());
@@ -416,7 +418,7 @@ fn owners(members: &BTreeMap<&str, i128>, asked: &Step) -> Vec<String> {
         .collect()
 }
 
-/// The hash that the task gives.
+/// The hash function that the task provides to the learner.
 fn hash64(data: &[u8]) -> u64 {
     let fold = |h: u64, byte: &u8| (h ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01B3);
     let h = data.iter().fold(0xCBF2_9CE4_8422_2325, fold);

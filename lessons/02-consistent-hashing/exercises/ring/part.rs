@@ -1,4 +1,5 @@
-//! The learner's rings own the keys of a cluster: each node has one, and asks it whenever it looks for a key.
+//! Plugs the learner's hash ring into a simulated cluster. Each node has its own ring instance and uses it to find a
+//! key's replicas.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -32,13 +33,13 @@ pub(crate) const PART: Part = Part {
     },
 };
 
-/// A ring is asked again for a list that it has given, once in so many times: it may have changed its mind.
+/// Every this many lookups, a cached preference list is requested again, to detect a ring whose results change.
 const ASKED_AGAIN: u32 = 16;
 
-/// Who listed which nodes first, by the members, the key and how many were asked for.
+/// The first preference list returned for each membership, key and list length, and the node that returned it.
 type Lists = BTreeMap<(Vec<(u32, u32, u32)>, Vec<u8>, usize), (NodeId, Vec<NodeId>)>;
 
-/// The lists that a ring gave, by key and length, and how often they were needed.
+/// A cache of one ring's preference lists, keyed by key and list length, with a lookup count for each.
 type Known = BTreeMap<(Vec<u8>, usize), (Vec<NodeId>, u32)>;
 
 #[derive(Debug)]
@@ -70,11 +71,11 @@ fn joins(member: &Member) -> Step {
     }
 }
 
-/// One node's ring, for one set of members.
+/// An adapter for the learner's ring on one node, for one set of members.
 #[derive(Debug)]
 struct Learners {
     node: NodeId,
-    /// The members, and a list that makes sense once the run is over.
+    /// Stores the members, and provides fallback preference lists after the run has been stopped.
     members: Rendezvous,
     ring: Object,
     stage: Stage,
@@ -116,7 +117,7 @@ impl Learners {
         Some(list)
     }
 
-    /// Nodes that know the same members must list the same.
+    /// Records a diagnostic if an earlier lookup with the same members, on any node, returned a different list.
     fn compare(&self, key: &[u8], copies: usize, list: &[NodeId]) {
         let members = self.members().iter();
         let members = members.map(|member| (member.node.0, member.zone.0, member.weight));
@@ -142,7 +143,7 @@ impl Learners {
         }
     }
 
-    /// The ring after a change, which is another object: this one answers on for the time before.
+    /// Returns a new ring object with the membership change applied. `self` continues to serve the old topology.
     fn after(&self, members: Rendezvous, change: Step) -> Box<dyn Placement> {
         let mut steps = self.ring.history();
         steps.push(change);
@@ -198,7 +199,7 @@ impl Placement for Learners {
     }
 
     fn without(&self, node: NodeId) -> Result<Box<dyn Placement>> {
-        // Says so where it cannot leave.
+        // Return an error if the node is not allowed to leave.
         self.members.without(node)?;
         let members = self.members().iter();
         let others = members.filter(|member| member.node != node).copied();

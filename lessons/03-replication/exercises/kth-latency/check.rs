@@ -1,4 +1,5 @@
-//! What is asked of the k-th fastest answer. Few samples are judged by all combinations, many by a simulation.
+//! Checks for the k-th fastest response exercise. Small inputs are verified by brute force, and large inputs by
+//! simulation.
 
 use kvorum::base::rng::Rng;
 
@@ -18,12 +19,12 @@ pub(super) const CHECKS: Checks = Checks {
 const REPLICAS_MAX: usize = 5;
 const SAMPLES_MAX: usize = 40;
 const LATENCY_MAX: i128 = 999;
-/// Chances are sums of products: they may come out a little higher or lower.
+/// The tolerance for floating-point rounding in computed probabilities.
 const ROUNDING: f64 = 1e-9;
-/// More combinations than these are simulated.
+/// The maximum number of sample combinations to check by brute force. Larger inputs are simulated.
 const COMBINATIONS_MAX: usize = 1_000;
 const REQUESTS: u32 = 4_000;
-/// What a simulated share may be off: more than six standard deviations.
+/// The allowed error in a simulated fraction, which is more than six standard deviations.
 const LUCK: f64 = 0.05;
 
 fn examples() -> Vec<Example> {
@@ -57,7 +58,7 @@ fn asked(step: &Step) -> Option<Asked> {
 }
 
 impl Asked {
-    /// The chance that k replicas or more answer within `ms`: over every set of replicas that may be the quick ones.
+    /// Returns the probability that at least k replicas respond within `ms`, by summing over every subset of replicas.
     fn chance(&self, ms: i128) -> f64 {
         let quick = |one: &Vec<i128>| {
             one.iter().filter(|latency| **latency <= ms).count() as f64 / one.len() as f64
@@ -88,7 +89,7 @@ impl Asked {
         self.samples.iter().map(Vec::len).product()
     }
 
-    /// The k-th fastest answer, where each replica takes the sample that `pick` names.
+    /// Returns the k-th lowest latency when `pick` selects one sample for each replica.
     fn kth(&self, mut pick: impl FnMut(usize) -> usize) -> i128 {
         let mut answers: Vec<i128> = self
             .samples
@@ -119,7 +120,7 @@ fn fits(steps: &[Step]) -> bool {
     })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 fn few(rng: &mut Rng) -> Vec<Step> {
     request(rng, 4, 5)
@@ -129,7 +130,7 @@ fn many(rng: &mut Rng) -> Vec<Step> {
     request(rng, REPLICAS_MAX, SAMPLES_MAX)
 }
 
-/// Replicas that are usually quick, each in its own way, and now and then slow.
+/// Generates a call in which each replica has its own typical latency and is occasionally ten times slower.
 fn request(rng: &mut Rng, replicas_max: usize, samples_max: usize) -> Vec<Step> {
     loop {
         let replicas = 1 + rng.index(replicas_max);
@@ -151,9 +152,9 @@ fn request(rng: &mut Rng, replicas_max: usize, samples_max: usize) -> Vec<Step> 
     }
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// The question, and the answer if it is a latency that was measured.
+/// Returns the arguments and result of the last call, or an error if the result is not one of the samples.
 fn answered(done: &[Done]) -> Result<Option<(Asked, i128)>, Wrong> {
     let Some((last, asked)) = done
         .last()

@@ -1,5 +1,5 @@
-//! What is asked of a quorum write: its answer, when it came, and who has the item in the end. Replicas and time are
-//! the adapters'.
+//! Checks for the quorum write exercise. They verify the outcome, the time at which it is returned, and which replicas
+//! end up with the item. The adapters simulate the replicas and the clock.
 
 use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
 use crate::{adapters, call, properties, record};
@@ -38,7 +38,7 @@ impl<'a> Replica<'a> {
         }
     }
 
-    /// When its answer comes, if one does.
+    /// Returns the time in milliseconds at which this replica's response arrives, or `None` if it never responds.
     fn answers_at(&self) -> Option<i128> {
         ["well", "full"]
             .contains(&self.state)
@@ -136,7 +136,7 @@ fn examples() -> Vec<Example> {
     .into()
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 fn well(rng: &mut Rng) -> Vec<Step> {
     life(rng, 0.0)
@@ -161,7 +161,7 @@ fn life(rng: &mut Rng, ill: f64) -> Vec<Step> {
             (*name, ms, state)
         })
         .collect();
-    // Answers come at even times.
+    // Responses arrive at even times, so an odd timeout never ties with one.
     let timeout_ms = match ill > 0.0 {
         true => 2 * rng.between(20, 99) + 1,
         false => 199,
@@ -169,7 +169,7 @@ fn life(rng: &mut Rng, ill: f64) -> Vec<Step> {
     vec![put(&replicas, 1 + rng.index(count), i128::from(timeout_ms))]
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 /// The result for the client, the time it was returned, and the replicas that eventually store the item.
 #[derive(PartialEq)]

@@ -1,4 +1,4 @@
-//! What is asked of a read's answers. The engine's own cells, merged under last write wins, say what must come out.
+//! Checks for the read repair exercise. The expected results come from merging the engine's cells with last write wins.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ const REPLICAS: i128 = 5;
 const TIME_MAX: i128 = 99;
 const VALUE_CHARS_MAX: usize = 8;
 
-/// A replica's answer.
+/// A replica's reply to a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Held<'a> {
     node: &'a str,
@@ -55,7 +55,7 @@ impl<'a> Held<'a> {
         (self.time, self.writer)
     }
 
-    /// The write in words.
+    /// Describes the replica's stored write, for a failure message.
     fn told(&self) -> String {
         match self.value {
             _ if self.time == 0 => "no data".to_owned(),
@@ -108,7 +108,7 @@ fn examples() -> Vec<Example> {
     }
 }
 
-/// The answers and r of a step.
+/// Extracts the replies and the read quorum `r` from a call.
 fn sent(step: &Step) -> Option<(Vec<Held<'_>>, usize)> {
     let [replies, r] = step.with.as_slice() else {
         return None;
@@ -134,7 +134,7 @@ fn fits(steps: &[Step]) -> bool {
                     0 => held.writer.is_empty() && held.value.is_none(),
                     time => (1..=TIME_MAX).contains(&time) && is_node(held.writer),
                 };
-                // A write has one value, wherever it lies.
+                // All replicas that have the same write must have the same value.
                 let value = *writes.entry(held.write()).or_insert(held.value);
                 is_node(held.node)
                     && is_write
@@ -144,7 +144,7 @@ fn fits(steps: &[Step]) -> bool {
     })
 }
 
-/// Answers with few writes among them, and often two at the same time.
+/// Generates replies that share a few writes, often with equal timestamps.
 fn read(rng: &mut Rng) -> Vec<Step> {
     let first = rng.between(1, 90) as i32;
     let mut writes = vec![(0, String::new(), None)];
@@ -165,7 +165,8 @@ fn read(rng: &mut Rng) -> Vec<Step> {
     vec![call!("resolve_read", replies, r)]
 }
 
-/// What was asked, and the plan that came: its value and what is sent to whom.
+/// Returns the last call's replies and `r`, and the value and repairs in the learner's plan. Returns `None` if the
+/// learner correctly reported no quorum.
 #[expect(clippy::type_complexity, reason = "it is taken apart at once")]
 fn answered(
     done: &[Done],
@@ -296,9 +297,9 @@ fn same(done: &[Done]) -> Result<(), Wrong> {
     ))
 }
 
-// The engine's cells.
+// Reference results, computed with the engine's `Cell` type.
 
-/// The cell of a replica that holds one write, and has seen all before it of the same writer.
+/// Builds the cell of a replica that holds one write and has seen all earlier writes by the same writer.
 fn cell(held: &Held<'_>) -> Cell {
     let mut cell = Cell::default();
     let Ok(node) = held.writer.parse::<NodeId>() else {
@@ -331,7 +332,7 @@ fn merged(replies: &[Held<'_>]) -> Cell {
     merged
 }
 
-/// The write that a cell shows.
+/// Returns the timestamp of the cell's winning write.
 fn latest(cell: &Cell) -> Option<Stamp> {
     cell.shown().map(|(_, version)| version.stamp).max()
 }

@@ -1,4 +1,5 @@
-//! The learner decides what the answers to a cluster's reads come to: what the client gets, and whom it repairs.
+//! Plugs the learner's read resolution into a simulated cluster. It decides which value each read returns and which
+//! replicas to repair.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -50,7 +51,7 @@ impl OwnParts for Readers {
 #[derive(Debug)]
 struct Reader(Arc<Mutex<Object>>);
 
-/// What a replica holds: who wrote it when, and the value where it is no delete.
+/// A replica's reply: the timestamp of its latest write, and the value unless that write was a delete.
 struct Held {
     node: NodeId,
     written: Stamp,
@@ -71,7 +72,7 @@ impl Held {
 impl ResolveRead for Reader {
     fn resolve(&mut self, replies: &[(NodeId, &Cell)]) -> Option<(usize, Nodes)> {
         let held: Vec<Held> = replies.iter().map(Held::of).collect();
-        // Of times only the order counts, and the text speaks of small ones.
+        // Replace timestamps with their ranks. Only their order matters, and the task promises small numbers.
         let mut times: Vec<(u64, u32)> = vec![(0, 0)];
         let time = |held: &Held| (held.written.wall_ms, held.written.logical);
         times.extend(held.iter().map(time));
@@ -102,7 +103,7 @@ impl ResolveRead for Reader {
             let sent = repair.items().ok_or_else(wrong)?;
             let write = |held: &Value| held.items().map(|fields| fields[1..].to_vec());
             let has_value = |held: &&Value| held.items().and_then(<[Value]>::last) == Some(value);
-            // Two writes may have one value: what is sent tells them apart.
+            // Two writes can have the same value, so use the repairs to tell which one the learner chose.
             let is_sent = |held: &&Value| sent.iter().any(|sent| write(sent) == write(held));
             let all = || answers.iter().enumerate();
             let place = all().find(|(_, held)| has_value(held) && is_sent(held));

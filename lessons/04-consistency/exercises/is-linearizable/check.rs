@@ -1,5 +1,5 @@
-//! What is asked of a checker for linearizability. Small histories are judged by trying every order, larger ones by
-//! the engine's own checker.
+//! Checks for the linearizability checker exercise. Short histories are verified by trying every order, and longer ones
+//! by the engine's checker.
 
 use kvorum::base::rng::Rng;
 use kvorum::base::time::Mono;
@@ -25,10 +25,10 @@ pub(super) const CHECKS: Checks = Checks {
 
 const OPS_MAX: usize = 12;
 const VALUES: [&str; 3] = ["milk", "eggs", "tea"];
-/// A full key: `cart` of the default table.
+/// The engine's internal key for `cart` in the default table.
 const KEY: &[u8] = b"\0cart";
 
-/// One `Op` of the steps.
+/// An operation in a history, matching the `Op` record that the learner receives.
 #[derive(Clone, Copy)]
 struct Op<'a> {
     is_put: bool,
@@ -128,7 +128,7 @@ fn examples() -> Vec<Example> {
     .into()
 }
 
-/// The operations of a step, and what the key held; none for what is none.
+/// Extracts the operations and the key's initial value from a call. Returns `None` if the arguments are malformed.
 fn read(step: &Step) -> Option<(Vec<Op<'_>>, &str)> {
     let [ops, init] = step.with.as_slice() else {
         return None;
@@ -165,16 +165,17 @@ fn fits(steps: &[Step]) -> bool {
     })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
-/// A history of a key that is one copy; in every second one a get returns something else than it did.
+/// Generates a linearizable history of a single register. In half of the cases, the result of one get is then replaced
+/// with a random value.
 fn drawn(rng: &mut Rng, count: usize) -> Vec<Step> {
     let mut spans = Vec::new();
     for _ in 0..count {
         let called = rng.below(8 * count as u64);
         spans.push((called, called + rng.between(1, 12)));
     }
-    // Times are made ranks, so that all differ.
+    // Replace times with their ranks, so that all times are distinct.
     let edges = spans.iter().enumerate();
     let mut edges: Vec<(u64, usize, bool)> = edges
         .flat_map(|(at, (called, ended))| [(*called, at, false), (*ended, at, true)])
@@ -233,7 +234,7 @@ fn long(rng: &mut Rng) -> Vec<Step> {
     drawn(rng, count)
 }
 
-/// All puts at once, and then a get of what none of them wrote.
+/// Generates many concurrent puts, followed by a get of a value that none of them wrote.
 fn crowd(rng: &mut Rng) -> Vec<Step> {
     let puts = OPS_MAX as u64 - 1;
     let mut ops: Vec<Op<'_>> = (1..=puts)
@@ -243,7 +244,7 @@ fn crowd(rng: &mut Rng) -> Vec<Step> {
     asked(&ops)
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn explained(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
@@ -275,7 +276,7 @@ fn compared(ops: &[Op<'_>], init: &str, expected: bool, answer: &Value) -> Resul
         return Ok(());
     }
     let why = match found(ops, init) {
-        // Here all ask one node, and times have no unit.
+        // Remove the node name and the time unit from the engine's message, because the exercise has neither.
         Judgement::Broken(violation) => {
             let words = violation.words.replace("n1's get of cart", "The get");
             let words = words.replace("n1's get", "the get").replace("ms", "");
@@ -295,8 +296,7 @@ fn told(op: &Op<'_>) -> String {
     format!("{kind} {} (called at {})", op.value, op.called)
 }
 
-/// An order that explains every answer, found by trying them all. Ambiguous writes that come last are left
-/// out, because no read sees them.
+/// Finds a valid linearization by brute force. Ambiguous writes that come last are left out, because no read sees them.
 fn order<'a>(ops: &[Op<'a>], held: &str) -> Option<Vec<Op<'a>>> {
     if ops.iter().all(|op| op.outcome != "ok") {
         return Some(Vec::new());
@@ -314,7 +314,7 @@ fn order<'a>(ops: &[Op<'a>], held: &str) -> Option<Vec<Op<'a>>> {
     })
 }
 
-/// What the engine's checker finds.
+/// Runs the engine's linearizability checker on the operations.
 fn found(ops: &[Op<'_>], init: &str) -> Judgement {
     let mut history = History::default();
     let first = put(init, 0, 0);
@@ -350,7 +350,7 @@ fn found(ops: &[Op<'_>], init: &str) -> Judgement {
             ended: Some(Mono(op.ended * 1_000_000)),
             outcome,
         };
-        // A history refuses nothing.
+        // `History::open` never fails.
         let _ = history.open(operation);
     }
     judge(&history, &KEY.into())

@@ -1,5 +1,5 @@
-//! What is asked of a session. The cluster is played once more here, to know what each replica could answer; the
-//! engine's checker judges the four guarantees.
+//! Checks for the session client exercise. A model of the cluster tracks what each replica could return, and the
+//! engine's checker verifies the four session guarantees.
 
 use std::collections::BTreeMap;
 
@@ -53,7 +53,7 @@ fn fits(steps: &[Step]) -> bool {
     let writes = written.len();
     written.sort_by_key(|value| value.text());
     written.dedup();
-    // Each value tells which put it is from.
+    // Written values must be unique, so that each value identifies its put.
     written.len() == writes
         && each.all(|(at, step)| match (step.method, step.with.as_slice()) {
             ("new", []) => at == 0,
@@ -69,7 +69,7 @@ fn fits(steps: &[Step]) -> bool {
         })
 }
 
-/// A replica's index in the list.
+/// Converts a 1-based replica number to an index.
 fn place(number: &Value) -> Option<usize> {
     let place = usize::try_from(number.int()?).ok()?.checked_sub(1)?;
     (place < REPLICAS).then_some(place)
@@ -79,7 +79,7 @@ fn value_of(step: &Step) -> Option<&Value> {
     matches!(step.method, "put" | "write").then(|| step.with.last())?
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 fn draw(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new")];
@@ -96,31 +96,32 @@ fn draw(rng: &mut Rng) -> Vec<Step> {
             _ => call!("start", replica),
         });
     }
-    // Somebody always answers in the end.
+    // End with a read for which at least one replica is up.
     let replica = 1 + rng.index(REPLICAS);
     steps.extend([call!("start", replica), call!("get", KEYS[0]).or_raise()]);
     steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// What a replica holds of a key.
+/// The version and value that a replica stores for a key.
 #[derive(Clone, Copy, Default)]
 struct Held<'a> {
     version: u64,
     value: Option<&'a str>,
 }
 
-/// The cluster as the steps leave it, and what the session has seen.
+/// A model of the replicas' state and of the versions that the session has seen.
 #[derive(Default)]
 struct Cluster<'a> {
     held: [BTreeMap<&'a str, Held<'a>>; REPLICAS],
     silent: [bool; REPLICAS],
-    /// By key, the latest version that was written or read, and how.
+    /// For each key, the highest version that the session has seen, and whether it was "read" or "written".
     seen: BTreeMap<&'a str, (u64, &'static str)>,
     /// The version of each value.
     versions: BTreeMap<&'a str, u64>,
-    /// Whether a put was numbered below what the session had seen: that is for the engine's checker to tell.
+    /// Whether a put received a version no higher than one the session had already seen. The engine's checker reports
+    /// this violation.
     too_low: bool,
 }
 
@@ -186,7 +187,7 @@ impl<'a> Cluster<'a> {
         }
     }
 
-    /// None for an error, or a value that nobody has written.
+    /// Returns the version that a get observed, or `None` for an error or a value that was never written.
     fn version_read(&self, answer: &Value) -> Option<u64> {
         match answer {
             Value::Nothing => Some(0),
@@ -195,7 +196,7 @@ impl<'a> Cluster<'a> {
         }
     }
 
-    /// What each replica could say of a key, and what was seen of it.
+    /// Describes the session's and each replica's version of `key`, for a failure message.
     fn told(&self, key: &str) -> String {
         let replicas = (0..REPLICAS).map(|place| {
             let number = place + 1;
@@ -214,7 +215,7 @@ impl<'a> Cluster<'a> {
     }
 }
 
-/// Where a put went, and its version.
+/// Extracts the replica index and the assigned version from a put's result.
 fn taken(answer: &Value) -> Option<(usize, u64)> {
     let [replica, version] = answer.items()? else {
         return None;
@@ -282,8 +283,8 @@ fn guaranteed(done: &[Done]) -> Result<(), Wrong> {
     )))
 }
 
-/// The session's puts and gets as the engine records them. A version is the number of a write, and whoever holds one
-/// has seen all before it.
+/// Converts the session's puts and gets to the engine's history format. Seeing version N of a key implies seeing all
+/// earlier versions.
 fn history(done: &[Done]) -> History {
     let cluster = Cluster::after(done);
     let mut history = History::default();
@@ -325,7 +326,7 @@ fn history(done: &[Done]) -> History {
             }
         };
         let time = at as u64 * 1_000_000;
-        // A history refuses nothing.
+        // `History::open` never fails.
         let _ = history.open(Operation {
             client: 1,
             session: Some(1),

@@ -1,4 +1,5 @@
-//! What is asked of the chance of a stale read. Clusters of the engine are read in every way there is, and counted.
+//! Checks for the stale read probability exercise. The expected values come from reading every subset of replicas in a
+//! simulated cluster and counting the misses.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -25,9 +26,9 @@ pub(super) const CHECKS: Checks = Checks {
 };
 
 const REPLICAS_MAX: usize = 9;
-/// Replicas of the engine's clusters: each way to read them is tried.
+/// The largest cluster to simulate. Every subset of its replicas is read.
 const COUNTED_MAX: usize = 5;
-/// None is within a thousandth of a chance, but for 0.
+/// The probability limits to test. Apart from 0, none is within 0.001 of a possible result.
 const LIMITS: [f64; 7] = [0.0, 0.002, 0.045, 0.23, 0.41, 0.61, 0.79];
 
 fn examples() -> Vec<Example> {
@@ -40,7 +41,7 @@ fn examples() -> Vec<Example> {
     }
 }
 
-/// The whole numbers that a step begins with: n, r, w and k, or n and w.
+/// Returns a call's leading integer arguments: either n, r, w and k, or n and w.
 fn whole(step: &Step) -> Vec<usize> {
     let numbers = step.with.iter().map_while(Value::int);
     numbers
@@ -69,7 +70,7 @@ fn fits(steps: &[Step]) -> bool {
         })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 fn up_to(rng: &mut Rng, most: usize) -> usize {
     1 + rng.index(most)
@@ -84,7 +85,7 @@ fn one(rng: &mut Rng) -> Vec<Step> {
     vec![call!("stale_probability", n, up_to(rng, n), up_to(rng, n))]
 }
 
-/// The chance for each r, and then which is enough.
+/// Generates a `stale_probability` call for every r, followed by one `replicas_to_ask` call.
 fn each(rng: &mut Rng) -> Vec<Step> {
     let n = up_to(rng, REPLICAS_MAX);
     let w = up_to(rng, n);
@@ -103,7 +104,7 @@ fn few(rng: &mut Rng) -> Vec<Step> {
     }]
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn overlaps(done: &[Done]) -> std::result::Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
@@ -152,7 +153,7 @@ fn fewest(done: &[Done]) -> std::result::Result<(), Wrong> {
     };
     let is_enough = |r: usize| chance(r).is_some_and(|chance| chance <= limit + 1e-9);
     let answer = last.answer.int().unwrap_or(0) as usize;
-    // Where steps were left out, there is less to compare with.
+    // Shrinking may have removed some calls, so compare only with the probabilities that remain.
     match (1..=n).find(|r| is_enough(*r)) {
         Some(r) if answer > r || answer == 0 => Err(Wrong::rule(format!(
             "`stale_probability({n}, {r}, {w})` returned {}, which meets the limit, so r = {r} is enough.",
@@ -210,16 +211,16 @@ fn counted(done: &[Done]) -> std::result::Result<(), Wrong> {
     }
 }
 
-// The engine's clusters.
+// Reference results, measured on simulated clusters.
 
-/// By n, r and w: of all ways to ask r replicas, those that miss a write on w, and all.
+/// Maps `(n, r, w)` to the number of read quorums that miss the write, and the total number of read quorums.
 type Counts = BTreeMap<(usize, usize, usize), (u32, u32)>;
 
 static COUNTS: LazyLock<Counts> = LazyLock::new(|| {
     let mut counts = Counts::new();
     for n in 1..=COUNTED_MAX {
         for w in 1..=n {
-            // A cluster that cannot be had counts nothing, and the solutions fail.
+            // If the simulation fails, its counts are missing and the reference solutions fail their checks.
             let _ = count(n, w, &mut counts);
         }
     }

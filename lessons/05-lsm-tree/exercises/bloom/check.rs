@@ -1,4 +1,5 @@
-//! What is asked of a Bloom filter: no key is denied, and few others pass. The engine's own filter says how few.
+//! Checks for the Bloom filter exercise. The filter must have no false negatives, and a false positive rate close to
+//! that of the engine's filter.
 
 use kvorum::base::rng::Rng;
 use kvorum::storage::table::filter::expected_rate;
@@ -21,11 +22,11 @@ pub(super) const CHECKS: Checks = Checks {
 };
 
 const KEYS_MAX: u64 = 1_000;
-/// From here on luck decides little.
+/// The minimum number of keys for measuring a false positive rate with little random variation.
 const RATED_KEYS_MIN: u64 = 500;
 const BITS: core::ops::RangeInclusive<u64> = 4..=12;
 const KEY_BYTES_MAX: usize = 8;
-/// How many absent keys `rate` asks for.
+/// The number of absent keys that `rate` looks up.
 const ASKED: f64 = 5_000.0;
 
 fn examples() -> Vec<Example> {
@@ -38,7 +39,7 @@ fn examples() -> Vec<Example> {
     }
 }
 
-/// For how many keys a filter is, and how many bits each of them has.
+/// Extracts the filter's capacity and bits per key from a `new` call.
 fn made(step: &Step) -> Option<(u64, u64)> {
     let [keys, bits] = step.with.as_slice() else {
         return None;
@@ -69,7 +70,7 @@ fn fits(steps: &[Step]) -> bool {
             })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 fn some_keys(rng: &mut Rng) -> Vec<Step> {
     let count = rng.between(1, 12);
@@ -87,7 +88,7 @@ fn rated(rng: &mut Rng, bits: u64, fill: u64) -> Vec<Step> {
     vec![call!("new", keys, bits), call!("rate", fill * keys)]
 }
 
-/// As the text has it: 4, 8 or 10 bits.
+/// Generates a filter filled to capacity, with 4, 8 or 10 bits per key as in the task.
 fn full(rng: &mut Rng) -> Vec<Step> {
     let bits = [4, 8, 10][rng.index(3)];
     rated(rng, bits, 1)
@@ -103,7 +104,7 @@ fn full_of_any_size(rng: &mut Rng) -> Vec<Step> {
     rated(rng, bits, 1)
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn none_denied(done: &[Done]) -> Result<(), Wrong> {
     let Some((last, before)) = done.split_last() else {
@@ -121,7 +122,7 @@ fn none_denied(done: &[Done]) -> Result<(), Wrong> {
     }
 }
 
-/// What `rate` gave, with the keys that were added and the bits of each key that there was room for.
+/// Returns the false positive rate that `rate` measured, the number of keys added and the configured bits per key.
 fn measured(done: &[Done]) -> Result<Option<(f64, u64, u64)>, Wrong> {
     let [new, Done { step, answer }] = done else {
         return Ok(None);
@@ -140,7 +141,7 @@ fn measured(done: &[Done]) -> Result<Option<(f64, u64, u64)>, Wrong> {
     }
 }
 
-/// By how much luck may move a share among those that `rate` asks for: three standard deviations.
+/// Returns the allowed sampling error in a measured false positive rate, which is three standard deviations.
 fn luck(rate: f64) -> f64 {
     3.0 * (rate / ASKED).sqrt()
 }
@@ -149,7 +150,7 @@ fn percent(rate: f64) -> String {
     format!("{:.1}%", rate * 100.0)
 }
 
-/// The rate of a plain filter in which each key sets the best number of bits.
+/// Returns the false positive rate of a standard Bloom filter with the optimal number of hash functions.
 fn best(bits_per_key: f64) -> f64 {
     (-bits_per_key * core::f64::consts::LN_2.powi(2)).exp()
 }
@@ -175,7 +176,7 @@ fn no_more_bits(done: &[Done]) -> Result<(), Wrong> {
     let Some((rate, added, bits)) = measured(done)? else {
         return Ok(());
     };
-    // Twice the keys share the bits.
+    // The filter holds twice its capacity, so each key effectively has half as many bits.
     let best = best(bits as f64 / 2.0);
     if rate >= 0.75 * best - luck(best) {
         return Ok(());

@@ -1,4 +1,5 @@
-//! The learner's filters stand before the tables on a cluster's disks: a key that its filter denies is not looked for.
+//! Plugs the learner's Bloom filter into the SSTables of a simulated cluster. A read skips any SSTable whose filter
+//! rejects the key.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -23,7 +24,7 @@ pub(crate) const PART: Part = Part {
         clocks: false,
         moves: false,
     },
-    // Each node writes several tables, and every key is looked for in all of them.
+    // Make each node write several SSTables, then check that every key can still be found.
     then: &["load 100 keys=50 size=200 mix=0%", "expect no-lost-writes"],
     cases: 4,
     made: |stage| {
@@ -34,9 +35,9 @@ pub(crate) const PART: Part = Part {
     },
 };
 
-/// So little is kept in memory that each node writes many tables.
+/// The memtable size in bytes. It is tiny so that each node flushes many SSTables.
 const MEMTABLE_BYTES: usize = 2 << 10;
-/// Bits that a key gets.
+/// The number of filter bits per key.
 const BITS_PER_KEY: u64 = 10;
 
 #[derive(Debug)]
@@ -53,7 +54,7 @@ impl OwnParts for Disks {
     }
 }
 
-/// Every filter of a run. A table keeps the number of its own.
+/// All filter objects built during a run. Each SSTable stores only the index of its filter in `built`.
 #[derive(Debug)]
 struct Filters {
     stage: Stage,
@@ -88,7 +89,7 @@ impl FilterPolicy for Filters {
                 _ => Err(Wrong::rule("`may_contain` must return true or false.")),
             })
         });
-        // Once the run is over, every key may be there.
+        // After the run has been stopped, report that every key may be present.
         answer.unwrap_or(true)
     }
 }

@@ -1,4 +1,5 @@
-//! What is asked of a merge. A plain map that takes the runs from old to new knows what must be left.
+//! Checks for the sorted run merge exercise. The expected output comes from inserting the runs into a plain map, oldest
+//! first.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +22,7 @@ const RUNS_MAX: usize = 4;
 const ENTRIES_MAX: usize = 8;
 const VALUE_BYTES_MAX: usize = 2;
 
-/// A key, and its value where it has one.
+/// A key and its value, or `None` for a tombstone.
 type Entry = (u8, Option<Vec<u8>>);
 
 fn written(entries: &[Entry]) -> Value {
@@ -50,7 +51,7 @@ fn examples() -> Vec<Example> {
     }
 }
 
-/// The runs of a call, newest first, and whether they are the bottom ones.
+/// Extracts a call's sorted runs, newest first, and whether they are at the bottom level.
 fn asked(step: &Step) -> Option<(Vec<Vec<Entry>>, bool)> {
     let [runs, Value::Bool(bottom)] = step.with.as_slice() else {
         return None;
@@ -86,9 +87,9 @@ fn fits(steps: &[Step]) -> bool {
     })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
-/// Values say which run they are from: 1 is the oldest.
+/// Generates sorted runs, newest first. A non-empty value is the number of its run, where 1 is the oldest.
 fn runs(rng: &mut Rng, count: u64, letters: u8, share: f64, deletes: f64) -> Vec<Vec<Entry>> {
     let run = |age: u64| {
         let keys: Vec<u8> = (b'a'..b'a' + letters)
@@ -113,13 +114,13 @@ fn any_runs(rng: &mut Rng) -> Vec<Step> {
     vec![merge(&runs, rng.chance(0.5))]
 }
 
-/// Many keys, of which few meet.
+/// Generates long runs that have few keys in common.
 fn long_runs(rng: &mut Rng) -> Vec<Step> {
     let runs = runs(rng, 3, 26, 0.4, 0.0);
     vec![merge(&runs, rng.chance(0.5))]
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn right(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
@@ -128,7 +129,7 @@ fn right(done: &[Done]) -> Result<(), Wrong> {
     let Some((runs, bottom)) = asked(step) else {
         return Ok(());
     };
-    // Each key's newest entry, and the run that it is from.
+    // Find the newest entry for each key, and the index of the run that contains it.
     let mut newest: BTreeMap<u8, (usize, &Option<Vec<u8>>)> = BTreeMap::new();
     for (number, run) in runs.iter().enumerate().rev() {
         newest.extend(run.iter().map(|(key, value)| (*key, (number, value))));
@@ -146,7 +147,7 @@ fn right(done: &[Done]) -> Result<(), Wrong> {
     let got = answer.items().unwrap_or_default();
     let plain = expected.plain();
     let due = plain.items().unwrap_or_default();
-    // The first key at which they part.
+    // Find the first position at which the actual and expected outputs differ.
     let at = due
         .iter()
         .zip(got)

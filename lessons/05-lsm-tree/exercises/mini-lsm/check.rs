@@ -1,5 +1,5 @@
-//! What is asked of a small LSM tree: the values of a plain map, through flushes, compactions and power cuts; and the
-//! scans of the engine's own store.
+//! Checks for the LSM tree exercise. The store must behave like a plain map across flushes, compactions and power
+//! failures, and its scans must match those of the engine's store.
 
 use core::ops::Bound;
 use std::sync::Arc;
@@ -28,9 +28,9 @@ pub(super) const CHECKS: Checks = Checks {
 
 const CALLS_MAX: usize = 60;
 const VALUE_BYTES_MAX: usize = 3;
-/// No frame is longer.
+/// The maximum number of bytes of a torn write that survive a power failure. No frame is longer than this.
 const KEPT_MAX: i128 = 16;
-/// What all files may have after a compaction: this, and some more for each key.
+/// The fixed part of the limit on total file size after a compaction, in bytes. Each live key adds `KEY_BYTES_MAX`.
 const FILES_BYTES_MAX: usize = 100;
 const KEY_BYTES_MAX: usize = 30;
 
@@ -71,7 +71,7 @@ fn fits(steps: &[Step]) -> bool {
             })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 const KEYS: [&[u8]; 4] = [b"a", b"b", b"c", b"d"];
 
@@ -109,7 +109,7 @@ fn quiet(rng: &mut Rng) -> Vec<Step> {
     then_ask(steps)
 }
 
-/// Every run has other keys, and each key is asked for.
+/// Generates several sorted runs with disjoint keys, followed by a get of every key.
 fn many_runs(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![opened()];
     let letters: Vec<u8> = (b'a'..=b'r').collect();
@@ -135,7 +135,7 @@ fn cut_anywhere(rng: &mut Rng) -> Vec<Step> {
     then_ask(steps)
 }
 
-/// Some runs, and then a flush or a compaction that the power cuts short.
+/// Generates some writes and flushes, followed by a flush or compaction that a power failure interrupts.
 fn cut_in_a_switch(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![opened()];
     for number in 1..rng.between(4, 12) as usize {
@@ -167,7 +167,7 @@ fn scans(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn right(done: &[Done]) -> Result<(), Wrong> {
     let store = Durable::judged(done)?;
@@ -210,7 +210,7 @@ fn same(done: &[Done]) -> Result<(), Wrong> {
     }
 }
 
-/// What the last of these steps gives on a store of the engine.
+/// Replays `steps` on the engine's store and returns the result of the last get or scan.
 fn engine<'a>(steps: impl Iterator<Item = &'a Step>) -> EngineResult<Value> {
     let store = Store::open(Arc::new(MemoryDisk::new()), Options::small())?;
     let mut answer = Value::Nothing;

@@ -1,4 +1,5 @@
-//! What is asked of beliefs about a member. The engine's own merge, and a node of its SWIM, are asked the same.
+//! Checks for the membership merge exercise. The expected results come from the engine's `merge_member` and its SWIM
+//! implementation.
 
 use kvorum::NodeId;
 use kvorum::base::rng::Rng;
@@ -44,7 +45,7 @@ fn examples() -> Vec<Example> {
     }
 }
 
-/// What an argument or an answer says; none where it says nothing.
+/// Parses a `Belief` argument or result. Returns `None` if it is malformed.
 fn state(value: &Value) -> Option<MemberState> {
     let [incarnation, status] = value.items()? else {
         return None;
@@ -57,7 +58,7 @@ fn state(value: &Value) -> Option<MemberState> {
     })
 }
 
-/// The task's incarnations are those of a node's first life.
+/// Converts one of the task's incarnation numbers to the engine's type, for a node that has never restarted.
 fn at(refuted: u32) -> Incarnation {
     Incarnation { life: 1, refuted }
 }
@@ -86,9 +87,9 @@ fn fits(steps: &[Step]) -> bool {
         })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
-/// Near each other, so that many have the same incarnation.
+/// Generates a belief with an incarnation close to `near`, so that equal incarnations are common.
 fn drawn(rng: &mut Rng, near: u64) -> Value {
     belief(near + rng.below(3), STATUSES[rng.index(3)])
 }
@@ -114,7 +115,7 @@ fn both(rng: &mut Rng) -> Vec<Step> {
     [merges(rng), refutations(rng)].concat()
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn merged(answer: &Value) -> Result<MemberState, Wrong> {
     state(answer).ok_or_else(|| Wrong::rule("`merge_member` must return a `Belief`."))
@@ -184,7 +185,7 @@ fn is_believed(done: &[Done]) -> Result<(), Wrong> {
     )))
 }
 
-/// The incarnation of a node of the engine's SWIM after it has heard a belief about itself.
+/// Returns the incarnation of the engine's SWIM node after it receives the update `heard` about itself.
 fn engine_refutes(own: u32, heard: MemberState) -> u32 {
     let (me, peer) = (NodeId(1), NodeId(2));
     let mut node = Swim::new(me, 1, &[me, peer], SwimSettings::default(), 0, Mono(0));

@@ -1,4 +1,4 @@
-//! What is asked of a phi detector. The engine's own detector is asked the same.
+//! Checks for the phi accrual failure detector exercise. The engine's detector provides the expected results.
 
 use core::f64::consts::LN_10;
 use core::time::Duration;
@@ -28,7 +28,7 @@ pub(super) const CHECKS: Checks = Checks {
 const WINDOW_MAX: u64 = 10;
 const THRESHOLD: f64 = 8.0;
 const MEAN_MIN_MS: f64 = 1_000.0;
-/// Two right ways to compute phi round differently.
+/// The tolerance for comparing phi values, because correct implementations can round differently.
 const TOLERANCE: f64 = 1e-9;
 
 fn examples() -> Vec<Example> {
@@ -51,7 +51,7 @@ fn number(value: Option<&Value>) -> Option<u64> {
     value?.int()?.try_into().ok()
 }
 
-/// The time of a step; `convict_at` has none.
+/// Returns a call's time argument in milliseconds, or `None` for `convict_at`.
 fn now_ms(step: &Step) -> Option<u64> {
     number(step.with.first())
 }
@@ -73,9 +73,9 @@ fn fits(steps: &[Step]) -> bool {
         })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
-/// A peer on a network of its own, sometimes in a burst and sometimes cut off.
+/// Generates heartbeats at a random typical interval, with occasional bursts and long outages.
 fn life(rng: &mut Rng) -> Vec<Step> {
     let usual_ms = [300, 1_000, 2_500, 6_000][rng.index(4)];
     let mut now_ms = rng.below(5_000);
@@ -97,7 +97,7 @@ fn life(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-/// Some heartbeats, and then looks at a long silence.
+/// Generates some heartbeats, followed by repeated `phi` calls during a long silence.
 fn silences(rng: &mut Rng) -> Vec<Step> {
     let usual_ms = rng.between(500, 5_000);
     let mut now_ms = 0;
@@ -117,9 +117,9 @@ fn silences(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// Since the peer was last heard of.
+/// Returns the calls from the most recent `heartbeat` or `new` onward.
 fn silence(done: &[Done]) -> &[Done] {
     let heard = |done: &Done| matches!(done.step.method, "new" | "heartbeat");
     let from = done.iter().rposition(heard).unwrap_or(0);
@@ -193,7 +193,7 @@ fn convicts_at_the_threshold(done: &[Done]) -> Result<(), Wrong> {
     )))
 }
 
-/// The engine's detector after these steps, the intervals that it uses, and the outages that it left out.
+/// The engine's detector after replaying a case, with the intervals in its window and the outages that it ignored.
 struct Replay {
     detector: PhiDetector,
     intervals_ms: Vec<u64>,
@@ -249,7 +249,7 @@ fn same(done: &[Done]) -> Result<(), Wrong> {
             }
             Value::from(expected)
         }
-        // The engine's time is cut to whole nanoseconds.
+        // Add 1 ns before rounding up to milliseconds, because the engine truncates times to whole nanoseconds.
         "convict_at" => (engine.convict_at().0 + 1).div_ceil(1_000_000).into(),
         _ => return Ok(()),
     };

@@ -1,4 +1,5 @@
-//! The learner's detectors say who is dead: each node has one for each of its peers, fed by gossiped heartbeats.
+//! Plugs the learner's failure detector into a simulated cluster. Each node has one detector per peer, which receives
+//! gossiped heartbeats.
 
 use core::time::Duration;
 use std::collections::BTreeMap;
@@ -27,7 +28,7 @@ pub(crate) const PART: Part = Part {
         clocks: false,
         moves: false,
     },
-    // The second outage must be seen as soon as the first.
+    // The second outage must be detected as quickly as the first.
     then: &[
         "isolate n3",
         "run 40s",
@@ -72,21 +73,21 @@ impl OwnParts for Detectors {
     }
 }
 
-/// What a node knows of one peer.
+/// A node's failure detection state for one peer.
 #[derive(Debug)]
 struct Peer {
     detector: Object,
     /// The newest heartbeat: the peer's restart count, and the beat number since that restart.
     newest: (u32, u64),
     liveness: Liveness,
-    /// When its silence may be too long: only then is its detector asked.
+    /// The earliest time at which the peer could be convicted. The learner's detector isn't queried before then.
     look_at: Mono,
 }
 
 #[derive(Debug)]
 struct Learners {
     stage: Stage,
-    /// Brings heartbeats round. What it thinks of others is not asked.
+    /// The engine's detector, which is used only to gossip heartbeats. Its liveness decisions are ignored.
     gossip: PhiAccrual,
     me: NodeId,
     peers: BTreeMap<NodeId, Peer>,
@@ -159,7 +160,7 @@ impl Learners {
                 (peer.newest, peer.look_at, peer.liveness) = (newest, look_at, Liveness::Alive);
             }
         } else {
-            // It has restarted: the silence before says nothing.
+            // The peer has restarted, so start a new detector that ignores the downtime.
             let peer = self.peer(now, newest);
             self.peers.insert(heartbeat.node, peer);
         }

@@ -1,4 +1,5 @@
-//! What is asked of a node of SWIM: clusters of it find the dead in time, and nobody else.
+//! Checks for the SWIM exercise. A cluster of the learner's nodes must detect failed nodes in time and never mark a
+//! live node as dead.
 
 use kvorum::base::rng::Rng;
 
@@ -19,15 +20,16 @@ pub(super) const CHECKS: Checks = Checks {
 
 const NODES_MAX: u64 = 6;
 const LOSS_PERCENT_MAX: u64 = 10;
-/// Periods that one case may take.
+/// The maximum length of a test case, in protocol periods.
 const PERIODS_MAX: u64 = 60;
-/// Periods that a suspect has to refute.
+/// The suspicion timeout: the number of protocol periods that a suspect has to refute the suspicion.
 const PATIENCE: u64 = 8;
-/// A pause that a suspect can refute after, periods.
+/// The longest pause after which a suspect can still refute in time, in protocol periods.
 const PAUSE_MAX: u64 = 3;
-/// Periods in which a verdict reaches everybody. One or two are usual.
+/// The number of protocol periods allowed for news of a failure to reach every node. It usually takes one or two.
 const SPREAD_MAX: u64 = 4;
-/// Periods after which all are alive to each other again. Two to five are usual.
+/// The number of protocol periods allowed for all nodes to see each other as alive after a partition heals. It usually
+/// takes two to five.
 const JOINED_AFTER: u64 = 16;
 
 fn examples() -> Vec<Example> {
@@ -82,7 +84,7 @@ fn fits(steps: &[Step]) -> bool {
         })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 fn name(node: u64) -> String {
     format!("n{node}")
@@ -100,7 +102,7 @@ fn a_death(rng: &mut Rng) -> Vec<Step> {
     death_among(size, rng)
 }
 
-/// The more nodes there are, the longer it takes each to find out by itself.
+/// Generates a failure in the largest cluster, where a node that ignores gossip takes longest to detect it.
 fn a_death_among_six(rng: &mut Rng) -> Vec<Step> {
     death_among(NODES_MAX, rng)
 }
@@ -112,7 +114,7 @@ fn death_among(size: u64, rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-/// Lost messages all the time, and a pause.
+/// Generates a run with continuous message loss, in which one node pauses briefly.
 fn troubles(rng: &mut Rng) -> Vec<Step> {
     let size = rng.between(2, NODES_MAX);
     let loss = rng.below(LOSS_PERCENT_MAX + 1);
@@ -140,15 +142,16 @@ fn a_split(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// Periods after which every other node has found a death out, even by itself: it comes to ping that node at the
-/// latest at the end of the next round, takes it for suspect a period later, and gives it its time. Two to spare.
+/// Returns the number of protocol periods within which every node must detect a failure, even without gossip. A node
+/// pings the failed member by the end of its next round, suspects it one period later, and then waits for the suspicion
+/// timeout. The result includes two periods of slack.
 fn found_after(size: u64) -> u64 {
     2 * (size - 1) + PATIENCE + 4
 }
 
-/// A change of mind.
+/// A change in the status that `observer` assigns to `member`.
 struct Change<'a> {
     period: u64,
     observer: &'a str,
@@ -156,23 +159,23 @@ struct Change<'a> {
     status: &'a str,
 }
 
-/// What was done to a cluster, and what its nodes thought of it.
+/// The faults injected into a cluster, and the status changes that its nodes reported.
 #[derive(Default)]
 struct Story<'a> {
     size: u64,
     loses: bool,
     now: u64,
     stopped: Vec<(&'a str, u64)>,
-    /// Who stood still, from when and until when.
+    /// Each pause as the node's name, the start period and the end period, if it has ended.
     pauses: Vec<(&'a str, u64, Option<u64>)>,
-    /// Since when every link works, where some did not.
+    /// The period in which the network last healed, if it has.
     healed: Option<u64>,
     is_cut: bool,
     changes: Vec<Change<'a>>,
 }
 
 impl<'a> Story<'a> {
-    /// None where the last step is no run.
+    /// Builds the history from the completed calls. Returns `None` unless the last call was `run`.
     fn told(done: &'a [Done]) -> Result<Option<Self>, Wrong> {
         let mut story = Self::default();
         for Done { step, answer } in done {
@@ -223,12 +226,12 @@ impl<'a> Story<'a> {
         Ok(())
     }
 
-    /// Whether nothing happened but deaths.
+    /// Returns whether stopped nodes were the only faults.
     fn is_calm(&self) -> bool {
         !self.loses && !self.is_cut && self.healed.is_none() && self.pauses.is_empty()
     }
 
-    /// What one node thinks of another, and since when.
+    /// Returns the status that `observer` currently assigns to `member`, and the period in which it last changed.
     fn view(&self, observer: &str, member: &str) -> (&'a str, u64) {
         let changes = self.changes.iter().rev();
         let mut own =
@@ -237,7 +240,7 @@ impl<'a> Story<'a> {
             .map_or(("alive", 0), |change| (change.status, change.period))
     }
 
-    /// Every living node with each of the others.
+    /// Returns every `(observer, member)` pair of distinct nodes in which the observer is still running.
     fn pairs(&self) -> Vec<(String, String)> {
         let names = || (1..=self.size).map(name);
         let lives = |name: &String| self.stopped.iter().all(|(stopped, _)| stopped != name);

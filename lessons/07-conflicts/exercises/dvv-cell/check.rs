@@ -1,4 +1,5 @@
-//! What is asked of a cell with dots. The engine's own cells go through the same, and give the expected values.
+//! Checks for the dotted version vector exercise. The same calls are replayed on the engine's cells to get the expected
+//! values.
 
 use kvorum::base::rng::Rng;
 use kvorum::causal::{Cell, Dot, KeepSiblings, Stamp, Version};
@@ -32,7 +33,7 @@ fn cells(many: usize) -> Vec<Step> {
         .collect()
 }
 
-/// What a client has seen of each server's writes.
+/// Builds a causal context from the number of writes that a client has seen from each server.
 fn context(counts: &[(&str, u64)]) -> Value {
     let counts = counts.iter();
     let counts = counts.map(|(server, count)| ((*server).to_owned(), *count));
@@ -72,7 +73,7 @@ fn examples() -> Vec<Example> {
     one
 }
 
-/// How many writes the server of a cell has taken.
+/// Returns the number of writes that `server` has accepted in `steps`.
 fn taken(steps: &[Step], server: &str) -> u64 {
     let puts = steps.iter().filter(|step| step.method == "put");
     puts.filter(|step| name(step.on) == server).count() as u64
@@ -106,9 +107,10 @@ fn fits(steps: &[Step]) -> bool {
     })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
-/// Clients read somewhere, and write there or elsewhere, sooner or later; cells are synced.
+/// Generates random syncs and writes. A write uses the context of an earlier read, which may have come from another
+/// server.
 fn changes(rng: &mut Rng, many: usize) -> Vec<Step> {
     let mut steps = cells(many);
     let mut read = vec![Vector::default()];
@@ -121,7 +123,7 @@ fn changes(rng: &mut Rng, many: usize) -> Vec<Step> {
             let from = rng.index(many);
             read.push(seen(&engine(&steps)[from]));
         }
-        // Most go on from what was read last; some have waited, or have read nothing.
+        // Most writes use the latest context. The rest use a random earlier one, which may be empty.
         let context = match rng.below(3) {
             0 => &read[rng.index(read.len())],
             _ => &read[read.len() - 1],
@@ -161,7 +163,7 @@ fn life(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn name(on: u64) -> &'static str {
     SERVERS[(on as usize).saturating_sub(1) % SERVERS.len()]
@@ -239,7 +241,7 @@ fn same(done: &[Done]) -> Result<(), Wrong> {
     }
 }
 
-/// What became of the first value that is missing or too much.
+/// Explains the first missing or unexpected value, for a failure message.
 fn difference(steps: &[Step], on: &str, expected: &[String], got: &[&str]) -> String {
     let missing = expected.iter().find(|value| !got.contains(&value.as_str()));
     let surplus = got
@@ -274,13 +276,13 @@ fn difference(steps: &[Step], on: &str, expected: &[String], got: &[&str]) -> St
     }
 }
 
-// The engine's cells.
+// Reference results, computed with the engine's `Cell` type.
 
 fn seen(cell: &Cell) -> Vector {
     Vector::of_engine(cell.seen(), SERVERS)
 }
 
-/// The cells after these steps.
+/// Replays `steps` on the engine's cells and returns one cell for each server.
 fn engine(steps: &[Step]) -> Vec<Cell> {
     let mut cells = vec![Cell::default(); SERVERS.len()];
     for (number, step) in steps.iter().enumerate() {

@@ -1,13 +1,13 @@
-//! The learner's cells say which versions of a key survive in a cluster that keeps siblings, and what their readers have
-//! seen.
+//! Plugs the learner's cell into a simulated cluster that keeps siblings. The learner's code decides which versions of
+//! a key survive and which causal context a read returns.
 //!
-//! The engine sends and stores cells of its own, and an object cannot travel. So each state that a cell of the engine
-//! takes has a twin: an object of the learner's in the same state, which nothing changes any more. What comes next is
-//! done to a new object, after all that was done to the twin.
+//! The engine sends and stores its own cells, because the learner's objects can't be serialized. Each state of an
+//! engine cell therefore has a *twin*: an immutable learner object in the same state. To apply an operation, the
+//! adapter creates a new object, replays the twin's calls on it, and then makes the new call.
 //!
 //! ```text
-//!   engine   cell of n1 --- put ---> cell of n1 --- message ---> cell of n2
-//!   learner  a          a' = a again, a'.put(..)                 b' = b again, b'.sync(a')
+//!   engine   cell on n1 --- put ---> cell on n1 --- message ---> cell on n2
+//!   learner  a          a' = copy of a, a'.put(..)               b' = copy of b, b'.sync(a')
 //! ```
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -58,7 +58,8 @@ struct Twins {
     known: Mutex<Known>,
 }
 
-/// A state of the engine's cell: under whom its replica writes, the writes seen, and those that stand.
+/// Identifies a state of an engine cell by the replica's own actor id, its version vector and the dots of its live
+/// versions.
 type State = (Option<Actor>, String, Vec<Dot>);
 
 fn state(own: Option<Actor>, standing: &Standing) -> State {
@@ -72,28 +73,28 @@ fn standing(cell: &Cell) -> Standing {
     }
 }
 
-/// The learner's cell in one state.
+/// An immutable instance of the learner's cell that mirrors one state of an engine cell.
 #[derive(Debug)]
 struct Twin {
     server: String,
     cell: Object,
-    /// Writes that a client has seen without those before them, since it had only been told of its own. The learner's
-    /// vectors cannot say that.
+    /// Dots that a client saw without their predecessors, because it knew only of its own write. The learner's
+    /// version vectors can't represent such gaps.
     alone: VersionVector,
 }
 
-/// What the learner's cells have heard of.
+/// The twins created so far, and the mapping between the engine's ids and the names that the learner's cells use.
 #[derive(Debug, Default)]
 struct Known {
     twins: BTreeMap<State, Arc<Twin>>,
-    /// What came of each meeting.
+    /// A cache of sync results, keyed by the states of the two cells.
     met: BTreeMap<(State, State), Standing>,
     servers: BTreeMap<String, Actor>,
-    /// How many writes of one key a server has taken at most.
+    /// The highest write counter that each server has used for any key.
     taken: BTreeMap<Actor, u64>,
-    /// Each write has a value of its own.
+    /// The unique placeholder value assigned to each write.
     values: BTreeMap<Dot, String>,
-    /// Replicas that have not taken a write.
+    /// The number of placeholder names given to replicas that haven't coordinated a write.
     copies: u32,
 }
 
@@ -103,7 +104,8 @@ impl Known {
         twin.cloned()
     }
 
-    /// A node is another server in each life, and after it has forgotten a key.
+    /// Returns the server name for an actor. A node becomes a new actor after each restart, and after it has purged a
+    /// key.
     fn server(&mut self, actor: Actor) -> String {
         let name = match Actor::new(actor.node, 1) == actor {
             true => actor.node.to_string(),
@@ -118,7 +120,7 @@ impl Known {
         format!("copy{}", self.copies)
     }
 
-    /// In letters: a, b, and after z ba.
+    /// Returns the placeholder value for a write, which is a base-26 number: `a` to `z`, then `ba`.
     fn value(&mut self, dot: Dot) -> String {
         let mut left = self.values.len();
         let value = self.values.entry(dot).or_insert_with(|| {
@@ -179,8 +181,8 @@ impl Known {
 }
 
 impl Twins {
-    /// Asks a new twin which of the writes that `may` stand do, and what it has seen beside `seen`. None once the run is
-    /// over.
+    /// Registers a new twin and returns its state. The twin decides which of the candidate dots in `may` survive, and
+    /// its context is merged into `seen`. Returns `None` after the run has been stopped.
     fn settle(
         &self,
         known: &mut Known,
@@ -202,7 +204,8 @@ impl Twins {
         Some(standing)
     }
 
-    /// Puts down where the learner's cells and the engine's part ways: what a checker sees later begins there.
+    /// Records a diagnostic if the learner's cell diverges from the engine's, because that is the root cause of any
+    /// violation that a checker finds later.
     fn compare(
         &self,
         known: &mut Known,
@@ -297,7 +300,8 @@ impl Twins {
         };
         let from = known.twin(other)?;
         alone.join(&from.alone);
-        // What a server has told comes back to it by others.
+        // Both twins have the same server name when a server's own state returns through other replicas. Sync through
+        // an intermediate copy with a different name.
         let from = match from.server == server {
             true => {
                 let told = vec![

@@ -1,4 +1,5 @@
-//! What is asked of a hybrid clock. The engine's own, on the same wall clock and messages, gives each stamp.
+//! Checks for the hybrid logical clock exercise. The engine's clock receives the same wall clock times and messages,
+//! and provides the expected timestamps.
 
 use kvorum::NodeId;
 use kvorum::base::rng::Rng;
@@ -64,7 +65,8 @@ fn fits(steps: &[Step]) -> bool {
     steps.first() == Some(&call!("new")) && steps[1..].iter().all(is_sent)
 }
 
-/// Clocks that differ by little, so that times are often equal; and now and then a broken one.
+/// Generates calls with small clock skew, so that equal times are common, and with an occasional remote clock that is
+/// far ahead.
 fn life(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     let mut wall_ms = rng.between(10, 2_000);
@@ -87,9 +89,9 @@ fn life(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// Time and count.
+/// A hybrid timestamp as physical time in milliseconds and a logical counter.
 type Pair = (i128, i128);
 
 pub(super) fn pair(value: &Value) -> Option<Pair> {
@@ -106,14 +108,14 @@ fn wall_ms(step: &Step) -> i128 {
     step.with.last().and_then(Value::int).unwrap_or(0)
 }
 
-/// The stamp that came with a message and is taken.
+/// Returns the remote timestamp of an `update` call, unless it is so far ahead that it must be rejected.
 fn taken(step: &Step) -> Option<Pair> {
     let remote = step.with.first().and_then(pair)?;
     let is_taken = remote.0 - wall_ms(step) <= i128::from(HLC_AHEAD_MS_MAX);
     is_taken.then_some(remote)
 }
 
-/// The last stamp, unless it is one that must be refused.
+/// Returns the timestamp that a call returned, or `None` for `new` and for an update that must be rejected.
 fn given(last: &Done) -> Result<Option<Pair>, Wrong> {
     let is_refused = last.step.method == "update" && taken(&last.step).is_none();
     if last.step.method == "new" || is_refused {

@@ -1,5 +1,5 @@
-//! The learner's clocks stamp the writes of a cluster where the last one wins: each node has one, beside a wall clock
-//! that is wrong.
+//! Plugs the learner's hybrid logical clock into a simulated last-write-wins cluster with clock skew. Each node uses
+//! its own instance to timestamp writes.
 
 use std::sync::{Arc, OnceLock};
 
@@ -24,7 +24,7 @@ pub(crate) const PART: Part = Part {
         clocks: true,
         moves: false,
     },
-    // Whoever has seen a write wins over it, also by a clock that is behind.
+    // A write must win over any write that its client has seen, even if the coordinator's clock is behind.
     then: &[
         "clock n1 +30s",
         "put k0 early via n1 as $early",
@@ -41,8 +41,8 @@ pub(crate) const PART: Part = Part {
     },
 };
 
-/// What the learner's clocks are shown of the first time in a run. The text speaks of small times, and wall clocks are
-/// set back.
+/// The time in milliseconds that the learner's clocks see at the start of a run. The task promises small times, but the
+/// value must leave room for clocks to be set back.
 const BEGIN_MS: u64 = 1_000_000;
 
 #[derive(Debug)]
@@ -60,21 +60,22 @@ impl OwnParts for Clocks {
             hlc: self.stage.object(vec![call!("new")]),
             highest: (0, 0),
         };
-        // What its disk holds was taken once, and is not refused.
+        // Restore the highest timestamp on disk. It was accepted before, so use it as the wall time to avoid a
+        // rejection.
         clock.heed(seen, Wall(seen.wall_ms));
         Some(Box::new(clock))
     }
 }
 
-/// One node's clock in one of its lives.
+/// An adapter for the learner's clock on one node. A restart creates a new one.
 #[derive(Debug)]
 struct Learners {
     node: NodeId,
     stage: Stage,
-    /// The time that is shown as [`BEGIN_MS`].
+    /// The simulated wall time that the learner's clocks see as [`BEGIN_MS`].
     begin_ms: Arc<OnceLock<u64>>,
     hlc: Object,
-    /// The highest stamp that it has given, or taken from others.
+    /// The highest timestamp that this clock has issued or accepted.
     highest: (i128, i128),
 }
 
@@ -84,10 +85,10 @@ impl Learners {
         (ms + BEGIN_MS).saturating_sub(*begin_ms).max(1)
     }
 
-    /// Tells the clock of a stamp, and says whether it is taken.
+    /// Passes a remote timestamp to the learner's clock and returns whether the clock accepted it.
     fn heed(&mut self, seen: Stamp, wall: Wall) -> bool {
         if seen == Stamp::default() {
-            // Nobody has written yet.
+            // The default timestamp means that nothing has been written yet.
             return true;
         }
         let (ms, count) = (self.shown_ms(seen.wall_ms), u64::from(seen.logical));
@@ -115,7 +116,7 @@ fn stamp(answer: &Value) -> core::result::Result<(u64, u32), Wrong> {
 impl StampClock for Learners {
     fn stamp(&mut self, wall: Wall, node: NodeId) -> Stamp {
         let wall_ms = self.shown_ms(wall.0);
-        // Once the run is over, any stamp will do.
+        // After the run has been stopped, the call returns `None` and any timestamp is acceptable.
         let given = self.hlc.call(call!("now", wall_ms), stamp);
         let (ms, logical) = given.unwrap_or((wall_ms, 0));
         let (given, highest) = ((ms.into(), logical.into()), self.highest);

@@ -1,4 +1,5 @@
-//! What is asked of an observed-remove set. The engine's own, which goes through the same, says what is in each.
+//! Checks for the observed-remove set exercise. The same calls are replayed on the engine's OR-Set to get each
+//! replica's expected elements.
 
 use std::collections::BTreeSet;
 
@@ -26,7 +27,7 @@ const NAMES: [&str; 3] = ["a", "b", "c"];
 const ELEMENTS: [&str; 4] = ["eggs", "milk", "pen", "tea"];
 const ELEMENT_BYTES_MAX: usize = 8;
 
-/// The replicas, made.
+/// Returns the `new` calls that create `many` replicas.
 fn replicas(many: usize) -> Vec<Step> {
     let made = (1..).zip(&NAMES[..many]);
     made.map(|(on, name)| call!("new", *name).on(on)).collect()
@@ -78,9 +79,9 @@ fn fits(steps: &[Step]) -> bool {
         })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
-/// Replicas add, remove and merge; seldom so many elements that they do not meet.
+/// Generates random adds, removes and merges. It uses few elements, so that operations often conflict.
 fn changes(rng: &mut Rng, many: usize, merges: f64) -> Vec<Step> {
     let mut steps = replicas(many);
     let elements = 1 + rng.index(ELEMENTS.len());
@@ -132,7 +133,7 @@ fn life(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn name(on: u64) -> &'static str {
     NAMES[(on as usize - 1) % NAMES.len()]
@@ -249,7 +250,7 @@ struct Addition {
     element: String,
 }
 
-/// The engine's replicas after these steps.
+/// Replays the calls on the engine's OR-Set and returns the state of each replica.
 fn engine(done: &[Done]) -> Vec<Replica> {
     let new = |_: &str| Replica {
         state: State::empty(Kind::OrSet),

@@ -1,4 +1,4 @@
-//! What is asked of version vectors. The engine's own say how any two stand.
+//! Checks for the version vector exercise. The engine's version vectors provide the expected results.
 
 use kvorum::base::rng::Rng;
 use kvorum::causal::Relation;
@@ -68,7 +68,7 @@ fn fits(steps: &[Step]) -> bool {
             })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 fn any(rng: &mut Rng) -> Value {
     let mut counts = Vec::new();
@@ -101,7 +101,8 @@ fn joined_both_ways(rng: &mut Rng) -> Vec<Step> {
 }
 
 fn listed_both_ways(rng: &mut Rng) -> Vec<Step> {
-    // Few: what is left out of one list alone would make it another one, so this is not made smaller.
+    // Keep the list short. This case can't be shrunk, because removing an item from only one call would make the lists
+    // differ.
     let versions: Vec<Value> = (0..rng.between(2, 3)).map(|_| any(rng)).collect();
     let turned: Vec<Value> = versions.iter().rev().cloned().collect();
     vec![call!("siblings", versions), call!("siblings", turned)]
@@ -115,9 +116,9 @@ fn anything(rng: &mut Rng) -> Vec<Step> {
     }]
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// The last question, and what was answered to the same one the other way round.
+/// If the two calls differ only in argument order, returns the second call and the first call's result.
 fn turned(done: &[Done]) -> Option<(&Done, &Value)> {
     let [first, last] = done else { return None };
     let turned = |value: &Value| match value {
@@ -229,7 +230,7 @@ fn relation(a: &Vector, b: &Vector) -> &'static str {
     }
 }
 
-/// What each has seen that the other has not.
+/// Describes which writes each vector has seen that the other has not, for a failure message.
 fn difference(a: &Vector, b: &Vector) -> String {
     let more = |one: (&str, &Vector), other: (&str, &Vector)| match one.1.ahead_of(other.1) {
         Some((server, count)) => {
@@ -246,7 +247,7 @@ fn difference(a: &Vector, b: &Vector) -> String {
     format!("{} {}", more(("a", a), ("b", b)), more(("b", b), ("a", a)))
 }
 
-/// The vectors that stand, and why one falls.
+/// Returns the vectors that no other vector dominates, and an explanation of why one was dropped.
 fn standing(versions: &[Vector]) -> (Value, String) {
     let mut standing: Vec<&Vector> = Vec::new();
     let mut why = "No vector in the list is before another one.".to_owned();

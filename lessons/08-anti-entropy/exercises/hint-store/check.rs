@@ -1,4 +1,4 @@
-//! What is asked of a store for hints. What must wait is worked out anew from all steps for each question.
+//! Checks for the hinted handoff exercise. For each call, a model recomputes the pending hints from all earlier calls.
 
 use kvorum::base::rng::Rng;
 
@@ -46,14 +46,14 @@ fn examples() -> Vec<Example> {
     }
 }
 
-// What waits.
+// The reference model of the hint store.
 
-/// A hint, and what became of it.
+/// A hint that the store accepted. Its number is its 1-based position in `Past::hints`.
 struct Kept<'a> {
     target: &'a str,
     write: &'a str,
     at: i128,
-    /// Its number is its place, from 1.
+    /// Why the hint was removed, or `None` if it is still pending.
     gone: Option<Gone>,
 }
 
@@ -63,7 +63,7 @@ enum Gone {
     Expired,
 }
 
-/// All hints that were ever kept.
+/// Every hint that the store has accepted, including delivered and expired ones.
 struct Past<'a> {
     window: i128,
     hints: Vec<Kept<'a>>,
@@ -83,7 +83,7 @@ impl<'a> Past<'a> {
         Some(past)
     }
 
-    /// The oldest hint that waits for a replica, if it is too old.
+    /// Returns the oldest pending hint for `target` if it is older than the hint window.
     fn overdue(&self, target: &str, now: i128) -> Option<&Kept<'a>> {
         let mut waiting = self
             .hints
@@ -178,7 +178,7 @@ fn fits(steps: &[Step]) -> bool {
         })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 fn short_outage(rng: &mut Rng) -> Vec<Step> {
     life(rng, 100, 6)
@@ -189,7 +189,7 @@ fn long_outage(rng: &mut Rng) -> Vec<Step> {
     life(rng, window, 12)
 }
 
-/// Writes are missed, replicas come back, and some of what they are sent is confirmed, once or twice.
+/// Generates a random mix of new hints, replays and delivery confirmations. A hint may be confirmed more than once.
 fn life(rng: &mut Rng, window: u64, pause_max: u64) -> Vec<Step> {
     let mut steps = vec![call!("new", window)];
     let (mut now, mut listed) = (0, Vec::new());
@@ -218,7 +218,7 @@ fn life(rng: &mut Rng, window: u64, pause_max: u64) -> Vec<Step> {
     steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn judge(done: &[Done]) -> Result<(), Wrong> {
     let Some((last, before)) = done.split_last() else {
@@ -273,7 +273,7 @@ fn judge(done: &[Done]) -> Result<(), Wrong> {
     }
 }
 
-/// What is wrong with a list of hints, for the first that is.
+/// Explains the first mistake in the list of hints that `replay` returned.
 fn reason(past: &Past<'_>, target: &str, waiting: &[i128], answer: &Value) -> String {
     let sent = answer.items().unwrap_or_default();
     let numbers: Vec<i128> = sent

@@ -1,5 +1,5 @@
-//! The learner's stores decide which hints the nodes of a cluster keep, and what they replay. There is no repair: what a
-//! store forgets, a replica never gets.
+//! Plugs the learner's hint store into a simulated cluster, where it decides which hints each node keeps and replays.
+//! Repair is turned off, so a replica never receives a write whose hint is dropped.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -25,7 +25,7 @@ pub(crate) const PART: Part = Part {
         clocks: false,
         moves: false,
     },
-    // A long absence: many hints wait at once.
+    // Keep a node down during many writes, so that many hints are pending at once.
     then: &[
         "kill n3",
         "load 200 keys=100 size=4 mix=0%",
@@ -53,30 +53,30 @@ impl OwnParts for Stores {
     }
 }
 
-/// One node's store.
+/// An adapter for the learner's hint store on one node.
 #[derive(Debug)]
 struct Learners {
     node: NodeId,
     store: Object,
     stage: Stage,
-    /// Every hint that it has kept: the first has number 1.
+    /// Every hint that the learner's store has accepted. Hint number N is at index N - 1.
     kept: Vec<Kept>,
-    /// When it was first asked: its time 0.
+    /// The wall time of the first call, which the learner's store sees as time 0.
     begun: Option<Wall>,
 }
 
-/// A hint, as the store and the disk know it.
+/// Links a hint in the learner's store to the engine's copy on disk.
 #[derive(Debug)]
 struct Kept {
     target: NodeId,
-    /// When it was kept, its key and the digest of its cell: by these it is found on the disk.
+    /// The hint's creation time, key and cell digest, which together identify it on disk.
     write: (Wall, Vec<u8>, u64),
-    /// Its number there, once it was found.
+    /// The hint's number on disk, once it has been matched.
     on_disk: Option<u64>,
 }
 
 impl Kept {
-    /// What the store knows its write as.
+    /// Returns the placeholder that represents a hint's write in the learner's store.
     fn name(number: usize) -> String {
         format!("w{number}")
     }
@@ -87,13 +87,14 @@ impl Learners {
         now.0.saturating_sub(self.begun.get_or_insert(now).0)
     }
 
-    /// The place of a hint that was found on the disk before.
+    /// Returns the index in `kept` of the hint that was already matched to the on-disk number `on_disk`.
     fn place_of(&self, target: NodeId, on_disk: u64) -> Option<usize> {
         let is_it = |kept: &Kept| kept.target == target && kept.on_disk == Some(on_disk);
         self.kept.iter().position(is_it)
     }
 
-    /// The store's number of a hint on the disk; none for one of an earlier life.
+    /// Returns the number of an on-disk hint in the learner's store, or `None` if the hint predates the node's last
+    /// restart.
     fn number_of(&mut self, target: NodeId, hint: &Hint) -> Option<usize> {
         let place = self.place_of(target, hint.number).or_else(|| {
             let write = (hint.at, hint.key.to_vec(), hint.cell.digest());
@@ -106,7 +107,8 @@ impl Learners {
         Some(place + 1)
     }
 
-    /// The numbers that a store lists, each with the write that it was kept with.
+    /// Extracts the hint numbers from the result of `replay`, checking that each hint has its original target and
+    /// write.
     fn listed(&self, target: NodeId, answer: &Value) -> Result<Vec<usize>, Wrong> {
         let wrong = || {
             Wrong::rule(format!(
@@ -180,7 +182,7 @@ impl HintStore for Learners {
             });
         }
         let place_of = |number: Option<usize>| numbers.iter().position(|other| *other == number);
-        // What an earlier life has kept is older than all that this store knows.
+        // Replay hints from before the last restart first, because they are older than any hint in the learner's store.
         let unknown = (0..waiting.len()).filter(|place| numbers[*place].is_none());
         let known = listed
             .into_iter()

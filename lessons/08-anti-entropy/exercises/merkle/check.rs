@@ -1,4 +1,5 @@
-//! What is asked of a hash tree: the leaves that differ, which are looked up one by one, and few messages.
+//! Checks for the Merkle tree exercise. A comparison must find the same differing leaves as an item-by-item scan, while
+//! requesting few hashes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -86,7 +87,7 @@ fn examples() -> Vec<Example> {
         .into()
 }
 
-/// The items of a tree, position to version, and its depth.
+/// Extracts the items (a map from position to version) and the tree depth from a `new` call.
 fn made(step: &Step) -> Option<(BTreeMap<u64, u64>, u64)> {
     let [Value::Map(pairs), depth] = step.with.as_slice() else {
         return None;
@@ -122,13 +123,14 @@ fn fits(steps: &[Step]) -> bool {
             .all(|step| *step == diff() || *step == call!("told").on(B))
 }
 
-// What is drawn.
+// Generators for random test cases.
 
-/// Two replicas that agree on most, whose items come in different orders.
+/// Generates two replicas that agree on most items but list them in different orders.
 fn compared(rng: &mut Rng) -> Vec<Step> {
     let depth = rng.between(1, DEPTH_MAX);
     if rng.chance(0.1) {
-        // Version 23 at 1 and version 3 at 12 read the same when they are written in a row.
+        // Catch hashes that concatenate fields without a separator: position 1 with version 23 would collide with
+        // position 12 with version 3.
         let [position, tens, ones] = [0; 3].map(|_| rng.between(1, 9));
         let (a, b) = ((position, 10 * tens + ones), (10 * position + tens, ones));
         return vec![tree(&[a], depth, A), tree(&[b], depth, B), diff()];
@@ -157,7 +159,8 @@ fn compared(rng: &mut Rng) -> Vec<Step> {
     vec![tree(&a, depth, A), tree(&b, depth, B), diff()]
 }
 
-/// Few items, since none that both have can be left out of one tree alone when a failure is made smaller.
+/// Generates a comparison whose hash requests are counted. It uses few items, because shrinking can't remove a shared
+/// item from both trees at once.
 fn counted(rng: &mut Rng) -> Vec<Step> {
     let depth = rng.between(1, DEPTH_MAX);
     let [common, other] = [0; 2].map(|_| (rng.below(POSITIONS), rng.between(1, 9)));
@@ -173,9 +176,9 @@ fn counted(rng: &mut Rng) -> Vec<Step> {
     ]
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// The leaves that differ, each with the first position where it does; and the depth.
+/// Returns a map from each differing leaf to its first differing position, and the tree depth.
 fn differing(done: &[Done]) -> Option<(BTreeMap<u64, u64>, u64)> {
     let [first, second, ..] = done else {
         return None;

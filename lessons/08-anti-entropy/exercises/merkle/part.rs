@@ -1,8 +1,9 @@
-//! The learner's trees find what two replicas of a cluster differ in, whenever one repairs.
+//! Plugs the learner's Merkle tree into the anti-entropy repair of a simulated cluster.
 //!
-//! The engine's trees have a root over 32 branches over 32 leaves each. Where two roots differ, the branches are compared,
-//! then the leaves of those that differ: each time 32 hashes with 32. These are the items of two trees of the learner's,
-//! each in a leaf of its own, and `diff` says which to go into.
+//! The engine's trees have a root, 32 branches and 32 leaves per branch. If two roots differ, repair compares the
+//! branches, and then the leaves of each differing branch. Every step therefore compares two rows of 32 hashes. The
+//! adapter builds a learner's tree from each row, with one hash per leaf, and `diff` decides which children to descend
+//! into.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -27,7 +28,7 @@ pub(crate) const PART: Part = Part {
         moves: false,
     },
     then: &[
-        // A repair that loses messages on its way is begun anew.
+        // Check that repair retries after its messages are lost.
         "kill n3",
         "load 30 keys=300 size=4 mix=0%",
         "network loss=50%",
@@ -35,7 +36,7 @@ pub(crate) const PART: Part = Part {
         "run 30s",
         "network loss=0%",
         "expect converged within=60s",
-        // A replica that misses few of many writes is sent little.
+        // Check that repair traffic stays low when a replica misses only a few writes.
         "load 300 keys=300 size=4 mix=0%",
         "expect converged within=60s",
         "kill n1",
@@ -48,13 +49,13 @@ pub(crate) const PART: Part = Part {
     made: |stage| Arc::new(Trees(stage.clone())),
 };
 
-/// Of trees with a leaf for each hash that is compared.
+/// The depth of the learner's trees, which gives one leaf for each of the 32 hashes in a row.
 const DEPTH: u32 = 5;
-/// Positions in such a leaf.
+/// The number of key positions that each leaf covers.
 const LEAF_POSITIONS: usize = 65_536 >> DEPTH;
-/// Versions are integers of Java.
+/// The highest version number, which must fit in a Java `int`.
 const VERSION_MAX: u64 = i32::MAX as u64;
-/// Trees that a node keeps.
+/// The maximum number of trees that a node caches.
 const TREES_MAX: usize = 256;
 
 #[derive(Debug)]
@@ -70,8 +71,8 @@ impl OwnParts for Trees {
     }
 }
 
-/// The trees of one node, by the hashes in them. One is kept as long as they stay the same: a repair may fail, and be
-/// begun anew.
+/// One node's cache of the learner's trees, keyed by the row of hashes. A tree is reused while its hashes are
+/// unchanged, because a failed repair may be retried.
 #[derive(Debug)]
 struct Learners {
     node: NodeId,

@@ -1,4 +1,5 @@
-//! What is asked of a repair. The engine's version vectors say which versions stand on each replica.
+//! Checks for the anti-entropy repair exercise. A model based on the engine's version vectors computes the versions
+//! that each replica must keep.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -68,7 +69,7 @@ fn examples() -> Vec<Example> {
     }
 }
 
-/// The time of a step that has one.
+/// Returns a call's time argument, if it has one.
 fn time(step: &Step) -> Option<i128> {
     match step.method {
         "new" => None,
@@ -121,9 +122,10 @@ fn fits(steps: &[Step]) -> bool {
         })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
-/// Clients write and delete, replicas meet, and sometimes nothing happens for as long as a grace, unless that is long.
+/// Generates random puts, deletes, purges and repairs, and returns them with the final time. Time sometimes jumps by a
+/// full grace period, unless `grace` is the maximum.
 fn changes(rng: &mut Rng, many: usize, grace: i64) -> (Vec<Step>, i64) {
     let mut steps = replicas(many, grace);
     let (mut now, mut values) = (0, VALUES.iter());
@@ -163,7 +165,8 @@ fn repaired_twice(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-/// Only `a` begins a repair, so that what `b` tells is told to `a`. No tombstone is old enough to go.
+/// Generates a case that counts leaf reads on replica `b`. Only `a` starts repairs, and no tombstone is old enough to
+/// be purged.
 fn counted(rng: &mut Rng) -> Vec<Step> {
     let (mut steps, now) = changes(rng, 2, GRACE_MAX as i64);
     steps.retain(|step| step.method != "repair" || step.on == 1);
@@ -171,7 +174,7 @@ fn counted(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-/// After each repair both sides are asked for a key that was written.
+/// Generates random operations, and reads the most recently written key from both replicas after each repair.
 fn life(rng: &mut Rng) -> Vec<Step> {
     let grace = short(rng);
     let (changes, _) = changes(rng, 3, grace);
@@ -197,7 +200,7 @@ fn life(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn name(on: u64) -> &'static str {
     NAMES[(on as usize).saturating_sub(1) % NAMES.len()]
@@ -229,7 +232,7 @@ fn few(done: &[Done]) -> Result<(), Wrong> {
     let Some((last, before)) = done.split_last() else {
         return Ok(());
     };
-    // Who repairs may read its own leaves as it likes.
+    // Skip the check for a replica that started a repair, because it may read its own leaves freely.
     let repairs = |done: &Done| done.step.method == "repair" && done.step.on == last.step.on;
     if last.step.method != "told" || before.iter().any(repairs) {
         return Ok(());
@@ -286,12 +289,12 @@ fn same_count(done: &[Done]) -> Result<(), Wrong> {
     Err(Wrong::answer(sent.len(), why))
 }
 
-// What the replicas hold.
+// The reference model of the replicas.
 
 #[derive(Clone, Debug, PartialEq)]
 struct Version {
     key: String,
-    /// None is a tombstone.
+    /// The value, or `None` for a tombstone.
     value: Option<String>,
     seen: VersionVector,
     written: i128,
@@ -311,12 +314,12 @@ impl Version {
 #[derive(Default)]
 struct Model {
     grace: i128,
-    /// What stands on each replica.
+    /// The current versions on each replica.
     standing: [Vec<Version>; NAMES.len()],
     writes: [u64; NAMES.len()],
-    /// Leaves that each had to tell others in a repair.
+    /// For each replica, the number of leaves that other replicas had to read from it during repairs.
     read: [u64; NAMES.len()],
-    /// Every write there was.
+    /// Every write so far, in order.
     log: Vec<Version>,
 }
 
@@ -367,7 +370,7 @@ impl Model {
             .retain(|version| version.value.is_some() || now - version.written < grace);
     }
 
-    /// Brings two together, and says what went over the network.
+    /// Synchronizes two replicas and returns a description of each version that was transferred.
     fn repair(&mut self, at: usize, other: usize, now: i128) -> Vec<String> {
         let (mine, theirs) = (self.standing[at].clone(), self.standing[other].clone());
         let differs = |one: &[Version], two: &[Version]| -> BTreeSet<u64> {
@@ -415,7 +418,7 @@ impl Model {
         values.into_keys().cloned().collect()
     }
 
-    /// What became of the first value that is missing or too much.
+    /// Explains the first missing or unexpected value, for a failure message.
     fn difference(&self, on: u64, expected: &[String], got: &[&str]) -> String {
         let on = name(on);
         let missing = expected.iter().find(|value| !got.contains(&value.as_str()));

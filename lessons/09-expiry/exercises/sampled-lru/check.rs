@@ -1,4 +1,5 @@
-//! What is asked of a sampled LRU cache. Where all entries are compared, the engine's exact LRU names the victims.
+//! Checks for the sampled LRU exercise. When the sample covers the whole cache, evictions must match the engine's exact
+//! LRU.
 
 use kvorum::base::rng::Rng;
 use kvorum::expiry::policy::{EvictionPolicy, Item, Lru};
@@ -24,9 +25,9 @@ pub(super) const CHECKS: Checks = Checks {
 
 const CAPACITY_MAX: u64 = 12;
 const KEYS: u64 = 99;
-/// Room of the cache in which one sample is drawn.
+/// The cache capacity for the test that uses a sample size of one.
 const DRAWN_FROM: u64 = 6;
-/// So many victims of the same age in a row are no chance.
+/// If this many consecutive victims have the same age rank, the choice is considered not random.
 const NO_CHANCE: usize = 11;
 
 fn cache(capacity: u64, samples: u64, seed: u64) -> Step {
@@ -52,7 +53,7 @@ fn number(value: Option<&Value>) -> Option<u64> {
     value?.int()?.try_into().ok()
 }
 
-/// Capacity and samples.
+/// Extracts the capacity and the sample size from the `new` call.
 fn sizes(steps: &[&Step]) -> Option<(usize, usize)> {
     let new = steps.first()?;
     let [capacity, samples] = [0, 1].map(|at| number(new.with.get(at)));
@@ -83,9 +84,9 @@ fn fits(steps: &[Step]) -> bool {
         })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
-/// Each key comes once: the order of use is that of the keys.
+/// Generates one put for each key, so that the recency order equals the key order.
 fn newcomers(rng: &mut Rng) -> Vec<Step> {
     let capacity = rng.between(2, CAPACITY_MAX);
     let new = cache(capacity, rng.between(1, capacity), rng.below(1_000));
@@ -113,9 +114,10 @@ fn exact(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// What went at each put of a new key, and the keys that were there, the oldest first. Only for keys that come once.
+/// Returns each evicted key together with the cached keys at that time, oldest first. Assumes that each key is put only
+/// once.
 fn victims(done: &[Done]) -> Result<Vec<(&str, Vec<&str>)>, Wrong> {
     let steps: Vec<&Step> = done.iter().map(|done| &done.step).collect();
     let (capacity, _) = sizes(&steps).unwrap_or((1, 1));
@@ -197,7 +199,7 @@ fn by_chance(done: &[Done]) -> Result<(), Wrong> {
     )))
 }
 
-/// The engine's LRU, which knows a key by its number, and the values.
+/// An exact LRU cache built on the engine's policy. It uses each key's number as its slot.
 #[derive(Default)]
 struct Exact {
     policy: Lru,
@@ -240,7 +242,7 @@ impl Exact {
         gone
     }
 
-    /// The keys, the one to go first in front.
+    /// Returns the keys in eviction order, least recently used first.
     fn order(&self) -> Vec<String> {
         let mut policy = self.policy.clone();
         let oldest = || {

@@ -1,4 +1,4 @@
-//! The learner's cache answers reads in front of a running cluster.
+//! Runs the learner's sampled LRU cache in front of a simulated cluster.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +19,7 @@ pub(crate) const FRONT: Front = Front {
             cache: stage.object(vec![new]),
             there: BTreeSet::new(),
         };
-        // Uses within a tick look the same to it: here each has one of its own.
+        // The policy can't order accesses within one tick, so make the tick short enough that each access has its own.
         let rank = IdleTime::with_tick(1);
         let policy = Sampled::new(rank, Scope::All, SAMPLES, Rng::from_seed(SEED));
         run(lines, stage, stop, (&mut cache, Box::new(policy)))
@@ -28,12 +28,12 @@ pub(crate) const FRONT: Front = Front {
 
 const SAMPLES: usize = 5;
 const SEED: u64 = 7;
-/// What stands in the place of a value that is not valid any more.
+/// The placeholder value that marks a cache entry as invalidated.
 const INVALID: &str = "";
 
 struct Learners {
     cache: Object,
-    /// Keys that were put and did not have to go.
+    /// The keys that were inserted and have not been evicted.
     there: BTreeSet<u64>,
 }
 

@@ -1,4 +1,5 @@
-//! What is asked of an admission by frequency. On long traces it has to beat the engine's LRU.
+//! Checks for the TinyLFU admission exercise. On long traces, the learner's cache must get more hits than the engine's
+//! LRU.
 
 use kvorum::base::rng::Rng;
 use kvorum::expiry::policy::Lru;
@@ -24,12 +25,12 @@ pub(super) const CHECKS: Checks = Checks {
 
 const CAPACITY_MAX: u64 = 30;
 const KEY_MAX: u64 = 2_000_000;
-/// The longest trace that one step sends.
+/// The maximum number of accesses in one `zipf` or `scan` call.
 const ACCESSES_MAX: u64 = 2_000;
 const COUNT_MAX: u64 = 15;
-/// Scanned keys begin here, and a trace has keys from its first one on.
+/// The offset added to scanned keys, which keeps them apart from the keys of Zipf traces.
 const SCANNED: u64 = 1_000_000;
-/// Accesses after which a cache should know its hot keys.
+/// The number of warm-up accesses after which a cache should have learned its hot keys.
 const WARM: u64 = 1_500;
 
 fn examples() -> Vec<Example> {
@@ -66,9 +67,9 @@ fn fits(steps: &[Step]) -> bool {
     })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
-/// Few counters for the keys, so that many meet in one.
+/// Generates calls on a very small sketch, so that many keys collide in the same counters.
 fn uses(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new", rng.between(1, 3))];
     let keys = rng.between(3, 12);
@@ -96,13 +97,13 @@ fn traces(rng: &mut Rng) -> Vec<Step> {
     ]
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// The sketch that the task describes.
+/// A reference implementation of the count-min sketch that the task describes.
 struct Sketch {
     capacity: u64,
     rows: [Vec<u64>; 4],
-    /// How often each key was used, halved with the counters.
+    /// The true use count of each key, which is halved whenever the counters are.
     uses: Vec<(u64, u64)>,
     records: u64,
 }
@@ -157,7 +158,7 @@ impl Sketch {
         }
     }
 
-    /// How often the counters were halved so far.
+    /// Describes the number of recorded uses and halvings so far, for a failure message.
     fn halved(&self) -> String {
         match self.records / (10 * self.capacity) {
             0 => format!("after {} recorded uses", self.records),
@@ -167,7 +168,7 @@ impl Sketch {
     }
 }
 
-/// The key whose estimate was asked for last, what came, and the sketch by then.
+/// If the last call was `estimate`, returns its key, its result and the reference sketch at that point.
 fn estimated(done: &[Done]) -> Result<Option<(u64, u64, Sketch)>, Wrong> {
     let last = done.last().filter(|last| last.step.method == "estimate");
     let Some((last, sketch)) = last.and_then(|last| Some((last, Sketch::after(done)?))) else {
@@ -220,7 +221,7 @@ fn least_of_four(done: &[Done]) -> Result<(), Wrong> {
     ))
 }
 
-/// The keys that a step accesses.
+/// Returns the sequence of keys that a call accesses.
 fn accessed(step: &Step) -> Vec<u64> {
     match (step.method, numbers(step).unwrap_or_default().as_slice()) {
         ("access", [key]) => vec![*key],
@@ -253,7 +254,7 @@ fn beats_lru(done: &[Done]) -> Result<(), Wrong> {
     let [accesses, _, first] = numbers(&last.step).unwrap_or_default()[..] else {
         return Ok(());
     };
-    // Only where the hot keys are known by now.
+    // Compare hit counts only after the cache has been warmed up on the same hot keys.
     let is_same =
         |step: &&Step| step.method == "zipf" && numbers(step).is_some_and(|with| with[2] == first);
     let steps = || before.iter().map(|done| &done.step);

@@ -1,4 +1,4 @@
-//! The learner's cache says whose values are kept in front of a running cluster.
+//! Runs the learner's TinyLFU cache in front of a simulated cluster. The learner's code decides which keys are cached.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,9 +25,9 @@ pub(crate) const FRONT: Front = Front {
 
 struct Learners {
     cache: Object,
-    /// The last value that was read of each key. The cache says which of them are kept.
+    /// The last value read for each key. A value is served only if the learner's cache reports a hit.
     values: BTreeMap<u64, String>,
-    /// Keys that were there since one was not: all of them at the same time.
+    /// The keys that were hits since the last miss, all of which must be in the cache at once.
     together: BTreeSet<u64>,
 }
 

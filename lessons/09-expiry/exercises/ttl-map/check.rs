@@ -1,4 +1,4 @@
-//! What is asked of a map with a time to live. The engine's own cache, with a timing wheel, is asked the same.
+//! Checks for the TTL map exercise. The engine's cache, which uses a timing wheel, provides the expected results.
 
 use kvorum::base::rng::Rng;
 use kvorum::expiry::NEVER_MS;
@@ -39,7 +39,7 @@ fn examples() -> Vec<Example> {
     }
 }
 
-/// What a put says: its time, key, value and end.
+/// The arguments of a `put` call.
 #[derive(Clone, Copy)]
 struct Put<'a> {
     now_ms: u64,
@@ -86,7 +86,7 @@ fn put(step: &Step) -> Option<Put<'_>> {
     })
 }
 
-/// The last put of each key.
+/// Returns the latest put of each key.
 fn held<'a>(steps: impl Iterator<Item = &'a Step>) -> Vec<Put<'a>> {
     let mut held: Vec<Put<'_>> = Vec::new();
     for put in steps.filter_map(put) {
@@ -126,7 +126,7 @@ fn fits(steps: &[Step]) -> bool {
         })
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 struct Story<'a> {
     rng: &'a mut Rng,
@@ -206,7 +206,7 @@ fn sweeps(rng: &mut Rng) -> Vec<Step> {
     story.steps
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
 fn lives_as_long_as_said(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last().filter(|done| done.step.method == "get") else {
@@ -269,7 +269,7 @@ fn sweeps_clean(done: &[Done]) -> Result<(), Wrong> {
     ))
 }
 
-/// The engine's cache, and what it answered last.
+/// Replays `steps` on the engine's cache. Returns the cache and the result of the last step.
 fn replayed(steps: impl Iterator<Item = Step>) -> Option<(ByteCache, Value)> {
     let config = CacheConfig {
         policy: MaxmemoryPolicy::NoEviction,
@@ -316,7 +316,7 @@ fn same(done: &[Done]) -> Result<(), Wrong> {
     if last.answer == expected || matches!(last.step.method, "new" | "put") {
         return Ok(());
     }
-    // At time 0 nothing has ended: so this finds all that is in memory.
+    // No entry has expired at time 0, so querying at that time finds every entry that is still in memory.
     let held = held(before.iter().map(|done| &done.step)).into_iter();
     let held = held.filter(|put| cache.deadline_ms(put.key.as_bytes(), 0).is_some());
     let held: Vec<String> = held

@@ -1,5 +1,5 @@
-//! What is asked of a choice of settings. A table of rules says when there is none and what is too much; clusters of
-//! the engine run on what was chosen, and break where it is too little.
+//! Checks for the configuration exercise. Fixed rules detect contradictory requirements and oversized configurations.
+//! Simulated clusters detect configurations that are too weak.
 
 use std::time::Duration;
 
@@ -22,7 +22,7 @@ pub(super) const CHECKS: Checks = Checks {
 };
 
 const FAILURES_MAX: usize = 2;
-/// Room for all copies, and for as many stand-ins.
+/// The cluster size, which is enough for all replicas and the same number of fallback nodes.
 const NODES: u32 = 10;
 const RIVALS: [(&str, &str); 3] = [("both", "siblings"), ("latest", "lww"), ("first", "cas")];
 const ITEM: &[u8] = b"cart";
@@ -73,7 +73,7 @@ impl Requirements<'_> {
         })
     }
 
-    /// The rules; none where the requirements contradict each other.
+    /// Returns the cheapest configuration that meets the requirements, or `None` if they contradict each other.
     fn config(&self) -> Option<Config> {
         let conflict = RIVALS.iter().find(|(rivals, _)| *rivals == self.rivals)?.1;
         if self.always_writable && (self.fresh || conflict == "cas") {
@@ -151,9 +151,10 @@ fn draw(rng: &mut Rng) -> Vec<Step> {
     vec![needs.step()]
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// What was needed and what was chosen, where there is a choice to judge.
+/// Returns the requirements and the learner's configuration, or `None` if the learner correctly reported that no
+/// configuration exists.
 fn chosen(done: &[Done]) -> std::result::Result<Option<(Requirements<'_>, Config)>, Wrong> {
     let Some(Done { step, answer }) = done.last() else {
         return Ok(None);
@@ -222,7 +223,7 @@ fn spare(done: &[Done]) -> std::result::Result<(), Wrong> {
         ("write", config.write, least.write),
         ("read", config.read, least.read),
     ];
-    // What is too small is for the engine to show.
+    // Ignore values that are too small, because the simulated clusters catch those.
     let differs = sizes.into_iter().find(|(_, chosen, least)| chosen != least);
     let why = match differs {
         Some((name, chosen, least)) if chosen > least => {
@@ -259,7 +260,7 @@ fn runs(done: &[Done]) -> std::result::Result<(), Wrong> {
     Ok(())
 }
 
-// The engine's clusters, under the fault that tells. Each trial gives what broke.
+// Fault tests on simulated clusters. Each test returns a description of the violated requirement, if any.
 
 fn cluster(config: Config) -> Result<Cluster> {
     let mut named = Conflict::NAMED.iter();
@@ -282,7 +283,7 @@ fn cluster(config: Config) -> Result<Cluster> {
     })
 }
 
-/// The replicas alone, with plain puts.
+/// Creates a cluster with a strict quorum and unconditional puts, and returns it with the item's replicas.
 fn replicas(config: Config) -> Result<(Cluster, Vec<NodeId>)> {
     let cluster = cluster(Config {
         sloppy: false,
@@ -300,7 +301,7 @@ fn via(node: NodeId) -> PutOptions {
     }
 }
 
-/// A put that has reached just so many replicas as it must.
+/// Writes the item to exactly W replicas.
 fn put_at_write(cluster: &mut Cluster, owners: &[NodeId], config: Config) -> Result<()> {
     let to = owners[..config.write].to_vec();
     let options = PutOptions {
@@ -395,7 +396,7 @@ fn is_writable(needs: &Requirements<'_>, config: Config) -> Result<Option<String
     }))
 }
 
-/// Two clients who know nothing of each other put at one moment.
+/// Checks the outcome when two independent clients write the item concurrently.
 fn rivals(needs: &Requirements<'_>, config: Config) -> Result<Option<String>> {
     let mut cluster = cluster(config)?;
     let owners = cluster.owners(ITEM);

@@ -1,4 +1,4 @@
-//! What is asked of an estimate. The worksheet of `kvorum estimate` says what each plan must be.
+//! Checks for the capacity estimation exercise. The worksheet behind `kvorum estimate` provides the expected plans.
 
 use kvorum::base::rng::Rng;
 
@@ -18,7 +18,7 @@ pub(super) const CHECKS: Checks = Checks {
     adapters: None,
 };
 
-/// What a plan calls its needs, in the order in which they are named.
+/// The possible values of a plan's `decisive` field, in tie-breaking order.
 const NEEDS: [&str; 4] = ["disk", "space", "network", "copies"];
 
 fn examples() -> Vec<Example> {
@@ -71,12 +71,13 @@ fn fits(steps: &[Step]) -> bool {
     })
 }
 
-/// Whether rounding up gives the same however it was computed.
+/// Returns whether rounding `number` up is safe from floating-point error.
 fn is_clear(number: f64) -> bool {
     number < 0.5 || (number - number.round()).abs() > 1e-6
 }
 
-/// What a plan rounds up: nodes by disk, by space and by network, and minutes.
+/// Returns the values that a plan rounds up: the node counts required by disk I/O, space and network, and the rebuild
+/// time in minutes.
 fn rounded_up(i: &Inputs, sheet: &Worksheet) -> [f64; 4] {
     [
         (value(sheet, "disk writes") + value(sheet, "disk reads")) / i.disk_rate,
@@ -91,7 +92,7 @@ fn value(sheet: &Worksheet, name: &str) -> f64 {
     step.map_or(f64::NAN, |step| step.value)
 }
 
-/// The worksheet of a step; none for what is no workload and design.
+/// Computes the worksheet for a call's workload and design. Returns `None` if the arguments are invalid.
 fn sheet(step: &Step) -> Option<(Inputs, Worksheet)> {
     let [workload, design] = step.with.as_slice() else {
         return None;
@@ -129,7 +130,7 @@ fn sheet(step: &Step) -> Option<(Inputs, Worksheet)> {
     Some((inputs, estimate(&inputs).ok()?))
 }
 
-/// What a learner's function must give.
+/// Returns the `Plan` record that the learner's function must return.
 fn plan(inputs: &Inputs, sheet: &Worksheet) -> Value {
     let [by_disk, by_space, by_network, minutes] =
         rounded_up(inputs, sheet).map(|number| number.ceil() as u64);
@@ -145,7 +146,7 @@ fn plan(inputs: &Inputs, sheet: &Worksheet) -> Value {
     )
 }
 
-// What is drawn.
+// Generators for random test cases.
 
 fn one_of<T: Copy>(rng: &mut Rng, items: &[T]) -> T {
     items[rng.index(items.len())]
@@ -177,11 +178,11 @@ fn draw(rng: &mut Rng) -> Vec<Step> {
     }
 }
 
-// What holds.
+// Property checks, which validate the results of the learner's code.
 
-/// A learner's plan.
+/// The plan that the learner's function returned.
 struct Planned<'a> {
-    /// In the order of [`NEEDS`].
+    /// The number of nodes that each constraint requires, in the order of [`NEEDS`].
     needs: [u64; 4],
     nodes: u64,
     decisive: &'a str,

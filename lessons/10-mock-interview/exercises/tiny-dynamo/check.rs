@@ -1,5 +1,5 @@
-//! What a store of carts has to bear. An item of a cart is a register of its own: clients put it in and take it out, and
-//! a get must not contradict what they were told.
+//! Fault scenarios and the consistency check for the shopping cart store exercise. Each cart item is treated as a
+//! separate register that clients add and remove. A get must not contradict any acknowledged write.
 
 use core::time::Duration;
 
@@ -79,7 +79,7 @@ pub(super) const ORDEAL: Ordeal = Ordeal {
 };
 
 const ITEMS: [&str; 4] = ["milk", "eggs", "bread", "tea"];
-/// What may go wrong while clients ask, times.
+/// The maximum number of faults injected in one scenario.
 const ROUNDS_MAX: u64 = 6;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -108,8 +108,8 @@ fn ms(number: u64) -> Duration {
     Duration::from_millis(number)
 }
 
-/// A client asks, often the node that something has befallen. Mostly it is about one item: what is done to different ones
-/// does not meet.
+/// Generates a client request, often sent to the faulty node `near`. The choice is biased toward one item, because
+/// requests for different items don't conflict.
 fn ask(scene: &Scene, near: NodeId, rng: &mut Rng) -> Act {
     let carts: Vec<&String> = scene.owners.keys().collect();
     let cart = carts[rng.index(carts.len())].as_str();
@@ -129,7 +129,7 @@ fn ask(scene: &Scene, near: NodeId, rng: &mut Rng) -> Act {
     }
 }
 
-/// One node, which may be killed.
+/// Generates a single-node scenario. If `killed` is true, the node is also killed and restarted.
 fn alone(rng: &mut Rng, killed: bool) -> Scene {
     let mut scene = Scene::new(1, 1, &["cart1"], rng);
     let node = NodeId(1);
@@ -144,8 +144,8 @@ fn alone(rng: &mut Rng, killed: bool) -> Scene {
     scene
 }
 
-/// Five nodes. Something goes wrong, clients ask, it ends, something else goes wrong: so it is always another majority
-/// that answers.
+/// Generates a five-node scenario. Each round injects a new fault and sends some requests, so the available majority
+/// keeps changing.
 fn five(rng: &mut Rng, faults: &[Fault]) -> Scene {
     let carts = ["cart1", "cart2"];
     let mut scene = Scene::new(5, 3, &carts[..1 + rng.index(2)], rng);
@@ -159,7 +159,7 @@ fn five(rng: &mut Rng, faults: &[Fault]) -> Scene {
             scene.acts.push(Act::Heal);
             is_cut = false;
         }
-        // A node that keeps a cart: to the others little can happen.
+        // Target a replica of a cart, because faults on other nodes have little effect.
         let owners: Vec<NodeId> = scene.owners.values().flatten().copied().collect();
         let node = owners[rng.index(owners.len())];
         match faults[rng.index(faults.len())] {
@@ -207,8 +207,8 @@ fn five(rng: &mut Rng, faults: &[Fault]) -> Scene {
     scene
 }
 
-/// What a majority was promised must be there when the next one is asked, though it has one owner alone in common with the
-/// first.
+/// Generates a scenario in which consecutive majorities share only one replica. A write that one majority acknowledged
+/// must be visible to the next.
 fn turns(rng: &mut Rng) -> Scene {
     let mut scene = Scene::new(5, 3, &["cart1"], rng);
     let mut inside = [false; ITEMS.len()];
@@ -233,7 +233,7 @@ fn turns(rng: &mut Rng) -> Scene {
         let begin = |after: u64| [Act::Isolate(third), Act::Kill(first, after as u32)];
         let turn = [Act::Restart(first), Act::Heal, Act::Isolate(second)];
         inside[place] = match rng.below(4) {
-            // The first one is killed as it takes a change in: what it has acknowledged, it has.
+            // Kill `first` while it stores a write. It must not lose anything that it has acknowledged.
             0 => {
                 scene.acts.extend(begin(rng.between(1, 3)));
                 scene.acts.push(change(second, !is_inside));
@@ -241,17 +241,17 @@ fn turns(rng: &mut Rng) -> Scene {
                 scene.acts.push(look(first));
                 !is_inside
             }
-            // It is killed as it tells the others of a change, and then makes the opposite one.
+            // Kill `first` while it replicates a write. After the restart, it coordinates the opposite write.
             1 | 2 => {
                 scene.acts.extend(begin(rng.between(4, 9)));
                 scene.acts.push(change(first, !is_inside));
-                // What it has sent arrives.
+                // Wait for the messages that were sent before the crash to arrive.
                 scene.acts.push(Act::Run(ms(60)));
                 scene.acts.extend(turn);
                 scene.acts.push(change(first, is_inside));
                 is_inside
             }
-            // It is gone as soon as it has answered.
+            // Isolate `first` as soon as it has acknowledged the write.
             _ => {
                 scene.acts.push(change(first, !is_inside));
                 scene.acts.extend([Act::Isolate(first), look(second)]);
@@ -263,8 +263,8 @@ fn turns(rng: &mut Rng) -> Scene {
     scene
 }
 
-/// Whether a get's items are those of some order in which the requests may have taken effect, item by item: what was done
-/// before another was asked for comes before it, and what nobody answered may come at any time.
+/// Checks that, for each item, some valid order of the requests explains the result of the get at index `place`. A
+/// request that completed before another started must come first. An unanswered request may take effect at any time.
 fn judge(asked: &[Asked], place: usize) -> Result<(), String> {
     let get = &asked[place];
     let Some(answer) = get.answer().filter(|_| get.step.method == "get") else {
@@ -288,7 +288,7 @@ fn judge(asked: &[Asked], place: usize) -> Result<(), String> {
             .filter(|asked| asked.step.with[0] == *cart)
             .collect();
         let is_there = items.contains(&item);
-        // What is done for certain when the get is asked for.
+        // Collect the writes that were acknowledged before the get started.
         let certain: Vec<&&Asked> = changes
             .iter()
             .filter(|change| change.precedes(get))
@@ -329,7 +329,8 @@ mod tests {
     use crate::exercise::Step;
     use crate::exercise::whole::Ended;
 
-    /// Each request with the places of its question and its answer; an answer at 0 never came.
+    /// Builds a history from `(method, items, start time, end time)` tuples. An end time of 0 means that the request
+    /// was never answered.
     fn history(of: &[(&'static str, &str, u64, u64)]) -> Vec<Asked> {
         let asked = |(method, item, called, ended): &(&'static str, &str, u64, u64)| {
             let answer = Value::List(item.split_whitespace().map(Into::into).collect());
@@ -358,7 +359,7 @@ mod tests {
             (false, vec![add, ("get", "", 3, 4)]),
             (true, vec![add, remove, ("get", "", 5, 6)]),
             (false, vec![add, remove, ("get", "milk", 5, 6)]),
-            // At the same time as the get, or as each other: either is right.
+            // If a write is concurrent with the get or with another write, either result is valid.
             (
                 true,
                 vec![add, ("remove", "milk", 3, 6), ("get", "milk", 4, 5)],
@@ -380,7 +381,7 @@ mod tests {
                     ("get", "milk", 5, 6),
                 ],
             ),
-            // What nobody answered may come late, or never.
+            // An unanswered write may take effect late, or never.
             (
                 true,
                 vec![("add", "milk", 1, 0), remove, ("get", "milk", 5, 6)],

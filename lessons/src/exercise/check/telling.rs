@@ -1,4 +1,4 @@
-//! How a failure is told: in the learner's own language, with the line of the learner's file.
+//! Builds failure reports in the learner's programming language, with line numbers from the learner's file.
 
 use super::{Miss, Trial, What};
 use crate::exercise::failure::{Failure, Frame, Happened};
@@ -13,7 +13,8 @@ impl Trial<'_> {
             Language::Python => card.class.as_deref(),
             Language::Java => Some(card.stem(self.language)),
         };
-        // A file that loads, but for what is looked for in it.
+        // An exception with no stack frames, other than a syntax error, may mean that the file is valid but lacks the
+        // expected class.
         let is_whole = matches!(&loaded.answer, Err(Raised::Exception { kind, frames, .. })
             if frames.is_empty() && kind != "SyntaxError");
         let has = |class: &&str| self.source.contains(&format!("class {class}"));
@@ -94,7 +95,8 @@ impl Trial<'_> {
         }
     }
 
-    /// What an exception is told as, and the line that it is told with.
+    /// Converts an error from the learner's code to a failure description, and returns it with the line number to
+    /// report.
     pub(in crate::exercise) fn told(&self, raised: Raised) -> (Happened, Option<u32>) {
         let line = |frames: &[Frame]| frames.last().map(|frame| frame.line);
         match raised {
@@ -123,7 +125,7 @@ impl Trial<'_> {
         }
     }
 
-    /// The line on which the learner declares a method.
+    /// Finds the line in the learner's file that declares the method called by `step`.
     fn declared(&self, step: &Step) -> Option<u32> {
         let called = format!("{}(", self.method(step));
         let declares = |line: &str| match self.language {
@@ -145,14 +147,15 @@ impl Trial<'_> {
     }
 }
 
-/// How many lines stand before a class: a protocol there may declare the same methods.
+/// Returns the number of lines before the class declaration. The method search skips them, because an earlier protocol
+/// may declare the same methods.
 fn class_line(source: &str, class: Option<&str>) -> usize {
     let begins = class.map(|class| format!("class {class}"));
     let at = begins.and_then(|begins| source.lines().position(|line| line.contains(&begins)));
     at.unwrap_or(0)
 }
 
-/// How many parameters the head of a Java method has.
+/// Counts the parameters in a Java method signature.
 fn parameters(line: &str) -> usize {
     let Some((_, list)) = line.split_once('(') else {
         return 0;

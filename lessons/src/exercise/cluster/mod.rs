@@ -1,13 +1,13 @@
-//! The last layer: a cluster of the engine's nodes runs on the learner's code, under faults, and the engine's checkers
-//! judge it.
+//! The last test layer. A simulated cluster runs with the learner's code as one of its components, faults are injected,
+//! and the engine's checkers verify the result.
 //!
 //! ```text
-//!   scenario --> cluster of five --> a part, as the engine's trait has it --> Object --> the learner's object
-//!                    '--> checkers                                               '--> Stage: what ends the run
+//!   scenario --> five-node cluster --> part (implements an engine trait) --> Object --> the learner's object
+//!                    '--> checkers                                             '--> Stage: stops the run on an error
 //! ```
 //!
-//! A part is an adapter in the exercise's folder. It answers the engine by calls to [`Object`]s; an exception, a hang or
-//! an answer without sense ends the run, and is told like that of any other layer.
+//! A part is an adapter in the exercise's folder that implements an engine trait by calling [`Object`]s. An exception,
+//! a timeout or an invalid result stops the run, and is reported in the same way as in the other layers.
 
 mod object;
 mod play;
@@ -22,17 +22,17 @@ pub use object::{Object, Stage};
 pub use play::Front;
 pub(super) use play::Play;
 
-/// How a cluster runs on the learner's code.
+/// A cluster test in which the learner's code replaces one of the engine's components.
 #[derive(Clone, Copy, Debug)]
 pub struct Part {
-    /// What holds, a sentence without its full stop.
+    /// The property being tested, as a sentence without a final period.
     pub name: &'static str,
-    /// What the cluster goes through.
+    /// The cluster settings and the kinds of faults to inject.
     pub ordeal: Ordeal,
-    /// Lines that follow when all faults have ended: what only this part has to keep.
+    /// Extra script lines that run after all faults have ended, to check guarantees specific to this component.
     pub then: &'static [&'static str],
-    /// How many scenarios are drawn.
+    /// The number of random scenarios to run.
     pub cases: u32,
-    /// Makes the part, for one run of a cluster.
+    /// Creates the adapter for one cluster run.
     pub made: fn(&Stage) -> Arc<dyn OwnParts>,
 }

@@ -1,4 +1,4 @@
-//! The learner's objects, as a part of a running cluster calls them.
+//! Handles that let a simulated cluster call objects in the learner's process.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -11,7 +11,7 @@ use crate::exercise::form::{Step, Wrong};
 use crate::exercise::harness::Harness;
 use crate::exercise::value::Value;
 
-/// One run of a cluster, as the learner's process sees it. Clones are the same run.
+/// The connection between one cluster run and the learner's process. Clones share the same run.
 #[derive(Clone, Debug)]
 pub struct Stage(Arc<Inner>);
 
@@ -25,18 +25,18 @@ struct Inner {
 #[derive(Debug, Default)]
 pub(super) struct State {
     objects: u64,
-    /// What has made those that were handed to others.
+    /// The call history of each object that was passed as an argument to another object.
     handed: BTreeMap<u64, Vec<Step>>,
-    /// What ended the run.
+    /// The failure or error that stopped the run, if any.
     pub(super) over: Option<Result<Miss, ExerciseError>>,
-    /// What the part saw, for whoever looks for the reason.
+    /// A diagnostic from the adapter that may explain a later failure.
     pub(super) remark: Option<String>,
     pub(super) printed: String,
     pub(super) more: u64,
 }
 
 impl Stage {
-    /// A run that `stop` ends.
+    /// Creates the state for a cluster run that can be ended through `stop`.
     pub(super) fn new(harness: &Arc<Mutex<Harness>>, stop: Stop) -> Self {
         Self(Arc::new(Inner {
             harness: Arc::clone(harness),
@@ -50,7 +50,7 @@ impl Stage {
         state.unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// One more object: `steps` make it, and bring it to where it is. The first is `new`.
+    /// Creates an object in the learner's process by running `steps`, the first of which must be `new`.
     #[must_use]
     pub fn object(&self, steps: Vec<Step>) -> Object {
         let mut state = self.state();
@@ -65,7 +65,8 @@ impl Stage {
         }
     }
 
-    /// Makes calls on an object that has had those `before`. The last answer; none once the run is over.
+    /// Runs `steps` on an object and returns the last result, or `None` if the run has been stopped. `before` supplies
+    /// the object's earlier calls for a failure report.
     fn carry_out(
         &self,
         object: u64,
@@ -102,7 +103,7 @@ impl Stage {
         }
     }
 
-    /// Ends the run: with what an object did wrong after these steps, or an error that is not the learner's.
+    /// Stops the run, recording either the calls that led to the learner's failure or an unrelated error.
     fn end(&self, why: Result<(Vec<Step>, What), ExerciseError>) {
         let mut state = self.state();
         let (printed, more) = (core::mem::take(&mut state.printed), state.more);
@@ -116,13 +117,13 @@ impl Stage {
         self.0.stop.stop();
     }
 
-    /// Puts down what may explain why the cluster breaks a promise, should it do so; the first remark counts.
+    /// Records a diagnostic to show if the cluster later violates a guarantee. Only the first one is kept.
     pub fn remark(&self, text: impl FnOnce() -> String) {
         self.state().remark.get_or_insert_with(text);
     }
 }
 
-/// One of the learner's objects.
+/// A handle to an object in the learner's process.
 #[derive(Debug)]
 pub struct Object {
     stage: Stage,
@@ -131,15 +132,16 @@ pub struct Object {
 }
 
 impl Object {
-    /// Calls a method that changes the object. `read` takes the answer; one that makes no sense ends the run, as an
-    /// exception does. There is no answer any more then: the part says anything that makes sense.
+    /// Calls a mutating method and parses its result with `read`. An exception or an invalid result stops the run. From
+    /// then on, calls return `None` and the adapter should fall back to any valid value.
     pub fn call<T>(&self, step: Step, read: impl FnOnce(&Value) -> Result<T, Wrong>) -> Option<T> {
         let answer = self.ask(step.clone(), read);
         self.steps().push(step);
         answer
     }
 
-    /// Calls a method that changes nothing, as [`call`](Self::call) does.
+    /// Calls a read-only method. This works like [`call`](Self::call), but doesn't add the step to the object's
+    /// history.
     pub fn ask<T>(&self, step: Step, read: impl FnOnce(&Value) -> Result<T, Wrong>) -> Option<T> {
         let steps = [step];
         let before = || self.history();
@@ -154,7 +156,8 @@ impl Object {
         }
     }
 
-    /// The object as an argument of another one's call. From then on nothing may change it: it is the other's past.
+    /// Returns a value that passes this object as an argument to another object. This object must not be mutated
+    /// afterward, because it becomes part of the other object's history.
     #[must_use]
     pub fn handed(&self) -> Value {
         let steps = self.history();
@@ -162,7 +165,7 @@ impl Object {
         Value::Object(self.number)
     }
 
-    /// What has made the object what it is.
+    /// Returns the calls that created and mutated this object.
     #[must_use]
     pub fn history(&self) -> Vec<Step> {
         self.steps().clone()
@@ -173,7 +176,8 @@ impl Object {
     }
 }
 
-/// The steps of an object behind those of all that were handed to it, so that they run by themselves.
+/// Prepends the histories of all objects that `steps` use as arguments, directly or indirectly, so that the result can
+/// be replayed on its own.
 fn with_handed(handed: &BTreeMap<u64, Vec<Step>>, steps: Vec<Step>) -> Vec<Step> {
     let objects = |steps: &[Step]| -> Vec<u64> {
         let arguments = steps.iter().flat_map(|step| &step.with);
@@ -196,7 +200,7 @@ fn with_handed(handed: &BTreeMap<u64, Vec<Step>>, steps: Vec<Step>) -> Vec<Step>
     if needed.is_empty() {
         return steps;
     }
-    // Whoever was handed over was made before.
+    // An argument was created before the object that received it, so ordering by object number respects dependencies.
     let names: BTreeMap<u64, u64> = needed.into_iter().zip(1..).collect();
     let last = names.len() as u64 + 1;
     let named = |step: &Step, on: u64| {

@@ -1,4 +1,4 @@
-//! What a cluster and the learner's code go through together.
+//! The two kinds of cluster test: with the learner's code inside the nodes, or in front of them.
 
 use kvorum::Result;
 use kvorum::base::rng::Rng;
@@ -9,24 +9,24 @@ use kvorum::sim::trace::TraceKeep;
 
 use super::{Part, Stage};
 
-/// Scenarios of a kind, and how they run on the learner's code.
+/// A cluster test, which generates scenarios and runs them with the learner's code.
 pub(in crate::exercise) trait Play {
-    /// What holds, a sentence without its full stop.
+    /// Returns the property being tested, as a sentence without a final period.
     fn name(&self) -> &'static str;
 
-    /// How many scenarios are drawn.
+    /// Returns the number of random scenarios to run.
     fn cases(&self) -> u32;
 
-    /// The lines of a seed's scenario, the cluster's first.
+    /// Generates the script for `seed`. Its first line is the `cluster` line.
     fn lines(&self, seed: u64) -> Vec<String>;
 
-    /// Runs lines on the learner's code, until `stop` ends the run.
+    /// Runs a script with the learner's code, until the script ends or `stop` is set.
     fn run(&self, lines: &[String], stage: &Stage, stop: Stop) -> Result<Ran>;
 
-    /// Whether the engine's own part keeps its promises there.
+    /// Returns whether the script passes with the engine's built-in component.
     fn holds(&self, lines: &[String]) -> Result<bool>;
 
-    /// Whether a line hardly matters, and is the first to go when a failure is made smaller.
+    /// Returns whether a line is unlikely to matter, so that shrinking should try to remove it first.
     fn matters_little(&self, line: &str) -> bool;
 }
 
@@ -62,22 +62,22 @@ impl Play for Part {
         Ok(run_lines(lines, &built_in)?.broken.is_none())
     }
 
-    /// Checks that held.
+    /// Treats `expect` lines as removable, because all of them passed except the one that ended the run.
     fn matters_little(&self, line: &str) -> bool {
         line.starts_with("expect")
     }
 }
 
-/// How a part runs that stands in front of a cluster, and not in it.
+/// A cluster test in which the learner's code, such as a cache, runs in front of the cluster.
 #[derive(Clone, Copy, Debug)]
 pub struct Front {
-    /// What holds, a sentence without its full stop.
+    /// The property being tested, as a sentence without a final period.
     pub name: &'static str,
-    /// How many scenarios are drawn.
+    /// The number of random scenarios to run.
     pub cases: u32,
-    /// Draws the lines of a scenario, without the cluster's own.
+    /// Generates a scenario's script, without the `cluster` line.
     pub lines: fn(&mut Rng) -> Vec<String>,
-    /// Runs a scenario with the learner's code in front, and compares it with the engine's own.
+    /// Runs a scenario through the learner's code and compares the results with the engine's implementation.
     pub run: fn(&[String], &Stage, Stop) -> Result<Ran>,
 }
 
@@ -104,7 +104,7 @@ impl Play for Front {
         Ok(true)
     }
 
-    /// All but reads.
+    /// Treats every line as removable except reads and the `cluster` line.
     fn matters_little(&self, line: &str) -> bool {
         !line.starts_with("get ") && !line.starts_with("cluster ")
     }

@@ -1,4 +1,4 @@
-//! Drawing scenarios for a cluster that runs on the learner's code, until one fails; and making that one small.
+//! Runs random cluster scenarios with the learner's code until one fails, then shrinks the failing scenario.
 #![expect(
     clippy::disallowed_methods,
     reason = "this keeps to a learner's patience"
@@ -20,20 +20,20 @@ use crate::exercise::failure::{Failure, Happened, Run};
 use crate::exercise::form::Layer;
 use crate::exercise::harness::Raised;
 
-/// Lines of the picture in characters that a learner reads: the end of the run.
+/// The maximum height of the text diagram that shows the end of a failed run, in lines.
 const EVENT_LINES: usize = 12;
-/// Columns of it.
+/// The width of the text diagram, in columns.
 const EVENT_COLUMNS: usize = 76;
-/// How long a failure may be made smaller.
+/// The time limit for shrinking a failing case.
 const SHRINKING: Duration = Duration::from_secs(3);
-/// Calls that a failure shows of an object that has had many.
+/// The maximum number of calls to show from an object's history.
 const STEPS_SHOWN: usize = 12;
 
 /// A scenario that failed.
 struct Fall {
     lines: Vec<String>,
     ran: Ran,
-    /// What the learner's code did wrong by itself, where it did.
+    /// The exception, timeout or invalid result from the learner's code, if one stopped the run.
     miss: Option<Miss>,
     remark: Option<String>,
     printed: String,
@@ -41,7 +41,7 @@ struct Fall {
 }
 
 impl Trial<'_> {
-    /// Runs clusters on the learner's code until one fails.
+    /// Runs random scenarios with the learner's code and returns the first failure, shrunk to a minimal script.
     pub(in crate::exercise) fn play(
         &mut self,
         play: &dyn Play,
@@ -54,7 +54,7 @@ impl Trial<'_> {
         let mut fall = None;
         while fall.is_none() && cases < play.cases() && Instant::now() < end {
             cases += 1;
-            // The seed stands in the script.
+            // Keep the seed short, because it appears in the script that the learner sees.
             fall = self.fall(play, play.lines(rng.below(1_000)))?;
         }
         self.tried(play.name(), Layer::Cluster, cases);
@@ -63,7 +63,7 @@ impl Trial<'_> {
         Ok(Some(self.told_run(play, smallest)))
     }
 
-    /// Runs one cluster; none where it keeps its promises, or the engine's own part does no better.
+    /// Runs one scenario. Returns `None` if it passes, or if it also fails with the engine's built-in component.
     fn fall(&self, play: &dyn Play, lines: Vec<String>) -> Result<Option<Fall>, ExerciseError> {
         let stop = Stop::default();
         let stage = Stage::new(self.harness, stop.clone());
@@ -91,7 +91,7 @@ impl Trial<'_> {
         }
     }
 
-    /// Leaves out lines, and settings of those that stay, for as long as something still fails.
+    /// Shrinks a failing script by removing lines and settings for as long as it still fails.
     fn smallest_run(&self, play: &dyn Play, fall: Fall) -> Result<Fall, ExerciseError> {
         let Some(end) = self.shrinking_ends(SHRINKING) else {
             return Ok(fall);
@@ -117,7 +117,7 @@ impl Trial<'_> {
         if fails(&without)? {
             lines = without;
         }
-        // The first line makes the cluster.
+        // Always keep the first line, which creates the cluster.
         lines = leave_out(lines, 1, SHRINK_TRIES_MAX, &mut fails)?;
         for at in 1..lines.len() {
             let words: Vec<String> = lines[at].split(' ').map(str::to_owned).collect();
@@ -133,7 +133,8 @@ impl Trial<'_> {
         Ok(smallest)
     }
 
-    /// An object that is right by itself, and wrong in a cluster, shares something with others.
+    /// Replays the failing calls in isolation. If the result differs, adds a hint that the learner's objects may share
+    /// state.
     fn compare_alone(&self, miss: &mut Miss) {
         let What::Wrong(wrong, answer) = &mut miss.what else {
             return;
@@ -154,7 +155,7 @@ impl Trial<'_> {
 
     fn told_run(&self, play: &dyn Play, fall: Fall) -> Failure {
         let options = SpacetimeOptions {
-            // What follows only looks, and waits for that.
+            // End the diagram at the last action. The remaining lines only wait and check assertions.
             to: Some(fall.ran.acted_until),
             max_lines: Some(EVENT_LINES),
             ..SpacetimeOptions::default()
@@ -179,7 +180,7 @@ impl Trial<'_> {
             failure.run = is_small.then_some(run);
             return failure;
         }
-        // Below the checker's words there may be a picture of its own.
+        // Keep only the first line of the checker's message, because a diagram may follow it.
         let broken = fall.ran.broken.unwrap_or_default();
         let words = broken.lines().next().unwrap_or_default();
         let words = words.replacen(": failed: ", ": ", 1);
@@ -205,7 +206,8 @@ impl Trial<'_> {
     }
 }
 
-/// Whether it takes a process and its time to see this again: such a run is not made smaller, and its script not shown.
+/// Returns whether the failure was a timeout or a process exit. Such runs are slow to reproduce, so they aren't shrunk
+/// and their script isn't shown.
 fn ends_process(miss: &Miss) -> bool {
     matches!(
         miss.what,

@@ -1,5 +1,6 @@
-//! The learner's JDK, and what is made with it once so that each check starts fast: the harness's classes, and an
-//! archive of the compiler's own, which a virtual machine maps in place of reading and verifying them.
+//! Finds the learner's JDK and caches two artifacts that speed up each check: the compiled harness, and a class data
+//! sharing (CDS) archive of the compiler's classes. The JVM memory-maps the archive instead of loading and verifying
+//! those classes.
 #![expect(
     clippy::disallowed_methods,
     reason = "this runs a compiler and keeps what it makes"
@@ -19,17 +20,17 @@ use crate::exercise::host::{below, named, on_path};
 use crate::exercise::language::Language;
 
 const HARNESS: &str = include_str!("Harness.java");
-/// The oldest that will do.
+/// The oldest supported version of Java.
 const JAVA_MIN: u64 = 17;
 
-/// The harness's classes, in the folder that is kept.
+/// The cache subdirectory that holds the compiled harness.
 pub(super) const CLASSES: &str = "classes";
-/// The compiler's, beside them.
+/// The file name of the class data sharing archive for the compiler, in the cache directory.
 pub(super) const ARCHIVE: &str = "compiler.jsa";
-/// For processes that live for seconds: starting fast matters more than running fast.
+/// JVM options that favor fast startup over peak throughput, because these processes run for only seconds.
 pub(super) const JAVA_QUICK: [&str; 2] = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
 
-/// The folder with `java` and `javac`.
+/// A JDK installation, identified by the directory that contains `java` and `javac`.
 #[derive(Clone, Debug)]
 pub(super) struct Jdk {
     programs: PathBuf,
@@ -66,8 +67,8 @@ impl Jdk {
         self.programs.join(format!("{name}{EXE_SUFFIX}"))
     }
 
-    /// The folder with what is made once, below `cache`. It is moved to its place whole, so that two commands at once
-    /// do no harm.
+    /// Returns the directory under `cache` that holds the compiled harness and the archive, building it on first use.
+    /// The directory is renamed into place atomically, so concurrent commands are safe.
     pub(super) fn prepared(&self, cache: &Path) -> Result<PathBuf, ExerciseError> {
         let kept = cache.join(format!("java-{:016x}", self.identity()));
         if kept.is_dir() {
@@ -80,7 +81,7 @@ impl Jdk {
         let made = folder.path().join("made");
         self.compile(&source, &made)?;
         match std::fs::rename(&made, &kept) {
-            // Somebody else was faster.
+            // Another process created the directory first.
             Err(_) if kept.is_dir() => Ok(kept),
             moved => moved
                 .map(|()| kept.clone())
@@ -88,7 +89,8 @@ impl Jdk {
         }
     }
 
-    /// Of the harness and this release of the JDK: an archive fits no other.
+    /// Returns a cache key for the harness source and the JDK release, because an archive works only with the JDK that
+    /// created it.
     fn identity(&self) -> u64 {
         let compiler = self.program("javac");
         let real = compiler.canonicalize().unwrap_or(compiler);
@@ -96,12 +98,13 @@ impl Jdk {
             .parent()
             .and_then(Path::parent)
             .map(|home| home.join("release"));
-        // Behind a version manager's stand-in there is none: then a new release finds the archive too old.
+        // A version manager's shim has no `release` file. The key then stays the same after an upgrade, and the new JVM
+        // ignores the stale archive.
         let release = release.and_then(|release| std::fs::read(release).ok());
         hash64_with(hash64(HARNESS.as_bytes()), &release.unwrap_or_default())
     }
 
-    /// One run of the compiler gives both: at its end it writes down its own classes.
+    /// Compiles the harness and creates the archive in one `javac` run, which dumps its own loaded classes on exit.
     fn compile(&self, source: &Path, made: &Path) -> Result<(), ExerciseError> {
         let classes = made.join(CLASSES);
         std::fs::create_dir_all(&classes).map_err(ExerciseError::file(&classes))?;

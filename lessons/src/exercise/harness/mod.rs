@@ -1,7 +1,7 @@
-//! The process that runs a learner's file.
+//! Runs a learner's file in a child process.
 //!
-//! A call has a time limit and the process a memory limit; what it prints is cut. When it ends, whatever the reason,
-//! the next call gets another one with the same file in it.
+//! Each call has a time limit, the process has a memory limit, and output is truncated. If the process exits for any
+//! reason, the next call starts a new one and reloads the file.
 
 mod jdk;
 mod process;
@@ -23,12 +23,12 @@ use super::form::Step;
 use super::language::Language;
 use super::value::Value;
 
-/// How long a call may take on the processor, seconds; four times as long where it waits.
+/// The CPU time limit for one call, in seconds. A call that blocks or sleeps gets four times as long.
 pub const CALL_SECONDS_MAX: u32 = 2;
-/// Memory that a learner's code may take, MiB.
+/// The memory limit for the learner's code, in MiB.
 pub const MEMORY_MIB_MAX: u32 = 512;
 
-/// A learner's file in a process of its own.
+/// A Python or Java child process that loads a learner's file and runs calls on it.
 #[derive(Debug)]
 pub struct Harness {
     runtime: Runtime,
@@ -44,47 +44,47 @@ struct Source {
     adapter: Option<&'static str>,
 }
 
-/// What came of a call, and what it printed.
+/// The result and captured output of a call.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Reply {
-    /// The answer, or why there is none.
+    /// The return value, or the reason that the call didn't return.
     pub answer: Result<Value, Raised>,
-    /// The beginning of what was printed.
+    /// The start of the call's output.
     pub printed: String,
-    /// Lines printed beyond it.
+    /// The number of output lines that were dropped from `printed`.
     pub more: u64,
 }
 
-/// Why a call gave no value.
+/// The reason that a call didn't return a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Raised {
-    /// An exception.
+    /// The call threw an exception.
     Exception {
-        /// Its type.
+        /// The exception's type name.
         kind: String,
-        /// Its type and words; of a file that does not compile the compiler's.
+        /// The exception's type and message, or the compiler's output if the file didn't compile.
         text: String,
-        /// The learner's lines that it came through, the innermost last.
+        /// The stack frames in the learner's code, innermost last.
         frames: Vec<Frame>,
     },
-    /// It took longer than [`CALL_SECONDS_MAX`].
+    /// The call exceeded the time limit, [`CALL_SECONDS_MAX`].
     Stuck {
-        /// Where it stood, the innermost line last.
+        /// The stack frames at the time of the timeout, innermost last.
         frames: Vec<Frame>,
     },
-    /// It ended the process: it left, or took too much memory.
+    /// The process terminated during the call, for example because the code exited or ran out of memory.
     Gone {
-        /// How.
+        /// A description of how the process terminated.
         text: String,
     },
 }
 
 impl Harness {
-    /// Finds the language on this machine and starts a process. What it needs to keep lies in `cache`.
+    /// Finds a runtime for `language` and starts a process. Build artifacts are stored in `cache`.
     ///
     /// # Errors
-    /// [`ExerciseError::NoLanguage`] where there is none that will do, [`ExerciseError::File`] for a cache that
-    /// cannot be written.
+    /// Returns [`ExerciseError::NoLanguage`] if there is no usable runtime, and [`ExerciseError::File`] if the cache
+    /// can't be written.
     pub fn start(language: Language, cache: &Path) -> Result<Self, ExerciseError> {
         let (runtime, process) = Runtime::find(language, cache)?;
         Ok(Self {
@@ -95,10 +95,10 @@ impl Harness {
         })
     }
 
-    /// Does what only the first start takes long for, such as compiling, and keeps it in `cache`.
+    /// Does the slow one-time setup, such as compiling the Java harness, and stores the result in `cache`.
     ///
     /// # Errors
-    /// As [`Harness::start`].
+    /// Returns the same errors as [`Harness::start`].
     pub fn prepare(language: Language, cache: &Path) -> Result<(), ExerciseError> {
         match language {
             Language::Python => Ok(()),
@@ -106,37 +106,39 @@ impl Harness {
         }
     }
 
-    /// Which language it runs.
+    /// Returns the language that this harness runs.
     #[must_use]
     pub fn language(&self) -> Language {
         self.runtime.language
     }
 
-    /// Ends what is under way, and refuses all else, until it is resumed: for another thread.
+    /// Returns a cancellation flag for use by another thread. Setting it aborts the current call and rejects further
+    /// calls until it is resumed.
     #[must_use]
     pub fn stopper(&self) -> Stop {
         self.stop.clone()
     }
 
-    /// Looks at this switch from here on, in place of its own [`stopper`](Self::stopper).
+    /// Replaces the harness's cancellation flag, its [`stopper`](Self::stopper), with `stop`.
     pub fn heed(&mut self, stop: Stop) {
         self.stop = stop;
     }
 
-    /// Starts a process, with the file that was loaded last, where the last one ended: the next check is then as quick
-    /// as the others.
+    /// Restarts the process and reloads the last file if the process has exited, so that the next check doesn't pay for
+    /// startup.
     ///
     /// # Errors
-    /// [`ExerciseError::NoLanguage`] where no process starts any more.
+    /// Returns [`ExerciseError::NoLanguage`] if the process can't be started.
     pub fn warm_up(&mut self) -> Result<(), ExerciseError> {
         self.revive().map(drop)
     }
 
-    /// Loads a file, in place of the one before. `class` is what `new` makes objects of.
+    /// Loads a file, replacing the previous one. `class` names the class that `new` instantiates. A compile error is
+    /// returned in the `Reply`.
     ///
     /// # Errors
-    /// [`ExerciseError::NoLanguage`] where no process starts any more; [`ExerciseError::Stopped`]. That the file does
-    /// not compile is a reply.
+    /// Returns [`ExerciseError::NoLanguage`] if the process can't be started, and [`ExerciseError::Stopped`] if it was
+    /// canceled.
     pub fn load(
         &mut self,
         file: &Path,
@@ -144,22 +146,23 @@ impl Harness {
         adapter: Option<&'static str>,
     ) -> Result<Reply, ExerciseError> {
         self.source = Some(Source {
-            // The process may run in another folder.
+            // Use an absolute path, because the process may have a different working directory.
             file: std::path::absolute(file).map_err(ExerciseError::file(file))?,
             class: class.map(str::to_owned),
             adapter,
         });
-        // A process that ended is started anew, with the file.
+        // If the process had exited, restarting it also loads the file.
         match self.revive()? {
             Some(loaded) => Ok(loaded),
             None => self.load_again(),
         }
     }
 
-    /// Makes a call on an object.
+    /// Runs one call on the object with the given number.
     ///
     /// # Errors
-    /// [`ExerciseError::NoLanguage`] where no process starts any more; [`ExerciseError::Stopped`].
+    /// Returns [`ExerciseError::NoLanguage`] if the process can't be started, and [`ExerciseError::Stopped`] if the
+    /// call was canceled.
     pub fn call(&mut self, step: &Step, object: u64) -> Result<Reply, ExerciseError> {
         let step = Step {
             on: object,
@@ -169,11 +172,12 @@ impl Harness {
         Ok(reply.unwrap_or_else(|| Reply::gone("it did not respond")))
     }
 
-    /// Makes calls, each on its step's object, up to the first that fails. To ask for all of them at once takes a
-    /// fraction of the time.
+    /// Runs the calls in order and stops after the first one that fails. The calls are sent as a batch, which is much
+    /// faster than sending them individually.
     ///
     /// # Errors
-    /// [`ExerciseError::NoLanguage`] where no process starts any more; [`ExerciseError::Stopped`].
+    /// Returns [`ExerciseError::NoLanguage`] if the process can't be started, and [`ExerciseError::Stopped`] if the
+    /// calls were canceled.
     pub fn calls(&mut self, steps: &[Step]) -> Result<Vec<Reply>, ExerciseError> {
         if let Some(loaded) = self.revive()?
             && loaded.answer.is_err()
@@ -194,7 +198,8 @@ impl Harness {
                     reply
                 })),
                 Err(silent) if steps.len() == 1 => return Ok(vec![silent]),
-                // A process that is gone does not say at which call.
+                // The process died without reporting which call was running, so retry the calls individually to find
+                // it.
                 Err(_) => return self.one_by_one(steps),
             }
         }
@@ -223,7 +228,7 @@ impl Harness {
         json!({ "call": name, "on": step.on, "with": with, "may_raise": step.may_raise })
     }
 
-    /// Starts a process where there is none, and loads the file into it.
+    /// Starts a process and loads the file if no process is running. Returns the load's reply if it did so.
     fn revive(&mut self) -> Result<Option<Reply>, ExerciseError> {
         if self.process.is_some() {
             return Ok(None);
@@ -249,7 +254,8 @@ impl Harness {
         })
     }
 
-    /// The replies to the first of these orders, one at least; or why there are none.
+    /// Sends a batch of requests and returns the replies to a non-empty prefix of them. The inner `Err` describes why
+    /// the process didn't reply.
     fn ask(
         &mut self,
         orders: Vec<Json>,
@@ -261,8 +267,8 @@ impl Harness {
         let Some(process) = &mut self.process else {
             return Ok(Err(Reply::gone("it did not start")));
         };
-        // The harness keeps the time itself and tells the line; this waits for one that cannot. The last call may begin
-        // when the time for all of them is over.
+        // The child enforces the per-call timeout and reports the line. This longer timeout is a backstop for a child
+        // that can't. It allows for the last call starting just as the batch's time runs out.
         let seconds_max = 6 * CALL_SECONDS_MAX + more_seconds;
         let mut must_restart = false;
         let replies = match process.ask(&Json::Array(orders), seconds_max, &self.stop) {

@@ -1,4 +1,4 @@
-//! A child process that answers a line of JSON with a line of JSON.
+//! A child process that exchanges line-delimited JSON over standard input and output.
 #![expect(
     clippy::disallowed_methods,
     reason = "this drives a process of the operating system"
@@ -16,9 +16,10 @@ use std::time::{Duration, Instant};
 use kvorum::base::stop::Stop;
 use serde_json::Value as Json;
 
-/// Bytes of one answer. A longer one ends the process.
+/// The maximum size of one response, in bytes. The process is terminated if it sends a longer one.
 const ANSWER_BYTES_MAX: u64 = 16 << 20;
-/// How long an interpreter may take to say its version, seconds: some are started by a script of their own.
+/// The timeout for an interpreter to report its version, in seconds. It is generous because some are launched through a
+/// wrapper script.
 const START_SECONDS_MAX: u32 = 30;
 /// How much of a process's most recent diagnostic output is kept, in bytes.
 const OUTPUT_BYTES_MAX: usize = 8 << 10;
@@ -27,11 +28,12 @@ const SHOWN_LINES_MAX: usize = 6;
 /// How many characters of each line an error shows.
 const SHOWN_LINE_CHARS_MAX: usize = 300;
 
-/// How long a process may take to put its files away at its end.
+/// How long an exiting process is given to clean up its files before it is killed.
 const LEAVE_TIME: Duration = Duration::from_millis(300);
-/// How long an answer is still waited for once nobody wants it: a process that is whole can be asked again.
+/// How long to keep waiting for a response after a cancellation. If the response arrives in time, the process can be
+/// reused.
 const STOP_TIME: Duration = Duration::from_millis(300);
-/// How often a wait for an answer looks whether somebody still wants it.
+/// How often to check for cancellation while waiting for a response.
 const LOOK_TIME: Duration = Duration::from_millis(50);
 /// How often to check whether a process has exited after it closed its output.
 const EXIT_POLL_TIME: Duration = Duration::from_millis(2);
@@ -87,12 +89,12 @@ pub(super) fn describe_exit(status: ExitStatus, output: &[u8]) -> String {
     text
 }
 
-/// Why there is no answer.
+/// The reason that a process didn't respond.
 #[derive(Debug)]
 pub(super) enum Silence {
-    /// It takes too long.
+    /// The process didn't respond before the timeout.
     Late,
-    /// The process has ended; how, in words.
+    /// The process exited. Holds a description of its exit status and last output.
     Ended(String),
     /// The operating system could not run the program.
     NotRun(io::Error),
@@ -109,7 +111,7 @@ impl fmt::Display for Silence {
 }
 
 impl Process {
-    /// Starts it; its first line says the version of the language.
+    /// Spawns the process and returns it with the major and minor language version from its first line of output.
     pub(super) fn start(command: &mut Command) -> Result<(Self, (u64, u64)), Silence> {
         let mut child = command
             .stdin(Stdio::piped())
@@ -140,7 +142,7 @@ impl Process {
         Ok((process, (part(0), part(1))))
     }
 
-    /// Sends orders, and waits for their answers. Once `stop` is set, only for a moment.
+    /// Sends a batch of requests and waits for the response. If `stop` is set, waits only for a short grace period.
     pub(super) fn ask(
         &mut self,
         orders: &Json,
@@ -148,7 +150,8 @@ impl Process {
         stop: &Stop,
     ) -> Result<Json, Silence> {
         if let Some(asked) = &mut self.asked {
-            // In one piece: a pipe wakes its reader for each. A process that has gone says so by its silence.
+            // Use a single write, because each write to a pipe wakes the reader. Ignore errors, because waiting for the
+            // response detects a dead process.
             drop(asked.write_all(format!("{orders}\n").as_bytes()));
         }
         self.answer(seconds_max, stop)
@@ -175,7 +178,7 @@ impl Process {
         }
     }
 
-    /// How the process ended, and the last that it said.
+    /// Reaps the process and describes its exit status and last output.
     fn last_words(&mut self) -> String {
         // Killing a process that is already exiting would hide its real exit status.
         let end = Instant::now() + LEAVE_TIME;
@@ -219,7 +222,7 @@ fn listen(told: ChildStdout, tell: &SyncSender<Json>, output: &Output) -> Option
 
 impl Drop for Process {
     fn drop(&mut self) {
-        // At the end of its input a process puts its files away; one that hangs is ended.
+        // Closing standard input tells the process to clean up and exit. Kill it if it doesn't exit in time.
         self.asked = None;
         let last = self.answers.recv_timeout(LEAVE_TIME);
         if last != Err(RecvTimeoutError::Disconnected) {

@@ -1,4 +1,4 @@
-//! Runs a learner's file as a program of its own, as a terminal does.
+//! Runs a learner's file as a standalone program, as if it were started from a terminal.
 #![expect(
     clippy::disallowed_methods,
     reason = "this drives a process of the operating system"
@@ -14,14 +14,14 @@ use super::{Harness, MEMORY_MIB_MAX};
 use crate::exercise::error::ExerciseError;
 use crate::exercise::language::Language;
 
-/// How long a program may run, seconds.
+/// The time limit for a program, in seconds.
 pub const PROGRAM_SECONDS_MAX: u64 = 30;
-/// Bytes kept of what it prints.
+/// The maximum amount of a program's output to keep, in bytes.
 pub const PRINTED_BYTES_MAX: usize = 1 << 16;
 
-/// How often a program's end is looked for.
+/// How often to check whether the program has exited.
 const LOOK_TIME: Duration = Duration::from_millis(20);
-/// How long the last words of a program are waited for: one that it started may hold on to them.
+/// How long to wait for remaining output after the program exits. One of its child processes may keep the pipe open.
 const LAST_WORDS_TIME: Duration = Duration::from_millis(500);
 
 /// Limits memory as `harness.py` does, and then runs Python again with the remaining arguments. Replacing the process
@@ -37,23 +37,24 @@ except (ImportError, ValueError, OSError):
 os.execv(sys.executable, [sys.executable, *sys.argv[2:]])
 ";
 
-/// What came of a program.
+/// The result of running a program.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ran {
-    /// The beginning of what it printed, errors among it.
+    /// The start of the program's combined standard output and standard error.
     pub printed: String,
-    /// Bytes printed beyond that.
+    /// The number of output bytes that were dropped from `printed`.
     pub more: u64,
-    /// Why it did not end well, if it did not.
+    /// A message if the program timed out or exited with an error.
     pub failure: Option<String>,
 }
 
 impl Harness {
-    /// Runs a file as a program, which ends at the latest after [`PROGRAM_SECONDS_MAX`], or with the switch that this
-    /// harness [heeds](Self::heed). `library` is a JAR that programs in Java may use.
+    /// Runs a file as a program. The program is killed after [`PROGRAM_SECONDS_MAX`], or when the cancellation flag
+    /// passed to [`heed`](Self::heed) is set. `library` is a JAR to put on the class path of a Java program.
     ///
     /// # Errors
-    /// [`ExerciseError::Stopped`]; [`ExerciseError::File`] for a program that does not start.
+    /// Returns [`ExerciseError::Stopped`] if the run was canceled, and [`ExerciseError::File`] if the program can't be
+    /// started.
     pub fn run(&self, file: &Path, library: Option<&Path>) -> Result<Ran, ExerciseError> {
         let failed = |error| ExerciseError::file(file)(error);
         let (told, tell) = std::io::pipe().map_err(failed)?;
@@ -76,14 +77,14 @@ impl Harness {
             }
         }
         command.args(&self.runtime.options);
-        // By its name alone, as what it prints names it.
+        // Pass only the file name, because the program's error messages repeat the path as given.
         command.arg(file.file_name().unwrap_or(file.as_os_str()));
         command.current_dir(file.parent().unwrap_or(Path::new(".")));
         command.stdin(Stdio::null());
         command.stdout(tell.try_clone().map_err(failed)?);
         command.stderr(tell);
         let mut child = command.spawn().map_err(failed)?;
-        // It holds on to the pipe, which ends with its last writer.
+        // `command` holds the pipe's write end, and the reader sees EOF only after every writer is closed.
         drop(command);
         let printed = listen(told);
         let end = Instant::now() + Duration::from_secs(PROGRAM_SECONDS_MAX);
@@ -120,7 +121,7 @@ fn failure(status: Option<ExitStatus>) -> Option<String> {
     }
 }
 
-/// Hands on what is printed as it comes; of what is not kept only the length.
+/// Reads the program's output on a new thread and sends it in chunks. Output beyond the size limit is only counted.
 fn listen(mut told: PipeReader) -> Receiver<(Vec<u8>, u64)> {
     let (tell, printed) = channel();
     std::thread::spawn(move || {
@@ -158,7 +159,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("try.py");
         std::fs::write(&file, text).unwrap();
-        // Without a Python there is nothing to see.
+        // Skip the test if Python isn't installed.
         let harness = Harness::start(Language::Python, folder.path()).ok()?;
         Some(harness.run(&file, None).unwrap())
     }

@@ -1,4 +1,4 @@
-//! Finding a language on the learner's machine.
+//! Finds a Python interpreter or a JVM on the learner's machine.
 
 use std::ffi::OsString;
 use std::io::ErrorKind;
@@ -34,7 +34,7 @@ const PYTHON_NAMED_MINOR_MAX: u64 = 30;
 /// The initial heap size of a JVM. It overrides a size from the environment that may exceed the memory limit.
 const JAVA_INITIAL_HEAP_MIB: u32 = 64;
 
-/// A language's program, and how it is started.
+/// A Python or Java executable and the command line that starts the harness with it.
 #[derive(Clone, Debug)]
 pub(super) struct Runtime {
     pub(super) language: Language,
@@ -48,7 +48,7 @@ pub(super) struct Runtime {
 }
 
 impl Runtime {
-    /// The first program that will do, and a process of it.
+    /// Finds the first usable runtime for `language` and returns it with a running harness process.
     pub(super) fn find(language: Language, cache: &Path) -> Result<(Self, Process), ExerciseError> {
         match language {
             Language::Python => Self::python(),
@@ -56,7 +56,7 @@ impl Runtime {
         }
     }
 
-    /// Another process.
+    /// Starts a new harness process.
     pub(super) fn start(&self) -> Result<Process, ExerciseError> {
         match Process::start(&mut self.command()) {
             Ok((process, _)) => Ok(process),
@@ -68,7 +68,7 @@ impl Runtime {
         start_error(&self.program, cause)
     }
 
-    /// What loading may take beside a call's own time.
+    /// Returns the extra time allowed for compiling a file, in seconds, on top of the normal call timeout.
     pub(super) fn compile_seconds_max(&self) -> u32 {
         match self.language {
             Language::Python => 0,
@@ -84,7 +84,7 @@ impl Runtime {
         }
         // Python 2 rejects the equivalent option, `-X utf8`.
         command.env("PYTHONUTF8", "1");
-        // A set has the same order in every process: the same seed shows the same failure.
+        // Fix the hash seed so that sets iterate in the same order in every process, which makes failures reproducible.
         command.env("PYTHONHASHSEED", "0");
         command
     }

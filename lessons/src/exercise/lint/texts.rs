@@ -1,4 +1,4 @@
-//! What can be said of an exercise without running it.
+//! Static lint checks, which don't run an exercise's Python or Java code.
 
 use kvorum::base::rng::Rng;
 
@@ -8,12 +8,12 @@ use crate::exercise::find;
 use crate::exercise::form::Step;
 use crate::exercise::language::Language;
 
-/// A line of a solution that is shorter than this may stand in a hint.
+/// The minimum length of a solution line, in characters, that counts as a giveaway if a hint contains it.
 const TELLING_CHARS: usize = 24;
-/// Columns of the task's lines: it stands in the learner's file, and in a terminal.
+/// The maximum width of a line in the task, which is shown in the learner's file and in a terminal.
 const TASK_COLUMNS_MAX: usize = 80;
 
-/// What is wrong with the card, the texts and what is sent.
+/// Returns the problems in an exercise's metadata, task, hints and generated calls.
 pub(super) fn findings(exercise: &Exercise) -> Vec<String> {
     let mut findings = card(exercise);
     findings.extend(task(exercise));
@@ -44,7 +44,7 @@ fn card(exercise: &Exercise) -> Vec<String> {
 }
 
 fn task(exercise: &Exercise) -> Vec<String> {
-    // In Java a name is shorter by its underscores.
+    // Check the Python version, because camel case makes the Java names shorter.
     let task = exercise.task(Language::Python);
     let lines = (1..).zip(task.lines().map(|line| line.chars().count()));
     let long = lines.filter(|(_, columns)| *columns > TASK_COLUMNS_MAX);
@@ -54,7 +54,7 @@ fn task(exercise: &Exercise) -> Vec<String> {
     told.collect()
 }
 
-/// Hints do not give the solution away, and every gap of a starter is filled.
+/// Checks that no hint quotes the solution and that every placeholder in the starter is filled.
 fn given(exercise: &Exercise) -> Vec<String> {
     let mut findings = Vec::new();
     for language in Language::ALL {
@@ -71,7 +71,7 @@ fn given(exercise: &Exercise) -> Vec<String> {
     findings
 }
 
-/// What is sent is what the text allows, and names.
+/// Checks that the tests make only calls that the task allows and mentions.
 fn steps(exercise: &Exercise) -> Vec<String> {
     let checks = &exercise.checks;
     let task = exercise.task(Language::Python);

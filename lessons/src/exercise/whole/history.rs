@@ -1,42 +1,42 @@
-//! What clients asked the learner's nodes, and what they were told.
+//! The history of client requests to the learner's nodes, and of their outcomes.
 
 use kvorum::NodeId;
 
 use crate::exercise::form::Step;
 use crate::exercise::value::Value;
 
-/// A request.
+/// A client request and its outcome.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Asked {
-    /// The node that took it.
+    /// The node that received the request.
     pub via: NodeId,
-    /// What was asked.
+    /// The operation and its arguments.
     pub step: Step,
-    /// Its place in the order of all questions and answers.
+    /// The logical time at which the request started, in the total order of all requests and responses.
     pub called: u64,
-    /// How it ended.
+    /// The outcome of the request.
     pub ended: Ended,
 }
 
-/// How a request ended.
+/// The outcome of a client request.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Ended {
-    /// It has not: whether it takes effect, nobody knows.
+    /// The request has had no response, so it may or may not take effect.
     Open,
-    /// As an [`Open`](Self::Open) one, and the client was told so.
+    /// The node reported a failure. As with [`Open`](Self::Open), the request may or may not take effect.
     Failed,
-    /// With this answer, at that place in the order.
+    /// The request succeeded with this result at this logical time.
     Done(Value, u64),
 }
 
 impl Asked {
-    /// Whether it was done before the other was asked.
+    /// Returns whether this request succeeded before `other` started.
     #[must_use]
     pub fn precedes(&self, other: &Self) -> bool {
         matches!(self.ended, Ended::Done(_, at) if at < other.called)
     }
 
-    /// The answer, where there is one.
+    /// Returns the result if the request succeeded.
     #[must_use]
     pub fn answer(&self) -> Option<&Value> {
         match &self.ended {

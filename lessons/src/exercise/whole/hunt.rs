@@ -1,4 +1,4 @@
-//! Looking for a seed that breaks a learner's node.
+//! Searches for a seed that makes a learner's node fail.
 
 use std::path::Path;
 use std::sync::{Arc, Mutex};
@@ -10,12 +10,12 @@ use crate::exercise::error::ExerciseError;
 use crate::exercise::form::Layer;
 use crate::exercise::harness::Harness;
 
-/// Plays, for each seed, the first scene of every stage that has a network, and gives the first seed of which one fails,
-/// with the failure at its smallest: `check` with that seed plays the same scene. After each seed that holds, `go_on` says
-/// whether to. A file that does not load fails with the first seed.
+/// For each seed, runs the first scenario of every multi-node stage. Returns the first failing seed and its shrunk
+/// failure, which `check` reproduces with the same seed. After each passing seed, `go_on` decides whether to continue.
+/// A file that doesn't load fails on the first seed.
 ///
 /// # Errors
-/// [`ExerciseError`] for what is not the learner's fault.
+/// Returns [`ExerciseError`] for problems that the learner's code didn't cause.
 pub fn first_broken(
     exercise: &Exercise,
     harness: &Arc<Mutex<Harness>>,

@@ -1,8 +1,8 @@
-//! Exercises whose learner writes a whole node: several of them run in a simulated network, and what clients were told
-//! is judged.
+//! Tests for exercises in which the learner implements a whole node. Several nodes run on a simulated network, and the
+//! responses to clients are checked for consistency.
 //!
-//! An [`Ordeal`] draws [`Scene`]s, stage by stage; a world plays them. The first that breaks a rule is made smaller, and
-//! shown as a script.
+//! An [`Ordeal`] generates random [`Scene`]s for each stage, and the simulator runs them. The first scene that violates
+//! a rule is shrunk and shown as a script.
 
 mod history;
 mod hunt;
@@ -21,31 +21,32 @@ pub use hunt::first_broken;
 pub use scene::{Act, Scene};
 pub use world::USUAL;
 
-/// What is checked of a whole node. Its adapter has `run`, `done` and `held` beside `new`: see that of `tiny-dynamo`.
+/// The test suite for a whole-node exercise. The exercise's adapter must define `new`, `run`, `done` and `held`, as the
+/// adapter of `tiny-dynamo` does.
 #[derive(Clone, Copy, Debug)]
 pub struct Ordeal {
-    /// In their order, each harder than the one before.
+    /// The test stages, in order of increasing difficulty.
     pub stages: &'static [Stage],
-    /// Judges one answer, by its place, by all that was asked and answered before it. In the end it judges what the
-    /// owners of each key have agreed on, as a `get`. What is wrong it says in a sentence or two.
+    /// Validates the response at the given index against the history so far, and returns a short explanation if it is
+    /// wrong. It is also called at the end, with each key's converged value presented as a `get`.
     pub judge: fn(&[Asked], usize) -> Result<(), String>,
 }
 
-/// Something that a cluster of such nodes bears.
+/// A group of random scenarios that test the learner's nodes under one kind of fault.
 #[derive(Clone, Copy, Debug)]
 pub struct Stage {
-    /// What it is, a sentence without its full stop.
+    /// A description of the stage, as a sentence without a final period.
     pub name: &'static str,
-    /// Where it belongs.
+    /// The test layer under which this stage is reported.
     pub layer: Layer,
-    /// How many scenes are drawn.
+    /// The number of random scenarios to run.
     pub cases: u32,
-    /// Draws one.
+    /// Generates one random scenario.
     pub draw: fn(&mut Rng) -> Scene,
 }
 
 impl Stage {
-    /// What its scenes are drawn from.
+    /// Returns the random number generator for this stage's scenarios, derived from `seed` and the stage's name.
     fn rng(&self, seed: u64) -> Rng {
         Rng::from_seed(hash64_with(seed, self.name.as_bytes()))
     }

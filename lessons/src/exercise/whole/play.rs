@@ -1,4 +1,4 @@
-//! Playing a scene to its end, and making one that fails small.
+//! Runs a whole-node scenario to completion, and shrinks a scenario that fails.
 #![expect(
     clippy::disallowed_methods,
     reason = "a learner's patience is kept to by the clock"
@@ -23,45 +23,45 @@ use crate::exercise::form::Step;
 use crate::exercise::harness::{Harness, Raised};
 use crate::exercise::value::Value;
 
-/// By when the owners of a key agree, after the last fault.
+/// The time allowed for a key's replicas to converge after the last fault.
 const SETTLE: Duration = Duration::from_secs(5);
-/// Between two looks at whether they do.
+/// The interval between two convergence checks.
 const LOOK: Duration = Duration::from_millis(500);
-/// How often a failure may be made smaller.
+/// The maximum number of attempts when shrinking a failing scenario.
 const SHRINK_TRIES_MAX: usize = 400;
 
-/// A scene that failed.
+/// A failed scenario, with the information needed to report it.
 pub(in crate::exercise) struct BrokenPromise {
     pub(in crate::exercise) what: Broken,
-    /// What happened up to there, as a script.
+    /// The scenario up to the failure, as script lines.
     pub(in crate::exercise) script: Vec<String>,
-    /// The acts that it took, and whether it took what comes after them.
+    /// The number of actions that ran before the failure. `then` records whether the convergence phase also ran.
     acts: usize,
     then: Then,
-    /// Every event of it.
+    /// The trace of all events in the run.
     pub(in crate::exercise) trace: Trace,
-    /// When the last act began.
+    /// The simulated time at which the last action started.
     pub(in crate::exercise) last: Mono,
     pub(in crate::exercise) printed: String,
     pub(in crate::exercise) more: u64,
 }
 
-/// How.
+/// The cause of a failure: an error in the learner's code, or a violated rule.
 pub(in crate::exercise) enum Broken {
     Raised(Raised),
     Rule(String),
 }
 
-/// What comes after the acts of a scene.
+/// The phase that follows a scenario's last action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::exercise) enum Then {
-    /// Every fault ends, and the owners of each key have to agree.
+    /// End all faults and require the replicas of each key to converge.
     Settle,
-    /// Nothing.
+    /// End the run without checking convergence.
     Stop,
 }
 
-/// Plays a scene.
+/// Runs a scenario with the learner's nodes and returns the failure, if any.
 pub(in crate::exercise) fn play(
     ordeal: &Ordeal,
     harness: &Mutex<Harness>,
@@ -88,10 +88,10 @@ pub(in crate::exercise) fn play(
     }
 }
 
-/// The script, as far as it was played.
+/// The part of a scenario that has run so far, recorded for the failure's script.
 #[derive(Default)]
 struct ScriptLines {
-    /// Each with the request that it made.
+    /// Each action that ran, with the index of the client request that it made, if any.
     acts: Vec<(Act, Option<usize>)>,
     last: Mono,
     seen: Vec<String>,
@@ -159,7 +159,7 @@ impl ScriptLines {
     }
 }
 
-/// Ends every fault, and waits until the owners of each key agree.
+/// Ends all faults and waits for the replicas of each key to converge.
 fn settle(world: &mut NodeWorld<'_>, scene: &Scene, lines: &mut ScriptLines) -> Result<(), Halt> {
     for node in (1..=scene.nodes).map(NodeId) {
         if world.is_up(node) {
@@ -209,7 +209,7 @@ fn settle(world: &mut NodeWorld<'_>, scene: &Scene, lines: &mut ScriptLines) -> 
     Ok(())
 }
 
-/// Leaves out what does not matter, for as long as something still fails, until `end`.
+/// Shrinks a failing scenario by removing actions for as long as it still fails, until the deadline `end`.
 pub(in crate::exercise) fn smallest(
     ordeal: &Ordeal,
     harness: &Mutex<Harness>,

@@ -1,4 +1,5 @@
-//! What befalls a cluster of the learner's nodes, as data: it is drawn, made smaller, and shown as a script.
+//! Scenarios for a cluster of the learner's nodes. They are plain data, so that they can be generated, shrunk and
+//! printed as scripts.
 
 use core::fmt;
 use core::time::Duration;
@@ -12,53 +13,53 @@ use kvorum::sim::{ClockFault, Delay, NetworkConfig};
 use crate::exercise::form::Step;
 use crate::exercise::value::Value;
 
-/// A run, before it is run.
+/// A test scenario: a cluster layout and a sequence of requests and faults.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scene {
-    /// The nodes, from n1 on.
+    /// The number of nodes, which are named n1, n2 and so on.
     pub nodes: u32,
-    /// For each key the nodes that keep it.
+    /// The replicas of each key.
     pub owners: BTreeMap<String, Vec<NodeId>>,
-    /// What happens, one after the other.
+    /// The actions to run, in order.
     pub acts: Vec<Act>,
-    /// What the network draws from.
+    /// The seed for the simulated network's randomness.
     pub seed: u64,
 }
 
-/// One thing that happens.
+/// One action in a scenario, such as a client request or a fault.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Act {
-    /// A client asks a node. The step's first argument is the key.
+    /// A client sends a request to a node. The step's first argument is the key.
     Ask {
-        /// The node.
+        /// The node that receives the request.
         via: NodeId,
-        /// What.
+        /// The operation and its arguments.
         step: Step,
-        /// Whether the next thing happens after the answer.
+        /// Whether to wait for the response before the next action.
         waits: bool,
     },
-    /// Time passes.
+    /// Simulated time advances by this duration.
     Run(Duration),
-    /// A node is killed, after it has done so many things more.
+    /// A node is killed after this many more sends, saves or replies.
     Kill(NodeId, u32),
-    /// A node starts again, with what it has saved.
+    /// A node restarts with only the data that it has saved.
     Restart(NodeId),
-    /// A node stands still; what comes for it waits.
+    /// A node pauses for this duration. Its incoming events are queued until it resumes.
     Pause(NodeId, Duration),
-    /// A node is cut off from all others.
+    /// A node is partitioned from all other nodes.
     Isolate(NodeId),
-    /// The network is split in two.
+    /// The network is partitioned into these two groups.
     Partition(Vec<NodeId>, Vec<NodeId>),
-    /// Every cut ends.
+    /// All network partitions heal.
     Heal,
-    /// Something befalls a node's clock.
+    /// A fault is injected into a node's clock.
     Clock(NodeId, ClockFault),
-    /// The network behaves otherwise.
+    /// The network's delay, loss and duplication settings change.
     Network(NetworkConfig),
 }
 
 impl Scene {
-    /// A cluster in which nothing happens yet. Each key has `copies` owners, drawn.
+    /// Creates a scenario with no actions, in which each key has `copies` randomly chosen replicas.
     #[must_use]
     pub fn new(nodes: u32, copies: usize, keys: &[&str], rng: &mut Rng) -> Self {
         let owners = keys.iter().map(|key| {
@@ -76,7 +77,7 @@ impl Scene {
         }
     }
 
-    /// Any of its nodes.
+    /// Returns a random node of the cluster.
     pub fn node(&self, rng: &mut Rng) -> NodeId {
         NodeId(rng.between(1, u64::from(self.nodes)) as u32)
     }
@@ -116,20 +117,20 @@ impl fmt::Display for Act {
     }
 }
 
-/// What a client asks, as a line of a script: `add cart1 milk`.
+/// Formats a client request as a script line, such as `add cart1 milk`.
 pub(super) fn asked(step: &Step) -> String {
     let with = step.with.iter().filter_map(Value::text);
     let words: Vec<&str> = [step.method].into_iter().chain(with).collect();
     words.join(" ").trim_end().to_owned()
 }
 
-/// `n1 n2`.
+/// Formats node names separated by spaces, such as `n1 n2`.
 pub(super) fn named(nodes: &[NodeId]) -> String {
     let names: Vec<String> = nodes.iter().map(ToString::to_string).collect();
     names.join(" ")
 }
 
-/// An answer after an arrow: `eggs, milk`.
+/// Formats a result as it appears after `->` in a script, such as `eggs, milk`.
 pub(super) fn told(answer: &Value) -> String {
     match answer.texts() {
         Some(items) if items.is_empty() => "(nothing)".to_owned(),

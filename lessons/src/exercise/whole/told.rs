@@ -1,4 +1,4 @@
-//! A whole node's checks, and how a failure of theirs is told.
+//! Runs the test stages of a whole-node exercise and builds the failure report.
 #![expect(
     clippy::disallowed_methods,
     reason = "a learner's patience is kept to by the clock"
@@ -16,15 +16,15 @@ use crate::exercise::failure::{Failure, Happened, Run};
 use crate::exercise::form::Layer;
 use crate::exercise::harness::Raised;
 
-/// How long a failure may be made smaller.
+/// The time limit for shrinking a failing scenario.
 const SHRINKING: Duration = Duration::from_secs(8);
-/// Lines of the picture in characters.
+/// The maximum height of a failed run's text diagram, in lines.
 const EVENTS_LINES_MAX: usize = 24;
-/// And their columns.
+/// The width of a failed run's text diagram, in columns.
 const EVENTS_COLUMNS: usize = 76;
 
 impl Trial<'_> {
-    /// Plays scenes of each stage until one fails.
+    /// Runs the scenarios of each stage in order and returns the first failure.
     pub(in crate::exercise) fn ordeal(
         &mut self,
         ordeal: &Ordeal,
@@ -38,7 +38,7 @@ impl Trial<'_> {
         Ok(None)
     }
 
-    /// Plays the first scenes of a stage, up to one that fails.
+    /// Runs up to `cases_max` scenarios of a stage and returns the first failure.
     pub(super) fn stage(
         &mut self,
         ordeal: &Ordeal,
@@ -79,7 +79,7 @@ impl Trial<'_> {
             max_lines: Some(EVENTS_LINES_MAX),
             ..SpacetimeOptions::default()
         };
-        // Of a long run the end matters.
+        // Show only the events since the last action, because the end of a long run matters most.
         let end = SpacetimeOptions {
             from: Some(miss.last),
             ..options.clone()
@@ -105,7 +105,7 @@ impl Trial<'_> {
     }
 }
 
-/// The method of the learner's that was called.
+/// Returns the name of the outermost learner method on the stack when the error occurred.
 fn entered(raised: &Raised) -> String {
     let frames = match raised {
         Raised::Exception { frames, .. } | Raised::Stuck { frames } => frames.as_slice(),

@@ -1,13 +1,13 @@
-//! A cluster of the learner's nodes on the engine's own network, clocks and generator.
+//! Simulates a cluster of the learner's nodes, using the engine's network, clocks and random number generator.
 //!
 //! ```text
-//!   scene --> world --> one call for each 10 ms in which something happens --> the learner's process
+//!   scene --> world --> one call for each 10 ms window that has events --> the learner's process
 //!               ^                                                               |
 //!               '---------- what each node sent, saved and answered ------------'
 //! ```
 //!
-//! No message takes less than [`WINDOW`], so nothing that a node does touches another one within it: what happens in a
-//! window goes over in one call.
+//! Every message takes at least [`WINDOW`] to arrive, so nodes can't affect each other within one window. All events in
+//! a window can therefore be sent to the learner's process in a single call.
 
 mod clients;
 mod nodes;
@@ -30,10 +30,10 @@ use crate::exercise::form::Step;
 use crate::exercise::harness::{Harness, Raised};
 use crate::exercise::value::Value;
 
-/// The shortest way of a message: long enough that few calls do for a run.
+/// The minimum message delay. It is long enough that a run needs only a few calls to the learner's process.
 const WINDOW: Duration = Duration::from_millis(10);
-/// The network where nothing is wrong with it: most messages take up to 20 ms, one in twenty more than 100. No other
-/// may be faster.
+/// The healthy network: most messages take up to 20 ms, and one in twenty takes more than 100 ms. No other
+/// configuration may have a lower minimum delay.
 pub const USUAL: NetworkConfig = NetworkConfig {
     delay_min: WINDOW,
     delay_max: WINDOW,
@@ -46,16 +46,16 @@ pub const USUAL: NetworkConfig = NetworkConfig {
     reorder: 0.0,
     reorder_by: Duration::ZERO,
 };
-/// How often each node's timer comes.
+/// The interval at which each node's timer fires.
 const TIMER: Duration = Duration::from_millis(200);
 
-/// Why a run ends before its scene does.
+/// The reason that a run stopped before the end of its scenario.
 pub(super) enum Halt {
-    /// The learner's code raised, or hangs.
+    /// The learner's code threw an exception, timed out or exited.
     Raised(Raised),
-    /// A rule was broken.
+    /// The learner's nodes violated a rule, which the string describes.
     Broken(String),
-    /// Nothing of the learner's.
+    /// An error occurred that the learner's code didn't cause.
     Failed(ExerciseError),
 }
 
@@ -65,10 +65,10 @@ impl From<ExerciseError> for Halt {
     }
 }
 
-/// Of each key what each of its owners alone holds.
+/// For each key, the value that each of its replicas stores locally.
 pub(super) type HeldMessage<'a> = Vec<(&'a str, Vec<(NodeId, Value)>)>;
 
-/// What comes to a node.
+/// An event to be delivered to a node.
 #[derive(Clone, Debug)]
 enum ComingMessage {
     Message {
@@ -109,14 +109,14 @@ pub(super) struct NodeWorld<'a> {
     judge: fn(&[Asked], usize) -> Result<(), String>,
     pub(super) trace: Trace,
     messages: u64,
-    /// Messages since a time.
+    /// The start of the current one-second rate limit window, and the number of messages sent in it.
     lately: (Mono, u32),
     pub(super) printed: String,
     pub(super) more: u64,
 }
 
 impl<'a> NodeWorld<'a> {
-    /// Every node up, and its disk empty.
+    /// Creates a cluster in which every node is up and has an empty disk.
     pub(super) fn new(
         mut harness: MutexGuard<'a, Harness>,
         scene: &'a Scene,
@@ -163,7 +163,8 @@ impl<'a> NodeWorld<'a> {
         Ok(world)
     }
 
-    /// Lets one thing of the scene happen. One that cannot be, such as the end of a node that is down, is none.
+    /// Applies one action of the scenario. An action that doesn't apply, such as killing a node that is down, is
+    /// ignored.
     pub(super) fn act(&mut self, act: &Act) -> Result<(), Halt> {
         match act {
             Act::Ask { via, step, waits } => self.ask(*via, step, *waits)?,
@@ -226,7 +227,7 @@ impl<'a> NodeWorld<'a> {
             .is_some_and(|machine| machine.is_up)
     }
 
-    /// Lets everything happen up to a time.
+    /// Processes all events up to the time `until`.
     pub(super) fn run(&mut self, until: Mono) -> Result<(), Halt> {
         while self.post.next_at().is_some_and(|at| at <= until) {
             self.window(until)?;
@@ -246,7 +247,7 @@ impl<'a> NodeWorld<'a> {
         self.tell(node, "start", Vec::new())
     }
 
-    /// The next stretch of time in which something happens.
+    /// Delivers the next batch of events that fall within one `WINDOW`, up to `until`.
     fn window(&mut self, until: Mono) -> Result<(), Halt> {
         let Some(first) = self.post.next_at() else {
             return Ok(());
@@ -272,7 +273,7 @@ impl<'a> NodeWorld<'a> {
         self.overdue()
     }
 
-    /// What waited for a node comes now, in its order.
+    /// Resumes a node whose pause has ended, and appends its queued events to `comes` in order.
     fn resume(&mut self, at: Mono, node: NodeId, comes: &mut Vec<(Mono, Posted<ComingMessage>)>) {
         let machine = self.machines.get_mut(&node);
         if let Some(machine) = machine.filter(|machine| machine.paused_until <= Some(at)) {

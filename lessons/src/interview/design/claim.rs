@@ -1,4 +1,5 @@
-//! Claims: sentences of a small vocabulary, each tied to a check.
+//! Parses a design's claims. A claim is a guarantee written in one of a few fixed sentence forms, each of which has a
+//! simulator check.
 
 use core::fmt;
 use core::time::Duration;
@@ -9,55 +10,55 @@ use kvorum_quiz::typed;
 
 use crate::interview::scenario::{ClientOperation, OperationKind, Scenario};
 
-/// What a design promises.
+/// A guarantee that a design claims to provide. The string fields are operation names.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Claim {
-    /// What an acknowledged operation wrote is there when the fault is over.
+    /// Every acknowledged write of this operation survives a fault.
     Kept(String),
-    /// The operation is carried out, whoever asks.
+    /// The operation stays available to all clients during a fault.
     Answered(String),
-    /// The operation is carried out for who asks on the larger side of a fault.
+    /// The operation stays available to clients on the majority side of a fault.
     MajorityServed(String),
-    /// A read that is answered shows what was written before it, up to this long before.
+    /// A successful read sees every write that was acknowledged at least `within` earlier.
     Shows {
-        /// The operation that reads.
+        /// The name of the read operation.
         read: String,
-        /// The one that writes.
+        /// The name of the write operation.
         write: String,
-        /// How long it may take to be seen.
+        /// The maximum staleness. Zero means that writes are visible immediately.
         within: Duration,
     },
-    /// What was deleted does not return.
+    /// A deleted item never reappears.
     StaysDeleted,
-    /// Who is cut off with the smaller part is refused.
+    /// Clients on the minority side of a network partition get an error.
     MinorityRefuses(String),
-    /// Of two clients one gets it.
+    /// If two clients compete for the same resource, at most one succeeds.
     OneWins(String),
-    /// An operation that is sent twice, as its answer was lost, counts once.
+    /// An operation that is retried after a lost response is applied only once.
     CountsOnce(String),
-    /// The operation takes less than this.
+    /// The operation's latency is below this duration.
     Fast(String, Duration),
-    /// A value is gone so long after it was written.
+    /// A value expires within this duration after it is written.
     Ends(Duration),
-    /// The busiest node does at most so many times its share of a hot item's work.
+    /// The busiest node handles at most this multiple of the average load from a hot item.
     EvenLoad(f64),
-    /// At most so many times the limit gets through.
+    /// A rate limiter admits at most this multiple of its limit.
     LimitHolds(f64),
-    /// A read of an item that bots write 500 times a second finds at most so many versions.
+    /// A read returns at most this many siblings while bots write the item 500 times per second.
     FewVersions(String, f64),
 }
 
-/// One sentence of the vocabulary.
+/// A sentence template for one kind of claim.
 #[derive(Clone, Copy, Debug)]
 struct Form {
-    /// The sentence, with its places: `no {operation} is refused`.
+    /// The sentence with its placeholders, such as `no {operation} is refused`.
     sentence: &'static str,
-    /// When it holds.
+    /// An explanation of the claim, which is shown in the design template.
     about: &'static str,
     make: fn(Places) -> Claim,
 }
 
-/// What stands in the places of a sentence.
+/// The values parsed from the placeholders of a claim.
 #[derive(Debug, Default)]
 struct Places {
     names: [String; 2],
@@ -82,7 +83,7 @@ fn shows(places: Places) -> Claim {
     }
 }
 
-/// Every sentence.
+/// The sentence templates of all supported claims.
 const FORMS: &[Form] = &[
     form(
         "no acknowledged {write} is lost",
@@ -177,7 +178,7 @@ const FORMS: &[Form] = &[
     ),
 ];
 
-/// What may stand in a place of a sentence.
+/// Returns the kinds of operation that can fill the given placeholder.
 fn kinds(place: &str) -> &'static [OperationKind] {
     match place {
         "{write}" => &[
@@ -203,7 +204,7 @@ fn kinds(place: &str) -> &'static [OperationKind] {
 }
 
 impl Form {
-    /// Whether the sentence can be said of a scenario at all.
+    /// Returns whether this kind of claim applies to `scenario`.
     fn fits(&self, scenario: &Scenario) -> bool {
         match self.sentence {
             "a deleted item stays deleted" => scenario.doing(OperationKind::Delete).is_some(),
@@ -214,10 +215,10 @@ impl Form {
 }
 
 impl Claim {
-    /// Understands a sentence.
+    /// Parses a claim from its sentence.
     ///
     /// # Errors
-    /// In words, what is wrong with it, and the nearest sentence that would do.
+    /// Returns a message that describes the problem and suggests the closest valid claim.
     pub fn read(scenario: &Scenario, text: &str) -> Result<Self, String> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let fitting = FORMS.iter().filter(|form| form.fits(scenario));
@@ -239,7 +240,7 @@ impl Claim {
     }
 }
 
-/// A time of a claim: no trial lasts longer than a run may.
+/// Parses the duration in a claim. It must be positive and no longer than the simulator's maximum run time.
 fn time(text: &str) -> Result<Duration, String> {
     let seconds = typed::seconds(text)?;
     match seconds > 0.0 && seconds <= RUN_SECONDS_MAX as f64 {
@@ -251,7 +252,7 @@ fn time(text: &str) -> Result<Duration, String> {
     }
 }
 
-/// The words of each place, where the sentence is of this form.
+/// Matches `words` against a sentence template. Returns each placeholder with its text, or `None` if they don't match.
 fn filled<'a>(sentence: &'a str, words: &[&str]) -> Option<Vec<(&'a str, String)>> {
     let Some((first, rest)) = sentence
         .split_once(' ')
@@ -263,7 +264,7 @@ fn filled<'a>(sentence: &'a str, words: &[&str]) -> Option<Vec<(&'a str, String)
         let same = words.first()?.eq_ignore_ascii_case(first);
         return same.then(|| filled(rest, &words[1..])).flatten();
     }
-    // A time may be written with a blank: 5 ms.
+    // A duration may span two words, as in `5 ms`.
     let most = if first == "{time}" { 2 } else { 1 };
     (1..=most.min(words.len())).find_map(|count| {
         let mut places = filled(rest, &words[count..])?;
@@ -298,7 +299,7 @@ fn unknown(scenario: &Scenario, text: &str) -> String {
     }
 }
 
-/// The sentences that can be said of a scenario, `no add|page is refused`, each with when it holds.
+/// Returns the claims available in a scenario, such as `no add|page is refused`, each with its explanation.
 pub(super) fn choices(scenario: &Scenario) -> Vec<(String, &'static str)> {
     let fitting = FORMS.iter().filter(|form| form.fits(scenario));
     let mut said: Vec<(String, &str)> = Vec::new();
@@ -310,7 +311,7 @@ pub(super) fn choices(scenario: &Scenario) -> Vec<(String, &'static str)> {
             word => word.to_owned(),
         });
         let words: Vec<String> = words.collect();
-        // A place that nothing can fill leaves a sentence that nobody can say.
+        // Skip a claim if the scenario has no operation for one of its placeholders.
         if !words.contains(&String::new()) {
             said.push((words.join(" "), form.about));
         }
@@ -318,7 +319,7 @@ pub(super) fn choices(scenario: &Scenario) -> Vec<(String, &'static str)> {
     said
 }
 
-/// Every claim that can be made of a scenario, with a usual number where one belongs.
+/// Returns every valid claim for a scenario, with example values for durations and numbers.
 #[must_use]
 pub fn sentences(scenario: &Scenario) -> Vec<String> {
     let fitting = FORMS.iter().filter(|form| form.fits(scenario));
@@ -327,7 +328,7 @@ pub fn sentences(scenario: &Scenario) -> Vec<String> {
         .collect()
 }
 
-/// A sentence with each operation that may stand in its places.
+/// Expands a sentence template with every combination of operations that fits its placeholders.
 fn said_of(scenario: &Scenario, sentence: &str) -> Vec<String> {
     let mut made = vec![String::new()];
     for word in sentence.split(' ') {
@@ -347,7 +348,7 @@ fn said_of(scenario: &Scenario, sentence: &str) -> Vec<String> {
     made
 }
 
-/// The operations that may stand in a place.
+/// Returns the names of the scenario's operations that can fill the given placeholder.
 fn names<'a>(scenario: &'a Scenario, place: &str) -> Vec<&'a str> {
     let fits = |known: &&ClientOperation| kinds(place).contains(&known.kind);
     let fitting = scenario.operations.iter().filter(fits);
@@ -386,7 +387,7 @@ impl fmt::Display for Claim {
     }
 }
 
-/// A time as the scenario language takes it: `30m`, `1500us`.
+/// Formats a duration in the syntax of scenario scripts, such as `30m` or `1500us`.
 #[must_use]
 pub fn span(span: Duration) -> String {
     const UNITS: [(u128, &str); 5] = [

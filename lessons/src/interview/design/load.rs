@@ -1,4 +1,4 @@
-//! The load of a design, and the worksheet's inputs that follow from it.
+//! Converts a design's workload into inputs for the capacity estimate.
 
 use kvorum::blocking::owners_needed;
 use kvorum::node::Level;
@@ -8,7 +8,7 @@ use super::Design;
 use crate::estimate::Inputs;
 use crate::interview::scenario::{OperationKind, Scenario};
 
-/// An input of the worksheet that a design's file gives: its name, as `kvorum estimate` has it, and what it is.
+/// The settings of a design's `[load]` section, as name and description. The names match those of `kvorum estimate`.
 pub(super) const INPUTS: &[(&str, &str)] = &[
     ("users", "daily active users"),
     ("requests", "requests per user per day"),
@@ -18,7 +18,7 @@ pub(super) const INPUTS: &[(&str, &str)] = &[
     ("item", "size of one item in bytes, including its key"),
 ];
 
-/// Sets an input by its name.
+/// Parses `text` and stores it in the workload input called `name`.
 pub(super) fn set(load: &mut Inputs, name: &str, text: &str) -> Result<(), String> {
     match name {
         "users" => load.users = typed::count(text)?,
@@ -38,11 +38,11 @@ pub(super) fn set(load: &mut Inputs, name: &str, text: &str) -> Result<(), Strin
     Ok(())
 }
 
-/// The load that a scenario speaks of.
+/// Returns the workload that a scenario specifies.
 pub(super) fn of(scenario: &Scenario) -> Inputs {
     let mut load = Inputs::default();
     for (name, text) in &scenario.load {
-        // The tests read every scenario.
+        // This can't fail, because the tests parse every scenario.
         let set = set(&mut load, name, text);
         debug_assert_eq!(set, Ok(()), "{}: {name}", scenario.id);
     }
@@ -50,7 +50,8 @@ pub(super) fn of(scenario: &Scenario) -> Inputs {
 }
 
 impl Design {
-    /// What the estimate's worksheet takes: the load, with the copies, zones and reads of this design.
+    /// Returns the inputs for the capacity estimate: the workload, plus this design's replication factor, zones and
+    /// read quorum.
     #[must_use]
     pub fn inputs(&self) -> Inputs {
         let copies = self.number("replication");

@@ -1,4 +1,4 @@
-//! A candidate's design: what the store is, how its clients ask, and what it promises.
+//! A candidate's design: the store's configuration, the clients' consistency levels and the claimed guarantees.
 
 mod claim;
 mod load;
@@ -20,30 +20,30 @@ use kvorum::script::nearest;
 use super::scenario::{ClientOperation, OperationKind, Scenario};
 use crate::estimate::Inputs;
 
-/// Copies of a key in a trial.
+/// The highest replication factor that a design may use.
 const COPIES_MAX: u32 = 9;
-/// Zones in a trial.
+/// The highest number of zones that a design may use.
 const ZONES_MAX: u32 = 9;
 
-/// A design, as its file has it. See [`template`] for what stands there.
+/// A parsed design file. See [`template`] for the format.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Design {
-    /// What it is for.
+    /// The interview scenario that the design addresses.
     pub scenario: &'static Scenario,
-    /// What it promises.
+    /// The guarantees that the design claims to provide.
     pub claims: Vec<Claim>,
-    /// The load that it is made for.
+    /// The workload that the design must handle.
     pub load: Inputs,
     settings: BTreeMap<&'static str, String>,
     levels: BTreeMap<String, String>,
 }
 
-/// What is wrong with a design's file.
+/// An error in a design file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// The line, from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// What is wrong, and what to write instead.
+    /// A description of the error and how to fix it.
     pub message: String,
 }
 
@@ -54,42 +54,44 @@ impl fmt::Display for Problem {
 }
 
 impl Design {
-    /// Reads a design's file.
+    /// Parses a design file.
     ///
     /// # Errors
-    /// All that is wrong with it, line by line.
+    /// Returns every problem in the file, sorted by line.
     pub fn read(text: &str) -> Result<Self, Vec<Problem>> {
         read::read(text, None)
     }
 
-    /// Reads a design's file for a scenario that is not among [`scenario::all`](super::scenario::all): an author's.
+    /// Parses a design file for a scenario that is not in [`scenario::all`](super::scenario::all), such as one that an
+    /// author is editing.
     ///
     /// # Errors
-    /// As [`Design::read`].
+    /// Returns the same errors as [`Design::read`].
     pub fn read_for(scenario: &'static Scenario, text: &str) -> Result<Self, Vec<Problem>> {
         read::read(text, Some(scenario))
     }
 
-    /// A setting as the file writes it, or what holds where it does not: `conflict` is `siblings`.
+    /// Returns the value of a setting, or its default if the file omits it. For example, `conflict` defaults to
+    /// `siblings`.
     #[must_use]
     pub fn setting(&self, name: &str) -> &str {
         let usual = setting::find(name).map_or("", |setting| setting.usual);
         self.settings.get(name).map_or(usual, String::as_str)
     }
 
-    /// Whether a setting differs from what holds where nothing is said.
+    /// Returns whether a setting differs from its default.
     pub(super) fn says_other(&self, name: &str) -> bool {
         let usual = setting::find(name).map_or("", |setting| setting.usual);
         self.setting(name) != usual
     }
 
-    /// A setting that is a whole number; 0 for one that is none.
+    /// Returns a setting as an integer, or 0 if it isn't one.
     #[must_use]
     pub fn number(&self, name: &str) -> u32 {
         self.setting(name).parse().unwrap_or(0)
     }
 
-    /// How many copies answer an operation before its client hears of it: `2`, `quorum`.
+    /// Returns the consistency level of an operation, such as `2` or `quorum`.
     #[must_use]
     pub fn level(&self, operation: &str) -> &str {
         let usual = match self.is_agreed() {
@@ -99,13 +101,13 @@ impl Design {
         self.levels.get(operation).map_or(usual, String::as_str)
     }
 
-    /// Whether the owners of a key agree on each change of it.
+    /// Returns whether every write goes through consensus (`conflict = "cas"`).
     #[must_use]
     pub fn is_agreed(&self) -> bool {
         self.setting("conflict") == "cas"
     }
 
-    /// The same design with another value of a setting, where that makes sense.
+    /// Returns a copy of the design with one setting changed, or `None` if the result is invalid.
     pub(super) fn with(&self, name: &'static str, value: &str) -> Option<Self> {
         let mut other = self.clone();
         other.settings.insert(name, value.to_owned());
@@ -118,7 +120,7 @@ impl Design {
         other.check().is_ok().then_some(other)
     }
 
-    /// The same design with another level of an operation, where that makes sense.
+    /// Returns a copy of the design with one operation's consistency level changed, or `None` if the result is invalid.
     pub(super) fn with_level(&self, operation: &ClientOperation, level: &str) -> Option<Self> {
         let mut other = self.clone();
         other
@@ -127,7 +129,8 @@ impl Design {
         other.check().is_ok().then_some(other)
     }
 
-    /// Checks what stands together, with the name of the setting or operation that does not fit.
+    /// Checks that the settings are compatible with each other. The error holds the name of the offending setting or
+    /// operation, and a message.
     pub(super) fn check(&self) -> Result<(), (String, String)> {
         let conflict = self.setting("conflict");
         let fit = fitting(self.scenario);
@@ -209,7 +212,7 @@ impl Design {
     }
 }
 
-/// The ways to join concurrent writes that can hold what a scenario stores.
+/// Returns the conflict resolution policies that can represent the scenario's data.
 #[must_use]
 pub fn fitting(scenario: &Scenario) -> &'static [&'static str] {
     let does = |kind| scenario.doing(kind).is_some();

@@ -1,4 +1,4 @@
-//! Reading a design's file: everything that is wrong with it at once, each thing at its line.
+//! Parses a design file and reports all of its errors at once, each with its line number.
 
 use core::ops::Range;
 use std::collections::BTreeMap;
@@ -12,17 +12,17 @@ use crate::interview::scenario::{self, Scenario};
 
 type Value<'a> = Spanned<DeValue<'a>>;
 
-/// The parts of the file that are no settings.
+/// The top-level keys of a design file that aren't settings.
 const PARTS: [&str; 4] = ["scenario", "claims", "levels", "load"];
 
 struct DesignReader<'a> {
     text: &'a str,
     problems: Vec<Problem>,
-    /// Where each setting and each level stands.
+    /// The line number of each setting and each consistency level.
     lines: BTreeMap<String, usize>,
 }
 
-/// Reads a design for the scenario that it names, or for this one.
+/// Parses a design for `scenario`, or for the scenario that the file names if it is `None`.
 pub(super) fn read(
     text: &str,
     scenario: Option<&'static Scenario>,
@@ -37,7 +37,7 @@ pub(super) fn read(
         reader.problem(error.span().unwrap_or_default(), error.message());
     }
     let table = table.into_inner();
-    // With broken lines the rest may be read wrongly.
+    // Stop after TOML syntax errors, because the rest of the file may have been parsed incorrectly.
     let design = match reader.problems.is_empty() {
         true => reader.design(&table, scenario),
         false => None,
@@ -95,7 +95,8 @@ impl DesignReader<'_> {
             );
             self.problem(0..0, message);
         }
-        // Values that make no sense by themselves say nothing of those that stand beside them.
+        // Check the combination of settings. Individually invalid settings were discarded above, so they aren't
+        // reported again.
         if let Err((name, message)) = design.check() {
             let line = self.lines.get(&name).copied().unwrap_or(1);
             self.problems.push(Problem { line, message });
@@ -169,7 +170,7 @@ impl DesignReader<'_> {
             return self.problem(value.span(), format!("{name} must be a word or a number"));
         };
         self.lines.insert(name.to_owned(), line);
-        // Which conflicts there are depends on what is stored.
+        // `Design::check` validates `conflict` later, because the valid policies depend on the scenario's data.
         if name != "conflict"
             && let Err(message) = setting.check(&text)
         {
@@ -225,7 +226,8 @@ impl DesignReader<'_> {
     }
 }
 
-/// A value as the scenario language writes it; none for a list or a table.
+/// Converts a TOML scalar to the syntax of scenario scripts. Returns `None` for other values, such as arrays and
+/// tables.
 fn word(value: &DeValue<'_>) -> Option<String> {
     Some(match value {
         DeValue::String(text) => text.to_string(),

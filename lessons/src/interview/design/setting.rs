@@ -1,19 +1,19 @@
-//! The settings of a design's file.
+//! The settings that a design file can contain.
 
 use kvorum::script;
 
-/// One setting.
+/// The definition of a setting in a design file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DesignSetting {
-    /// Its name; those of the store are those of the scenario language's `cluster` line.
+    /// The setting's name. Store settings have the same names as in a script's `cluster` line.
     pub name: &'static str,
-    /// Its value where the file does not say.
+    /// The default value.
     pub usual: &'static str,
-    /// What it decides.
+    /// A short description, which is shown in the design template.
     pub about: &'static str,
-    /// What it may be, if clients or their data have it; the engine checks what the store has.
+    /// The allowed values of a client-side setting. This is empty for store settings, which the engine validates.
     pub among: &'static [&'static str],
-    /// Whether each scenario asks for it.
+    /// Whether the setting appears in the template of every scenario.
     pub always: bool,
 }
 
@@ -49,13 +49,13 @@ impl DesignSetting {
         }
     }
 
-    /// Whether the store has it, and not its clients.
+    /// Returns whether this setting configures the store, as opposed to its clients.
     #[must_use]
     pub fn is_of_store(&self) -> bool {
         self.among.is_empty()
     }
 
-    /// Checks a value by itself.
+    /// Validates a value for this setting, ignoring all other settings.
     pub(super) fn check(&self, value: &str) -> Result<(), String> {
         if !self.is_of_store() {
             return match self.among.contains(&value) {
@@ -75,13 +75,13 @@ impl DesignSetting {
     }
 }
 
-/// Whether the engine takes a line; else what it says of it.
+/// Validates a script line with the engine's parser, and returns the parser's message if it is invalid.
 pub(super) fn understood(line: &str) -> Result<(), String> {
     let checked = script::check("design", line);
     checked.map(drop).map_err(|error| error.message)
 }
 
-/// A value as the file writes it.
+/// Converts a value from script syntax to TOML. For example, `on` becomes `true`.
 pub(crate) fn written(value: &str) -> String {
     match value {
         "on" => "true".to_owned(),
@@ -91,7 +91,7 @@ pub(crate) fn written(value: &str) -> String {
     }
 }
 
-/// Every setting, in the order of the file.
+/// All settings, in the order in which the template lists them.
 pub const SETTINGS: &[DesignSetting] = &[
     store("nodes", "5", "total number of nodes"),
     store(
@@ -148,7 +148,7 @@ pub const SETTINGS: &[DesignSetting] = &[
     ),
 ];
 
-/// The setting of this name.
+/// Finds a setting by name.
 #[must_use]
 pub fn find(name: &str) -> Option<&'static DesignSetting> {
     SETTINGS.iter().find(|setting| setting.name == name)

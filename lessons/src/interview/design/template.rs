@@ -1,4 +1,4 @@
-//! The file that a candidate fills in.
+//! Generates the design file that a candidate fills in.
 
 use core::fmt::Write;
 
@@ -8,11 +8,11 @@ use super::{DesignSetting, SETTINGS, choices, fitting};
 use crate::estimate::{estimate, shown};
 use crate::interview::scenario::{OperationKind, Scenario};
 
-/// Columns at which comments begin.
+/// The column at which end-of-line comments start.
 const COMMENT_COLUMN: usize = 26;
 
-/// A design's file for a scenario, to be filled in: it reads as it stands, its sizes are those of the estimate, and its
-/// claims are those that the prompt calls for.
+/// Returns the design template for a scenario. The template is valid as is, takes its sizes from the capacity estimate,
+/// and lists the claims that the prompt requires.
 #[must_use]
 pub fn template(scenario: &Scenario) -> String {
     let mut text = format!(
@@ -60,7 +60,7 @@ pub fn template(scenario: &Scenario) -> String {
     text
 }
 
-/// What a setting is until the candidate says otherwise.
+/// Returns a setting's initial value in the template.
 fn value(scenario: &Scenario, setting: &DesignSetting) -> String {
     if let Some(given) = scenario.given.get(setting.name) {
         return given.clone();
@@ -81,7 +81,7 @@ fn commented(text: &mut String, line: &str, about: &str) {
     let _ = writeln!(text, "{line:COMMENT_COLUMN$}# {about}");
 }
 
-/// The lines of the estimate that decide, as comments.
+/// Formats the key lines of the capacity estimate as TOML comments.
 fn worksheet(scenario: &Scenario) -> String {
     let Ok(sheet) = estimate(&load::of(scenario)) else {
         return String::new();

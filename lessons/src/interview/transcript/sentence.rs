@@ -1,16 +1,16 @@
-//! What somebody said, sentence by sentence, so that a mark can quote it.
+//! Splits answers into sentences, so that scoring can match phrases and quote the candidate.
 
 use std::borrow::Cow;
 
 use kvorum_quiz::phrase::{denies, has, normal};
 
-/// One sentence.
+/// A sentence from an answer, normalized for phrase matching.
 #[derive(Clone, Debug)]
 pub struct Sentence<'t> {
-    /// As it was said.
+    /// The original text of the sentence.
     pub text: &'t str,
     plain: String,
-    /// With each number as `0`.
+    /// The normalized text with every number replaced by `0`.
     counted: String,
 }
 
@@ -29,8 +29,8 @@ impl<'t> Sentence<'t> {
         }
     }
 
-    /// Whether it holds a phrase, its last word perhaps only begun; a blank at the end ends that too: `log ` is no
-    /// `login`. `#` stands for a number: `# nodes`.
+    /// Returns whether the sentence contains `phrase`. The phrase's last word matches as a prefix unless it ends with a
+    /// space, so `log ` doesn't match `login`. `#` matches any number, as in `# nodes`.
     #[must_use]
     pub fn says(&self, phrase: &str) -> bool {
         let (text, phrase) = match phrase.contains('#') {
@@ -43,26 +43,26 @@ impl<'t> Sentence<'t> {
         }
     }
 
-    /// Whether it holds a phrase and does not deny it.
+    /// Returns whether the sentence contains `phrase` without negating it.
     #[must_use]
     pub fn claims(&self, phrase: &str) -> bool {
         self.says(phrase) && !denies(&self.plain, phrase)
     }
 
-    /// The words that begin with a figure: `28k`, `200`.
+    /// Returns the words that start with a digit, such as `28k` or `200`.
     pub fn numbers(&self) -> impl Iterator<Item = &str> {
         let words = self.plain.split_whitespace();
         words.filter(|word| word.starts_with(|c: char| c.is_ascii_digit()))
     }
 
-    /// Whether it is a question.
+    /// Returns whether the sentence ends with a question mark.
     #[must_use]
     pub fn asks(&self) -> bool {
         self.text.ends_with('?')
     }
 }
 
-/// The sentences of a text. A point within a number ends none.
+/// Splits `text` into sentences. A decimal point doesn't end a sentence.
 #[must_use]
 pub fn sentences(text: &str) -> Vec<Sentence<'_>> {
     let mut found = Vec::new();

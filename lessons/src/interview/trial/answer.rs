@@ -1,6 +1,6 @@
-//! What clients were told.
+//! Parses the responses that simulated clients receive.
 
-/// What a read printed.
+/// The printed output of a read.
 #[derive(Clone, Debug)]
 pub(super) struct ReadAnswer(pub(super) String);
 
@@ -9,20 +9,20 @@ impl ReadAnswer {
         self.0.starts_with("error ")
     }
 
-    /// What stands there, word by word.
+    /// Returns the individual values in the output. The list is empty for an error or a missing key.
     pub(super) fn words(&self) -> Vec<&str> {
         if self.is_refused() || self.0 == "(nothing)" {
             return Vec::new();
         }
         let words = self.0.split([',', ' ', '"', '|']);
-        // A scan prints `key=value`, a map `item:1`.
+        // Strip the key from a scan's `key=value`, and the suffix from a map's `item:1`.
         let value = |word: &str| word.rfind('=').map_or(0, |at| at + 1);
         let words = words.map(|word| &word[value(word)..]);
         let words = words.map(|word| word.split(':').next().unwrap_or_default());
         words.filter(|word| !word.is_empty()).collect()
     }
 
-    /// The items, each once, whatever version they are in.
+    /// Returns the distinct items across all siblings.
     pub(super) fn items(&self) -> Vec<&str> {
         let mut items: Vec<&str> = Vec::new();
         for word in self.words() {
@@ -37,12 +37,12 @@ impl ReadAnswer {
         self.items().contains(&item)
     }
 
-    /// A number that was counted: in one key or several, or by who counted.
+    /// Returns a counter's value. The counter may be one number, numbers in several keys, or a set of client names.
     pub(super) fn total(&self) -> u64 {
         let words = self.words();
         let numbers: Option<Vec<u64>> = words.iter().map(|word| word.parse().ok()).collect();
         match numbers {
-            // Keys are added up, siblings are not.
+            // Sum the keys of a split counter, but take the maximum of siblings.
             Some(numbers) if self.0.contains('=') => numbers.iter().sum(),
             Some(numbers) => numbers.into_iter().max().unwrap_or(0),
             None => words.len() as u64,
@@ -50,12 +50,12 @@ impl ReadAnswer {
     }
 }
 
-/// Whether an answer says that it was done: `ok`, a sum, or a fencing token.
+/// Returns whether a response indicates success, such as `ok`, a counter value or a fencing token.
 pub(super) fn is_success(told: &str) -> bool {
     !told.starts_with("error ")
 }
 
-/// Whether an answer is one at all: that somebody else was first is an answer.
+/// Returns whether the store was available for the request. A conflict counts as a valid response.
 pub(super) fn is_served(told: &str) -> bool {
     is_success(told) || told == "error conflict"
 }

@@ -1,19 +1,19 @@
-//! Who stands where: the nodes that a fault strikes, and those that the two clients ask.
+//! Chooses the nodes that a fault targets and the nodes that the two clients contact.
 
 use kvorum::blocking::Cluster;
 use kvorum::{NodeId, Zone};
 
 use crate::interview::scenario::Data;
 
-/// The places that a fault's lines speak of, filled in for one cluster and one key.
+/// The nodes that fill the placeholders in a fault's script, for one cluster and one key.
 ///
-/// | place | nodes |
+/// | Placeholder | Nodes |
 /// |---|---|
-/// | `{near}`, `{far}` | those that the clients ask; if possible owners of the key, in zones of their own |
-/// | `{other}` | another owner, which no client asks |
-/// | `{rack}` | the zone that holds most owners of the key |
-/// | `{far side}`, `{near side}` | the zone of `{far}`, and all others |
-/// | `{all}`, `{new}` | every node; one that has not joined yet |
+/// | `{near}`, `{far}` | the two clients' coordinators, preferably replicas of the key in different zones |
+/// | `{other}` | another replica, which neither client contacts |
+/// | `{rack}` | the zone with the most replicas of the key |
+/// | `{far side}`, `{near side}` | the zone of `{far}`, and all other zones |
+/// | `{all}`, `{new}` | every node, and a node that hasn't joined yet |
 #[derive(Debug)]
 pub(super) struct Cast {
     pub(super) near: NodeId,
@@ -40,13 +40,14 @@ impl Cast {
                 .filter(|owner| zone(**owner) == zone(of))
                 .count()
         };
-        // Where zones hold as many owners, that of the second dies: the first and the last are for the clients.
+        // If several zones have equally many replicas, fail the second replica's zone, which leaves the first and last
+        // for the clients.
         let places = owners.iter().enumerate();
         let struck = places.max_by_key(|(place, owner)| (owned(**owner), *place == 1));
         let struck = struck.map_or(Zone(1), |(_, owner)| zone(*owner));
         let (rack, left): (Vec<_>, Vec<_>) =
             all.iter().copied().partition(|node| zone(*node) == struck);
-        // Owners first, then whoever is left, then whoever there is.
+        // Prefer surviving replicas as coordinators, then other surviving nodes, then any node.
         let lives = |node: &&NodeId| left.contains(node);
         let asked: Vec<NodeId> = owners
             .iter()
@@ -85,7 +86,7 @@ impl Cast {
         }
     }
 
-    /// A line with its places filled in; none where it would speak of nobody.
+    /// Replaces the placeholders in a script line with node names. Returns `None` if a placeholder matches no nodes.
     pub(super) fn fill(&self, line: &str) -> Option<String> {
         let near_side = self.all.iter().filter(|node| !self.far_side.contains(node));
         let places = [

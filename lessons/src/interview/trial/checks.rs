@@ -1,4 +1,4 @@
-//! The checks behind the claims. Each plays two clients through a fault, and ends in the line that must come true.
+//! Runs the check for each kind of claim. A check simulates two clients during a fault and ends with an assertion.
 
 use core::time::Duration;
 
@@ -10,23 +10,23 @@ use crate::interview::design::{Claim, Design, span};
 use crate::interview::fault::InterviewFault;
 use crate::interview::scenario::OperationKind;
 
-/// A value that lives longer is watched with less upkeep, so that the trial stays short.
+/// For expiration claims longer than this, gossip and repair run less often, so that the simulation stays fast.
 const LONG: Duration = Duration::from_secs(300);
-/// Rounds of upkeep in such a time.
+/// The number of gossip and repair rounds to run while waiting for a long TTL to expire.
 const CALM_ROUNDS: u32 = 30;
 
-/// What became of a claim under one fault.
+/// The outcome of testing one claim under one fault.
 #[derive(Debug)]
 pub(super) struct ClaimRun {
     pub(super) held: bool,
-    /// One sentence.
+    /// A one-sentence explanation of the outcome.
     pub(super) why: String,
     pub(super) script: String,
-    /// The line that did not come true, from 1.
+    /// The 1-based number of the script line that failed, if any.
     pub(super) step: Option<usize>,
 }
 
-/// Whether a claim says anything about what happens under a fault.
+/// Returns whether `claim` should be tested under `fault`.
 pub(super) fn concerns(claim: &Claim, fault: &InterviewFault) -> bool {
     match claim {
         Claim::MinorityRefuses(_) => fault.cuts(),
@@ -35,7 +35,7 @@ pub(super) fn concerns(claim: &Claim, fault: &InterviewFault) -> bool {
     }
 }
 
-/// Runs a claim under a fault.
+/// Tests one claim of a design under one fault.
 pub(super) fn judge(
     design: &Design,
     claim: &Claim,
@@ -52,7 +52,8 @@ pub(super) fn judge(
     let heading = format!("Claim: {claim}. {}", fault.title);
     let plain;
     let design = match claim {
-        // Where the keys lie does not depend on their type, and a load is of plain values.
+        // Switch to last write wins, because `load` writes plain values and key placement doesn't depend on the data
+        // type.
         Claim::EvenLoad(_) => {
             plain = design
                 .with("conflict", "lww")

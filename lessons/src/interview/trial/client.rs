@@ -1,5 +1,5 @@
-//! How the two clients ask a store of this design: a cart that is a set is told `add`, one that is a value is read and
-//! put back with the new item in it.
+//! Translates client operations into script lines for a design's data model. For example, adding to a cart is an `add`
+//! if the cart is a set, and a read-modify-write if it is a plain value.
 
 use kvorum::script::ScriptError;
 
@@ -7,19 +7,19 @@ use super::answer::{ReadAnswer, is_served, is_success};
 use super::rehearsal::{Client, Joining, Rehearsal, usual_level};
 use crate::interview::scenario::{ClientOperation, OperationKind};
 
-/// What a request must be answered, if anything.
+/// The response that a check expects for a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum WantedAnswer {
     Any,
     Success,
     Refusal,
-    /// Somebody else was first.
+    /// The request must fail because another client won the race.
     Conflict,
 }
 
 impl Rehearsal<'_> {
-    /// The key of an operation. A hot item that is spread has one for each part; of a number the two clients meet in one
-    /// of sixteen, as many others do.
+    /// Returns the key that an operation uses. A split collection has one key per item. For a split counter, both
+    /// clients use the same shard, as many clients would in practice.
     pub(super) fn key(&self, kind: OperationKind, word: &str) -> String {
         let key = &self.scenario().data.key;
         match (self.is_split(), kind) {
@@ -29,7 +29,7 @@ impl Rehearsal<'_> {
         }
     }
 
-    /// Whether a client has to read before it can write.
+    /// Returns whether this kind of operation requires a read before the write.
     fn looks_first(&self, kind: OperationKind) -> bool {
         match kind {
             OperationKind::Read => false,
@@ -47,7 +47,7 @@ impl Rehearsal<'_> {
         }
     }
 
-    /// What a client reads before it writes.
+    /// Performs the read that precedes a write, or returns `None` if the operation doesn't need one.
     fn look(
         &mut self,
         kind: OperationKind,
@@ -67,12 +67,13 @@ impl Rehearsal<'_> {
         Ok(Some(ReadAnswer(printed)))
     }
 
-    /// Whether a client that was not shown what is there can still write: beside it.
+    /// Returns whether a client can still write after its read failed, by creating a sibling.
     fn can_put_beside(&self, kind: OperationKind) -> bool {
         self.store() == Joining::Versions && kind != OperationKind::Take
     }
 
-    /// The line that writes; or why the client gives up before.
+    /// Builds the script line for an operation. If the earlier read makes the client give up, returns the error that
+    /// the client sees.
     fn line(
         &self,
         operation: &ClientOperation,
@@ -90,7 +91,7 @@ impl Rehearsal<'_> {
         if let Some(seen) = seen
             && seen.is_refused()
         {
-            // What it could not read, it can still put beside.
+            // The read failed. If the store keeps siblings, the client can still write without a context.
             if !self.can_put_beside(kind) {
                 return Err(seen.0.clone());
             }
@@ -151,7 +152,7 @@ impl Rehearsal<'_> {
         Ok(format!("{request} via {via}{level}{token}"))
     }
 
-    /// A read, as its operation asks.
+    /// Builds the script line for a read at the operation's consistency level.
     fn reading(&self, operation: &ClientOperation, side: Client) -> String {
         let level = self.level(operation);
         self.read_line(&format!(" via {}{level}", self.via(side)))
@@ -165,7 +166,8 @@ impl Rehearsal<'_> {
         }
     }
 
-    /// The level of an operation, where the cluster's own is another.
+    /// Returns the `read=` or `write=` option for an operation, or an empty string if it uses the cluster's default
+    /// consistency level.
     fn level(&self, operation: &ClientOperation) -> String {
         let level = self.design.level(&operation.name);
         let is_read = operation.kind == OperationKind::Read;
@@ -179,7 +181,7 @@ impl Rehearsal<'_> {
         format!(" {}={level}", if is_read { "read" } else { "write" })
     }
 
-    /// One client carries an operation out, whole; what it was told.
+    /// Runs a complete operation for one client, including any preceding read, and returns the response.
     pub(super) fn do_one(
         &mut self,
         operation: &ClientOperation,
@@ -227,7 +229,7 @@ impl Rehearsal<'_> {
         }
     }
 
-    /// Both clients do it at one moment: each has read before the other writes.
+    /// Runs the operation on both clients concurrently, so that both read before either writes. Returns both responses.
     pub(super) fn race(
         &mut self,
         operation: &ClientOperation,
@@ -266,7 +268,8 @@ impl Rehearsal<'_> {
         Ok(told)
     }
 
-    /// What stands there, asked of every owner.
+    /// Reads the key from all replicas and asserts `holds` on the result. `right` is the expected output to show if the
+    /// assertion fails.
     pub(super) fn look_at_all(
         &mut self,
         right: &str,
@@ -284,7 +287,8 @@ impl Rehearsal<'_> {
         Ok(ReadAnswer(printed))
     }
 
-    /// What one client reads.
+    /// Reads the key as one client and asserts `holds` on the result. `right` is the expected output to show if the
+    /// assertion fails.
     pub(super) fn read(
         &mut self,
         operation: &ClientOperation,

@@ -1,4 +1,4 @@
-//! Claims about one item that many want at once: a limit that requests count against, and a key that bots write.
+//! Checks for claims about hot items: load balance, rate limits, and sibling growth under concurrent writes.
 
 use kvorum::script::ScriptError;
 
@@ -8,12 +8,12 @@ use super::rehearsal::{Client, Joining, Rehearsal};
 use crate::interview::fault::InterviewFault;
 use crate::interview::scenario::{ClientOperation, OperationKind};
 
-/// Writes of bots in one trial.
+/// The number of writes that bots send in one trial.
 const BOT_WRITES: u32 = 60;
-/// How many of them a second.
+/// The bots' write rate, in writes per second.
 const BOT_RATE: u32 = 500;
 
-/// Requests that make the load of one hot item.
+/// The number of requests sent to a hot item to measure load balance.
 const HOT_REQUESTS: u32 = 400;
 
 impl Rehearsal<'_> {
@@ -38,7 +38,8 @@ impl Rehearsal<'_> {
         ))
     }
 
-    /// Each client asks whether there is room and, if so, lets as many through as the limit allows.
+    /// Checks a rate limit claim. Each client reads the counter and, if it is unused, tries to admit a full limit's
+    /// worth of requests.
     pub(super) fn limit_holds(
         &mut self,
         times: f64,
@@ -58,7 +59,7 @@ impl Rehearsal<'_> {
                     self.via(side),
                     self.name(side)
                 );
-                // Who is not answered lets nobody through.
+                // A client whose read fails admits no requests.
                 has_room[side as usize] = self.play.ask(&line)? == "(nothing)";
             }
         }
@@ -70,7 +71,7 @@ impl Rehearsal<'_> {
                 Joining::Register => format!("set {key} {limit} via {via}"),
                 _ => format!("put {key} {limit} context=${name} via {via}"),
             };
-            // A sum above the limit tells the client that there was no room.
+            // If the increment returns a total above the limit, the client knows to reject the requests.
             let lets = |told: &str| {
                 is_success(told) && told.parse::<u64>().is_ok_and(|sum| sum <= limit)
                     || told == "ok"
@@ -88,7 +89,8 @@ impl Rehearsal<'_> {
         ))
     }
 
-    /// Bots write the item, each without waiting for the others unless one coordinator merges.
+    /// Checks the number of siblings after bots write the item. The writes are concurrent, unless the design sends them
+    /// all through one coordinator.
     pub(super) fn few_versions(
         &mut self,
         read: &ClientOperation,
@@ -96,7 +98,8 @@ impl Rehearsal<'_> {
     ) -> Result<String, ScriptError> {
         let key = &self.scenario().data.key;
         if matches!(self.store(), Joining::Versions | Joining::Latest) {
-            // A load's keys are its prefix with a number: the only one is 0.
+            // `load` appends a number from 0 to its prefix. With `keys=1`, stripping the key's final 0 makes it write
+            // exactly this key.
             let (prefix, keys) = match self.is_split() {
                 true => (format!("{key}:"), self.design.setting("split")),
                 false => (key.strip_suffix('0').unwrap_or(key).to_owned(), "1"),
@@ -121,7 +124,7 @@ impl Rehearsal<'_> {
         let is_split = self.is_split();
         let versions = |told: &str| match (is_one, is_split) {
             (true, _) => 1,
-            // A scan prints `key=value|value, ...`.
+            // A scan prints `key=value|value, ...`, so count the siblings of each key separately.
             (_, true) => {
                 let keys = told.split(", ").map(|key| key.split('|').count());
                 keys.max().unwrap_or(1)

@@ -1,4 +1,4 @@
-//! Claims about the data: what was written is there, what was deleted or is over is not.
+//! Checks for claims about data: acknowledged writes are durable and visible, and deleted or expired values are gone.
 
 use core::time::Duration;
 
@@ -12,7 +12,7 @@ use crate::interview::fault::InterviewFault;
 use crate::interview::scenario::{ClientOperation, OperationKind};
 
 impl Rehearsal<'_> {
-    /// Both clients write at one moment; what they were told is done must be there in the end.
+    /// Has both clients write concurrently during the fault, then checks that every acknowledged write survived.
     pub(super) fn all_is_kept(
         &mut self,
         write: &ClientOperation,
@@ -60,7 +60,8 @@ impl Rehearsal<'_> {
         })
     }
 
-    /// One client writes after the other; the last value that was acknowledged must stand in the end.
+    /// Has the clients write one after the other during the fault, then checks that the last acknowledged value
+    /// survived.
     pub(super) fn last_is_kept(
         &mut self,
         write: &ClientOperation,
@@ -68,7 +69,7 @@ impl Rehearsal<'_> {
     ) -> Result<String, ScriptError> {
         self.strike(fault)?;
         let mut last = None;
-        // A later one whose client was told nothing may stand in its place.
+        // A later write with an unknown outcome may legitimately replace the last acknowledged value.
         let mut perhaps = None;
         for side in [Client::Near, Client::Far] {
             let told = self.do_one(write, side, WantedAnswer::Any)?;
@@ -156,7 +157,7 @@ impl Rehearsal<'_> {
                 });
             }
             refused |= seen.is_refused();
-            // Once is enough for what is gone.
+            // Skip the reverse direction for a delete, because the item is already gone.
             if deletes {
                 break;
             }
@@ -180,7 +181,7 @@ impl Rehearsal<'_> {
         self.prepare()?;
         self.strike(fault)?;
         let told = self.do_word(delete, first, Client::Near, WantedAnswer::Any)?;
-        // The other client, who may not have heard of it, goes on with what it sees.
+        // The other client may not have seen the delete, and adds an item based on what it reads.
         if let Some(add) = known.doing(OperationKind::Add) {
             self.do_one(add, Client::Far, WantedAnswer::Any)?;
         }

@@ -1,11 +1,11 @@
-//! What would have held: the engine tries the design again, with one thing changed.
+//! Suggests a fix for a failed claim by simulating the design again with one setting changed at a time.
 
 use super::checks::{concerns, judge};
 use crate::interview::design::{Claim, Design, SETTINGS, fitting, written};
 use crate::interview::fault::InterviewFault;
 use crate::interview::scenario::ClientOperation;
 
-/// Values that are tried, the cheap changes first.
+/// The alternative values to try for each setting, cheapest changes first.
 const VALUES: &[(&str, &[&str])] = &[
     ("retries", &["token"]),
     ("fencing", &["on"]),
@@ -20,7 +20,7 @@ const VALUES: &[(&str, &[&str])] = &[
 ];
 const LEVELS: &[&str] = &["1", "quorum", "all", "local_serial", "serial"];
 
-/// Whether a claim holds under every fault.
+/// Returns whether a claim passes under every relevant fault.
 fn holds(design: &Design, claim: &Claim) -> bool {
     let faults = &design.scenario.faults;
     let mut concerned = faults.iter().filter(|fault| concerns(claim, fault));
@@ -31,8 +31,8 @@ fn holds_under(design: &Design, claim: &Claim, fault: &InterviewFault) -> bool {
     judge(design, claim, fault).is_ok_and(|judged| judged.held)
 }
 
-/// The change after which a fallen claim holds, in words, with the claim that falls for it; if there is none that costs
-/// no claim.
+/// Describes a single change that makes a failed claim pass. Prefers a change that keeps all of `others` passing, and
+/// otherwise names the claim that would break. Returns `None` if no single change works.
 pub(super) fn mend(
     design: &Design,
     claim: &Claim,
@@ -56,7 +56,8 @@ pub(super) fn mend(
     priced
 }
 
-/// The design with one thing changed, each with its line in the file.
+/// Returns every variant of the design with one setting or consistency level changed, each with the changed line of the
+/// file.
 fn changes(design: &Design) -> Vec<(String, Design)> {
     let scenario = design.scenario;
     let is_asked = |name: &str| {
@@ -84,7 +85,7 @@ fn changes(design: &Design) -> Vec<(String, Design)> {
     let mut changes: Vec<(String, Design)> =
         asked.flat_map(|(name, values)| set(name, values)).collect();
     changes.extend(scenario.operations.iter().flat_map(level));
-    // Another way to join writes is another design: it comes last.
+    // Try other conflict policies last, because they amount to a different design.
     changes.extend(set("conflict", fitting(scenario)));
     changes
 }

@@ -1,9 +1,9 @@
-//! The trial: a design is built in the simulator, the interviewer's faults strike, and each claim stands or falls.
+//! Tests a design in the simulator by injecting the interviewer's faults and checking each claim.
 //!
-//! For each claim and fault a script is written while it runs (`written_script`): two clients ask the store as a store
-//! of this design has to be asked (`client`), on both sides of the fault (`cast`). The checks are in `kept`, `served`
-//! and `crowd`; the last line of each says what must come true. No verdict stands there: the engine gives the answers,
-//! and the same lines give them again in `kvorum run`.
+//! For each claim and fault, a script is generated as it runs (`written_script`). Two clients on opposite sides of the
+//! fault (`cast`) send requests that suit the design's data model (`client`). The checks are in `kept`, `served` and
+//! `crowd`, and each ends with an assertion. No outcome is hard-coded: the engine produces the responses, and `kvorum
+//! run` reproduces them from the same script.
 
 mod answer;
 mod cast;
@@ -24,48 +24,51 @@ use super::fault::InterviewFault;
 use super::scenario::Scenario;
 use checks::{ClaimRun, concerns, judge};
 
-/// What became of one claim.
+/// The outcome of testing one claim under a scenario's faults.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ClaimOutcome {
-    /// The claim.
+    /// The claim that was tested.
     pub claim: Claim,
-    /// Whether it held under every fault.
+    /// Whether the claim passed under every fault.
     pub held: bool,
-    /// The fault of `why` and `script`: the first that it fell under or, if it held, the last that struck.
+    /// The fault that `why` and `script` describe. It is the first fault under which the claim failed, or the last one
+    /// tested if the claim passed.
     pub under: &'static InterviewFault,
-    /// What happened, one sentence.
+    /// A one-sentence explanation of the outcome.
     pub why: String,
-    /// The script that shows it; `kvorum run` takes it.
+    /// A script that reproduces the outcome with `kvorum run`.
     pub script: String,
-    /// The line of the script that did not come true, from 1.
+    /// The 1-based number of the script line that failed, if any.
     pub step: Option<usize>,
-    /// The one change after which it holds, and what that costs; none if no single change does.
+    /// A description of a single design change that makes a failed claim pass, and of any claim that it breaks. `None`
+    /// if there is no such change.
     pub would_hold: Option<String>,
 }
 
-/// What became of a design.
+/// The results of testing a design.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Trial {
-    /// Its claims, in the order of its file.
+    /// The outcome of each claim, in the order of the design file.
     pub claims: Vec<ClaimOutcome>,
-    /// What the prompt calls for, and the design does not claim.
+    /// The claims that the prompt requires but the design doesn't make.
     pub unclaimed: Vec<Claim>,
-    /// What it costs.
+    /// The design's node count, storage size and latencies.
     pub cost: Cost,
 }
 
-/// One line of a comparison.
+/// One row in the comparison of two designs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ComparedRow {
-    /// What is compared.
+    /// The name of the claim or cost metric being compared.
     pub what: String,
-    /// How it was.
+    /// The value for the earlier design.
     pub before: String,
-    /// How it is.
+    /// The value for the revised design.
     pub after: String,
 }
 
-/// Runs a design under every fault of its scenario. `told` hears of one claim after the other, in the order of the file.
+/// Tests a design under every fault of its scenario. `told` is called with each claim's outcome, in the order of the
+/// design file.
 pub fn run(
     scenario: &'static Scenario,
     design: &Design,
@@ -92,7 +95,7 @@ pub fn run(
     }
 }
 
-/// Runs one claim of a design under each fault, until it falls. What would have held is not looked for.
+/// Tests one claim under each relevant fault and stops at the first failure. It doesn't search for a fix.
 #[must_use]
 pub fn try_claim(design: &Design, claim: &Claim) -> ClaimOutcome {
     let faults = &design.scenario.faults;
@@ -103,7 +106,7 @@ pub fn try_claim(design: &Design, claim: &Claim) -> ClaimOutcome {
     let (mut under, mut judged) = (&faults[0], None);
     for fault in concerned {
         under = fault;
-        // The tests run every claim: a line that cannot be understood is a mistake of this module.
+        // A script error would be a bug in this module, and the tests cover every claim. Report it as a failed claim.
         let tried = judge(design, claim, fault).unwrap_or_else(|error| ClaimRun {
             held: false,
             why: format!("The simulation could not continue: {error}."),
@@ -134,7 +137,7 @@ pub fn try_claim(design: &Design, claim: &Claim) -> ClaimOutcome {
 }
 
 impl Trial {
-    /// How this trial differs from the one of an earlier design, claim by claim, cost included.
+    /// Compares each claim's result and the costs with those of an earlier design's trial.
     #[must_use]
     pub fn compare(&self, before: &Self) -> Vec<ComparedRow> {
         let said = |trial: &Self, claim: &Claim| {

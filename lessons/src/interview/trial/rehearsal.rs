@@ -1,4 +1,4 @@
-//! The stage set for a design: its cluster in the simulator, two clients, and the script of what they do.
+//! The test fixture for a design: a simulated cluster, two clients, and the script of their actions.
 
 use kvorum::NodeId;
 use kvorum::blocking::Cluster;
@@ -11,47 +11,47 @@ use crate::interview::design::Design;
 use crate::interview::fault::InterviewFault;
 use crate::interview::scenario::{OperationKind, Scenario};
 
-/// The seed of every trial.
+/// The simulation seed that every trial uses.
 const SEED: u32 = 10;
 
-/// One of the two clients.
+/// One of the two simulated clients, which are on opposite sides of a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::interview) enum Client {
     Near,
     Far,
 }
 
-/// How concurrent writes are joined, as far as clients have to know.
+/// The conflict resolution policies, grouped by how clients have to write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Joining {
-    /// A put replaces what its context has seen.
+    /// A put replaces the versions that its context covers, and concurrent versions become siblings.
     Versions,
-    /// The latest put wins, whatever it has seen.
+    /// The put with the latest timestamp wins, regardless of its context.
     Latest,
-    /// A data type that items are added to.
+    /// An observed-remove set CRDT, to which clients add items.
     Items,
-    /// One with a field for each item.
+    /// A map CRDT with one field for each item.
     Fields,
-    /// One that counts.
+    /// A counter CRDT.
     Counter,
-    /// One value, set without a context.
+    /// A register that holds one value and is written without a context.
     Register,
-    /// The owners agree on each change.
+    /// Every write goes through consensus among the replicas.
     Agreed,
 }
 
-/// A design's cluster, two clients, and the script of what they do.
+/// A design's simulated cluster, its two clients, and the script of their actions.
 #[derive(Debug)]
 pub(in crate::interview) struct Rehearsal<'a> {
     pub(super) design: &'a Design,
     pub(super) cast: Cast,
     pub(super) play: WrittenScript,
-    /// Under which token the next writes go out.
+    /// The idempotency key to attach to subsequent writes, if any.
     pub(super) token: Option<u32>,
 }
 
 impl<'a> Rehearsal<'a> {
-    /// The cluster of a design, before anything happens.
+    /// Creates the design's simulated cluster and starts a script with `heading` as a comment.
     pub(in crate::interview) fn open(
         design: &'a Design,
         settings: &str,
@@ -70,7 +70,7 @@ impl<'a> Rehearsal<'a> {
             token: None,
         };
         if design.setting("durability") == "memory" {
-            // A disk that only says that it has synced is a store that does not wait for it.
+            // Model acknowledging before fsync with disks that falsely report a successful fsync.
             let nodes = match scene.is_split() {
                 true => scene.cluster().nodes(),
                 false => scene.cast.owners.clone(),
@@ -82,17 +82,17 @@ impl<'a> Rehearsal<'a> {
         Ok(scene)
     }
 
-    /// The cluster as it stands.
+    /// Returns the simulated cluster in its current state.
     pub(in crate::interview) fn cluster(&self) -> &Cluster {
         self.play.cluster().expect("a scene opens with a cluster")
     }
 
-    /// The owners of the scenario's key.
+    /// Returns the replicas of the scenario's key.
     pub(in crate::interview) fn owners(&self) -> &[NodeId] {
         &self.cast.owners
     }
 
-    /// Lets all that is under way arrive.
+    /// Advances simulated time by one second, so that in-flight messages arrive.
     pub(in crate::interview) fn rest(&mut self) -> Result<(), ScriptError> {
         self.play.act("run 1s")
     }
@@ -105,7 +105,7 @@ impl<'a> Rehearsal<'a> {
         self.all(&fault.strikes)
     }
 
-    /// What happens once the first client was answered.
+    /// Runs the fault's script lines that come between the two clients' requests.
     pub(super) fn go_between(&mut self, fault: &InterviewFault) -> Result<(), ScriptError> {
         self.all(&fault.between)
     }
@@ -154,7 +154,7 @@ impl<'a> Rehearsal<'a> {
         self.design.number("split") > 1
     }
 
-    /// Puts what stands there at first on every owner.
+    /// Writes the scenario's initial value to every replica.
     pub(in crate::interview) fn prepare(&mut self) -> Result<(), ScriptError> {
         let first = self.scenario().data.first.clone();
         let key = self.key(OperationKind::Add, &first);
@@ -169,21 +169,22 @@ impl<'a> Rehearsal<'a> {
         };
         self.play.ask(&format!("{request} via {via}"))?;
         match self.store() {
-            // A majority has it: the others hear a moment later.
+            // Consensus waits only for a majority, so give the other replicas time to catch up.
             Joining::Agreed => self.rest(),
             _ => Ok(()),
         }
     }
 }
 
-/// The level that the `cluster` line gives to reads, or to writes: that of the first such operation.
+/// Returns the cluster's default consistency level for reads or writes, which is the level of the first operation of
+/// that kind.
 pub(super) fn usual_level(design: &Design, reads: bool) -> &str {
     let mut operations = design.scenario.operations.iter();
     let first = operations.find(|operation| (operation.kind == OperationKind::Read) == reads);
     first.map_or("quorum", |operation| design.level(&operation.name))
 }
 
-/// The `cluster` line of a design, with as many nodes as a trial needs.
+/// Builds the script's `cluster` line for a design, scaled down to the number of nodes that a trial needs.
 fn cluster_line(design: &Design, settings: &str) -> String {
     let data = &design.scenario.data;
     let (zones, copies) = (design.number("zones"), design.number("replication"));

@@ -1,4 +1,4 @@
-//! Claims about answers: who is served, who is refused, and how fast.
+//! Checks for claims about responses: availability, mutual exclusion, idempotent retries and latency.
 
 use core::time::Duration;
 
@@ -12,9 +12,9 @@ use crate::interview::design::span;
 use crate::interview::fault::InterviewFault;
 use crate::interview::scenario::{ClientOperation, OperationKind};
 
-/// How long clients wait before they send a request again whose answer was lost.
+/// The script line that waits before a client retries a request whose response was lost.
 const RETRY_AFTER: &str = "run 1s";
-/// The token of such a request.
+/// The idempotency key of a retried request.
 const TOKEN: u32 = 7;
 
 impl Rehearsal<'_> {
@@ -93,7 +93,7 @@ impl Rehearsal<'_> {
                 false => both(),
             });
         }
-        // A lock is given back some day; what is taken for good stays taken.
+        // A lease eventually expires. Anything acquired without a lease must still be held after the fault ends.
         if !lease {
             self.end(fault)?;
             if is_success(&self.do_one(take, Client::Far, WantedAnswer::Conflict)?) {
@@ -142,7 +142,7 @@ impl Rehearsal<'_> {
         self.strike(fault)?;
         let mut slowest = Duration::ZERO;
         for side in [Client::Near, Client::Far] {
-            // Whether anybody is refused is another claim.
+            // Ignore rejected requests, because availability is a separate claim.
             let Some((took, held)) = self.timed(operation, side, Some(under))? else {
                 continue;
             };
@@ -162,8 +162,8 @@ impl Rehearsal<'_> {
         })
     }
 
-    /// How long an operation takes with all that its client asks, and whether that is within a bound; none if it is
-    /// refused.
+    /// Returns an operation's latency, including any preceding read, and whether it is below `under`. Returns `None` if
+    /// the operation was rejected.
     pub(in crate::interview) fn timed(
         &mut self,
         operation: &ClientOperation,
@@ -178,7 +178,7 @@ impl Rehearsal<'_> {
         let Some(under) = under else {
             return Ok(Some((took, true)));
         };
-        // What the client read before has used up a part of its time.
+        // `expect took` measures only the last request, so subtract the time of any preceding read from the limit.
         let rest = under.saturating_sub(took.saturating_sub(self.play.took()));
         let rest = rest.max(Duration::from_micros(1));
         let held = self.play.expect(&format!("expect took < {}", span(rest)))?;

@@ -1,4 +1,4 @@
-//! A script that is written while it runs: what comes next may depend on what clients were told.
+//! Builds a script while executing it, so that later lines can depend on earlier responses.
 
 use core::time::Duration;
 
@@ -6,15 +6,15 @@ use kvorum::blocking::Cluster;
 use kvorum::script::{RunOptions, ScriptError, Session, Step};
 use kvorum::sim::trace::TraceKeep;
 
-/// The name that an error of a line tells.
+/// The file name used in script error messages.
 const FILE: &str = "trial.kv";
 
-/// See the module.
+/// A simulator session that records each executed line, producing a script that can be replayed.
 #[derive(Debug)]
 pub(super) struct WrittenScript {
     session: Session,
     lines: Vec<String>,
-    /// The line that did not come true, from 1.
+    /// The 1-based number of the first line whose assertion failed, if any.
     pub(super) fell: Option<usize>,
 }
 
@@ -31,7 +31,7 @@ impl WrittenScript {
         }
     }
 
-    /// Writes a comment.
+    /// Appends a comment line to the script.
     pub(super) fn say(&mut self, comment: &str) {
         self.lines.push(format!("# {comment}"));
     }
@@ -47,21 +47,22 @@ impl WrittenScript {
         })
     }
 
-    /// Runs a line whose answer says nothing: faults, and time.
+    /// Runs and records a line whose output doesn't matter, such as a fault or a wait.
     pub(super) fn act(&mut self, line: &str) -> Result<(), ScriptError> {
         self.run(line)?;
         self.lines.push(line.to_owned());
         Ok(())
     }
 
-    /// Runs a request, and writes its answer down.
+    /// Runs a request, records it with its actual response, and returns the response.
     pub(super) fn ask(&mut self, line: &str) -> Result<String, ScriptError> {
         let step = self.run(line)?;
         self.lines.push(format!("{line} -> {}", step.printed));
         Ok(step.printed)
     }
 
-    /// Runs a line whose answer must be so; what had to come stands there if it is not.
+    /// Runs a request and asserts `holds` on its response. If the assertion fails, records `right` as the expected
+    /// response, so that a replay fails at this line.
     pub(super) fn claim(
         &mut self,
         line: &str,
@@ -78,7 +79,7 @@ impl WrittenScript {
         Ok(step.printed)
     }
 
-    /// Runs an `expect` line; true where it holds.
+    /// Runs and records an `expect` line, and returns whether it passed.
     pub(super) fn expect(&mut self, line: &str) -> Result<bool, ScriptError> {
         let step = self.run(line)?;
         self.lines.push(line.to_owned());
@@ -92,12 +93,12 @@ impl WrittenScript {
         self.session.cluster()
     }
 
-    /// How long the last request took.
+    /// Returns the latency of the last request.
     pub(super) fn took(&self) -> Duration {
         self.cluster().and_then(Cluster::took).unwrap_or_default()
     }
 
-    /// The script, which `kvorum run` takes.
+    /// Returns the recorded script, which `kvorum run` can replay.
     pub(super) fn script(&self) -> String {
         let mut script = self.lines.join("\n");
         script.push('\n');

@@ -1,37 +1,38 @@
-//! What to do after an interview: what to say differently, where to practise, which phase to play again.
+//! Generates advice after an interview: what to say differently, what to study and which phase to repeat.
 
 use super::Proposal;
 use crate::interview::phase::Phase;
 use crate::interview::talk::{Practise, shared};
 
-/// Sentences that somebody remembers until the next interview.
+/// The maximum number of suggested phrasings, which is kept small so that they are easy to remember.
 const SAYINGS_MAX: usize = 3;
-/// Dimensions to practise at a time.
+/// The maximum number of dimensions to recommend for practice.
 const PRACTISE_MAX: usize = 2;
 
-/// What brings most now.
+/// The most useful next steps for a candidate after an interview.
 #[derive(Clone, Debug)]
 pub struct Advice {
-    /// What to say differently.
+    /// Suggestions for what to say differently.
     pub sayings: Vec<Saying>,
-    /// Where to practise, the weakest dimension first.
+    /// The recommended study material, weakest dimension first.
     pub practise: Vec<&'static Practise>,
-    /// The phase to play again.
+    /// The phase that the candidate should repeat.
     pub replay: Phase,
 }
 
-/// What to say, in words that fit into an interview.
+/// A suggested phrasing that corrects a mistake or covers a missed point.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Saying {
-    /// What was said in its place, if anything was.
+    /// The candidate's original words, or `None` if the point was never mentioned.
     pub said: Option<String>,
-    /// What is wrong with that, or what was left out.
+    /// A description of the mistake or the missed point.
     pub what: String,
-    /// The words.
+    /// The suggested wording.
     pub instead: String,
 }
 
-/// Advice on the marks that count, each with its dimension: a low one first.
+/// Builds advice that focuses on the lowest-scoring dimensions. The candidate's own scores in `marks` override the
+/// proposed ones.
 #[must_use]
 pub fn advice(proposals: &[Proposal], marks: &[(&str, u8)]) -> Advice {
     let mark = |one: &&Proposal| {

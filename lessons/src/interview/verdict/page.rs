@@ -1,4 +1,4 @@
-//! An interview as a page to keep, in Markdown.
+//! Renders an interview report as Markdown.
 
 use std::fmt::Write as _;
 
@@ -8,7 +8,8 @@ use crate::interview::rubric::rubric;
 use crate::interview::session::Session;
 use crate::interview::transcript::{Claimed, Event};
 
-/// The whole interview: marks with what they rest on, advice, and every word that was said. `title` is the scenario's.
+/// Returns a Markdown report with the scores and their evidence, the advice and the full transcript. `title` is the
+/// scenario's title.
 #[must_use]
 pub fn page(
     session: &Session,
@@ -48,7 +49,7 @@ pub fn page(
     page += "\n## Transcript\n";
     for (entry, at_ms) in session.transcript.timed() {
         let minute = format!("{}:{:02}", at_ms / 60_000, at_ms / 1000 % 60);
-        // A text has no end of its own errors: writing to a String never fails.
+        // Writing to a `String` never fails, so the result can be ignored.
         let _ = match &entry.event {
             Event::Phase { phase } => write!(page, "\n### {} ({minute})\n\n", phase.title()),
             Event::Asked { say } | Event::Told { say } => {

@@ -1,4 +1,4 @@
-//! What clients ask, what they are told, and what they are owed.
+//! Simulates clients: sends their requests, records the responses, and checks the availability guarantees.
 
 use core::time::Duration;
 
@@ -14,15 +14,16 @@ use crate::exercise::value::Value;
 use crate::exercise::whole::history::{Asked, Ended};
 use crate::exercise::whole::scene::{asked, told};
 
-/// By when a client has its answer.
+/// The time within which a node must respond to a client.
 const PATIENCE: Duration = Duration::from_secs(2);
 
-/// What the world knows of a request beside its history.
+/// Tracks whether a request is required to get a response, and whether it is required to succeed.
 pub(super) struct Care {
     called: Mono,
-    /// Its node worked all the time, and so owes an answer.
+    /// Whether the coordinator has been running for the whole request, in which case it must respond.
     owed: bool,
-    /// It reached a majority of the owners all the time, and so owes success.
+    /// Whether the coordinator could reach a majority of the replicas for the whole request, in which case it must
+    /// succeed.
     able: bool,
 }
 
@@ -69,7 +70,7 @@ impl NodeWorld<'_> {
         Ok(())
     }
 
-    /// Judges what a key came to, as if a client had read it now.
+    /// Validates a key's converged value as if a client had just read it.
     pub(in crate::exercise::whole) fn read(
         &mut self,
         via: NodeId,
@@ -86,7 +87,8 @@ impl NodeWorld<'_> {
         (self.judge)(&self.asked, self.asked.len() - 1).map_err(Halt::Broken)
     }
 
-    /// A client hears of its request. What comes for one that ended is no news.
+    /// Records and validates a node's response to a client, where `None` means failure. Responses to finished requests
+    /// are ignored.
     pub(super) fn answers(
         &mut self,
         at: Mono,
@@ -125,13 +127,13 @@ impl NodeWorld<'_> {
         (self.judge)(&self.asked, place).map_err(Halt::Broken)
     }
 
-    /// Whether a client waits for a node.
+    /// Returns whether `node` has an unanswered client request.
     pub(super) fn has_open(&self, node: NodeId) -> bool {
         let mut asked = self.asked.iter();
         asked.any(|asked| asked.via == node && asked.ended == Ended::Open)
     }
 
-    /// Takes note of requests whose node is away, or without a majority.
+    /// Relaxes the guarantees of open requests whose coordinator is down, is paused or can't reach a majority.
     pub(super) fn look(&mut self) {
         let works = |node: &NodeId| self.machines.get(node).is_some_and(Machine::works);
         for (asked, care) in self.asked.iter().zip(&mut self.cares) {
@@ -150,7 +152,7 @@ impl NodeWorld<'_> {
         }
     }
 
-    /// Every client has its answer in time.
+    /// Returns an error if a request that must get a response has timed out.
     pub(super) fn overdue(&self) -> Result<(), Halt> {
         for (asked, care) in self.asked.iter().zip(&self.cares) {
             let is_late = self.now.since(care.called) >= PATIENCE;

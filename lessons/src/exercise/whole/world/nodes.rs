@@ -1,4 +1,4 @@
-//! What comes to the nodes, and what it makes them do.
+//! Delivers events to the learner's nodes and applies the effects that they produce.
 
 use core::time::Duration;
 
@@ -12,11 +12,11 @@ use crate::exercise::form::Step;
 use crate::exercise::harness::Raised;
 use crate::exercise::value::Value;
 
-/// Messages of all nodes in a second.
+/// The maximum number of messages per simulated second, across all nodes.
 const MESSAGES_A_SECOND_MAX: u32 = 2_000;
 
 impl<'a> NodeWorld<'a> {
-    /// What each owner alone holds of each key.
+    /// Returns the value that each replica stores locally for each key.
     pub(in crate::exercise::whole) fn held(&mut self) -> Result<HeldMessage<'a>, Halt> {
         let mut all = match self.call("held", Vec::new())? {
             Value::List(all) => all.into_iter(),
@@ -29,12 +29,12 @@ impl<'a> NodeWorld<'a> {
         Ok(keys.collect())
     }
 
-    /// Lets a node live that was to be killed after some more that it does.
+    /// Cancels a delayed kill that is pending for `node`.
     pub(in crate::exercise::whole) fn spare(&mut self, node: NodeId) -> Result<(), Halt> {
         self.tell(node, "kill", vec![u32::MAX.into()])
     }
 
-    /// Does something to a node now.
+    /// Delivers a control event, such as `start` or `kill`, to a node immediately.
     pub(super) fn tell(&mut self, node: NodeId, kind: &str, about: Vec<Value>) -> Result<(), Halt> {
         let event = self.event(self.now, node, kind, about);
         let (done, raised) = self.events(vec![event])?;
@@ -42,7 +42,7 @@ impl<'a> NodeWorld<'a> {
         raised.map_or(Ok(()), |raised| Err(Halt::Raised(raised)))
     }
 
-    /// Hands the nodes what comes for them, and takes up what they do.
+    /// Delivers a batch of events to the nodes and applies the resulting effects.
     pub(super) fn hand_over(
         &mut self,
         comes: Vec<(Mono, Posted<ComingMessage>)>,
@@ -101,7 +101,7 @@ impl<'a> NodeWorld<'a> {
         raised.map_or(Ok(()), |raised| Err(Halt::Raised(raised)))
     }
 
-    /// Takes note of what came, and sets the next timer.
+    /// Records a message's delivery or loss in the trace, or reschedules a timer that has fired.
     fn arrived(&mut self, at: Mono, posted: &Posted<ComingMessage>) {
         let Posted { from, to, .. } = *posted;
         let down = (!self.is_up(to)).then_some(Lost::Down);
@@ -133,7 +133,8 @@ impl<'a> NodeWorld<'a> {
         Value::List(event)
     }
 
-    /// Hands events over; gives what each made its node do, up to one that raised.
+    /// Sends events to the learner's process. Returns the effects of each event up to the first exception, and that
+    /// exception.
     pub(super) fn events(
         &mut self,
         events: Vec<Value>,
@@ -161,7 +162,7 @@ impl<'a> NodeWorld<'a> {
         reply.answer.map_err(Halt::Raised)
     }
 
-    /// Takes up what one event made a node do, for a client or for its own upkeep.
+    /// Applies the effects of one event on a node. `purpose` labels any sent messages as client or background traffic.
     pub(super) fn effects(
         &mut self,
         at: Mono,
