@@ -1,5 +1,4 @@
-//! Files of the engine that lessons show lines of. They stand in the program, so that the book of an installed
-//! command shows them too.
+//! The engine source files that lessons quote. They are embedded so that an installed command can build the book.
 
 macro_rules! sources {
     ($($path:literal),* $(,)?) => {
