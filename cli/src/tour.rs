@@ -1,7 +1,7 @@
-//! `kvorum tour`: a scenario script, told act by act at a walking pace.
+//! `kvorum tour`: plays a narrated scenario script at reading speed.
 //!
-//! The script is a file like any other. Its comments carry the tale: `##` opens an act, `#` is said to
-//! the reader, and every other line runs on a real cluster.
+//! The tour is an ordinary script whose comments provide the narration. `##` starts a section, `#` is printed as prose,
+//! and every other line runs on a simulated cluster.
 
 use std::io::Write as _;
 use std::time::Duration;
@@ -16,14 +16,14 @@ use crate::terminal::{BAD, GOOD, Terminal};
 
 /// The tour's script.
 pub const SCRIPT: &str = include_str!("tour/tour.kv");
-/// What stands for the script's file name in messages.
+/// The file name that error messages use for the tour's script.
 const FILE: &str = "tour.kv";
-/// How long the tour takes on a terminal.
+/// The total duration of the tour in a terminal.
 const LENGTH: Duration = Duration::from_secs(15);
-/// The first lines tell an author about the script, not the reader about Kvorum.
+/// The prefix of script comments that are meant for authors. The tour doesn't print them.
 const AUTHOR_PREFIX: &str = "#!";
 
-/// One beat of the tour.
+/// One step of the tour: a section heading, a line of narration or a command.
 #[derive(Debug, PartialEq, Eq)]
 enum Beat<'a> {
     Act(&'a str),
@@ -32,7 +32,7 @@ enum Beat<'a> {
 }
 
 impl Beat<'_> {
-    /// How long it takes to read, against the other beats.
+    /// Returns the relative length of the pause after this step.
     fn weight(&self) -> u32 {
         match self {
             Self::Act(_) => 1,
@@ -42,10 +42,10 @@ impl Beat<'_> {
     }
 }
 
-/// Runs the tour; fails when one of its checks does not hold.
+/// Runs the tour. The exit code is 1 if any of its checks fails.
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub fn tour(args: &TourArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     if args.script {
         for line in SCRIPT.lines() {
@@ -131,7 +131,7 @@ fn farewell(held: bool, session: &Session, terminal: &mut Terminal) -> Result<()
     )
 }
 
-/// The script's lines with their numbers; blank lines and the author's remarks are left out.
+/// Parses the script into steps with their line numbers, skipping blank lines and comments for authors.
 fn beats(script: &str) -> Vec<(usize, Beat<'_>)> {
     script
         .lines()

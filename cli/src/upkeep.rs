@@ -1,4 +1,4 @@
-//! `kvorum record`.
+//! `kvorum record`: maintenance commands for the progress database.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -9,10 +9,10 @@ use crate::numbers::counted;
 use crate::record;
 use crate::terminal::{Terminal, printable};
 
-/// Checks the record's file, or computes again what follows from its answers.
+/// Checks the progress database for corruption, or rebuilds its derived tables from the saved answers.
 ///
 /// # Errors
-/// [`Stop::Environment`] for a record that cannot be used.
+/// Returns [`Stop::Environment`] if the database can't be used.
 pub fn record(args: &RecordArgs, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let path = record::existing(db)?.display().to_string();
     let path = printable(&path);

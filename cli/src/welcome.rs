@@ -1,4 +1,5 @@
-//! `kvorum` alone: what the interview is, today's plan, and its next step on Enter.
+//! The welcome screen of `kvorum` without a subcommand. It introduces the interview, shows today's plan, and runs the
+//! next step when the user presses Enter.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -17,21 +18,23 @@ use crate::quiz::{Wanted, ask_for};
 use crate::record;
 use crate::terminal::{ASIDE, Terminal};
 
-/// What Kvorum is.
+/// A one-sentence description of Kvorum.
 const ABOUT: &str =
     "Learn how a distributed key-value store works by running, breaking and rebuilding one.";
 
-/// What somebody prepares for who has not been there.
+/// The description of the system design interview that is shown to new users.
 const INTERVIEW: &str = "\"Design a distributed key-value store.\" You get about 45 minutes and a whiteboard. You \
     clarify the requirements, estimate the scale and draw a design. Then the interviewer asks what happens when a \
     node fails, the network partitions or two clients write at once. There is no single right design. What matters \
     is that you can explain the trade-offs.";
 
-/// Says where the learner is and what comes today; on a terminal Enter does it. A record that cannot be read is told,
-/// with what can be done without one, and ends with the code of [`Exit::Environment`].
+/// Prints the learner's progress and today's plan. In a terminal, pressing Enter starts the next step.
+///
+/// If the progress database can't be read, this lists the commands that work without it, prints the error, and returns
+/// [`Exit::Environment`].
 ///
 /// # Errors
-/// As any write.
+/// Fails if the output can't be written.
 pub fn welcome(db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {
     terminal.title(format_args!("Kvorum {RELEASE}"))?;
     let is_new = match standing(db) {
@@ -82,7 +85,7 @@ pub fn welcome(db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop>
     }
 }
 
-/// Whether nothing was answered and nothing planned yet. Looking does not make a record.
+/// Returns whether the learner is new, with no saved answers and no study plan. Doesn't create the progress database.
 fn standing(db: Option<&Path>) -> Result<bool, Stop> {
     let record = Record::open_to_read(&record::path(db)?).map_err(record::unusable)?;
     let answers = record.count().map_err(record::unusable)?;
@@ -98,7 +101,7 @@ fn today(db: Option<&Path>, terminal: &mut Terminal) -> Result<StudyPlan, Stop> 
     outlook(&record, interview_ms, minutes, db, terminal)
 }
 
-/// Asks when the interview is, and keeps it; tells how the command ends where the learner leaves.
+/// Asks for the interview date and saves it. Returns an exit code if the learner quits instead.
 fn ask_for_the_day(db: Option<&Path>, terminal: &mut Terminal) -> Result<Option<Exit>, Stop> {
     let question = "When is your interview? Type a date such as 'Jan 19' or 'in 3 weeks', or press Enter if \
                     you don't know yet.";
@@ -134,13 +137,13 @@ fn ask_for_the_day(db: Option<&Path>, terminal: &mut Terminal) -> Result<Option<
     Ok(None)
 }
 
-/// Does one step of today's plan after another, each when the learner presses Enter.
+/// Runs the steps of today's plan in order, waiting for Enter before each one.
 fn follow(
     mut outlook: StudyPlan,
     db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
-    // What was read or left out leaves no answer in the record.
+    // Remember the steps already offered, because reading or skipping a step leaves no trace in the progress database.
     let mut had: Vec<StudyBlock> = Vec::new();
     loop {
         let next = outlook.today.iter();
@@ -190,7 +193,7 @@ fn over(outlook: &StudyPlan, terminal: &mut Terminal) -> Result<Exit, Stop> {
     Ok(Exit::Done)
 }
 
-/// Runs a command of the plan as if it had been typed.
+/// Parses and runs a command line from the study plan, in this process.
 fn perform(command: &str, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let args = Args::try_parse_from(command.split_whitespace());
     let args = args.map_err(|refusal| Stop::Usage(refusal.to_string()))?;

@@ -1,4 +1,4 @@
-//! A hunt from its report over scripts that show nothing, claim too much and find the bug, into the record.
+//! End-to-end tests of `kvorum hunt`, with scripts that miss the bug, expect too much, and find the bug.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -10,7 +10,7 @@ use serde_json::Value;
 
 const FILE: &str = "kvorum-hunts/1-morning-after.kv";
 
-/// Fails the test where a line is wider than a terminal.
+/// Asserts that no output line is wider than 80 columns.
 #[track_caller]
 fn fits(ran: &Ran) {
     let wide = ran.out.lines().find(|line| line.chars().count() > 80);
@@ -42,7 +42,7 @@ fn a_bug_is_found_by_a_script_that_a_sound_cluster_holds() {
         "{sheet}"
     );
 
-    // What one begins with shows nothing, and is no try.
+    // The starter script doesn't expose the bug, and running it isn't recorded as an attempt.
     let nothing = place.run(&["hunt", "check"]).ends_with(1);
     fits(
         &nothing
@@ -78,7 +78,7 @@ fn a_bug_is_found_by_a_script_that_a_sound_cluster_holds() {
     let solution = place.run(&["hunt", "solution", "--show-me"]).ends_with(0);
     place.write(FILE, &solution.out);
 
-    // Without an answer the find still counts.
+    // Finding the bug counts even if the root cause question goes unanswered.
     let found = place.run(&["hunt", "check"]).ends_with(0).says(": found");
     fits(
         &found

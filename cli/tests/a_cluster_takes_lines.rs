@@ -1,4 +1,4 @@
-//! `kvorum cluster` with lines from a pipe: an error does not end it, and the exit code tells of it.
+//! Tests `kvorum cluster` with piped input. An error doesn't end the session, but it does affect the exit code.
 
 mod command;
 

@@ -1,4 +1,4 @@
-//! `kvorum read` and `kvorum man`: a long text goes through the reader's pager, or by keys; a pipe gets plain text.
+//! Tests paging in `kvorum read` and `kvorum man`, with the user's pager, the built-in pager and piped output.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -22,7 +22,7 @@ fn a_pipe_gets_plain_text_with_every_lab_run() {
     assert!(question.contains("moved: plan join n6") && !question.contains("83.2%"));
     assert!(result.lines().next().unwrap().ends_with("moved 83.2%"));
     for line in ran.out.lines() {
-        // Code is not broken.
+        // Code blocks aren't wrapped, so they may exceed 80 columns.
         let is_code = line.starts_with("    ");
         assert!(is_code || line.chars().count() <= 80, "{line}");
         for markup in ["{{#", "**", "](", "\x1b", "```"] {

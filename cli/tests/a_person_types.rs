@@ -1,5 +1,5 @@
-//! `kvorum cluster` on a terminal: Ctrl-C stops a line and not the session, Tab completes, and every line
-//! is kept.
+//! Tests `kvorum cluster` in a terminal: Ctrl-C interrupts only the current command, Tab completes words, and the
+//! history is saved.
 
 #![cfg(unix)]
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
@@ -11,7 +11,7 @@ use command::pty::Typist;
 
 const PROMPT: &str = "kvorum> ";
 
-/// A session that has come to its prompt.
+/// Starts `kvorum cluster` and waits for its first prompt.
 fn session(place: &Place) -> Typist {
     let mut typist = Typist::start(place.command(&["cluster"]), 80);
     typist.sees(PROMPT);
@@ -24,7 +24,7 @@ fn ctrl_c_stops_the_line_and_the_cluster_goes_on() {
     let mut typist = session(&place);
     typist.types("put cart milk\r");
     typist.sees("-> ok");
-    // Twice: the first Ctrl-C must not be the last one that is heard.
+    // Interrupt twice, to check that the handler still works after the first Ctrl-C.
     for long in ["run 10d", "load 1000000"] {
         typist.types(&format!("{long}\r"));
         typist.sees(long);
@@ -49,7 +49,7 @@ fn every_line_is_kept_at_once_and_the_file_stays_bounded() {
         typist.types(&format!("put cart {value}\r"));
         typist.sees("-> ok");
     }
-    // A session that is killed has kept its lines all the same.
+    // Kill the session. Its lines must already be in the history file.
     drop(typist);
     let kept = place.read("cluster-history.txt");
     assert!(kept.ends_with("put cart milk\nput cart eggs\n"), "{kept}");
@@ -64,7 +64,7 @@ fn lines_fit_a_narrow_terminal_and_stay_at_80_columns_on_a_wide_one() {
             let mut typist = Typist::start(place.command(args), columns);
             let mut shown = String::new();
             if args.is_empty() {
-                // It asks for the day of the interview.
+                // The welcome screen prompts for the interview date, so answer with Ctrl-D.
                 shown = typist.sees("> ");
                 typist.types("\u{4}");
             }
@@ -89,7 +89,7 @@ fn a_question_fits_a_narrow_terminal() {
     typist.types("\u{4}");
     shown.push_str(&typist.ends().1);
     assert!(shown.lines().count() > 5, "{shown}");
-    // The terminal is told to mark what is pasted, which nobody sees.
+    // Remove the escape code that enables bracketed paste, because it takes up no screen width.
     for line in shown.replace("\u{1b}[?2004h", "").lines() {
         assert!(line.trim_end().chars().count() <= 50, "{line:?} in {shown}");
     }

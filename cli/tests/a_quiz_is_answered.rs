@@ -1,5 +1,5 @@
-//! `kvorum quiz` on a terminal: one key is an answer, a line can be edited, and the terminal is given back
-//! however the quiz ends. Every mode also runs over a pipe.
+//! Tests `kvorum quiz` in a terminal: single-key answers, line editing, and restoring the terminal on every kind of
+//! exit. Also runs every quiz mode with piped input.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -8,7 +8,7 @@ mod command;
 use command::Place;
 use serde_json::Value;
 
-/// How many questions the record has answers to.
+/// Returns the number of quiz answers in the progress database.
 fn kept(place: &Place) -> u64 {
     let progress = place.run(&["progress", "--json"]).ends_with(0);
     let progress: Value = serde_json::from_str(&progress.out).unwrap();
@@ -33,7 +33,7 @@ mod on_a_terminal {
         Typist::start(place.command(&args), columns)
     }
 
-    /// Waits for the next prompt; returns what it asks for.
+    /// Waits for the next input prompt, and returns the instructions printed above it.
     fn prompt(typist: &mut Typist) -> String {
         let shown = typist.sees("\n> ").replace('\r', "");
         shown
@@ -44,7 +44,7 @@ mod on_a_terminal {
             .replace('\n', " ")
     }
 
-    /// What answers a prompt: a key, or a line.
+    /// Returns keystrokes that form a valid answer to `prompt`.
     fn answer(prompt: &str) -> String {
         if prompt.starts_with(BY_KEY) {
             "1".to_owned()
@@ -57,7 +57,7 @@ mod on_a_terminal {
         }
     }
 
-    /// Answers what is asked next, and waits for the pause after it.
+    /// Answers the next question, and waits for the pause after the feedback.
     fn answers(typist: &mut Typist) -> String {
         let keys = answer(&prompt(typist));
         typist.types(&keys);
@@ -66,7 +66,7 @@ mod on_a_terminal {
         typist.sees(". ")
     }
 
-    /// Reads a verdict to its end, which stops in between where it is longer than the screen, and goes to the next.
+    /// Pages through the feedback, which may span several screens, and continues to the next question.
     fn goes_on(typist: &mut Typist) {
         while typist.sees_one_of(&["for more. ", "to continue"]).0 == 0 {
             typist.types("\r");
@@ -74,7 +74,7 @@ mod on_a_terminal {
         typist.types("\r");
     }
 
-    /// A session about lesson 2 that has come to a question whose answer is one key.
+    /// Starts a quiz on lesson 2, trying seeds until the first question is a single choice.
     fn at_a_choice(place: &Place, columns: u16) -> Typist {
         for seed in 0..50 {
             let seed = seed.to_string();
@@ -164,7 +164,7 @@ mod on_a_terminal {
                 "{refused}: {rows:#?}"
             );
         }
-        // Arrows, function keys, Alt and a letter, half a character, Esc alone, Enter alone.
+        // Send input that must not count as an answer: arrow keys, function keys, Alt-x, a lone Esc and a lone Enter.
         typist.types("\u{1b}[A\u{1b}[D\u{1b}OP\u{1b}[15~\u{1b}x");
         typist.types("\u{1b}");
         std::thread::sleep(std::time::Duration::from_millis(800));
@@ -210,7 +210,7 @@ mod on_a_terminal {
         typist.sees("Press Enter ");
         let (rows, _) = typist.rows();
         assert!(rows.iter().any(|row| row == "> 50"), "{rows:#?}");
-        // The window grows, and the next question fills it.
+        // Widen the window. The quiz must continue with the next question.
         typist.is_resized(80);
         goes_on(&mut typist);
         typist.sees("\n> ");

@@ -1,4 +1,4 @@
-//! `kvorum ring | head -1` and the like: a reader that has seen enough is no failure and no panic.
+//! Tests that closing the output pipe early, as in `kvorum ring | head -1`, causes neither an error nor a panic.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -11,13 +11,13 @@ use command::Place;
 fn leaves_after_one_line(args: &[&str]) {
     let place = Place::new();
     let mut command = place.command(args);
-    // A record that was named and is not there would be spoken of.
+    // If `KVORUM_DB` named a missing file, the command would print a note on standard error.
     let mut child = command.env_remove("KVORUM_DB").spawn().unwrap();
     let mut first = String::new();
     BufReader::with_capacity(1, child.stdout.take().unwrap())
         .read_line(&mut first)
         .unwrap();
-    // The reader is dropped here, and the pipe with it.
+    // The reader has been dropped by now, which closed the pipe.
     let code = child.wait().unwrap().code();
     let mut said = String::new();
     child
@@ -33,7 +33,7 @@ fn leaves_after_one_line(args: &[&str]) {
 #[test]
 fn a_reader_may_leave_early() {
     leaves_after_one_line(&["ring", "--nodes", "100", "--tokens", "8"]);
-    // More than a pipe holds: the command is still writing when its reader goes.
+    // This output exceeds the pipe buffer, so the command is still writing when the pipe closes.
     leaves_after_one_line(&["torture", "--seed", "1", "--steps", "16384", "--script"]);
     leaves_after_one_line(&["completions", "bash"]);
     leaves_after_one_line(&["man"]);

@@ -1,4 +1,5 @@
-//! `kvorum run`: every line shown with what happened, failures with both values and their place.
+//! Tests `kvorum run`. It prints each line's result, and reports failures with their location and the expected and
+//! actual values.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 

@@ -1,4 +1,4 @@
-//! `kvorum store put`, `get` and `load`: a store is made and filled from the command line.
+//! Tests creating and filling a store with `kvorum store put`, `get` and `load`.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -11,7 +11,7 @@ use std::process::Stdio;
 
 use command::{Place, Ran};
 
-/// More pairs than are written at once, with keys that are no text.
+/// Returns input that has a binary key and more pairs than fit in one write batch.
 fn pairs() -> String {
     let mut lines = "\\x00\\xff\t\\x1b[2J\n".to_owned();
     for number in 0..2_500 {

@@ -1,4 +1,4 @@
-//! `kvorum plan-topology`: what it says is what the engine would move, and nothing makes it say nonsense.
+//! Tests that `kvorum plan-topology` reports the same data movement as the engine, and rejects invalid changes.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -32,7 +32,7 @@ fn number(object: &Value, name: &str) -> f64 {
     object[name].as_f64().unwrap()
 }
 
-/// Whether two shares are the same, but for how floating numbers were added.
+/// Returns whether two fractions are equal, allowing for floating-point rounding.
 fn same(one: f64, other: f64) -> bool {
     (one - other).abs() < 1e-9
 }

@@ -1,4 +1,4 @@
-//! An exercise from its start over a failing and a passing check into the record, in each language that there is.
+//! End-to-end tests of `kvorum exercise` in each language: starting, failing, passing and saving the result.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 #![allow(
@@ -76,7 +76,7 @@ fn solved_in(language: &str, folder: &str, file: &str, solution: &str) {
         .says("Next: ");
     assert_eq!(results()["status"], "pass");
     place.run(&["exercise", "list"]).ends_with(0).says("passed");
-    // It took every hint.
+    // Viewing the solution counted as using every hint, so the quiz prefers related questions.
     let quiz = place.feed(&["quiz", "--lesson", "2", "--count", "1"], "q\n");
     quiz.says("related to exercise 2.1");
     let plan = place.run(&["plan", "--minutes", "120"]).ends_with(0);

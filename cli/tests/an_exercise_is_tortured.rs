@@ -1,4 +1,5 @@
-//! `kvorum exercise torture`: a node that breaks a promise is found, and shown by a short script; a right one holds.
+//! Tests `kvorum exercise torture`. A buggy node fails with a short reproduction script, and the reference solution
+//! passes.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -18,7 +19,7 @@ fn a_mistake_is_found_and_shown_by_a_script_and_the_solution_holds() {
     let torture = |seeds| place.run(&["exercise", "torture", "10.3", "--seeds", seeds]);
     torture("1").ends_with(0).says("passed: 1 seed");
 
-    // The first answer ends a round: a read and a write need not meet.
+    // Inject a bug: the first reply completes a request, so read and write quorums no longer have to overlap.
     let majority = "if 2 * len(pending.answers) <= len(self.env.owners(pending.cart)):";
     let mistaken = SOLUTION.replace(majority, "if not pending.answers:");
     assert_ne!(mistaken, SOLUTION);

@@ -1,4 +1,4 @@
-//! `kvorum exercise watch` on a terminal: saves are checked, each key does its work, and the terminal is left as it was.
+//! Tests `kvorum exercise watch`: saves trigger checks, the key bindings work, and the terminal is restored on exit.
 
 #![cfg(unix)]
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
@@ -13,7 +13,7 @@ const FILE: &str = "kvorum-exercises/2.1-ring/ring.py";
 const SOLUTION: &str =
     include_str!("../../lessons/02-consistent-hashing/exercises/ring/python/solution.py");
 
-/// As most editors save: whole, into another file, which is renamed.
+/// Saves the solution as most editors do, by writing a temporary file and renaming it.
 fn save(place: &Place, text: &str) {
     let part = place.write(&format!("{FILE}.part"), text);
     std::fs::rename(part, place.path(FILE)).unwrap();
@@ -36,7 +36,7 @@ fn from_the_stub_over_a_failing_save_and_a_hint_to_a_passing_one() {
     typist.sees("1. ");
     save(&place, "def f(:\n");
     typist.sees("SyntaxError");
-    // One that hangs is over with the next save.
+    // The next save must cancel a check that hangs.
     save(&place, "while True: pass\n");
     std::thread::sleep(std::time::Duration::from_millis(500));
     save(&place, SOLUTION);

@@ -1,4 +1,4 @@
-//! `kvorum interview`: from the first question to the verdict, stopped, killed and taken up again.
+//! Tests `kvorum interview` from the first question to the verdict, including resuming after a stop or a kill.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -6,7 +6,7 @@ mod command;
 
 use command::Place;
 
-/// A design with one claim: its trial is short.
+/// A design with only one claim, so that simulating it is quick.
 const DESIGN: &str = r#"scenario = "cart"
 claims = ["no acknowledged add is lost"]
 nodes = 9
@@ -19,7 +19,7 @@ add = 2
 page = 1
 "#;
 
-/// These answers again and again, enough for every question that may come.
+/// Returns piped input that repeats the given answers often enough to cover every possible question.
 fn answers(said: &[&str]) -> String {
     let answers = said.iter().map(|say| format!("{say}\n\n"));
     answers.collect::<String>().repeat(6)

@@ -1,5 +1,4 @@
-//! What comes from outside may be wrong in any way: each gets a text that says what would be right, and
-//! exit code 2.
+//! Tests that invalid input exits with code 2 and a message that explains what is expected.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -69,7 +68,7 @@ fn an_endless_input_is_cut_off_not_read_into_memory() {
         .complains("longer than");
 }
 
-/// A script line, and what the message about it must have.
+/// Asserts that a script consisting of `line` is rejected with an error that contains `message`.
 fn refused(line: &str, message: &str) {
     let place = Place::new();
     place.write("bad.kv", line);
@@ -113,7 +112,7 @@ fn quorums_over_the_copies_are_refused_as_options_too() {
         .complains("--replication is 0: must be from 1 to 5");
 }
 
-/// Runs a put of a key and a value of these sizes.
+/// Runs a script that puts a key and a value of the given sizes.
 fn put(key_bytes: usize, value_bytes: usize) -> command::Ran {
     let (key, value) = ("k".repeat(key_bytes), "v".repeat(value_bytes));
     let place = Place::new();
@@ -131,7 +130,7 @@ fn a_key_over_its_limit_is_refused() {
 
 #[test]
 fn a_value_over_its_limit_is_refused() {
-    // A line's own limit lies below a value's, and the script says so first.
+    // The limit for a script line is lower than the limit for a value, so the line limit is reported first.
     let ran = put(1, VALUE_BYTES_MAX - 100).ends_with(2);
     assert!(ran.err.contains("65536"), "{}", ran.err);
 }

@@ -1,5 +1,5 @@
-//! The command as a wheel or a JAR starts it: its messages name commands that can be typed there, and exercises are in the
-//! package's language.
+//! Tests the command as the JAR starts it. Messages must suggest commands that work without `kvorum` on the `PATH`, and
+//! exercises must default to the package's language.
 
 #![cfg(unix)]
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
@@ -12,7 +12,7 @@ use command::{Place, Ran};
 
 const JAR: &str = "java -jar kvorum.jar";
 
-/// With no `kvorum` on the path, and a Java that has no compiler.
+/// Runs the command as the JAR does, with no `kvorum` on the `PATH` and no Java compiler.
 fn from_jar(place: &Place, args: &[&str]) -> Ran {
     let mut command = place.command(args);
     command

@@ -1,7 +1,8 @@
-//! People's files are whole after every command, also one that is killed, that meets a full disk, or that was given
-//! the wrong name.
+//! Tests that the user's files stay intact even if a command is killed, runs out of disk space or is given the wrong
+//! file name.
 //!
-//! When to kill is drawn from a seed, which is printed; `SEED=` plays it again, as far as the machine's speed allows.
+//! The kill times come from a seed, which the test prints. Setting `SEED` replays them, subject to the machine's
+//! timing.
 
 #![allow(clippy::disallowed_methods, reason = "the tests look at real files")]
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
@@ -17,10 +18,10 @@ use std::time::Duration;
 use command::{Place, Ran};
 use kvorum::base::rng::Rng;
 
-/// Ends what is said to an answer; the answer is saved by then.
+/// The start of the last line of an answer's feedback. The answer has been saved by the time it appears.
 const SAID: &str = "Read more: ";
 
-/// Lines that answer a question of any kind.
+/// A sequence of input lines that includes a valid answer to every type of question.
 const ANSWER: &str = "1\n1 2\n4 3 2 1\n5 4 3 2 1\nok\n";
 
 fn answered(questions: &str) -> Place {
@@ -30,7 +31,7 @@ fn answered(questions: &str) -> Place {
     place
 }
 
-/// The names in the place's folder.
+/// Returns the sorted file names in the test folder.
 fn names(place: &Place) -> Vec<String> {
     let entries = fs::read_dir(place.folder()).unwrap();
     let mut names: Vec<_> = entries
@@ -40,7 +41,7 @@ fn names(place: &Place) -> Vec<String> {
     names
 }
 
-/// Runs the command where no file may grow beyond so many blocks of 512 bytes, as on a disk without room.
+/// Simulates a full disk by running the command with a file size limit of `blocks` 512-byte blocks.
 fn without_room(place: &Place, blocks: u32, args: &[&str]) -> Ran {
     let inner = place.command(args);
     let mut command = Command::new("sh");
@@ -157,7 +158,7 @@ fn a_file_without_room_is_as_it_was() {
         assert_eq!(names(&place), before, "{args:?}");
     }
     assert_eq!(place.read("run.svg"), "an earlier picture");
-    // The record takes no answer, says so, and keeps the others.
+    // A write to the progress database fails with an environment error, and the existing answers survive.
     let whole = place.run(&["progress", "export"]).ends_with(0).out;
     let refused = without_room(&place, 2, &["progress", "reset", "--lesson", "2"]);
     assert_eq!(refused.code, 3, "{refused:?}");

@@ -1,4 +1,4 @@
-//! Piped output is plain text of at most 80 columns; colours come where they are wanted.
+//! Tests that piped output is plain text of at most 80 columns, and that the color environment variables are honored.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -50,7 +50,7 @@ fn piped_output_fits_80_columns() {
     let place = place();
     for args in COMMANDS {
         let ran = place.run(args);
-        // A path to the learner's record is as long as it is.
+        // Skip lines that contain the temporary folder's path, because a path can't be wrapped.
         let own = place.folder().display().to_string();
         for line in ran.out.lines().filter(|line| !line.contains(&own)) {
             assert!(line.chars().count() <= 80, "{args:?}: {line}");

@@ -1,4 +1,4 @@
-//! Completions and manual pages come from the same definitions as the help.
+//! Tests the shell completions and manual pages, which are generated from the same definitions as `--help`.
 
 mod command;
 

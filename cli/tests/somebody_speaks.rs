@@ -1,4 +1,5 @@
-//! `kvorum speak`: a question, a clock, the points, a mark. A pipe gets questions and points at once.
+//! Tests `kvorum speak`: the timer, key points and self-scoring in a terminal, and the printed question list when
+//! piped.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 

@@ -1,4 +1,5 @@
-//! `kvorum quiz lint` checks a bank's folder: 0 for a sound one, 1 with findings, 2 for one that cannot be read.
+//! Tests `kvorum quiz lint`. It exits with 0 for a valid bank, 1 if there are findings, and 2 if the bank can't be
+//! read.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -9,7 +10,7 @@ mod small_bank;
 use command::Place;
 use small_bank::{MISCONCEPTIONS, NUMBER, completed};
 
-/// A prediction that keeps every rule.
+/// Returns a prediction question that passes every lint rule.
 fn question() -> String {
     completed(NUMBER)
 }

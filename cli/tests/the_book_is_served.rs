@@ -1,4 +1,4 @@
-//! `kvorum learn`: prints its address, answers there, stops on Ctrl-C, and says so when the port is taken.
+//! Tests that `kvorum learn` serves the URL that it prints, stops on Ctrl-C, and reports a port that is in use.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 

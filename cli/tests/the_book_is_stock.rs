@@ -1,4 +1,5 @@
-//! `kvorum book build` and the stock `mdbook build`, which calls `kvorum` as its preprocessor, give the same pages.
+//! Tests that `kvorum book build` produces the same pages as an unmodified `mdbook build` with `kvorum` as its
+//! preprocessor.
 
 #![allow(clippy::disallowed_methods, reason = "the test reads real files")]
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
@@ -34,7 +35,7 @@ fn mdbook_build_and_kvorum_book_build_give_the_same_pages() {
         .says("pages in");
     let book = Path::new(env!("CARGO_MANIFEST_DIR")).join("../book");
     let mut stock = MDBook::load(&book).unwrap();
-    // What `mdbook build --dest-dir` does.
+    // This is equivalent to `mdbook build --dest-dir`.
     stock.config.build.build_dir = place.path("stock");
     let command = format!("{} mdbook-preprocess", env!("CARGO_BIN_EXE_kvorum"));
     stock
@@ -90,7 +91,7 @@ fn the_sheets_and_the_worksheet_are_printed() {
     }
 }
 
-/// Every text of the course: its name and Markdown.
+/// Returns the path and contents of every Markdown file in the course, plus the README.
 fn texts() -> Vec<(String, String)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let mut folders = vec![root.join("book/text"), root.join("lessons")];
@@ -116,7 +117,7 @@ fn texts() -> Vec<(String, String)> {
     texts
 }
 
-/// The commands that a text tells: lines of shell, and `kvorum ...` in a sentence.
+/// Extracts the `kvorum` commands from the shell blocks and inline code of a Markdown text.
 fn commands(text: &str) -> Vec<String> {
     let mut found = Vec::new();
     let mut in_shell = false;
@@ -149,7 +150,8 @@ fn every_command_that_the_course_tells_is_one() {
     assert!(told.len() >= 15, "{told:?}");
     for (command, name) in told {
         let redirected = command.split('>').next().unwrap_or_default();
-        // `[N]` stands for what may be left out, `...` for what may follow.
+        // Drop the placeholders for optional arguments, such as `[N]` and `...`, and substitute real values for the
+        // others.
         let words = redirected.split_whitespace().skip(1);
         let mut args: Vec<&str> = words
             .filter(|word| !word.starts_with('[') && *word != "...")
@@ -159,15 +161,15 @@ fn every_command_that_the_course_tells_is_one() {
                 other => other,
             })
             .collect();
-        // Reads the line as if it were to be run, and then tells what it would do.
+        // Adding `--help` makes clap parse the arguments without running the command.
         args.push("--help");
         let ran = place.run(&args);
         assert_eq!(ran.code, 0, "{name}: `{command}`: {}", ran.err);
     }
 }
 
-/// What stands in a fence is run or compiled: a lab, a program taken from its file, a vote. Sketches and shell
-/// lines are the exceptions, and few; the test above reads every shell line.
+/// Every fenced block in the course must be something that gets run or compiled: a lab, an included source file or a
+/// poll. Only a few text sketches and shell blocks are allowed, and the previous test checks the shell commands.
 #[test]
 fn every_fence_of_the_course_runs_or_is_marked() {
     let (mut sketches, mut shell, mut run) = (0, 0, 0);

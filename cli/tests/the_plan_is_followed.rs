@@ -1,4 +1,5 @@
-//! Somebody new follows the plan by its own commands, day after day: each of them exists, and works.
+//! Simulates a new learner following the study plan for several days, to check that every suggested command exists and
+//! works.
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
 mod command;
@@ -10,7 +11,7 @@ use serde_json::Value;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
-/// Puts every time in a record so many days back: for whoever reads it, these have passed.
+/// Simulates the passing of `days` days by shifting every timestamp in the progress database into the past.
 fn let_days_pass(place: &Place, days: i64) {
     fn shift(value: &mut Value, by_ms: i64) {
         match value {
@@ -45,20 +46,22 @@ fn today(place: &Place) -> Vec<Value> {
     plan["today"].as_array().unwrap().clone()
 }
 
-/// Whether it is work whose answers a pipe can give.
+/// Returns whether a plan step is a quiz, which piped input can complete.
 fn is_asking(block: &Value) -> bool {
     let command = block["command"].as_str().unwrap();
     command.starts_with("kvorum quiz")
 }
 
-/// Does what a plan names, as far as a pipe can; the others must at least be commands. Tells the kind of work.
+/// Runs a plan step if piped input can drive it, and otherwise only checks that its command parses. Returns the kind of
+/// step.
 fn does(place: &Place, block: &Value) -> String {
     let command = block["command"].as_str().unwrap();
     let words: Vec<&str> = command.split_whitespace().collect();
     assert_eq!(words[0], "kvorum");
     Args::try_parse_from(&words).unwrap_or_else(|refusal| panic!("{command}: {refusal}"));
     if ["quiz", "cheatsheet", "speak"].contains(&words[1]) {
-        // One of five lines in a row fits any question. An ordering question has four to six items.
+        // Any five consecutive lines include a valid answer to any question. An ordering question has four to six
+        // items.
         let answers = "1\n2 1 3 4\n2 1 3 4 5\n2 1 3 4 5 6\n7\n".repeat(80);
         let mut args = words[1..].to_vec();
         if is_asking(block) {
@@ -80,7 +83,7 @@ fn each_command_of_the_first_days_and_the_last_ones_works() {
         assert!(!blocks.is_empty());
         if blocks[0]["work"] == "placement" {
             kinds.push(does(&place, &blocks[0]));
-            // It says where the learner begins, and so what the rest of the day is.
+            // The placement test determines where the learner starts, so reload the rest of today's plan.
             blocks = today(&place);
             assert_eq!(blocks[0]["is_done"], true, "{blocks:#?}");
         }
@@ -107,7 +110,7 @@ fn each_command_of_the_first_days_and_the_last_ones_works() {
     }
 }
 
-/// The zones that are 24 hours away are on another date than UTC whenever the test runs.
+/// Includes time zones 24 hours from UTC, whose date differs from the UTC date no matter when the test runs.
 #[cfg(unix)]
 #[test]
 fn the_interview_date_follows_the_local_calendar() {

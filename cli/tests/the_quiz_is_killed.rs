@@ -1,6 +1,8 @@
-//! `kvorum quiz` killed in the middle of answers, two hundred times; and two of them on one record at once.
+//! Tests that no saved answer is lost when `kvorum quiz` is killed 200 times, or when two sessions share one progress
+//! database.
 //!
-//! When to kill is drawn from a seed, which is printed; `SEED=` plays it again, as far as the machine's speed allows.
+//! The kill times come from a seed, which the test prints. Setting `SEED` replays them, subject to the machine's
+//! timing.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 #![cfg(unix)]
@@ -16,18 +18,19 @@ use kvorum::base::rng::Rng;
 use kvorum_quiz::{AttemptFilter, Record};
 
 const KILLS: u64 = 200;
-/// Ends what is said to an answer; the answer is saved by then.
+/// The start of the last line of an answer's feedback. The answer has been saved by the time it appears.
 const SAID: &str = "Read more: ";
-/// Answers of one session at most.
+/// The maximum number of questions per session.
 const COUNT: &str = "40";
 
-/// A session with more lines on its standard input than it needs.
+/// Starts a quiz session with more than enough answers on its standard input.
 fn session(place: &Place, seed: u64) -> Child {
     let seed = seed.to_string();
     let mut command = place.command(&["quiz", "--count", COUNT, "--seed", &seed]);
     let mut child = command.stdin(Stdio::piped()).spawn().unwrap();
     let mut input = child.stdin.take().unwrap();
-    // A sentence fits a text, the rest fit choices, numbers and orders of four or five.
+    // These lines include a valid answer for every question type: text, choice, number, and orderings of four or five
+    // items.
     drop(input.write_all("1\n1 2\n4 3 2 1\n5 4 3 2 1\nok\n".repeat(80).as_bytes()));
     child
 }
@@ -64,7 +67,7 @@ fn two_hundred_kills_lose_no_answer_that_was_shown_as_saved() {
         }
         std::thread::sleep(Duration::from_micros(rng.below(12_000)));
         child.kill().unwrap();
-        // What had been said when it was killed still stands in the pipe.
+        // Also count the feedback that was printed before the kill but is still in the pipe.
         let rest = lines.map_while(Result::ok);
         let late = rest.filter(|line| line.starts_with(SAID)).count();
         let died = child.wait().unwrap();
@@ -87,7 +90,7 @@ fn two_hundred_kills_lose_no_answer_that_was_shown_as_saved() {
         "most must meet a session at work: {in_answers}"
     );
     assert!(kept >= shown && shown > 300, "{shown} {kept}");
-    // One answer a kill may have been kept and not shown any more.
+    // Each kill can interrupt at most one answer between saving it and showing its feedback.
     assert!(kept - shown <= KILLS as usize, "{shown} {kept}");
     let mut record = Record::open(&place.record()).unwrap();
     let before = record.learner().unwrap();

@@ -1,5 +1,5 @@
-//! The learner's record through the command: looked at without being made, kept by the quiz, and told
-//! about when it is damaged.
+//! Tests the progress database through the CLI. Read-only commands don't create it, quizzes save answers in it, and
+//! corruption is reported.
 
 #![allow(clippy::disallowed_methods, reason = "a test damages a real file")]
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
@@ -9,7 +9,8 @@ mod command;
 use command::Place;
 use serde_json::Value;
 
-/// Enough lines for a few questions of any kind. Some fit, most are wrong.
+/// Returns enough input lines for a few questions. The lines are valid for some question types, and are mostly wrong
+/// answers.
 fn answers() -> String {
     "1\n".repeat(60)
 }
@@ -85,7 +86,7 @@ fn a_damaged_record_is_told_and_set_aside_whole() {
     damaged[5 * 4096..][..64].fill(0xA5);
     place.write("record.sqlite", &damaged);
     let read = |name: &str| std::fs::read(place.path(name)).unwrap();
-    // Who only looks changes nothing.
+    // Read-only commands report the corruption and leave the file unchanged.
     for args in [&["progress"][..], &["plan"], &["record", "check"], &[]] {
         place
             .run(args)
@@ -94,9 +95,9 @@ fn a_damaged_record_is_told_and_set_aside_whole() {
             .complains("Nothing in it was overwritten");
         assert!(read("record.sqlite") == damaged, "{args:?}");
     }
-    // Even so the learner sees where to go.
+    // The welcome screen still suggests first steps.
     place.run(&[]).ends_with(3).says("First steps");
-    // Who answers gets a new record, and the old one is where it is said to be.
+    // A quiz moves the damaged file to the location that it reports, and creates a new database.
     place
         .feed(&["quiz", "--count", "3", "--seed", "1"], answers())
         .ends_with(0)
@@ -147,7 +148,7 @@ fn a_plan_is_kept_and_says_what_to_do_today() {
     place.run(&["progress"]).ends_with(0).says("in 20 days");
 }
 
-/// The day so many days from now, as `date` writes it.
+/// Returns the UTC date `days` days from now, as `YYYY-MM-DD`.
 fn in_days(days: u32) -> String {
     let day = std::process::Command::new("date")
         .args(["-u", "-d", &format!("+{days} days"), "+%Y-%m-%d"])

@@ -1,4 +1,4 @@
-//! `kvorum ring`: the picture, the shares and the preference list agree with the engine.
+//! Tests that the diagram, key fractions and preference list of `kvorum ring` agree with the engine.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -19,7 +19,7 @@ fn ring(nodes: u32, zones: u32) -> Ring {
     Ring::new(members, 16, 7).unwrap()
 }
 
-/// The nodes of the picture's last lines: `tea -> 1st n1 (z1), 2nd ...`.
+/// Parses the replicas of `key` from an output line such as `tea -> 1st n1 (z1), 2nd ...`.
 fn owners_shown(ran: &Ran, key: &str) -> Vec<String> {
     let start = format!("{key} -> ");
     let line = ran
@@ -76,7 +76,7 @@ fn the_tokens_fall_where_the_seed_says() {
     assert_ne!(place.run(&["ring", "--seed", "8"]).out, first.out);
 }
 
-/// A line of the comparison: its name, and its cells but for the lookup time.
+/// Returns the cells in the comparison's row for the strategy `name`, without the lookup time.
 fn compared(ran: &Ran, name: &str) -> Vec<String> {
     let line = ran.out.lines().find(|line| line.starts_with(name));
     let line = line.unwrap_or_else(|| panic!("no {name}: {ran:#?}"));
@@ -91,7 +91,7 @@ fn the_comparison_shows_what_a_new_node_moves() {
         let cells = compared(&ran, name);
         cells[cell].trim_end_matches('%').parse().unwrap()
     };
-    // 10 to 11 nodes: a consistent strategy moves an eleventh, modulo ten elevenths.
+    // Going from 10 to 11 nodes, consistent hashing moves 1/11 of the keys and modulo hashing moves 10/11.
     for name in ["allocated", "partitions", "slots", "jump", "rendezvous"] {
         assert!((8.8..9.4).contains(&number(name, 0)), "{name}: {ran:#?}");
         assert!((8.8..9.8).contains(&number(name, 1)), "{name}: {ran:#?}");

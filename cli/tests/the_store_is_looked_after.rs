@@ -1,4 +1,4 @@
-//! `kvorum store`: a folder's store can be looked at, checked, printed, compacted and mended.
+//! Tests `kvorum store stats`, `verify`, `dump`, `compact` and `repair`.
 
 #![allow(
     clippy::disallowed_methods,
@@ -17,11 +17,12 @@ use kvorum::live;
 use kvorum::storage::compact::{FifoOptions, LeveledOptions};
 use kvorum::storage::{Compaction, Durability, Options, WriteBatch};
 
-/// Runs that [`place`] makes: every entry is in the first, a third of them again in each further one.
+/// The number of sorted runs that [`place`] creates. The first has every entry, and each later run overwrites a third
+/// of them.
 const RUNS: u64 = 3;
 const ENTRIES: u64 = 300;
 
-/// Every flush stays a run.
+/// Returns options with FIFO compaction, so that each flush remains a separate sorted run.
 fn options() -> Options {
     Options {
         compaction: Compaction::Fifo(FifoOptions::default()),
@@ -29,7 +30,8 @@ fn options() -> Options {
     }
 }
 
-/// A folder with the store `cart`: `item:000` to `item:299`, one of them deleted, and a few keys that are no text.
+/// Creates a test folder with the store `cart`. It has the keys `item:000` to `item:299`, one of which is deleted, and
+/// a few keys that need escaping.
 fn place() -> Place {
     let place = Place::new();
     let store = live::open(&place.path("cart"), options()).unwrap();
@@ -58,7 +60,7 @@ fn place() -> Place {
     place
 }
 
-/// The files of the store with this ending, by their names.
+/// Returns the store's files with the extension `ending`, sorted by name.
 fn files(place: &Place, ending: &str) -> Vec<PathBuf> {
     let mut files: Vec<PathBuf> = fs::read_dir(place.path("cart"))
         .unwrap()
@@ -81,7 +83,7 @@ fn damage(path: &Path) {
     fs::write(path, bytes).unwrap();
 }
 
-/// The line of `stats` that begins with this, without it.
+/// Returns the rest of the `stats` line that begins with `start`.
 fn figure(out: &str, start: &str) -> String {
     let line = out.lines().find(|line| line.starts_with(start)).unwrap();
     line[start.len()..].trim().to_owned()
@@ -105,7 +107,7 @@ fn stats_shows_levels_log_and_runs() {
     assert!(ran.out.lines().all(|line| line.len() <= 80), "{ran:#?}");
 }
 
-/// Every file of the store, with what is in it.
+/// Returns the path and contents of every file in the store.
 fn content(place: &Place) -> Vec<(PathBuf, Vec<u8>)> {
     let mut files: Vec<_> = fs::read_dir(place.path("cart"))
         .unwrap()
@@ -195,7 +197,7 @@ fn dump_prints_what_a_reader_sees() {
     assert_eq!(lines[3], "item:003\t3 in run 0");
     assert_eq!(lines[lines.len() - 2], "last\tin the log");
     assert_eq!(lines[lines.len() - 1], r"tab\tkey	back\\slash");
-    // It is still there, and still closed.
+    // Dumping must not change the data or clear the store's clean shutdown marker.
     let again = place.run(&["store", "dump", "cart"]).ends_with(0);
     assert_eq!(again.out, ran.out);
     let stats = place.run(&["store", "stats", "cart"]).ends_with(0);
@@ -342,7 +344,7 @@ fn a_damaged_table_is_named_and_repair_saves_the_rest() {
     );
     place.run(&["store", "verify", "cart"]).ends_with(0);
     let after = place.run(&["store", "dump", "cart"]).ends_with(0);
-    // What only the lost run knew is as the run beneath has it.
+    // Keys whose newest version was in the lost SSTable revert to their values from the older run.
     assert_eq!(after.out.lines().count(), before.out.lines().count());
     assert!(after.out.contains("item:001\t1 in run 0"), "{after:#?}");
     assert!(after.out.contains("last\tin the log"));

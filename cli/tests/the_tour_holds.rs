@@ -1,4 +1,5 @@
-//! `kvorum tour`: every check holds, a conflict really arises, and piped it does not pause.
+//! Tests that every check in `kvorum tour` passes, that its partition really creates siblings, and that it runs with
+//! piped output.
 
 mod command;
 

@@ -1,5 +1,5 @@
-//! `kvorum torture`: seeds run, are counted, and replay to the same result; planted bugs are found, and their
-//! scripts show them.
+//! Tests `kvorum torture`. Seeds must replay deterministically, and injected bugs must be found and reproduced by the
+//! shrunk scripts.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot start has failed")]
 
@@ -19,7 +19,7 @@ fn figure(ran: &Ran, name: &str) -> u64 {
     word.replace(',', "").parse().unwrap()
 }
 
-/// The summary without what the machine's speed decides.
+/// Returns the summary lines that don't depend on the machine's speed.
 fn figures(ran: &Ran) -> Vec<&str> {
     let of_the_machine = |line: &&str| {
         line.starts_with("wall time")
@@ -174,7 +174,7 @@ fn a_planted_bug_is_found_and_its_shrunk_script_shows_it() {
         assert!(script.starts_with("cluster "), "{script}");
         assert!(script.contains(&format!("mutant={mutant}")), "{script}");
 
-        // Nothing but the broken promise fails, and without the bug nothing does.
+        // With the injected bug, exactly one expectation fails. Without it, the script passes.
         let shown = place.feed(&["run", "-", "--check"], script).ends_with(1);
         assert!(shown.out.contains(": 1 of "), "{mutant}: {shown:#?}");
         let whole = script.replace(&format!(" mutant={mutant}"), "");

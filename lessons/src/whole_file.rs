@@ -105,7 +105,7 @@ impl WholeFile {
     }
 }
 
-/// A file in the same folder, gone unless it is given a name.
+/// Creates a temporary file in the same directory as `place`. The file is deleted on drop unless it is persisted.
 fn beside(place: &Path) -> io::Result<NamedTempFile> {
     let mut part = tempfile::Builder::new();
     part.prefix(".kvorum-").suffix(".part");

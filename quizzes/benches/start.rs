@@ -1,8 +1,8 @@
-//! How long a learner waits who has answered a lot: `cargo bench -p kvorum-quiz --bench start`.
+//! Measures quiz latency with a large progress database: `cargo bench -p kvorum-quiz --bench start`.
 //!
-//! A record of 100,000 answers is made first. Then: opening it, reading the bank and choosing the first question, which
-//! is what `kvorum quiz` does before it asks; choosing the next one; and keeping an answer. The median of the rounds
-//! counts. Beside them stands a floor: one synced write to a file of the same folder.
+//! The benchmark first imports 100,000 answers. It then times startup (opening the database, loading the bank and
+//! choosing the first question), choosing the next question, and saving an answer. Each result is the median of several
+//! rounds. As a lower bound for saving, it also times one write and fsync in the same folder.
 #![expect(
     clippy::disallowed_methods,
     reason = "a benchmark reads the real clock"
@@ -23,7 +23,7 @@ const ANSWERS: i64 = 100_000;
 const ROUNDS: usize = 21;
 const START_MS: i64 = 1_700_000_000_000;
 
-/// Every question of the bank again and again, over a year.
+/// Generates an export that cycles through every question in the bank, with timestamps spread over a year.
 fn lines(bank: &Bank) -> String {
     let mut lines = String::new();
     let questions = bank.questions();

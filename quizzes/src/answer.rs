@@ -1,4 +1,4 @@
-//! An answer on its way in: from a line of text, or from a page as JSON.
+//! Parses and validates a learner's answer, which arrives as a line of text or as JSON from a web page.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,22 +7,22 @@ use crate::drawn::DrawnQuestion;
 use crate::template::number_text;
 use crate::typed;
 
-/// An answer. Positions count from 1, in the order in which [`DrawnQuestion::options`] shows.
+/// A learner's answer. Positions are 1-based and refer to the order of [`DrawnQuestion::options`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AnswerInput {
-    /// The chosen positions; one for a single choice.
+    /// The positions of the chosen options. A single-choice answer has exactly one.
     Choice(Vec<usize>),
     /// A number, in the question's unit.
     Number(f64),
-    /// Every position, in the order that the learner gives them.
+    /// The positions of all items, in the order that the learner chose.
     Order(Vec<usize>),
-    /// Words: a short answer, or a predicted print.
+    /// Free text: a short answer, or the predicted output of a script.
     Text(String),
 }
 
 impl DrawnQuestion<'_> {
-    /// What an answer looks like, to complete "type …".
+    /// Describes the expected answer format, as a phrase that can follow the word "type".
     #[must_use]
     pub fn accepts(&self) -> String {
         let count = self.options().len();
@@ -42,10 +42,10 @@ impl DrawnQuestion<'_> {
         }
     }
 
-    /// Understands one line of text.
+    /// Parses a typed answer.
     ///
     /// # Errors
-    /// What is accepted, when the line is something else.
+    /// Returns a description of the expected format if the line isn't a valid answer.
     pub fn parse(&self, line: &str) -> Result<AnswerInput, String> {
         let line = line.trim();
         let accepted = || format!("type {}", self.accepts());
@@ -78,7 +78,7 @@ impl DrawnQuestion<'_> {
         }
     }
 
-    /// The places that a line names, or that of the option which it repeats.
+    /// Parses the option positions in `line`. The line may also be the full text of one option.
     fn positions(&self, line: &str) -> Option<Vec<usize>> {
         let options = self.options();
         let repeated = options.iter().position(|option| {
@@ -92,8 +92,9 @@ impl DrawnQuestion<'_> {
         }
     }
 
-    /// Asks again about `0.6667` where per cent are wanted: it is a share more likely than two thirds of
-    /// one per cent. A sign or a fraction says which is meant, and so does a key that is this small.
+    /// Rejects an answer such as `0.6667` when a percentage is expected, because the learner more likely means 66.67%
+    /// than 0.6667%. The answer is accepted if it has a `%` sign or is written as a fraction, or if the correct answer
+    /// really is that small.
     fn not_a_bare_share(&self, line: &str, value: f64, scale: &Scale) -> Result<f64, String> {
         let is_bare = scale.unit == "%" && !typed::has_unit(line);
         if !(is_bare && 0.0 < value && value < 1.0) {
@@ -114,7 +115,8 @@ impl DrawnQuestion<'_> {
         ))
     }
 
-    /// Whether an answer is one that this question can judge: right kind, positions that exist, each once.
+    /// Returns whether `input` can be graded. It must have the right type for the question, and its positions must be
+    /// distinct and in range.
     pub(crate) fn fits(&self, input: &AnswerInput) -> bool {
         let count = self.options().len();
         let distinct = |positions: &[usize]| {
@@ -151,17 +153,17 @@ fn in_unit(what: &str, scale: &Scale) -> String {
     }
 }
 
-/// What may stand between two places besides spaces.
+/// The characters, besides whitespace, that may separate two option positions.
 const BETWEEN: [char; 12] = [
     ',', ';', '&', '+', '>', '/', '-', '(', ')', '[', ']', '\u{2192}',
 ];
 
-/// Words that say nothing about which places are meant.
+/// Filler words that are ignored when parsing option positions.
 const AROUND: [&str; 8] = [
     "and", "then", "both", "option", "options", "answer", "answers", "number",
 ];
 
-/// The places out of `count` that a line names: `3 1 2`, `1 and 4`, `2, 4`, `312`, `c a b`, `CAB`.
+/// Parses a list of positions among `count` options, such as `3 1 2`, `1 and 4`, `2, 4`, `312`, `c a b` or `CAB`.
 fn positions(line: &str, count: usize) -> Option<Vec<usize>> {
     let line = line.trim().to_lowercase();
     if line.starts_with('-') {
@@ -177,7 +179,8 @@ fn positions(line: &str, count: usize) -> Option<Vec<usize>> {
         .filter(|places| !places.is_empty())
 }
 
-/// One word as a place, or each of its signs as one: no question has ten options.
+/// Parses `word` as one position, or else as one position per character. This is unambiguous because a question has at
+/// most nine options.
 fn places(word: &str, count: usize) -> Option<Vec<usize>> {
     let whole = word
         .parse()

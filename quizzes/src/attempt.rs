@@ -1,25 +1,25 @@
-//! One answer, as the record keeps it.
+//! The representation of one saved answer in the progress database.
 
 use serde::{Deserialize, Serialize};
 
 use crate::challenge::Challenge;
 
-/// What was answered: the record takes every kind of practice alike.
+/// The kind of activity that an attempt belongs to. The progress database stores all kinds in the same format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AttemptKind {
     /// A quiz question, in the terminal or in the book.
     Quiz,
-    /// A check of an exercise.
+    /// One run of an exercise's tests.
     Exercise,
     /// A poll that opens or closes a lesson.
     Poll,
-    /// What was said aloud: the answer to a prompt, or a part of a mock interview.
+    /// A spoken answer to a practice prompt, or one score from a mock interview.
     Mock,
 }
 
 impl AttemptKind {
-    /// The name in the record.
+    /// Returns the name that the progress database stores for this kind.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -31,48 +31,50 @@ impl AttemptKind {
     }
 }
 
-/// One answer. Times are the caller's, so a test and the book's server decide what "now" is.
+/// One answer from the learner. The caller supplies the timestamps, so that tests and the book's server can use their
+/// own clocks.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Attempt {
-    /// When it was answered, milliseconds since 1970 UTC.
+    /// The time of the answer, in milliseconds since the Unix epoch.
     pub at_ms: i64,
-    /// What kind of item.
+    /// The kind of activity.
     pub kind: AttemptKind,
-    /// The item: a question's uuid, an exercise's id, or a path such as `interview/cart/failures`. It survives edits
-    /// of the item's text.
+    /// The id of the item: a question's UUID, an exercise's id, or a path such as `interview/cart/failures`. Editing
+    /// the item's text doesn't change its id.
     pub item: String,
-    /// Which text of the item was answered.
+    /// Identifies the version of the item's text that the learner saw.
     pub revision: String,
-    /// The lesson it belongs to, from 1.
+    /// The item's lesson number, starting at 1.
     pub lesson: u8,
-    /// The seed its parameters and the order of its options were drawn from; below 2^63.
+    /// The seed that chose the question's parameters and option order. It must be below 2^63.
     pub seed: u64,
-    /// The answer in words, cut to [`ANSWER_CHARS_MAX`] characters.
+    /// The answer as text, truncated to [`ANSWER_CHARS_MAX`] characters.
     pub answer: String,
-    /// Whether it was right.
+    /// Whether the answer was correct.
     pub right: bool,
-    /// From shown to answered, milliseconds.
+    /// The time from showing the question to receiving the answer, in milliseconds.
     pub elapsed_ms: u64,
-    /// Hints taken before answering.
+    /// The number of hints used before answering.
     pub hints: u32,
-    /// Ids of the misconceptions that the answer showed.
+    /// The ids of the misconceptions that the answer revealed.
     pub misconceptions: Vec<String>,
-    /// How sure the learner was, 0 to 100, where it was asked.
+    /// The learner's stated confidence from 0 to 100, if they were asked for it.
     pub confidence: Option<u8>,
-    /// How hard the item was, and how easy to guess, where that is known.
+    /// The item's difficulty and the probability of guessing it, if known.
     #[serde(default)]
     pub challenge: Option<Challenge>,
-    /// The chance of a right answer as it was foretold, 0 to 1; [`super::Record::append`] fills it in.
+    /// The predicted probability of a correct answer, from 0 to 1. [`super::Record::append`] fills it in.
     #[serde(default)]
     pub forecast: Option<f64>,
-    /// Whether it was given in an exam. Of an exercise: whether a pass tests its lesson out.
+    /// Whether the answer was part of an exam. For an exercise, whether passing it lets the learner test out of the
+    /// lesson.
     #[serde(default)]
     pub exam: bool,
 }
 
 impl Attempt {
-    /// An answer at `at_ms` of which nothing else is known: whoever keeps one sets what applies.
+    /// Creates an attempt at `at_ms` with all other fields empty. The caller sets the fields that apply.
     #[must_use]
     pub fn new(kind: AttemptKind, item: impl Into<String>, lesson: u8, at_ms: i64) -> Self {
         Self {
@@ -95,15 +97,15 @@ impl Attempt {
     }
 }
 
-/// Characters kept of one answer: a pasted novel must not fill the record.
+/// The maximum number of characters saved per answer, so that a huge paste can't bloat the progress database.
 pub const ANSWER_CHARS_MAX: usize = 4000;
 
-/// An answer with the number it got in the record.
+/// A saved attempt with its id in the progress database.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct StoredAttempt {
-    /// Its number: later answers have higher ones.
+    /// The attempt's id. Attempts that were saved later have higher ids.
     pub id: i64,
-    /// The answer.
+    /// The saved attempt.
     #[serde(flatten)]
     pub attempt: Attempt,
 }

@@ -1,30 +1,30 @@
-//! How hard a question is to know, how easy to guess, and how long it takes.
+//! Estimates a question's difficulty, the probability of guessing it, and the time that it takes.
 
 use serde::{Deserialize, Serialize};
 
 use crate::bank::{Body, PrintReading, Question};
 
-/// The chance of hitting a number within its tolerance, or words that make the points, by luck.
+/// The probability of guessing a numeric or short answer correctly.
 const GUESS_FREE: f64 = 0.03;
-/// The chance of hitting a print: few are plausible.
+/// The probability of guessing a script's text output, for which there are only a few plausible values.
 const GUESS_PRINT: f64 = 0.25;
 
-/// What an answer is judged against.
+/// An item's difficulty and guessing probability, which the ability model uses to weigh an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Challenge {
-    /// The author's difficulty, 1 to 5.
+    /// The difficulty that the author assigned, from 1 to 5.
     pub difficulty: u8,
-    /// The chance of a right answer by guessing, 0 to 1.
+    /// The probability of guessing the correct answer, from 0 to 1.
     pub guess: f64,
 }
 
 impl Challenge {
-    /// What a question asks of a learner.
+    /// Returns the difficulty and guessing probability of a question.
     #[must_use]
     pub fn of(question: &Question) -> Self {
         let guess = match &question.body {
             Body::Single(choices) => 1.0 / choices.len() as f64,
-            // Any set but the empty one.
+            // A guess can be any non-empty subset of the options.
             Body::Multiple(choices) => 1.0 / (2.0_f64.powi(choices.len() as i32) - 1.0),
             Body::Ordering { items, .. } => {
                 1.0 / (1..=items.len()).map(|at| at as f64).product::<f64>()
@@ -42,7 +42,7 @@ impl Challenge {
     }
 }
 
-/// Milliseconds that a question usually takes, with its feedback read.
+/// Returns the typical time to answer a question and read its feedback, in milliseconds.
 #[must_use]
 pub fn usual_ms(question: &Question) -> i64 {
     let seconds = match &question.body {

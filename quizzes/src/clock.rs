@@ -1,11 +1,11 @@
-//! The time of day, which the record keeps with every answer.
+//! The wall clock that provides the timestamp of each saved answer.
 
 use kvorum::live::SystemClock;
 use kvorum::storage::Clock as _;
 
-/// Where a sitting takes its time from: the system, or a test.
+/// A source of the current time for a quiz session, which tests can replace.
 pub trait Clock {
-    /// Milliseconds since 1970 UTC.
+    /// Returns the current time in milliseconds since the Unix epoch.
     fn now_ms(&self) -> i64;
 }
 

@@ -1,5 +1,5 @@
-//! A question as it is put to one learner: parameters drawn, gaps filled, options shuffled, all from one
-//! seed, so that the record can say what exactly was asked.
+//! Generates one variant of a question by choosing its parameters, filling in its placeholders and shuffling its
+//! options. Everything derives from one seed, so a saved answer identifies exactly what was asked.
 
 use std::collections::BTreeMap;
 
@@ -12,20 +12,20 @@ use crate::formula::{self, FormulaError};
 use crate::lesson::pointer;
 use crate::template::{fill, number_text};
 
-/// A question as one seed draws it.
+/// The variant of a question that one seed generates.
 #[derive(Clone, Debug)]
 pub struct DrawnQuestion<'a> {
     question: &'a Question,
     seed: u64,
     words: BTreeMap<String, String>,
     numbers: BTreeMap<String, f64>,
-    /// `order[shown]` is the index in the bank of what is shown at that place.
+    /// The shuffled option order. `order[i]` is the index in the bank of the option shown at position `i`.
     order: Vec<usize>,
 }
 
 impl<'a> DrawnQuestion<'a> {
-    /// The question as `seed` draws it. The same seed and revision draw the same, always; and as many
-    /// consecutive seeds as there are combinations of the parameters draw all of them.
+    /// Generates the variant of `question` for `seed`. The same seed and revision always give the same variant. If
+    /// there are N parameter combinations, any N consecutive seeds cover all of them.
     #[must_use]
     pub fn new(question: &'a Question, seed: u64) -> Self {
         let mut rng = Rng::from_seed(hash64_with(seed, question.id.as_bytes()));
@@ -42,25 +42,25 @@ impl<'a> DrawnQuestion<'a> {
         }
     }
 
-    /// The question.
+    /// Returns the underlying question from the bank.
     #[must_use]
     pub fn question(&self) -> &'a Question {
         self.question
     }
 
-    /// The seed.
+    /// Returns the seed that generated this variant.
     #[must_use]
     pub fn seed(&self) -> u64 {
         self.seed
     }
 
-    /// What is asked.
+    /// Returns the question's text with its placeholders filled in.
     #[must_use]
     pub fn stem(&self) -> String {
         self.fill(&self.question.stem)
     }
 
-    /// The script that a prediction is about.
+    /// Returns the scenario script of a prediction question, or `None` for other types.
     #[must_use]
     pub fn script(&self) -> Option<String> {
         match &self.question.body {
@@ -69,7 +69,7 @@ impl<'a> DrawnQuestion<'a> {
         }
     }
 
-    /// The options, or the items to order, as they are shown; the first has position 1.
+    /// Returns the options or ordering items in display order. Answers refer to the first one as position 1.
     #[must_use]
     pub fn options(&self) -> Vec<String> {
         let texts: Vec<&String> = match &self.question.body {
@@ -82,7 +82,7 @@ impl<'a> DrawnQuestion<'a> {
         self.order.iter().map(|&at| self.fill(texts[at])).collect()
     }
 
-    /// Help that does not give the answer away: the question's own, and where to read.
+    /// Returns the question's hint, if it has one, followed by a pointer to the relevant lesson section.
     #[must_use]
     pub fn hint(&self) -> String {
         let place = pointer(self.question.lesson, &self.question.anchor);
@@ -92,7 +92,7 @@ impl<'a> DrawnQuestion<'a> {
         }
     }
 
-    /// The parameters and their values, for messages: `nodes=4, dead=n2`.
+    /// Formats the chosen parameter values for error messages, such as `nodes=4, dead=n2`.
     pub(crate) fn parameters(&self) -> String {
         let named = self.question.params.keys();
         let told: Vec<String> = named
@@ -101,24 +101,24 @@ impl<'a> DrawnQuestion<'a> {
         told.join(", ")
     }
 
-    /// The index in the bank of the option shown at `position`, counted from 1.
+    /// Returns the index in the bank of the option shown at the 1-based `position`.
     pub(crate) fn bank_index(&self, position: usize) -> Option<usize> {
         self.order.get(position.checked_sub(1)?).copied()
     }
 
-    /// `text` with its gaps filled.
+    /// Fills in the `{{name}}` placeholders in `text`.
     pub(crate) fn fill(&self, text: &str) -> String {
         fill(text, &self.words).expect("the bank was checked with these names")
     }
 
-    /// `text` with its gaps filled, where `{{answer}}` tells the key.
+    /// Fills in the placeholders in a feedback text, replacing `{{answer}}` with the correct answer `key`.
     pub(crate) fn fill_after(&self, text: &str, key: &str) -> String {
         let mut words = self.words.clone();
         words.insert("answer".to_owned(), key.to_owned());
         fill(text, &words).expect("the bank was checked with these names")
     }
 
-    /// The wrong numbers and prints that this question knows by name, as they would be answered.
+    /// Returns the anticipated wrong answers of a numeric or prediction question, each with its misconception.
     #[must_use]
     pub fn known_wrong(&self) -> Vec<(AnswerInput, &'a Misconception)> {
         let (wrong, is_print): (&'a [WrongAnswer], bool) = match &self.question.body {
@@ -136,28 +136,28 @@ impl<'a> DrawnQuestion<'a> {
         known.collect()
     }
 
-    /// The value of one of the question's formulas, or of any other over its names.
+    /// Evaluates a formula using this variant's parameters and derived values.
     ///
     /// # Errors
-    /// [`FormulaError`] for what is not a formula over the question's names.
+    /// Returns [`FormulaError`] if the formula is invalid or uses an unknown name.
     pub fn evaluate(&self, formula: &str) -> Result<f64, FormulaError> {
         formula::evaluate(formula, &self.numbers)
     }
 
-    /// A formula of the question with this draw's values in place of its names.
+    /// Returns the text of `formula` with this variant's values substituted for the names.
     pub(crate) fn worked(&self, formula: &str) -> String {
         formula::worked(formula, &self.numbers)
     }
 
-    /// The value of a formula of the question.
+    /// Evaluates one of the question's own formulas, which were validated with the bank.
     pub(crate) fn value(&self, formula: &str) -> f64 {
         self.evaluate(formula)
             .expect("the bank was checked with every value of every parameter")
     }
 }
 
-/// Which combination of the parameters' values `seed` draws: `a * seed + b` modulo their count, where `a` has
-/// no divisor in common with it, so that neighbouring seeds differ and none is left out.
+/// Maps `seed` to the index of a parameter combination, as `(step * seed + offset) % count`. `step` is coprime to
+/// `count`, so consecutive seeds cycle through every combination.
 fn drawn(question: &Question, seed: u64) -> usize {
     let count = question.combinations() as u64;
     let mut rng = Rng::from_seed(hash64_with(count, question.id.as_bytes()));
@@ -166,7 +166,7 @@ fn drawn(question: &Question, seed: u64) -> usize {
     while greatest_common_divisor(step, count) != 1 {
         step += 1;
     }
-    // A question has a few thousand combinations at most: nothing here comes near 2^64.
+    // This can't overflow, because a question has at most a few thousand combinations.
     ((seed % count * step + offset) % count) as usize
 }
 
@@ -179,7 +179,8 @@ fn greatest_common_divisor(mut a: u64, mut b: u64) -> u64 {
 
 type Bindings = (BTreeMap<String, String>, BTreeMap<String, f64>);
 
-/// What the names of a question stand for, once each parameter has its value.
+/// Computes the derived values from the chosen parameters. Returns the text of every name for templates, and the
+/// numeric values for formulas.
 pub(crate) fn bind<'v>(
     drawn: impl Iterator<Item = (&'v str, &'v ParamValue)>,
     derived: &BTreeMap<String, String>,
@@ -216,7 +217,7 @@ fn shuffled(body: &Body, rng: &mut Rng) -> Vec<usize> {
     for end in (1..count).rev() {
         order.swap(end, rng.index(end + 1));
     }
-    // Items that happen to be shown in their right order would ask nothing.
+    // Never show ordering items in the correct order, because that would give the answer away.
     if is_ordering && order.is_sorted() {
         order.rotate_left(1);
     }

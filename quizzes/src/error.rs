@@ -1,4 +1,4 @@
-//! What can end a quiz early.
+//! The errors that can end a quiz session early.
 
 use std::io;
 
@@ -7,18 +7,18 @@ use crate::grade::GradeError;
 #[cfg(feature = "record")]
 use crate::record::RecordError;
 
-/// An error of the quiz. Every answer given before it is in the record.
+/// A quiz error. All answers given before the error have been saved.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum QuizError {
-    /// The bank has a mistake: nothing was asked.
+    /// The question bank is invalid, so no question was asked.
     #[error(transparent)]
     Bank(#[from] BankError),
-    /// The record failed: the answer at hand is not kept, the earlier ones are.
+    /// The progress database failed. The current answer wasn't saved, but earlier answers were.
     #[error(transparent)]
     #[cfg(feature = "record")]
     Record(#[from] RecordError),
-    /// An answer could not be judged, and is not kept.
+    /// An answer couldn't be graded, so it wasn't saved.
     #[error(transparent)]
     Grade(#[from] GradeError),
     /// The terminal could not be read or written.
@@ -27,23 +27,23 @@ pub enum QuizError {
     /// The lesson has no questions.
     #[error("lesson {lesson} has no questions; lessons with questions: {having}")]
     NoQuestions {
-        /// The lesson that was asked for.
+        /// The requested lesson number.
         lesson: u8,
-        /// The lessons that have some.
+        /// A list of the lessons that do have questions.
         having: String,
     },
-    /// A poll has two sides, and this is none of them.
+    /// The vote isn't one of the poll's two options.
     #[error("a poll has two options: choose the first or the second")]
     NoSide,
-    /// The answer whose mark is to change is not in the record.
+    /// The answer to regrade isn't in the progress database.
     #[error("there is no such answer to score")]
     NoAnswer,
     /// The lesson has no poll.
     #[error("lesson {lesson} has no poll; lessons with a poll: {having}")]
     NoPoll {
-        /// The lesson that was asked for.
+        /// The requested lesson number.
         lesson: u8,
-        /// The lessons that have one.
+        /// A list of the lessons that do have a poll.
         having: String,
     },
 }

@@ -1,18 +1,19 @@
-//! Arithmetic in the bank: `100 * nodes / (nodes + 1)`, so that one question is a pool of questions.
+//! Evaluates the arithmetic formulas in parameterized questions, such as `100 * nodes / (nodes + 1)`.
 //!
-//! Numbers, names of parameters, `+ - * / ^`, parentheses, and the functions `ln`, `log2`, `exp`, `sqrt`,
-//! `ceil`, `floor`, `round`, `abs`, `min(a, b)`, `max(a, b)`. `^` binds tightest and to the right, a sign
-//! binds weaker than it. In go a text and the values of its names; out comes a finite number or an error
-//! that says where reading stopped.
+//! A formula can use numbers, parameter names, `+ - * / ^`, parentheses, and the functions `ln`, `log2`, `exp`, `sqrt`,
+//! `ceil`, `floor`, `round`, `abs`, `min(a, b)` and `max(a, b)`. `^` is right-associative and has the highest
+//! precedence, above unary minus. Evaluation returns either a finite number or an error with the position where parsing
+//! stopped.
 
 use std::collections::BTreeMap;
 
 use crate::template::grouped;
 
-/// Parentheses, signs and powers inside one another; more would be a mistake, and could exhaust the stack.
+/// The maximum nesting depth of parentheses, unary minus and powers. Deeper nesting is surely a mistake, and could
+/// overflow the stack.
 const DEPTH_MAX: usize = 32;
 
-/// Why a formula has no value.
+/// An error from parsing or evaluating a formula.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("in the formula '{formula}', character {column}: {message}")]
 pub struct FormulaError {
@@ -21,10 +22,10 @@ pub struct FormulaError {
     message: String,
 }
 
-/// The value of `formula` where each name stands for its value in `names`.
+/// Evaluates `formula`, looking up its variables in `names`.
 ///
 /// # Errors
-/// [`FormulaError`] for what is not a formula, an unknown name, or a value that is not finite.
+/// Returns [`FormulaError`] for a syntax error, an unknown name, or a result that isn't finite.
 pub fn evaluate(formula: &str, names: &BTreeMap<String, f64>) -> Result<f64, FormulaError> {
     let mut reader = FormulaReader {
         formula,
@@ -43,7 +44,8 @@ pub fn evaluate(formula: &str, names: &BTreeMap<String, f64>) -> Result<f64, For
     Ok(value)
 }
 
-/// The formula with its values in place of the names, and long numbers in groups: `20 * 1,000,000 / 86,400`.
+/// Returns the formula with values substituted for its names and with thousands separators, such as `20 * 1,000,000 /
+/// 86,400`.
 pub fn worked(formula: &str, names: &BTreeMap<String, f64>) -> String {
     let is_word = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '.';
     let mut text = String::new();
@@ -106,7 +108,7 @@ impl<'a> FormulaReader<'a> {
         self.chain(['*', '/'], Self::signed)
     }
 
-    /// Parts with operators of one rank between them, from left to right.
+    /// Evaluates a left-associative chain of operands, parsed by `part`, joined by `operators` of equal precedence.
     fn chain(
         &mut self,
         operators: [char; 2],
@@ -143,7 +145,7 @@ impl<'a> FormulaReader<'a> {
         Ok(value)
     }
 
-    /// A function's value; its name and '(' are read.
+    /// Evaluates a function call. The function's name and the opening parenthesis have already been consumed.
     fn call(&mut self, start: &'a str, name: &str) -> Result<f64, FormulaError> {
         let first = self.sum()?;
         let second = match self.operator(&[',']) {
@@ -172,7 +174,7 @@ impl<'a> FormulaReader<'a> {
                 )));
             }
         };
-        // A bound must not hide what has no value: min(3, 1 / 0).
+        // Check the arguments too, so that `min` or `max` can't hide an infinite value, as in `min(3, 1 / 0)`.
         let is_sound = [Some(first), second, Some(value)]
             .into_iter()
             .flatten()

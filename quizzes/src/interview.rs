@@ -1,48 +1,48 @@
-//! Mock interviews in the record: one answer for each mark, so that an interview counts towards readiness, and shows
-//! beside those that came before.
+//! Stores mock interview scores in the progress database. Each rubric score is saved as one attempt, so that it counts
+//! toward readiness and can be compared with earlier interviews.
 
 use crate::learner::ability::Challenge;
 use crate::record::{Attempt, AttemptFilter, AttemptKind, Record, RecordError};
 
-/// What the names of the items begin with.
+/// The prefix of the item ids for interview scores.
 const ITEMS: &str = "interview/";
-/// The lesson that interviews belong to.
+/// The lesson that interview scores are recorded under.
 const LESSON: u8 = 10;
-/// The lowest mark with which somebody is hired.
+/// The lowest passing score, which corresponds to a hire.
 const HIRED: u8 = 3;
 
-/// A mark that was set.
+/// The score for one rubric dimension of a mock interview.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mark {
-    /// When the interview began, milliseconds since 1970 UTC: its marks have that in common.
+    /// The interview's start time in milliseconds since the Unix epoch. It groups the scores from the same interview.
     pub begun_ms: i64,
-    /// The name of the scenario.
+    /// The id of the interview scenario.
     pub scenario: String,
-    /// The name of the dimension.
+    /// The id of the rubric dimension.
     pub dimension: String,
-    /// 1 to 4.
+    /// The score, from 1 to 4.
     pub mark: u8,
-    /// How hard the questions were, 1 to 5.
+    /// The difficulty of the questions, from 1 to 5.
     pub difficulty: u8,
-    /// The words that the mark rests on.
+    /// A quote from the candidate that supports the score.
     pub quote: String,
 }
 
-/// An interview that was marked.
+/// A past mock interview with its scores.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Held {
-    /// When it began, milliseconds since 1970 UTC.
+    /// The interview's start time, in milliseconds since the Unix epoch.
     pub begun_ms: i64,
-    /// The name of its scenario.
+    /// The id of the interview scenario.
     pub scenario: String,
-    /// Its marks, each with the name of the dimension.
+    /// The scores, as pairs of a rubric dimension's id and its score.
     pub marks: Vec<(String, u8)>,
 }
 
-/// Keeps a mark, set at `at_ms`.
+/// Saves a score with the timestamp `at_ms`.
 ///
 /// # Errors
-/// Any [`RecordError`] of a write: then the mark is not kept.
+/// Returns [`RecordError`] if the write fails, in which case the score isn't saved.
 pub fn keep(record: &Record, mark: &Mark, at_ms: i64) -> Result<(), RecordError> {
     let item = format!("{ITEMS}{}/{}", mark.scenario, mark.dimension);
     let challenge = Challenge {
@@ -59,10 +59,10 @@ pub fn keep(record: &Record, mark: &Mark, at_ms: i64) -> Result<(), RecordError>
     Ok(())
 }
 
-/// The interviews that were marked, the first one first. Of a dimension that was marked twice the later mark counts.
+/// Returns all scored interviews, oldest first. If a dimension was scored twice, the later score is used.
 ///
 /// # Errors
-/// Any [`RecordError`] of a read.
+/// Returns [`RecordError`] if the progress database can't be read.
 pub fn held(record: &Record) -> Result<Vec<Held>, RecordError> {
     let kept = record.attempts(&AttemptFilter {
         item_prefix: Some(ITEMS.to_owned()),

@@ -1,5 +1,5 @@
-//! The one way from an answer to its verdict: judged, then kept, and only then told. A mark that the learner
-//! corrects is kept beside the first.
+//! Grades and saves answers. Every answer is saved before its verdict is returned. If the learner corrects a grade, the
+//! correction is appended and the original is kept.
 
 use serde::Serialize;
 
@@ -11,23 +11,23 @@ use crate::error::QuizError;
 use crate::grade::AnswerVerdict;
 use crate::ledger::Ledger;
 
-/// How an answer came about.
+/// The context of an answer, such as its timing and the hints used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Circumstances {
-    /// When, milliseconds since 1970 UTC.
+    /// The time of the answer, in milliseconds since the Unix epoch.
     pub at_ms: i64,
-    /// From shown to answered, milliseconds.
+    /// The time from showing the question to receiving the answer, in milliseconds.
     pub elapsed_ms: u64,
-    /// Hints taken before.
+    /// The number of hints used before answering.
     pub hints: u32,
-    /// How sure the learner was, 0 to 100, where it was asked.
+    /// The learner's stated confidence from 0 to 100, if they were asked for it.
     pub confidence: Option<u8>,
-    /// Whether it was given in an exam.
+    /// Whether the answer was part of an exam.
     pub exam: bool,
 }
 
 impl Circumstances {
-    /// An answer that came about so.
+    /// Creates an attempt for `item` with these circumstances. The caller fills in the answer and its grade.
     pub(crate) fn attempt(&self, kind: AttemptKind, item: String, lesson: u8) -> Attempt {
         Attempt {
             elapsed_ms: self.elapsed_ms,
@@ -39,22 +39,22 @@ impl Circumstances {
     }
 }
 
-/// A verdict on an answer that is in the record.
+/// The verdict for an answer that has been saved.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RecordedVerdict {
-    /// The answer's number in the record, by which [`mark()`] and [`had_that()`] know it.
+    /// The id of the saved attempt, to pass to [`mark()`] or [`had_that()`].
     pub attempt: i64,
-    /// The verdict.
+    /// The grade and feedback.
     #[serde(flatten)]
     pub verdict: AnswerVerdict,
 }
 
-/// Judges an answer and keeps it. When this returns a verdict, the answer is on the disk; so whoever has
-/// seen the feedback has been counted, in the terminal and in the book alike.
+/// Grades an answer and saves it. The answer is durable before this function returns, so any answer whose feedback is
+/// shown has been saved, both in the terminal and in the book.
 ///
 /// # Errors
-/// [`QuizError::Grade`] for an answer that the question cannot judge, [`QuizError::Record`] when it cannot
-/// be kept. Either way this answer is not in the record.
+/// Returns [`QuizError::Grade`] if the answer can't be graded, and [`QuizError::Record`] if it can't be saved. In both
+/// cases, nothing is saved.
 pub fn answer(
     record: &dyn Ledger,
     asked: &DrawnQuestion<'_>,
@@ -75,11 +75,12 @@ pub fn answer(
     Ok(RecordedVerdict { attempt, verdict })
 }
 
-/// Keeps which points a learner says a short answer made, counted from 1, beside the marks that were proposed.
+/// Saves the learner's self-assessment of a short answer, in addition to the suggested grade. `had` lists the 1-based
+/// numbers of the key points that they made.
 ///
 /// # Errors
-/// [`QuizError::Grade`] for points that the question does not have, [`QuizError::NoAnswer`] for an answer that
-/// is not in the record or not to this question; any other when it cannot be kept.
+/// Returns [`QuizError::Grade`] if a number is out of range, and [`QuizError::NoAnswer`] if `attempt` isn't a saved
+/// answer to this question. Also fails if the new grade can't be saved.
 pub fn mark(
     record: &dyn Ledger,
     asked: &DrawnQuestion<'_>,
@@ -98,10 +99,11 @@ pub fn mark(
     Ok(verdict)
 }
 
-/// Keeps that a learner had an answer right that was judged wrong. The record keeps both marks; this one counts.
+/// Regrades a wrong answer as correct at the learner's request. Both grades stay in the progress database, but only the
+/// new one counts.
 ///
 /// # Errors
-/// [`QuizError::NoAnswer`] for an answer that is not in the record; any other when it cannot be kept.
+/// Returns [`QuizError::NoAnswer`] if `attempt` isn't a saved answer. Also fails if the new grade can't be saved.
 pub fn had_that(record: &dyn Ledger, attempt: i64) -> Result<(), QuizError> {
     let kept = record.kept(attempt)?.ok_or(QuizError::NoAnswer)?;
     if !kept.right {

@@ -1,23 +1,24 @@
-//! Where answers are kept: the learner's record, or a list that a page keeps in its browser.
+//! The storage interface for answers. It is implemented by the progress database and by an in-memory list for use in
+//! the browser.
 
 use std::cell::RefCell;
 
 use crate::attempt::{ANSWER_CHARS_MAX, Attempt, AttemptKind, StoredAttempt};
 use crate::error::QuizError;
 
-/// What keeps answers. Its errors are those of its disk.
+/// An append-only store for answers. Its methods fail only if the underlying storage does.
 pub trait Ledger {
-    /// Keeps an answer, and returns its number.
+    /// Saves an attempt and returns its id.
     fn keep(&self, attempt: &Attempt) -> Result<i64, QuizError>;
 
-    /// The answer of this number.
+    /// Returns the attempt with the id `number`, if it exists.
     fn kept(&self, number: i64) -> Result<Option<Attempt>, QuizError>;
 
-    /// The last answer to an item.
+    /// Returns the most recent attempt for an item.
     fn latest(&self, kind: AttemptKind, item: &str) -> Result<Option<StoredAttempt>, QuizError>;
 }
 
-/// Answers in memory, numbered from 1.
+/// An in-memory answer store, with ids starting at 1.
 #[derive(Debug, Default)]
 pub struct ListLedger(pub RefCell<Vec<Attempt>>);
 
@@ -48,7 +49,7 @@ impl Ledger for ListLedger {
     }
 }
 
-/// A record behind a lock or a pointer.
+/// Forwards to an answer store behind a reference, smart pointer or lock guard.
 impl<T: core::ops::Deref<Target: Ledger>> Ledger for T {
     fn keep(&self, attempt: &Attempt) -> Result<i64, QuizError> {
         (**self).keep(attempt)

@@ -1,6 +1,6 @@
-//! The ten lessons, by number, and places in them.
+//! The titles of the ten lessons, and helpers that describe links to their sections.
 
-/// The titles of the course's lessons; lesson 1 comes first. Every other place takes them from here.
+/// The lesson titles, starting with lesson 1. All other code gets the titles from here.
 pub const LESSON_TITLES: [&str; 10] = [
     "Core Operations & Single-Node Design",
     "Consistent Hashing",
@@ -14,17 +14,17 @@ pub const LESSON_TITLES: [&str; 10] = [
     "Mock Interview",
 ];
 
-/// How many lessons there are.
+/// The number of lessons in the course.
 pub const LESSON_COUNT: u8 = LESSON_TITLES.len() as u8;
 
-/// The title of lesson `number`, counted from 1; `None` for a number that no lesson has.
+/// Returns the title of the lesson with the 1-based `number`, or `None` if there is no such lesson.
 #[must_use]
 pub fn lesson_title(number: u8) -> Option<&'static str> {
     let index = usize::from(number).checked_sub(1)?;
     LESSON_TITLES.get(index).copied()
 }
 
-/// Where to read about an anchor: `lesson 2, Consistent Hashing: "A ring"`.
+/// Formats an anchor as a reading reference, such as `lesson 2, Consistent Hashing: "A ring"`.
 pub(crate) fn reading(lesson: u8, anchor: &str) -> String {
     let title = lesson_title(lesson).unwrap_or_default();
     match anchor_heading(anchor) {
@@ -33,7 +33,8 @@ pub(crate) fn reading(lesson: u8, anchor: &str) -> String {
     }
 }
 
-/// The sentence that ends a hint: it names the heading, since the learner may be on the lesson's page.
+/// Returns the last sentence of a hint, which points to the lesson. It names the heading, because the learner may
+/// already be on the lesson's page.
 pub(crate) fn pointer(lesson: u8, anchor: &str) -> String {
     match anchor_heading(anchor) {
         Some(heading) => format!("Lesson {lesson} covers this under \"{heading}\"."),

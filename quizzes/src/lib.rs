@@ -1,23 +1,26 @@
 //! # Kvorum's quiz
 //!
-//! Questions that test understanding of a distributed key-value store, and the learner's record.
+//! Questions that test understanding of a distributed key-value store, and the database that tracks the learner's
+//! progress.
 //!
-//! - [`Bank`]: the questions, TOML files inside the program, checked whole when they are read.
-//! - [`DrawnQuestion`]: a question as one seed draws it, which judges the answers to it. A prediction's key is what
-//!   the engine prints when it runs the question's script.
-//! - [`Record`]: one SQLite file, whose answers are only ever added to. All else in it follows from them.
-//! - [`answer()`]: the one way from an answer to its [`AnswerVerdict`]: judged, kept, and only then told. The
-//!   terminal's [`run_session`] and the book's pages both take it.
-//!   A session practises, reviews, examines or polls ([`Mode`]) at any [`Terminal`].
-//! - [`Learner`](learner::Learner): how well each question is remembered, and the ability in each lesson.
-//! - [`Chooser`](choose::Chooser): what to ask next, and why. [`StudyPlan`](plan::StudyPlan): what to do today.
-//! - [`Progress`]: how ready the learner is.
-//! - [`vote()`]: the one way from a poll's vote, and [`predict()`] from a lab's prediction, to the record.
-//! - [`interview`]: the marks of mock interviews.
-//! - [`speak`]: questions to answer aloud in a minute, with the points of a strong answer.
-//! - [`simulate`]: whether choosing so helps, on simulated learners.
-//! - [`typed`]: numbers, sizes, shares, times and days, as people type them.
-//! - [`lint()`](lint::lint): the author's rules of the bank, checked.
+//! - [`Bank`] holds the questions. They come from embedded TOML files and are validated when loaded.
+//! - [`DrawnQuestion`] is the variant of a question that one seed generates, and it grades the answers. For a
+//!   prediction question, the correct answer is the engine's output for the question's script.
+//! - [`Record`] is the progress database, a single SQLite file. Answers are append-only, and its statistics are derived
+//!   from them.
+//! - [`answer()`] grades an answer, saves it, and only then returns the [`AnswerVerdict`]. Both the terminal's
+//!   [`run_session`] and the book's pages use it. A session runs on any [`Terminal`], and its [`Mode`] selects
+//!   practice, review, an exam or a poll.
+//! - [`Learner`](learner::Learner) models how well each question is remembered, and the ability in each lesson.
+//! - [`Chooser`](choose::Chooser) picks the next question, and [`StudyPlan`](plan::StudyPlan) schedules each day's
+//!   work.
+//! - [`Progress`] estimates how ready the learner is.
+//! - [`vote()`] saves a poll vote, and [`predict()`] saves a prediction from a lab.
+//! - [`interview`] stores the scores of mock interviews.
+//! - [`speak`] provides questions to answer aloud in a minute, with the key points of a strong answer.
+//! - [`simulate`] evaluates the question selection with simulated learners.
+//! - [`typed`] parses the numbers, sizes, percentages, durations and dates that people type.
+//! - [`lint()`](lint::lint) checks a bank against the authoring rules.
 //!
 //! ```
 //! use kvorum_quiz::{AnswerInput, Bank, Circumstances, DrawnQuestion, Record, answer};
@@ -35,11 +38,12 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! # Another practice in the record
+//! # Recording other activities
 //!
-//! Whatever a learner does is an [`Attempt`], and two calls are the way in and out: [`Record::append`] keeps one, on the
-//! disk when it returns; [`Record::attempts`] reads them, oldest first. An [`AttemptKind`] says how it counts (what was
-//! said aloud is `Mock`), and the first part of an item's name whose it is. So a mock interview keeps and finds its own:
+//! Every learner activity is stored as an [`Attempt`]. [`Record::append`] saves one durably, and [`Record::attempts`]
+//! reads them back, oldest first. The [`AttemptKind`] determines how an attempt counts toward progress, with `Mock` for
+//! spoken answers. The prefix of the item id identifies the feature that owns it. For example, a mock interview saves
+//! and finds its attempts like this:
 //!
 //! ```
 //! use kvorum_quiz::{Attempt, AttemptFilter, AttemptKind, Record};
@@ -60,7 +64,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-// Without the record much of the bank is read by nobody.
+// Without the `record` feature, much of the bank's code is unused.
 #![cfg_attr(not(feature = "record"), allow(dead_code, unused_imports))]
 
 pub mod bank;

@@ -1,4 +1,4 @@
-//! Which seeds run.
+//! Chooses the seeds for a torture run, from the command line or the environment.
 
 use std::fmt;
 use std::io::Write as _;
@@ -7,20 +7,21 @@ use crate::args::{SEEDS_USUAL, TortureArgs};
 use crate::exit::Stop;
 use crate::terminal::Terminal;
 
-/// The environment's name for the one seed to run.
+/// The environment variable that selects a single seed.
 const ENVIRONMENT: &str = "SEED";
 
-/// See the module.
+/// The seeds that a torture run uses.
 #[derive(Debug)]
 pub enum Seeds {
-    /// So many, from 1.
+    /// The seeds from 1 up to and including this number.
     First(u64),
-    /// One, and who asked for it.
+    /// A single seed, with the name of the option or environment variable that selected it.
     One(u64, &'static str),
 }
 
 impl Seeds {
-    /// What the command line says, and where it does not name a seed, the environment.
+    /// Chooses the seeds. `--seed` takes precedence, then the `SEED` environment variable, then `--seeds`, and finally
+    /// the default count `usual`.
     pub fn of(args: &TortureArgs, usual: Option<u64>) -> Result<Self, Stop> {
         if let Some(seed) = args.seed {
             return Ok(Self::One(seed, "--seed"));
@@ -39,7 +40,7 @@ impl Seeds {
         Ok(Self::One(seed, ENVIRONMENT))
     }
 
-    /// Says which one runs, where it is one, and what is set aside for it.
+    /// If only one seed runs, prints that seed, and warns if the `SEED` variable overrides `--seeds`.
     pub fn announce(&self, args: &TortureArgs, terminal: &mut Terminal) -> Result<(), Stop> {
         let Self::One(_, from) = self else {
             return Ok(());
@@ -61,7 +62,7 @@ impl Seeds {
         }
     }
 
-    /// The first of them.
+    /// Returns the first seed to run.
     pub fn first(&self) -> u64 {
         self.one().unwrap_or(1)
     }

@@ -1,4 +1,4 @@
-//! What all the runs came to.
+//! Accumulates and prints statistics over all the runs of a torture session.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
@@ -12,17 +12,17 @@ use crate::exit::Stop;
 use crate::numbers::grouped;
 use crate::terminal::Terminal;
 
-/// How often a line is printed when nobody looks on.
+/// The interval between progress lines when the output isn't a terminal.
 const REPORT_EVERY: Duration = Duration::from_secs(5);
-/// Columns of the names before the figures.
+/// The width of the labels in the summary, in columns.
 const NAME_COLUMNS: usize = 16;
-/// Columns of one kind of fault: its name, its count, and a gap.
+/// The width of one cell in the fault table, in columns. A cell holds a fault's name, its count and a gap.
 const KIND_COLUMNS: usize = 21;
 const KIND_NAME_COLUMNS: usize = 10;
-/// What is counted with the faults in bytes, and so is no number of them.
+/// The name of the fault counter that measures bytes rather than events. It is left out of the total number of faults.
 const IN_BYTES: &str = "bytes-lost";
 
-/// See the module.
+/// The combined statistics of all completed torture runs.
 #[derive(Debug)]
 pub struct Total {
     clock: Instant,
@@ -36,7 +36,7 @@ pub struct Total {
     messages: u64,
     faults: BTreeMap<&'static str, u64>,
     virtual_ns: u128,
-    /// Of the runs' traces, in the order of their seeds.
+    /// A hash of the trace hashes of all runs, combined in seed order.
     trace_hash: u64,
 }
 
@@ -77,7 +77,7 @@ impl Total {
         self.trace_hash = hash64_with(self.trace_hash, outcomes.trace_hash.as_bytes());
     }
 
-    /// Whether it is time for a line.
+    /// Returns whether a progress line is due, and restarts the interval if so.
     pub fn is_due(&mut self) -> bool {
         let due = self.clock.elapsed() >= self.reported + REPORT_EVERY;
         if due {
@@ -148,7 +148,7 @@ impl Total {
         Ok(())
     }
 
-    /// Each kind of fault, and how often it struck: a table of so many columns.
+    /// Formats the number of injected faults of each kind as a table that fits in `columns` characters.
     fn struck(&self, columns: usize) -> Vec<String> {
         let count_columns = KIND_COLUMNS - KIND_NAME_COLUMNS - 2;
         let cell = |(name, count): (&&str, &u64)| {
@@ -157,7 +157,7 @@ impl Total {
                 grouped(*count)
             )
         };
-        // A kind that never strikes is worth knowing of many seeds, not of one.
+        // A count of zero is informative over many seeds, but is just noise for a single seed.
         let shown = self
             .faults
             .iter()

@@ -1,4 +1,4 @@
-//! Runs the built command as a learner's shell would, in an environment of its own.
+//! Test helpers that run the compiled `kvorum` binary in an isolated folder and environment.
 
 #![allow(dead_code, reason = "each test file uses a part of it")]
 #![allow(
@@ -14,12 +14,12 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-/// A folder for one test: scripts, pictures and the learner's record live in it.
+/// A temporary folder for one test's scripts, diagrams and progress database.
 pub struct Place {
     folder: tempfile::TempDir,
 }
 
-/// What the command did.
+/// The exit code and output of a finished command.
 #[derive(Debug)]
 pub struct Ran {
     pub code: i32,
@@ -56,7 +56,8 @@ impl Place {
         std::fs::read_to_string(self.path(name)).unwrap()
     }
 
-    /// The command, in this folder, with nothing of the outer environment that it listens to.
+    /// Builds a `kvorum` command that runs in this folder, without the inherited environment variables that affect its
+    /// behavior.
     pub fn command(&self, args: &[&str]) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_kvorum"));
         command.args(args).current_dir(self.folder.path());
@@ -70,7 +71,7 @@ impl Place {
         ] {
             command.env_remove(name);
         }
-        // As an installed one: messages name it `kvorum`.
+        // Put the binary on the `PATH`, as an installation would, so that messages call it `kvorum`.
         let own = Path::new(env!("CARGO_BIN_EXE_kvorum")).parent().unwrap();
         let path = std::env::var_os("PATH").unwrap_or_default();
         let folders = [own.to_owned()]
@@ -90,11 +91,11 @@ impl Place {
         Ran::of(self.command(args).output().unwrap())
     }
 
-    /// Runs it with `input` on its standard input.
+    /// Runs the command with `input` on its standard input.
     pub fn feed(&self, args: &[&str], input: impl AsRef<[u8]>) -> Ran {
         let mut command = self.command(args);
         let mut child = command.stdin(Stdio::piped()).spawn().unwrap();
-        // The command may stop reading before the end; what it printed then decides.
+        // Ignore write errors, because the command may exit without reading all its input.
         drop(child.stdin.take().unwrap().write_all(input.as_ref()));
         Ran::of(child.wait_with_output().unwrap())
     }
@@ -109,21 +110,21 @@ impl Ran {
         }
     }
 
-    /// Fails the test, showing everything, unless the exit code is `code`.
+    /// Asserts that the exit code is `code`, and prints the full output if it isn't.
     #[track_caller]
     pub fn ends_with(self, code: i32) -> Self {
         assert_eq!(self.code, code, "{self:#?}");
         self
     }
 
-    /// Fails the test unless standard output has `text`.
+    /// Asserts that standard output contains `text`.
     #[track_caller]
     pub fn says(self, text: &str) -> Self {
         assert!(self.out.contains(text), "no '{text}' in {self:#?}");
         self
     }
 
-    /// Fails the test unless standard error has `text`.
+    /// Asserts that standard error contains `text`.
     #[track_caller]
     pub fn complains(self, text: &str) -> Self {
         assert!(self.err.contains(text), "no '{text}' in {self:#?}");

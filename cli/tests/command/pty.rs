@@ -1,4 +1,4 @@
-//! The command on a terminal of its own, with somebody typing.
+//! Runs the command in a pseudo-terminal and simulates a user typing.
 
 use std::fs::File;
 use std::io::{Read as _, Write as _};
@@ -10,25 +10,25 @@ use std::time::{Duration, Instant};
 use nix::pty::{Winsize, openpty};
 use nix::sys::termios::{LocalFlags, tcgetattr};
 
-/// Longer than any answer takes.
+/// The timeout for expected output. It is far longer than any response should take.
 const PATIENCE: Duration = Duration::from_secs(20);
 
-/// A running command and its terminal.
+/// A running command and the pseudo-terminal that controls it.
 pub struct Typist {
     child: Child,
     keys: File,
     shown: Receiver<Vec<u8>>,
-    /// Everything shown and not yet waited for.
+    /// The output that has been received but not yet consumed by `sees`.
     unread: String,
-    /// What a person sees, by all that was shown so far.
+    /// A terminal emulator that tracks the current screen contents.
     screen: vt100::Parser,
 }
 
-/// Rows of every terminal here.
+/// The height of the test terminal, in rows.
 const ROWS: u16 = 40;
 
 impl Typist {
-    /// Starts the command on a terminal this wide.
+    /// Starts the command in a pseudo-terminal that is `columns` wide.
     pub fn start(mut command: Command, columns: u16) -> Self {
         let size = Winsize {
             ws_row: ROWS,
@@ -37,7 +37,8 @@ impl Typist {
             ws_ypixel: 0,
         };
         let pty = openpty(&size, None).unwrap();
-        // A clone is not handed to a command, which would hold its own keyboard open.
+        // The cloned descriptor is close-on-exec. Otherwise, the child would inherit the master side and keep its own
+        // terminal open.
         let keys = File::from(pty.master).try_clone().unwrap();
         let side = || pty.slave.try_clone().unwrap();
         command
@@ -47,7 +48,7 @@ impl Typist {
             .stdout(side())
             .stderr(side());
         let child = command.spawn().unwrap();
-        // The command holds the terminal's other side, and nobody else: its end ends the reading.
+        // Close our copies of the slave side, so that the reader thread stops when the child exits.
         drop(command);
         drop(pty.slave);
         let mut screen = keys.try_clone().unwrap();
@@ -80,13 +81,14 @@ impl Typist {
         self.keys.write_all(keys.as_bytes()).unwrap();
     }
 
-    /// Waits until `text` is shown; returns what came up to it.
+    /// Waits until `text` appears, and returns the output up to and including it.
     #[track_caller]
     pub fn sees(&mut self, text: &str) -> String {
         self.sees_one_of(&[text]).1
     }
 
-    /// Waits until one of these is shown; returns which comes first, and what came up to it.
+    /// Waits until any of `texts` appears. Returns the index of the earliest match, and the output up to and including
+    /// it.
     #[track_caller]
     pub fn sees_one_of(&mut self, texts: &[&str]) -> (usize, String) {
         let start = now();
@@ -107,14 +109,14 @@ impl Typist {
         }
     }
 
-    /// The rows of the screen, and whether any of them overflowed into the next.
+    /// Returns the rows of the screen, and whether any row wrapped onto the next.
     pub fn rows(&self) -> (Vec<String>, bool) {
         let screen = self.screen.screen();
         let rows = screen.rows(0, screen.size().1.get()).collect();
         (rows, (0..ROWS).any(|row| screen.row_wrapped(row)))
     }
 
-    /// Whether the terminal collects lines and shows what is typed, as it does for a shell.
+    /// Returns whether the terminal is in canonical mode with echo, as a shell expects, rather than in raw mode.
     pub fn is_a_shell_s(&self) -> bool {
         let modes = tcgetattr(&self.keys).unwrap().local_flags;
         let usual = LocalFlags::ICANON | LocalFlags::ECHO | LocalFlags::ISIG;
@@ -125,7 +127,7 @@ impl Typist {
         modes.contains(usual)
     }
 
-    /// Makes the window so many columns wide.
+    /// Resizes the terminal to `columns` columns.
     pub fn is_resized(&mut self, columns: u16) {
         let terminal = self.keys.try_clone().unwrap();
         let stty = Command::new("stty")
@@ -138,9 +140,11 @@ impl Typist {
             .set_size(count(ROWS), count(columns));
     }
 
-    /// Closes the terminal while the command runs; returns its exit code. `key` must make it show something.
+    /// Closes the terminal while the command is running, and returns the command's exit code. Typing `key` must make
+    /// the command print something.
     pub fn hangs_up(mut self, key: &str) -> Option<i32> {
-        // The reading thread holds the terminal too, until it has something for nobody.
+        // The reader thread also holds the terminal open. It exits when it next reads output and finds that the
+        // receiver is gone.
         self.shown = channel().1;
         self.types(key);
         std::thread::sleep(Duration::from_millis(300));
@@ -148,12 +152,12 @@ impl Typist {
         self.child.wait().unwrap().code()
     }
 
-    /// What Ctrl-C sends while a command runs.
+    /// Sends SIGINT, as Ctrl-C does outside raw mode.
     pub fn interrupts(&self) {
         self.signals("-INT");
     }
 
-    /// Sends a signal: `-TERM`.
+    /// Sends a signal to the command. `signal` is an option of `kill`, such as `-TERM`.
     pub fn signals(&self, signal: &str) {
         let id = self.child.id().to_string();
         assert!(
@@ -165,12 +169,12 @@ impl Typist {
         );
     }
 
-    /// Waits for the end: the exit code, and what was shown since.
+    /// Waits for the command to exit, and returns its exit code and remaining output.
     pub fn ends(mut self) -> (Option<i32>, String) {
         self.is_over()
     }
 
-    /// The same, and the terminal can still be looked at.
+    /// Like `ends`, but leaves the terminal available for inspection.
     pub fn is_over(&mut self) -> (Option<i32>, String) {
         let code = self.child.wait().unwrap().code();
         while let Ok(bytes) = self.shown.recv() {
@@ -182,7 +186,7 @@ impl Typist {
 
 impl Drop for Typist {
     fn drop(&mut self) {
-        // A test that failed half-way leaves nobody running; after the end there is nothing to kill.
+        // Kill the child in case the test failed midway. Errors are ignored because it has usually exited already.
         drop(self.child.kill());
         drop(self.child.wait());
     }

@@ -1,4 +1,4 @@
-//! The part of a question that depends on its type.
+//! Parses and validates the fields that are specific to each question type.
 
 use std::sync::Arc;
 
@@ -9,10 +9,10 @@ use super::{
     AnswerOption, BankError, Body, KeyPoint, Misconception, PrintReading, Scale, WrongAnswer,
 };
 
-/// Options or items that one question may show.
+/// The maximum number of options or ordering items in one question.
 const SHOWN_MAX: usize = 9;
 
-/// Takes the fields of the question's type, and refuses those of another type.
+/// Moves the fields for the question's type out of `table`, and rejects any fields that belong to another type.
 pub(super) fn from_table(
     table: &mut QuestionTable,
     misconceptions: &Misconceptions,
@@ -70,7 +70,7 @@ impl Fields<'_> {
         value.ok_or_else(|| self.place.error(field, "it is missing"))
     }
 
-    /// Refuses what breaks a rule.
+    /// Returns an error about `field` with the message `rule`, unless `holds` is true.
     fn check(&self, holds: bool, field: &str, rule: &str) -> Result<(), BankError> {
         match holds {
             true => Ok(()),

@@ -1,4 +1,4 @@
-//! From a file as written to questions that can be asked and graded, or the first mistake.
+//! Validates the questions in a bank file, stopping at the first error.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,11 +14,12 @@ use crate::drawn::bind;
 use crate::formula;
 use crate::template::fill;
 
-/// Combinations of parameter values of one question: each is checked.
+/// The maximum number of parameter combinations per question. There is a limit because validation tries every
+/// combination.
 const COMBINATIONS_MAX: usize = 4096;
 
-/// Reads one file of questions and checks what can be checked without a draw. `ids` holds those of the files
-/// before it.
+/// Parses one file of questions, and runs the checks that don't depend on parameter values. `ids` collects the ids from
+/// all files, to detect duplicates.
 pub(super) fn questions(
     file: &BankFile<'_>,
     misconceptions: &Misconceptions,
@@ -90,7 +91,7 @@ fn question(
     Ok((place, question))
 }
 
-/// Every parameter has values, and they have not too many combinations.
+/// Checks that every parameter has at least one value, and that there are at most `COMBINATIONS_MAX` combinations.
 fn can_be_drawn(
     params: &BTreeMap<String, Vec<ParamValue>>,
     place: &EntryPlace,
@@ -108,7 +109,7 @@ fn can_be_drawn(
     }
 }
 
-/// Fills every template and computes every formula with every combination of the parameters' values.
+/// Checks that every template and formula in the question works with every combination of parameter values.
 pub(super) fn every_draw(question: &Question, place: &EntryPlace) -> Result<(), BankError> {
     for number in 0..question.combinations() {
         let drawn = question.combination(number);

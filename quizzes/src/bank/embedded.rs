@@ -1,4 +1,4 @@
-//! The bank's files, inside the program: the command works from any folder.
+//! The question bank's files, compiled into the binary so that the command works from any folder.
 
 use super::BankFile;
 

@@ -1,4 +1,4 @@
-//! What every file of the bank is: a list of tables, each with an id for life.
+//! Parses the structure that all bank files share: a TOML array of tables, each with a permanent id.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,25 +11,25 @@ use uuid::Uuid;
 use super::{BankError, BankFile, revision};
 use crate::lesson::LESSON_COUNT;
 
-/// One table of a file.
+/// One parsed table from a bank file, such as a question or a poll.
 pub(super) struct BankEntry<T> {
     pub place: EntryPlace,
-    /// 16 hexadecimal digits that change with every edit.
+    /// A hash of the entry as 16 hexadecimal digits, which changes with every edit.
     pub revision: String,
     pub fields: T,
 }
 
-/// Where an entry stands: enough for a message, but for the field.
+/// The location of an entry in the bank, for error messages.
 #[derive(Clone, Debug)]
 pub(super) struct EntryPlace {
     file: Arc<str>,
     list: &'static str,
-    /// From 1.
+    /// The entry's position in its file, starting at 1.
     number: usize,
     id: String,
 }
 
-/// Reads a file that has nothing but `[[list]]`.
+/// Parses a TOML file that contains only one array of tables, whose name is `list`.
 pub(super) fn entries<T: DeserializeOwned>(
     file: &BankFile<'_>,
     list: &'static str,
@@ -55,7 +55,8 @@ pub(super) fn entries<T: DeserializeOwned>(
             (place, revision::of(entry))
         })
         .collect();
-    // Whoever reads a table has not got the text, so the text is read once more for a message with its line.
+    // The deserializer doesn't have the source text, so on failure, parse the text again to get an error with a line
+    // number.
     let misfit = |error| {
         let with_line = toml::from_str::<BTreeMap<String, Vec<T>>>(file.text).err();
         refuse(with_line.unwrap_or(error).to_string())
@@ -90,7 +91,7 @@ impl EntryPlace {
         }
     }
 
-    /// Refuses an id that is not random or that something else has, and a lesson that there is not.
+    /// Checks that `id` is a random UUID that isn't in `ids` yet, and that `lesson` exists. Adds the id to `ids`.
     pub(super) fn check(
         &self,
         id: Uuid,
@@ -109,7 +110,7 @@ impl EntryPlace {
         Ok(())
     }
 
-    /// Refuses texts without a word.
+    /// Checks that none of the given fields is blank.
     pub(super) fn filled<'t>(
         &self,
         texts: impl IntoIterator<Item = (&'t str, &'t String)>,

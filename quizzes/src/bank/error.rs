@@ -1,31 +1,31 @@
-//! What can be wrong with the bank's files. The bank is checked whole before a question is asked.
+//! Errors in the question bank's files. The whole bank is validated before any question is asked.
 
-/// A mistake in a bank file: where it is, and what it is.
+/// An error in a bank file, with its location.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum BankError {
-    /// The file is not TOML, or a field is missing, misspelt or of the wrong type.
+    /// The file isn't valid TOML, or a field is missing, misspelled or of the wrong type.
     #[error("{file}: {message}")]
     File {
-        /// The file.
+        /// The name of the bank file.
         file: String,
-        /// What the TOML reader says, with its line.
+        /// The TOML parser's message, including the line number.
         message: String,
     },
-    /// A field's content breaks a rule.
+    /// A field has an invalid value.
     #[error("{file}: {list} {number} ({id}), field '{field}': {message}")]
     Field {
-        /// The file.
+        /// The name of the bank file.
         file: String,
-        /// What stands there: a `question`, a `poll`, a `prompt` or a `misconception`.
+        /// The kind of entry: `question`, `poll`, `prompt` or `misconception`.
         list: &'static str,
-        /// Its place among those of the file, from 1.
+        /// The entry's position in the file, starting at 1.
         number: usize,
-        /// Its id.
+        /// The entry's id.
         id: String,
-        /// The field.
+        /// The name of the invalid field.
         field: String,
-        /// What is wrong with it.
+        /// A description of the problem.
         message: String,
     },
 }

@@ -1,4 +1,4 @@
-//! A bank in a folder, as its authors write it.
+//! Loads a question bank from a folder on disk.
 
 use std::io;
 use std::path::Path;
@@ -8,7 +8,7 @@ use kvorum::live::text::TextError;
 
 use super::{Bank, BankError, BankFile, Prompt, prompt};
 
-/// One file of a bank, bytes.
+/// The maximum size of one bank file, in bytes.
 const FILE_BYTES_MAX: usize = 1 << 24;
 
 pub(super) fn read(folder: &Path) -> Result<Bank, BankError> {
@@ -34,7 +34,7 @@ pub(super) fn read(folder: &Path) -> Result<Bank, BankError> {
     Bank::read(&files, &file(&misconceptions), &file(&polls))
 }
 
-/// The prompts beside it; none where there is no such file.
+/// Loads the speaking prompts from `prompts.toml` in `folder`. Returns an empty list if the file doesn't exist.
 pub(super) fn read_prompts(folder: &Path) -> Result<Vec<Prompt>, BankError> {
     let path = folder.join("prompts.toml");
     match matches!(path.try_exists(), Ok(false)) {
@@ -47,7 +47,7 @@ fn file((name, text): &(String, String)) -> BankFile<'_> {
     BankFile { name, text }
 }
 
-/// A file's name for messages, and its text.
+/// Reads a file, and returns its display path and its contents.
 fn text(path: &Path) -> Result<(String, String), BankError> {
     match read_text(path, FILE_BYTES_MAX) {
         Ok(text) => Ok((path.display().to_string(), text)),

@@ -1,4 +1,4 @@
-//! Wrong ideas that people really hold, each told once and named by every option that stands for it.
+//! Common misconceptions. Each is defined once, and wrong answers refer to it by id.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,24 +8,24 @@ use serde::{Deserialize, Serialize};
 use super::entry::{BankEntry, entries};
 use super::{BankError, BankFile};
 
-/// A wrong idea, why it tempts, and what is true.
+/// A misconception, with the reason that it is tempting and its correction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Misconception {
-    /// Its id, in kebab case.
+    /// The misconception's id, in kebab case.
     pub id: String,
-    /// The idea in one line, as someone who holds it would say it.
+    /// A one-line statement of the misconception, in the words of someone who believes it.
     pub name: String,
-    /// Why it is tempting.
+    /// The reason that people believe the misconception.
     pub tempting: String,
-    /// What is true.
+    /// The correction.
     pub truth: String,
-    /// The lesson that treats it, as `NN-name` or `NN-name#heading`.
+    /// A link to the lesson that covers the misconception, as `NN-name` or `NN-name#heading`.
     #[serde(rename = "where")]
     pub anchor: String,
 }
 
-/// Misconceptions by their ids.
+/// All misconceptions, keyed by id.
 pub(super) type Misconceptions = BTreeMap<String, Arc<Misconception>>;
 
 /// Reads `misconceptions.toml`.

@@ -1,7 +1,7 @@
-//! The question bank: TOML files in, checked questions out.
+//! The question bank, which is parsed from TOML files and validated.
 //!
-//! A bank exists only when every file reads, every id is unique, every wrong option names a known
-//! misconception, and every template can be filled in. So a question that is asked can be graded.
+//! Loading succeeds only if every file parses, every id is unique, every wrong option names a known misconception, and
+//! every template can be filled in. As a result, any question that is asked can also be graded.
 
 mod body;
 mod check;
@@ -37,10 +37,10 @@ pub use question::{
 use entry::EntryPlace;
 use misconception::Misconceptions;
 
-/// A file of the bank, of misconceptions or of polls: its name for messages, and its text.
+/// A TOML file of questions, misconceptions or polls.
 #[derive(Clone, Copy, Debug)]
 pub struct BankFile<'a> {
-    /// The name that messages give.
+    /// The file name to use in error messages.
     pub name: &'a str,
     /// The TOML text.
     pub text: &'a str,
@@ -50,18 +50,18 @@ pub struct BankFile<'a> {
 #[derive(Clone, Debug)]
 pub struct Bank {
     questions: Vec<Question>,
-    /// Where each of the questions stands.
+    /// The location of each question in the files, parallel to `questions`.
     places: Vec<EntryPlace>,
     misconceptions: Misconceptions,
     polls: BTreeMap<u8, Poll>,
 }
 
 impl Bank {
-    /// The bank inside this program. Its draws were checked when the program was tested, so that no command
-    /// has to wait for [`Bank::check_draws`].
+    /// Loads the built-in question bank. This skips [`Bank::check_draws`] to start faster, because the tests already
+    /// run it.
     ///
     /// # Errors
-    /// [`BankError`] when it was built with a mistake; the tests make sure that it was not.
+    /// Returns [`BankError`] if the built-in files are invalid, which the tests rule out.
     pub fn embedded() -> Result<Self, BankError> {
         Self::load(
             &embedded::QUESTIONS,
@@ -70,7 +70,7 @@ impl Bank {
         )
     }
 
-    /// What [`Bank::embedded`] is read from: questions, misconceptions and polls.
+    /// Returns the files that [`Bank::embedded`] loads: the questions, the misconceptions and the polls.
     #[must_use]
     pub fn embedded_files() -> (
         &'static [BankFile<'static>],
@@ -84,10 +84,10 @@ impl Bank {
         )
     }
 
-    /// A bank from files: questions in the order of the files. Every draw of every question is checked.
+    /// Parses a bank and validates every variant of every question. The questions keep the order of `files`.
     ///
     /// # Errors
-    /// [`BankError`] names the first mistake: file, question and field.
+    /// Returns a [`BankError`] with the file, question and field of the first error.
     pub fn read(
         files: &[BankFile<'_>],
         misconceptions: &BankFile<'_>,
@@ -98,20 +98,20 @@ impl Bank {
         Ok(bank)
     }
 
-    /// The bank in a folder: `misconceptions.toml`, `polls.toml`, and every `bank/*.toml` in the order of
-    /// their names. As [`Bank::read`].
+    /// Loads and validates the bank in a folder, like [`Bank::read`]. The folder contains `misconceptions.toml`,
+    /// `polls.toml` and the `bank/*.toml` files, which are read in name order.
     ///
     /// # Errors
-    /// [`BankError`] for a file that is missing or cannot be read; and as [`Bank::read`].
+    /// Returns [`BankError`] if a file is missing or unreadable, or for any error from [`Bank::read`].
     #[cfg(feature = "record")]
     pub fn from_folder(path: &Path) -> Result<Self, BankError> {
         folder::read(path)
     }
 
-    /// As [`Bank::read`], without [`Bank::check_draws`].
+    /// Like [`Bank::read`], but skips [`Bank::check_draws`].
     ///
     /// # Errors
-    /// As [`Bank::read`].
+    /// Returns the same errors as [`Bank::read`].
     pub fn load(
         files: &[BankFile<'_>],
         misconceptions: &BankFile<'_>,
@@ -134,29 +134,29 @@ impl Bank {
         })
     }
 
-    /// Fills every text and computes every formula of every question with every combination of its
-    /// parameters' values. Whoever holds a bank for which this is fine can ask and grade all of it.
+    /// Checks that every template and formula works with every combination of its question's parameter values. If this
+    /// succeeds, every question can be asked and graded.
     ///
     /// # Errors
-    /// [`BankError`] names the first mistake.
+    /// Returns a [`BankError`] for the first failure.
     pub fn check_draws(&self) -> Result<(), BankError> {
         let mut all = self.questions.iter().zip(&self.places);
         all.try_for_each(|(question, place)| check::every_draw(question, place))
     }
 
-    /// All questions, in the order of the files.
+    /// Returns all questions, in file order.
     #[must_use]
     pub fn questions(&self) -> &[Question] {
         &self.questions
     }
 
-    /// The question with this id.
+    /// Returns the question with the given id.
     #[must_use]
     pub fn question(&self, id: Uuid) -> Option<&Question> {
         self.questions.iter().find(|question| question.id == id)
     }
 
-    /// The questions of one lesson.
+    /// Returns the questions for one lesson.
     #[must_use]
     pub fn lesson_questions(&self, lesson: u8) -> Vec<&Question> {
         self.questions
@@ -165,7 +165,7 @@ impl Bank {
             .collect()
     }
 
-    /// The questions that the page of one lesson asks.
+    /// Returns the questions that appear on a lesson's web page.
     #[must_use]
     pub fn page_questions(&self, lesson: u8) -> Vec<&Question> {
         let mut questions = self.lesson_questions(lesson);
@@ -173,7 +173,7 @@ impl Bank {
         questions
     }
 
-    /// The lessons that have questions, ascending.
+    /// Returns the numbers of the lessons that have questions.
     #[must_use]
     pub fn lessons(&self) -> BTreeSet<u8> {
         self.questions
@@ -182,24 +182,24 @@ impl Bank {
             .collect()
     }
 
-    /// All misconceptions, by id.
+    /// Returns all misconceptions, sorted by id.
     pub fn misconceptions(&self) -> impl Iterator<Item = &Misconception> {
         self.misconceptions.values().map(Arc::as_ref)
     }
 
-    /// The misconception with this id.
+    /// Returns the misconception with the given id.
     #[must_use]
     pub fn misconception(&self, id: &str) -> Option<&Misconception> {
         self.misconceptions.get(id).map(Arc::as_ref)
     }
 
-    /// The poll of one lesson.
+    /// Returns the poll for one lesson.
     #[must_use]
     pub fn poll(&self, lesson: u8) -> Option<&Poll> {
         self.polls.get(&lesson)
     }
 
-    /// All polls, by lesson.
+    /// Returns all polls, in lesson order.
     pub fn polls(&self) -> impl Iterator<Item = &Poll> {
         self.polls.values()
     }

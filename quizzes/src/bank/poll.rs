@@ -1,5 +1,5 @@
-//! Polls: a class, or one reader, votes before a lesson and again after it, on the same idea in another
-//! setting.
+//! Lesson polls. A class or a single reader answers a two-option question before the lesson, and another on the same
+//! concept after it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,45 +9,46 @@ use uuid::Uuid;
 use super::entry::{BankEntry, entries};
 use super::{BankError, BankFile};
 
-/// The two votes of one lesson.
+/// The opening and closing poll questions of one lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Poll {
-    /// Its name for life.
+    /// The poll's permanent id.
     pub id: Uuid,
-    /// The lesson, from 1.
+    /// The lesson number, starting at 1.
     pub lesson: u8,
-    /// The vote before the lesson: it tempts with the lesson's most common wrong idea.
+    /// The question asked before the lesson. Its wrong option is the most common misconception about the topic.
     pub opening: Vote,
-    /// The vote after it: the same idea in another setting.
+    /// The question asked after the lesson, which applies the same concept to a different situation.
     pub closing: Vote,
-    /// Why the side that holds does.
+    /// The explanation of the correct option.
     pub because: String,
-    /// Where that comes from.
+    /// The citation for the explanation.
     pub source: String,
 }
 
-/// One vote.
+/// A poll question with two options.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Vote {
-    /// What is asked.
+    /// The text of the question.
     pub stem: String,
-    /// The two sides; one of them holds.
+    /// The two options, exactly one of which is correct.
     pub options: [PollSide; 2],
 }
 
-/// One side of a vote.
+/// One of the two options of a poll question.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PollSide {
-    /// What it says.
+    /// The text of the option.
     pub text: String,
-    /// Whether it holds.
+    /// Whether this option is correct.
     pub holds: bool,
 }
 
-/// Reads `polls.toml`: at most one poll for each lesson. `ids` holds those of the questions.
+/// Parses `polls.toml`, which has at most one poll per lesson. `ids` contains the question ids, which polls must not
+/// reuse.
 pub(super) fn read(
     file: &BankFile<'_>,
     ids: &mut BTreeSet<Uuid>,

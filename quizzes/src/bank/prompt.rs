@@ -1,4 +1,4 @@
-//! Prompts: questions to answer aloud, as an interviewer puts them, each with the points of a strong answer.
+//! Speaking prompts: interview questions to answer aloud, each with the key points of a strong answer.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -10,43 +10,43 @@ use super::entry::{BankEntry, entries};
 use super::revision::of_text;
 use super::{BankError, BankFile, embedded, folder};
 
-/// Points of a strong answer: fewer are no answer, more are not said in a minute.
+/// The allowed number of key points. Fewer don't make a full answer, and more don't fit in one minute.
 const POINTS: std::ops::RangeInclusive<usize> = 3..=5;
 
 /// A question to answer aloud.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Prompt {
-    /// Its name for life: learners' records have it.
+    /// The prompt's permanent id, which saved answers refer to.
     pub id: Uuid,
-    /// Changes with every edit of what is asked or of the points.
+    /// A hash that changes whenever the question or its key points are edited.
     #[serde(skip_deserializing)]
     pub revision: String,
-    /// The lesson, from 1.
+    /// The lesson number, starting at 1.
     pub lesson: u8,
-    /// What the interviewer says.
+    /// The question, as an interviewer would ask it.
     pub ask: String,
-    /// What a strong answer says, three to five points.
+    /// The three to five key points of a strong answer.
     pub points: Vec<String>,
-    /// What a weak answer says.
+    /// An example of a weak answer.
     pub weak: String,
-    /// The lesson's place that treats it.
+    /// A link to the lesson section that covers this topic.
     pub anchor: String,
 }
 
 impl Prompt {
-    /// The prompts inside the program, in the order of their lessons.
+    /// Loads the built-in prompts, in lesson order.
     ///
     /// # Errors
-    /// [`BankError`] where the program was built with a mistake; the tests make sure that it was not.
+    /// Returns [`BankError`] if the built-in file is invalid, which the tests rule out.
     pub fn embedded() -> Result<Vec<Self>, BankError> {
         read(&embedded::PROMPTS)
     }
 
-    /// The prompts of a bank's folder, `prompts.toml`; none where it has no such file.
+    /// Loads the prompts from `prompts.toml` in a bank's folder. Returns an empty list if the file doesn't exist.
     ///
     /// # Errors
-    /// [`BankError`] names the first mistake.
+    /// Returns a [`BankError`] for the first error in the file.
     pub fn from_folder(path: &Path) -> Result<Vec<Self>, BankError> {
         folder::read_prompts(path)
     }

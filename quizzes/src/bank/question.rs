@@ -1,4 +1,4 @@
-//! A question, checked: what it asks, what is right, and what each wrong answer says about the learner.
+//! A validated question, with its correct answer and the misconception behind each wrong answer.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,100 +8,101 @@ use uuid::Uuid;
 
 use super::Misconception;
 
-/// A question of the bank. Texts may hold `{{name}}`, which [`crate::DrawnQuestion`] fills in.
+/// A question in the bank. Its texts may contain `{{name}}` placeholders, which [`crate::DrawnQuestion`] fills in.
 #[derive(Clone, Debug)]
 pub struct Question {
-    /// Its name for life: edits of the text keep it.
+    /// The question's permanent id, which stays the same when the text is edited.
     pub id: Uuid,
-    /// 16 hexadecimal digits that change with every edit.
+    /// A hash of the question as 16 hexadecimal digits, which changes with every edit.
     pub revision: String,
-    /// The lesson, from 1.
+    /// The lesson number, starting at 1.
     pub lesson: u8,
-    /// 1 recall, 2 apply one rule, 3 combine, 4 spot a hidden condition, 5 construct a counterexample.
+    /// The difficulty level: 1 to recall a fact, 2 to apply one rule, 3 to combine rules, 4 to spot a hidden condition,
+    /// and 5 to construct a counterexample.
     pub difficulty: u8,
-    /// What it is about: mechanism, failure, number, system, trap, scenario.
+    /// The question's categories, from `mechanism`, `failure`, `number`, `system`, `trap` and `scenario`.
     pub tags: Vec<String>,
-    /// Whether the lesson's page asks it.
+    /// Whether the question appears on the lesson's web page.
     pub on_page: bool,
-    /// Whether it is held back for the final exam: no lesson's page asks it.
+    /// Whether the question is reserved for the final exam. An exam question never appears on a lesson's page.
     pub is_exam: bool,
-    /// What is asked.
+    /// The text of the question.
     pub stem: String,
-    /// Help that does not give the answer away.
+    /// A hint that doesn't give the answer away.
     pub hint: Option<String>,
-    /// Why the right answer is right.
+    /// The explanation of the correct answer.
     pub explanation: String,
-    /// What to say aloud in an interview.
+    /// A model answer to say aloud in an interview.
     pub interview: String,
-    /// Where the facts come from.
+    /// The citation for the facts in the question.
     pub source: String,
-    /// The lesson's place that treats it, as `NN-name` or `NN-name#heading`.
+    /// A link to the lesson section that covers this topic, as `NN-name` or `NN-name#heading`.
     pub anchor: String,
-    /// Values that each parameter may take.
+    /// The possible values of each parameter, keyed by parameter name.
     pub params: BTreeMap<String, Vec<ParamValue>>,
-    /// Further values, as formulas over the parameters.
+    /// Additional named values, each defined by a formula over the parameters.
     pub derived: BTreeMap<String, String>,
-    /// How it is answered, and what is right.
+    /// The question type and its answer key.
     pub body: Body,
 }
 
-/// How a question is answered, and what is right.
+/// The type of a question, with its answer key.
 #[derive(Clone, Debug)]
 pub enum Body {
-    /// One option is right.
+    /// A single-choice question, with exactly one correct option.
     Single(Vec<AnswerOption>),
-    /// Every right option and no other.
+    /// A multiple-select question. The learner must choose all the correct options and no others.
     Multiple(Vec<AnswerOption>),
-    /// A number.
+    /// A question whose answer is a number.
     Numeric {
-        /// The answer, a formula over the parameters.
+        /// The correct answer, as a formula over the parameters.
         answer: String,
-        /// How a number is judged.
+        /// The answer's unit and tolerance.
         scale: Scale,
-        /// Wrong answers that are known; each answer is a formula.
+        /// The anticipated wrong answers, each given as a formula.
         wrong: Vec<WrongAnswer>,
     },
-    /// The items in their right order; they are shown shuffled.
+    /// A question that asks the learner to put shuffled items in order.
     Ordering {
-        /// The right order.
+        /// The items in the correct order.
         items: Vec<String>,
-        /// Two places in the right order, from 1, the earlier first: an order that has their items the
-        /// other way round shows the misconception.
+        /// The 1-based positions of two items in `items`, in ascending order. An answer that reverses these two items
+        /// reveals the misconception in `wrong`.
         swapped: [usize; 2],
-        /// What such an order says; its answer is empty.
+        /// The feedback and misconception for reversing the `swapped` items. Its `answer` field is empty.
         wrong: WrongAnswer,
     },
-    /// A sentence or two, judged by the points that it makes.
+    /// A question answered in a sentence or two, and graded by the key points that the answer makes.
     Short {
-        /// The points.
+        /// The key points to look for.
         points: Vec<KeyPoint>,
-        /// How many of them a right answer makes.
+        /// The minimum number of key points in a correct answer.
         need: usize,
     },
-    /// What a run of the engine prints at one step.
+    /// A question that asks the learner to predict the output of one step of a scenario script.
     Predict {
-        /// The script, a template.
+        /// The scenario script, which may contain `{{name}}` placeholders.
         script: String,
-        /// The label of the step whose print is the answer.
+        /// The label of the script step whose output is the correct answer.
         ask: String,
-        /// How the print is compared.
+        /// How to compare the step's output with the learner's answer.
         reads: PrintReading,
-        /// Wrong answers that are known: formulas where a number is read, otherwise prints.
+        /// The anticipated wrong answers: formulas for a numeric prediction, and literal output otherwise.
         wrong: Vec<WrongAnswer>,
     },
 }
 
-/// A text of a question: its field, the text, and what it is for.
+/// One text of a question, as its field name, its content and its purpose.
 pub(crate) type QuestionText<'q> = (&'static str, &'q str, TextUse);
 
 impl Question {
-    /// In how many ways its parameters can be drawn.
+    /// Returns the number of combinations of parameter values.
     #[must_use]
     pub fn combinations(&self) -> usize {
         self.params.values().map(Vec::len).product()
     }
 
-    /// Every text of the question.
+    /// Returns every text and formula of the question, for validation and linting.
     pub(crate) fn texts(&self) -> Vec<QuestionText<'_>> {
         use TextUse::{Asked, Formula, Run, Told};
         let mut texts: Vec<QuestionText<'_>> = vec![("stem", &self.stem, Asked)];
@@ -155,7 +156,7 @@ impl Question {
         texts
     }
 
-    /// The misconceptions that its wrong answers stand for.
+    /// Returns the misconceptions behind the question's wrong answers.
     pub(crate) fn misconceptions(&self) -> Vec<&Misconception> {
         let named: Vec<Option<&Arc<Misconception>>> = match &self.body {
             Body::Single(options) | Body::Multiple(options) => options
@@ -174,7 +175,8 @@ impl Question {
         named.into_iter().flatten().map(Arc::as_ref).collect()
     }
 
-    /// The value of each parameter in one of the [`Question::combinations`], counted from 0.
+    /// Returns the value of each parameter in the combination with the zero-based index `number`, which must be less
+    /// than [`Question::combinations`].
     pub(crate) fn combination(&self, mut number: usize) -> Vec<(&str, &ParamValue)> {
         let drawn = self.params.iter().map(|(name, values)| {
             let value = &values[number % values.len()];
@@ -185,21 +187,21 @@ impl Question {
     }
 }
 
-/// What a text of a question is for.
+/// The purpose of a text in a question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum TextUse {
-    /// It is read before the answer.
+    /// The text is shown before the learner answers.
     Asked,
-    /// It is read after the answer, and may tell it: `{{answer}}`.
+    /// The text is shown after the learner answers, so it may use the `{{answer}}` placeholder.
     Told,
-    /// The engine runs or prints it.
+    /// The text is a scenario script or its output.
     Run,
-    /// It is computed.
+    /// The text is an arithmetic formula.
     Formula,
 }
 
 impl Body {
-    /// The type's name in the bank.
+    /// Returns the question type's name, as written in the bank files.
     #[must_use]
     pub fn kind(&self) -> &'static str {
         match self {
@@ -213,79 +215,79 @@ impl Body {
     }
 }
 
-/// An option of a single or multiple choice.
+/// One option of a single-choice or multiple-select question.
 #[derive(Clone, Debug)]
 pub struct AnswerOption {
-    /// What it says.
+    /// The text of the option.
     pub text: String,
-    /// What is to be said about it.
+    /// The feedback that explains why this option is right or wrong.
     pub feedback: String,
-    /// The misconception that a wrong option stands for; `None` says that it is right.
+    /// The misconception behind a wrong option, or `None` if the option is correct.
     pub misconception: Option<Arc<Misconception>>,
 }
 
 impl AnswerOption {
-    /// Whether it is right.
+    /// Returns whether this option is correct.
     #[must_use]
     pub fn is_right(&self) -> bool {
         self.misconception.is_none()
     }
 }
 
-/// How a number is judged.
+/// The unit and tolerance for grading a numeric answer.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scale {
-    /// Its unit, empty for a plain number.
+    /// The answer's unit, or an empty string for a plain number.
     pub unit: String,
-    /// How far off, in that unit, still counts as right.
+    /// The largest absolute error that still counts as correct, in the answer's unit.
     pub tolerance: f64,
-    /// Whether it is an estimate: then the order of magnitude counts as well.
+    /// Whether the answer is an estimate, in which case any value within a factor of two is also correct.
     pub is_estimate: bool,
 }
 
-/// How a step's print is compared with an answer.
+/// How a script step's output is compared with the learner's prediction.
 #[derive(Clone, Debug, PartialEq)]
 pub enum PrintReading {
-    /// The number in it.
+    /// Compares only the number in the output.
     Number {
-        /// How it is judged.
+        /// The number's unit and tolerance.
         scale: Scale,
-        /// What a learner who knows the rule answers, a formula over the parameters. It is right for every
-        /// draw: the tolerance leaves room for what nobody can work out, such as the luck of the hashes.
+        /// A formula for the answer that a learner who knows the rule would calculate. It must be accepted in every
+        /// variant, so the tolerance has to cover effects that nobody can calculate, such as hash randomness.
         fair: String,
     },
-    /// The values in it; their order, case, spaces, quotes and brackets do not matter.
+    /// Compares the values in the output, ignoring order, case, spaces, quotes and brackets.
     Text,
 }
 
-/// A wrong answer that is known, and what it says about the learner.
+/// An anticipated wrong answer, with its feedback and the misconception that it reveals.
 #[derive(Clone, Debug)]
 pub struct WrongAnswer {
-    /// The answer.
+    /// The wrong answer, as a formula or as literal output.
     pub answer: String,
-    /// What is to be said to it.
+    /// The feedback for a learner who gives this answer.
     pub feedback: String,
-    /// The misconception behind it.
+    /// The misconception that leads to this answer.
     pub misconception: Arc<Misconception>,
 }
 
 /// A point that a short answer should make.
 #[derive(Clone, Debug)]
 pub struct KeyPoint {
-    /// Word beginnings or phrases; any of them makes the point.
+    /// Word prefixes or phrases. An answer that contains any of them makes the point.
     pub any: Vec<String>,
-    /// Phrases that make the point where a denial stands before them: "does not help".
+    /// Phrases that make the point only when negated, such as "help" in "does not help".
     pub denied: Vec<String>,
-    /// Phrases that claim the opposite: they unmake the point, unless their sentence denies them.
+    /// Phrases that claim the opposite. Using one cancels the point, unless the same sentence negates it.
     pub opposite: Vec<String>,
-    /// Whether an answer without it is wrong, whatever else it says.
+    /// Whether an answer without this point is wrong, regardless of its other points.
     pub required: bool,
-    /// The point in words.
+    /// A description of the point, to show to the learner.
     pub point: String,
-    /// What is to be said when it is missing.
+    /// The feedback for an answer that omits this point.
     pub missing: String,
-    /// The misconception that missing it stands for, if it does; where the opposite is listed, only
-    /// claiming that stands for it.
+    /// The misconception that omitting this point reveals, if any. If `opposite` isn't empty, only an answer that
+    /// claims the opposite reveals it.
     pub misconception: Option<Arc<Misconception>>,
 }
 

@@ -1,23 +1,23 @@
-//! What changes with every edit of a question, and with nothing else.
+//! Computes a question's revision, a hash that changes only when its content is edited.
 
 use kvorum::base::hash::hash64;
 use toml::de::{DeTable, DeValue};
 
-/// 16 hexadecimal digits for a question as it is written. A table's keys are sorted, and space, comments and
-/// the kind of quotes are not looked at, so layout does not count as an edit.
+/// Hashes a question's TOML value into 16 hexadecimal digits. Key order, whitespace, comments and quoting style are
+/// ignored, so reformatting doesn't change the revision.
 pub(super) fn of(written: &DeValue<'_>) -> String {
     let mut text = String::new();
     spell(written, &mut text);
     of_text(&text)
 }
 
-/// 16 hexadecimal digits for what was shown.
+/// Hashes `text` into a revision of 16 hexadecimal digits.
 pub(crate) fn of_text(text: &str) -> String {
     format!("{:016x}", hash64(text.as_bytes()))
 }
 
-/// Writes a value so that no other value is written alike: each part begins with its kind, and says where it
-/// ends by its length or by a mark.
+/// Appends an unambiguous encoding of `value` to `text`. Each part starts with a type tag, and has either a length
+/// prefix or a closing delimiter.
 fn spell(value: &DeValue<'_>, text: &mut String) {
     match value {
         DeValue::String(string) => put('s', string, text),

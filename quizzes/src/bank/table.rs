@@ -1,4 +1,4 @@
-//! A question as it is written, before it is checked: the fields of every type of question together.
+//! The raw TOML form of a question before validation, with the fields of all question types combined.
 
 use std::collections::BTreeMap;
 

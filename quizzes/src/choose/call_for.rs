@@ -1,21 +1,21 @@
-//! Questions that an exercise calls for: it failed, or took hints.
+//! Finds the quiz questions related to an exercise that the learner failed or needed hints for.
 
 use crate::bank::Question;
 
-/// What is to be asked more, and why.
+/// A request to ask more questions on the topics of an exercise that the learner found hard.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExerciseCall {
-    /// The lesson.
+    /// The exercise's lesson number.
     pub lesson: u8,
-    /// What the exercise practises; questions that name any of it are asked first.
+    /// The concepts that the exercise practices. Questions that mention any of them get priority.
     pub concepts: Vec<String>,
-    /// Why, in a few words.
+    /// A short reason to show with the question.
     pub why: String,
 }
 
 impl ExerciseCall {
-    /// Whether a question is meant. It is of the same lesson, and says one of the concepts, in the singular or the
-    /// plural.
+    /// Returns whether `question` is related to the exercise. It must be from the same lesson and mention one of the
+    /// concepts, in the singular or plural.
     #[must_use]
     pub fn is_for(&self, question: &Question) -> bool {
         let text = [&question.stem, &question.explanation, &question.interview];

@@ -1,12 +1,15 @@
-//! What to ask next: the question whose asking now most raises the expected recall on the interview day.
+//! Chooses the next question: the one that most increases the expected recall on the day of the interview.
 //!
-//! While there is time, what is about to be forgotten comes before what is new, so that it is kept; in the
-//! last days only the gain counts. Around that stand a few rules of practice: no more than two questions of
-//! one lesson in a row, a missed question not before three others, all types of questions in each session,
-//! lessons open in the order of the course, and the questions that are held back for the final exam are asked
-//! in nothing else.
+//! Questions that are due for review come before new ones, except in the last days, when only the gain in recall
+//! counts. A few practice rules also apply:
 //!
-//! `kvorum quiz simulate` shows what these rules are worth beside other schedules.
+//! - At most two consecutive questions come from the same lesson.
+//! - A missed question returns only after three other questions.
+//! - Each session mixes the question types.
+//! - Lessons are introduced in course order.
+//! - Questions reserved for the final exam are never asked elsewhere.
+//!
+//! `kvorum quiz simulate` compares these rules with other schedules.
 
 mod call_for;
 mod placement;
@@ -28,44 +31,45 @@ use crate::learner::{ANSWERS_TO_OPEN, Learner};
 use crate::plan::is_upcoming;
 use crate::record::Record;
 
-/// Questions of one lesson that may follow each other while others are left.
+/// The maximum number of consecutive questions from one lesson, as long as other lessons have questions left.
 const IN_A_ROW_MAX: usize = 2;
-/// Questions between a miss and its coming back.
+/// The minimum number of other questions to ask before repeating a missed one.
 const OTHERS_BETWEEN: usize = 3;
-/// Days before the interview from which on only the gain counts.
+/// Within this many days of the interview, due questions lose their priority and only the gain in recall counts.
 const FINAL_DAYS: i64 = 10;
-/// What an unseen question counts in the lesson after the last open one; in the one after that, as much again.
+/// The weight of an unseen question from a lesson that the learner hasn't reached. It is applied once for each lesson
+/// of distance.
 const NOT_OPEN: f64 = 0.4;
-/// Difficulties above this are hard.
+/// Questions above this difficulty count as hard.
 const HARD_ABOVE: u8 = 3;
-/// How far luck moves the worth of a question, so that two sessions differ.
+/// The relative size of the random noise in a question's score, which makes sessions differ.
 const JITTER: f64 = 0.05;
-/// What a question counts in an exam when an earlier one asked it.
+/// The weight of an exam question that an earlier exam already asked.
 const ASKED_BEFORE: f64 = 0.01;
-/// How much more a question counts that a failed or hinted exercise calls for.
+/// The weight of a question related to an exercise that the learner failed or needed hints for.
 const CALLED_FOR: f64 = 4.0;
-/// Days until the interview where nobody said when it is.
+/// The assumed number of days until the interview if the learner hasn't set a date.
 pub(crate) const USUAL_DAYS: i64 = 21;
 
-/// What the questions are for.
+/// The set of questions that a session draws from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QuestionPool {
-    /// Whatever helps most.
+    /// All questions except those reserved for the exam.
     Practice,
-    /// Only what was answered before and is due.
+    /// Only previously answered questions that are due for review.
     Review,
-    /// The questions held back for the final exam.
+    /// The questions reserved for the final exam.
     Exam,
 }
 
-/// A question that was chosen.
+/// A chosen question, with the reason for the choice.
 #[derive(Clone, Debug)]
 pub struct Pick<'a> {
-    /// The question.
+    /// The question to ask.
     pub question: &'a Question,
-    /// Why this one now, in a few words.
+    /// A short explanation of why this question is being asked now.
     pub reason: String,
-    /// The foretold chance of a right answer, 0 to 1.
+    /// The predicted probability of a correct answer, from 0 to 1.
     pub forecast: f64,
 }
 
@@ -77,20 +81,20 @@ pub struct Chooser<'a> {
     learner: Learner,
     interview_ms: i64,
     rng: Rng,
-    /// The questions of this session in the order of their answers, and whether they were right.
+    /// The questions answered in this session, in order, and whether each answer was correct.
     asked: Vec<(&'a Question, bool)>,
-    /// Those chosen, answered or not: none is chosen twice but for a miss.
+    /// The questions already chosen in this session, answered or not. Only a missed question can be chosen again.
     chosen: BTreeSet<Uuid>,
     brings_back: bool,
     brought_back: BTreeSet<Uuid>,
-    /// Questions that exercises call for, and why.
+    /// The questions related to exercises that the learner found hard, each with the reason to show.
     called_for: BTreeMap<Uuid, String>,
 }
 
-/// What comes first, the higher first.
+/// A question's priority. The fields are compared in order, and the highest score wins.
 #[derive(Clone, Copy, Debug, PartialEq, PartialOrd)]
 struct Score {
-    /// Not of the lesson that has been asked too often in a row.
+    /// False if the question's lesson has already had `IN_A_ROW_MAX` consecutive questions.
     has_room: bool,
     rank: ReviewRank,
     worth: f64,
@@ -104,10 +108,10 @@ enum ReviewRank {
 }
 
 impl<'a> Chooser<'a> {
-    /// A chooser for a learner whose answers the record holds.
+    /// Creates a chooser from the learner's history and interview date in the progress database.
     ///
     /// # Errors
-    /// [`QuizError::Record`] when the record cannot be read.
+    /// Returns [`QuizError::Record`] if the database can't be read.
     pub fn new(
         bank: &'a Bank,
         record: &Record,
@@ -133,7 +137,8 @@ impl<'a> Chooser<'a> {
         ))
     }
 
-    /// A chooser among `candidates` for a learner who is examined at `interview_ms`.
+    /// Creates a chooser that picks from `candidates`, for a learner whose interview is at the timestamp
+    /// `interview_ms`.
     #[must_use]
     pub fn for_learner(
         candidates: Vec<&'a Question>,
@@ -156,7 +161,7 @@ impl<'a> Chooser<'a> {
         }
     }
 
-    /// Asks more of what exercises call for.
+    /// Gives priority to the questions related to the exercises in `calls`.
     #[must_use]
     pub fn calling_for(self, calls: &[ExerciseCall]) -> Self {
         let called_for = self.candidates.iter().filter_map(|question| {
@@ -169,7 +174,8 @@ impl<'a> Chooser<'a> {
         }
     }
 
-    /// Brings every miss back after three others, in the same session. The simulation shows what it costs.
+    /// Forces every missed question to be repeated in the same session, after three others. The simulation measures the
+    /// cost of this policy.
     #[must_use]
     pub fn bringing_back(self) -> Self {
         Self {
@@ -178,7 +184,7 @@ impl<'a> Chooser<'a> {
         }
     }
 
-    /// The next question; `None` when none is left for this purpose.
+    /// Chooses the next question, or returns `None` if the pool has none left.
     pub fn next(&mut self, now_ms: i64) -> Option<Pick<'a>> {
         let (question, reason) = match self.comeback() {
             Some(question) => (question, "you missed it a few questions ago".to_owned()),
@@ -195,20 +201,20 @@ impl<'a> Chooser<'a> {
         })
     }
 
-    /// Takes in the answer to the question that was chosen.
+    /// Updates the learner model and the session history with an answer to `question`.
     pub fn answered(&mut self, question: &Question, right: bool, hints: u32, now_ms: i64) {
         self.learner.answered(question, right, hints, now_ms);
         let known = self.candidates.iter().find(|one| one.id == question.id);
         self.asked.extend(known.map(|&question| (question, right)));
     }
 
-    /// How many questions there are to choose from.
+    /// Returns the total number of candidate questions.
     #[must_use]
     pub fn candidates(&self) -> usize {
         self.candidates.len()
     }
 
-    /// Questions that are due for review and were not chosen yet.
+    /// Returns the number of questions that are due for review and haven't been chosen in this session.
     #[must_use]
     pub fn due(&self, now_ms: i64) -> usize {
         let left = self.candidates.iter();
@@ -217,27 +223,29 @@ impl<'a> Chooser<'a> {
             .count()
     }
 
-    /// The learner, with the answers of this session.
+    /// Returns the learner model, including this session's answers.
     #[must_use]
     pub fn learner(&self) -> &Learner {
         &self.learner
     }
 
-    /// Goes on to another day with what was learnt: every question may be asked again.
+    /// Starts a new day's session. The learner model is kept, and every question becomes eligible again.
     pub fn next_day(&mut self) {
         self.asked.clear();
         self.chosen.clear();
         self.brought_back.clear();
     }
 
-    /// A missed question that has waited long enough, where misses are brought back: each once.
+    /// If `brings_back` is set, returns a missed question that is ready to be repeated. Each question is forced back
+    /// only once.
     fn comeback(&mut self) -> Option<&'a Question> {
         let missed = self.waiting_misses().into_iter();
         let mut missed = missed.filter(|_| self.brings_back);
         missed.find(|question| self.brought_back.insert(question.id))
     }
 
-    /// The questions whose latest answer in this session was wrong, with enough others since.
+    /// Returns the questions whose latest answer in this session was wrong and was followed by at least
+    /// `OTHERS_BETWEEN` other answers.
     fn waiting_misses(&self) -> Vec<&'a Question> {
         let Some(recent) = self.asked.len().checked_sub(OTHERS_BETWEEN) else {
             return Vec::new();
@@ -286,7 +294,8 @@ impl<'a> Chooser<'a> {
             let score = Score {
                 has_room,
                 rank,
-                // The quickest type would otherwise come first until none of it is left.
+                // Penalize the question types already asked in this session. Otherwise, the quickest type would always
+                // win until it ran out.
                 worth: luck * self.worth(question, rank, now_ms)
                     / f64::from(1 + had.get(question.body.kind()).copied().unwrap_or(0)),
             };
@@ -301,7 +310,7 @@ impl<'a> Chooser<'a> {
         let is_final = self.interview_ms - now_ms <= FINAL_DAYS * DAY_MS;
         let state = self.learner.state(question);
         match state {
-            // In the last days, and in an exam, all are alike.
+            // In an exam and in the last days before the interview, all questions have the same rank.
             _ if is_final || self.purpose == QuestionPool::Exam => ReviewRank::Settled,
             None => ReviewRank::New,
             Some(state) if state.is_due(now_ms) => ReviewRank::Due,
@@ -311,7 +320,7 @@ impl<'a> Chooser<'a> {
 
     fn worth(&self, question: &Question, rank: ReviewRank, now_ms: i64) -> f64 {
         match self.purpose {
-            // The exam is the same for everybody, but for its order: what an earlier one asked comes last.
+            // Every learner gets the same exam questions. Those asked in an earlier exam come last.
             QuestionPool::Exam => match self.learner.state(question) {
                 Some(_) => ASKED_BEFORE,
                 None => 1.0,
@@ -332,8 +341,8 @@ impl<'a> Chooser<'a> {
         }
     }
 
-    /// What a question counts, 0 to 1, by how far the learner has come: lessons open one after another, and
-    /// each begins with what is not hard.
+    /// Returns a weight from 0 to 1 that holds back unseen questions. Lessons are introduced in order, and each starts
+    /// with its easier questions.
     fn opening(&self, question: &Question) -> f64 {
         if self.learner.state(question).is_some() {
             return 1.0;
@@ -353,7 +362,7 @@ impl<'a> Chooser<'a> {
         NOT_OPEN.powi(steps)
     }
 
-    /// The lesson of which no more may follow now.
+    /// Returns the lesson of the last `IN_A_ROW_MAX` questions, if they all came from the same one.
     fn crowded_lesson(&self) -> Option<u8> {
         let recent = self.asked.len().checked_sub(IN_A_ROW_MAX)?;
         let mut lessons = self.asked[recent..]
@@ -382,8 +391,8 @@ impl<'a> Chooser<'a> {
     }
 }
 
-/// When recall is to be best: the interview, or in three weeks where it is over or nobody said when. Of an
-/// interview only the day is known, so it is not over before its day is.
+/// Returns the timestamp for which to optimize recall. This is the interview, or three weeks from now if the interview
+/// is unset or past. Only the interview's date is known, so it counts as upcoming for that whole day.
 #[must_use]
 pub fn horizon(interview_ms: Option<i64>, now_ms: i64) -> i64 {
     match interview_ms {

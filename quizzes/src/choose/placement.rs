@@ -1,21 +1,22 @@
-//! Where to begin: an easy question from each lesson, and a harder one where that was right.
+//! The placement test, which asks an easy question from each lesson, followed by a harder one if the answer was
+//! correct.
 
 use crate::bank::{Bank, Body, Question};
 use crate::learner::Learner;
 
-/// How hard a question is that places a learner.
+/// The difficulty of a placement question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Depth {
-    /// Who has heard of the subject knows it.
+    /// A question that anyone who has heard of the topic can answer.
     Easy,
-    /// Who knows it has met the lesson's rules before.
+    /// A question that requires prior knowledge of the lesson's material.
     Hard,
 }
 
-/// Difficulties from this one on show that a lesson is known.
+/// The minimum difficulty at which a correct answer shows that the learner knows a lesson.
 const HARD: u8 = 3;
 
-/// The question of a lesson that places a learner: one choice, and quickly read.
+/// Returns a lesson's placement question: a short single-choice question close to the requested difficulty.
 #[must_use]
 pub fn placing(bank: &Bank, lesson: u8, depth: Depth) -> Option<&Question> {
     let wanted = match depth {
@@ -31,7 +32,8 @@ pub fn placing(bank: &Bank, lesson: u8, depth: Depth) -> Option<&Question> {
     })
 }
 
-/// Whether a lesson's answers say that it need not be read: nearly all are right, a hard one among them.
+/// Returns whether the learner can skip reading a lesson. This requires at least two answered questions, at least 80%
+/// of them correct, including a hard one.
 #[must_use]
 pub fn is_known(learner: &Learner, bank: &Bank, lesson: u8) -> bool {
     let (mut met, mut right, mut is_proved) = (0, 0, false);

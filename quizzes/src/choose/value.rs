@@ -1,18 +1,20 @@
-//! What asking a question now is worth: how much it raises the chance of recall on the interview day.
+//! Scores a question by how much asking it now would increase recall on the day of the interview.
 
 use crate::bank::Question;
 use crate::learner::ability::Challenge;
 use crate::learner::memory::Memory;
 use crate::learner::{Learner, usual_ms};
 
-/// The chance of a right answer that one learns best from: harder discourages, easier teaches little.
+/// The target probability of a correct answer. Harder questions discourage the learner, and easier ones teach little.
 const AIM: f64 = 0.775;
-/// How far from [`AIM`] a question may be before it counts for less, and what is left of it then.
+/// The width and the minimum weight of the bell curve that penalizes a question's distance from [`AIM`].
 const AIM_USUAL: (f64, f64) = (0.25, 0.6);
-/// The same for what is new while there is time: it should fit the learner.
+/// A stricter width and minimum weight for new questions before the final days, which should match the learner's level
+/// closely.
 const AIM_NEW: (f64, f64) = (0.15, 0.1);
 
-/// How much asking `question` at `now_ms` raises the chance that it is known at `interview_ms`.
+/// Returns how much asking `question` at `now_ms` increases the probability that the learner recalls it at
+/// `interview_ms`.
 #[must_use]
 pub fn gain(learner: &Learner, question: &Question, now_ms: i64, interview_ms: i64) -> f64 {
     let challenge = Challenge::of(question);
@@ -27,14 +29,14 @@ pub fn gain(learner: &Learner, question: &Question, now_ms: i64, interview_ms: i
     let with = right * after_right + (1.0 - right) * after_miss;
     let without = match before {
         Some(memory) => memory.recall(interview_ms),
-        // Whoever knows it without having learnt it here forgets it like one who has just answered it.
+        // Assume that prior knowledge fades at the same rate as a question that was just answered correctly.
         None => known * after_right,
     };
     with - without
 }
 
-/// The worth of asking a question now: its gain for the minute that it takes, more where the answer is likely
-/// to be right about as often as one learns best from.
+/// Returns the value of asking a question now. This is its gain in recall per minute of study, weighted by how close
+/// the probability of a correct answer is to `AIM`.
 #[must_use]
 pub fn worth(
     learner: &Learner,

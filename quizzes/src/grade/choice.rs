@@ -1,10 +1,10 @@
-//! Single and multiple choice.
+//! Grades single-choice and multiple-select questions.
 
 use super::{Grading, Note, Partial};
 use crate::bank::AnswerOption;
 use crate::drawn::DrawnQuestion;
 
-/// Joins several options in the record's words.
+/// The separator between chosen options in the saved text of an answer.
 pub(crate) const SEPARATOR: &str = " | ";
 
 pub(super) fn single(
@@ -28,7 +28,7 @@ pub(super) fn single(
     }
 }
 
-/// All or nothing counts; the parts are told option by option.
+/// Grades a multiple-select answer as all or nothing, with feedback on each chosen or correct option.
 pub(super) fn multiple(
     asked: &DrawnQuestion<'_>,
     choices: &[AnswerOption],

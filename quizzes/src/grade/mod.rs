@@ -1,6 +1,7 @@
-//! Grading: a question, its seed and an answer in; a verdict out. Nothing is remembered here.
+//! Grades an answer to a question variant and returns a verdict. Grading is stateless.
 //!
-//! A prediction's key is not stored anywhere: the engine runs the script and its print is the key.
+//! The correct answer to a prediction question isn't stored. The grader runs the question's script on the engine and
+//! uses its output.
 
 mod choice;
 mod number;
@@ -25,46 +26,46 @@ use crate::answer::AnswerInput;
 use crate::bank::{Body, Misconception, PrintReading};
 use crate::drawn::DrawnQuestion;
 
-/// Why an answer could not be judged. The record is not touched by it.
+/// An error that prevents grading an answer. The answer isn't saved.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum GradeError {
-    /// The answer is not one that the question can judge.
+    /// The answer has the wrong format for this question.
     #[error("this question expects {accepts}")]
     DoesNotFit {
-        /// What it takes.
+        /// A description of the expected format.
         accepts: String,
     },
-    /// The script of a prediction cannot be run: a mistake of ours.
+    /// A prediction question's script can't be run. This is a bug in the question.
     #[error("the script of question {question} cannot be run: {source}")]
     Script {
-        /// The question.
+        /// The question's id.
         question: String,
-        /// Where and why.
+        /// The script error, with its location.
         source: ScriptError,
     },
-    /// The asked step is not in the run, or prints no number: a mistake of ours.
+    /// The script has no step with the expected label, or that step prints no number. This is a bug in the question.
     #[error("the run of question {question} has no answer at step '{ask}': {what}")]
     NoAnswer {
-        /// The question.
+        /// The question's id.
         question: String,
         /// The step's label.
         ask: String,
-        /// What stands there.
+        /// The step's output, or a description of the problem.
         what: String,
     },
 }
 
 impl DrawnQuestion<'_> {
-    /// Judges an answer.
+    /// Grades an answer.
     ///
     /// # Errors
-    /// [`GradeError`]; an answer that does not fit is told what does.
+    /// Returns [`GradeError`] if the answer has the wrong format, or if a prediction question's script fails.
     pub fn grade(&self, input: &AnswerInput) -> Result<AnswerVerdict, GradeError> {
         self.grade_against(input, || predict::printed(self))
     }
 
-    /// Judges an answer to a prediction whose run printed this.
+    /// Grades a prediction against the known output `printed`, without running the script again.
     pub(crate) fn grade_printed(
         &self,
         input: &AnswerInput,
@@ -143,10 +144,11 @@ impl DrawnQuestion<'_> {
         Ok(self.verdict(judged))
     }
 
-    /// Judges a short answer by the points that the learner says it made, counted from 1.
+    /// Grades a short answer by the learner's self-assessment. `had` lists the 1-based numbers of the key points that
+    /// they made.
     ///
     /// # Errors
-    /// [`GradeError::DoesNotFit`] for another type of question, or a point that it does not have.
+    /// Returns [`GradeError::DoesNotFit`] if this isn't a short-answer question, or if a number is out of range.
     pub fn mark(&self, had: &[usize]) -> Result<AnswerVerdict, GradeError> {
         match &self.question().body {
             Body::Short { points, need }
@@ -160,10 +162,11 @@ impl DrawnQuestion<'_> {
         }
     }
 
-    /// What the engine prints at the step that a prediction asks for; `None` for other questions.
+    /// Runs a prediction question's script and returns the output of the step in question. Returns `None` for other
+    /// question types.
     ///
     /// # Errors
-    /// [`GradeError`] when the script cannot be run.
+    /// Returns [`GradeError`] if the script can't be run.
     pub fn printed(&self) -> Result<Option<String>, GradeError> {
         match self.question().body {
             Body::Predict { .. } => predict::printed(self).map(Some),
@@ -171,7 +174,7 @@ impl DrawnQuestion<'_> {
         }
     }
 
-    /// The right answer to a prediction whose run printed this.
+    /// Converts the script output `printed` into the correct answer to this prediction question.
     pub(crate) fn key(&self, printed: &str) -> Result<AnswerInput, GradeError> {
         match &self.question().body {
             Body::Predict {
@@ -182,7 +185,8 @@ impl DrawnQuestion<'_> {
         }
     }
 
-    /// The number in what the engine prints; `None` for questions that do not ask for one.
+    /// Runs a numeric prediction's script and returns the number in its output. Returns `None` for other question
+    /// types.
     pub(crate) fn printed_number(&self) -> Result<Option<f64>, GradeError> {
         match &self.question().body {
             Body::Predict {
@@ -222,7 +226,7 @@ impl DrawnQuestion<'_> {
     }
 }
 
-/// What a type of question finds out about an answer. The texts of its notes still have gaps.
+/// The result of the grader for one question type. The placeholders in its notes aren't filled in yet.
 #[derive(Default)]
 struct Grading {
     right: bool,
@@ -231,9 +235,9 @@ struct Grading {
     is_proposed: bool,
     partial: Option<Partial>,
     answer: String,
-    /// The right answer in words, with what is accepted around it.
+    /// The correct answer as text, including any accepted tolerance.
     key: String,
-    /// The right answer alone, as `{{answer}}` tells it in a text.
+    /// The correct answer without the tolerance, which replaces the `{{answer}}` placeholder.
     told: String,
     notes: Vec<Note>,
     misconceptions: Vec<Arc<Misconception>>,

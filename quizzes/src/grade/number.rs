@@ -1,24 +1,24 @@
-//! Numbers: right within the tolerance, and some wrong ones known by name. Of an estimate the order of magnitude
-//! counts too, as in an interview.
+//! Grades numeric answers against a tolerance, and recognizes anticipated wrong answers. As in an interview, an
+//! estimate only needs to be roughly right.
 
 use super::{Grading, Note};
 use crate::bank::{Scale, WrongAnswer};
 use crate::drawn::DrawnQuestion;
 use crate::template::number_text;
 
-/// A tolerance of 0.1 must accept 0.3 for 0.2, whatever binary fractions make of it.
+/// The relative slack for floating-point rounding, so that a tolerance of 0.1 accepts 0.3 when the answer is 0.2.
 const ROUNDING: f64 = 1e-9;
 
-/// How far from the answer an estimate has the right order of magnitude, as a factor.
+/// An estimate is accepted if it is within this factor of the correct answer.
 const MAGNITUDE_FACTOR: f64 = 2.0;
 
 impl Scale {
-    /// Whether `given` counts as `target`.
+    /// Returns whether `given` is within the tolerance of `target`.
     pub(crate) fn accepts(&self, target: f64, given: f64) -> bool {
         (given - target).abs() <= self.tolerance + ROUNDING * target.abs().max(1.0)
     }
 
-    /// Whether `given` has the order of magnitude of `target`, where that counts.
+    /// Returns whether the question asks for an estimate and `given` is within `MAGNITUDE_FACTOR` of `target`.
     fn is_magnitude(&self, target: f64, given: f64) -> bool {
         let factor = given / target;
         let most = MAGNITUDE_FACTOR + ROUNDING;
@@ -79,7 +79,8 @@ pub(super) fn judge(
     }
 }
 
-/// How the answer is worked out: the formula with the question's values, and its result.
+/// Returns the worked solution: the formula with this variant's values, and its result. Returns `None` if the formula
+/// has no operators.
 pub(super) fn way(asked: &DrawnQuestion<'_>, formula: &str, scale: &Scale) -> Option<String> {
     let is_worked = formula.contains(|c: char| "+-*/^(".contains(c));
     let result = || with_unit(asked.value(formula), scale);

@@ -1,11 +1,11 @@
-//! Orderings: right as a whole; a miss is told by the first place that differs. Only one pair of items
-//! stands for a misconception, so that a slip elsewhere is not taken for it.
+//! Grades ordering questions. The whole order must be correct, and the feedback points to the first misplaced item.
+//! Only reversing one designated pair counts as the misconception, so other slips aren't mistaken for it.
 
 use super::{Grading, Note, Partial};
 use crate::bank::WrongAnswer;
 use crate::drawn::DrawnQuestion;
 
-/// Joins items in the record's words.
+/// The separator between items in the saved text of an answer.
 pub(crate) const SEPARATOR: &str = " > ";
 
 pub(super) fn judge(

@@ -1,25 +1,25 @@
-//! Whether a sentence says something: a phrase in it, or one that it denies. Nothing here follows an argument, so what
-//! is found is a proposal.
+//! Keyword matching that detects whether a sentence contains or negates a phrase. It can't follow an argument, so its
+//! results are only suggestions.
 
-/// A word that denies what follows it. `t` is what is left of "don't".
+/// Words that negate the text after them. `t` is the last part of a contraction such as "don't" after normalization.
 pub(super) const DENIALS: [&str; 13] = [
     "no", "not", "t", "never", "cannot", "nor", "neither", "nothing", "hardly", "dont", "doesnt",
     "wont", "wouldnt",
 ];
 
-/// Phrases that hold a word of denial and deny nothing.
+/// Phrases that contain a negation word but don't negate anything.
 const AFFIRMATIONS: [&str; 5] = ["no doubt", "no question", "not only", "not just", "why not"];
 
-/// How many words may lie between a denial and what it denies: "does not, for one key, help".
+/// How many words before a phrase are searched for a negation. This allows for "does not, for one key, help".
 const DENIAL_WORDS_MAX: usize = 6;
 
-/// Whether a [`normal`] sentence holds a phrase, its last word perhaps only begun.
+/// Returns whether a sentence normalized by [`normal`] contains `phrase`. The phrase's last word matches as a prefix.
 #[must_use]
 pub fn has(sentence: &str, phrase: &str) -> bool {
     sentence.contains(normal(phrase).trim_end())
 }
 
-/// Whether a word of denial stands shortly before a phrase of a [`normal`] sentence.
+/// Returns whether a negation word comes shortly before `phrase` in a sentence normalized by [`normal`].
 #[must_use]
 pub fn denies(sentence: &str, phrase: &str) -> bool {
     let phrase = normal(phrase);
@@ -34,7 +34,8 @@ pub fn denies(sentence: &str, phrase: &str) -> bool {
     })
 }
 
-/// Lower case, one space before each word and after the last: a keyword then matches where a word begins.
+/// Normalizes text to lowercase words with a single space on both sides of each, so that a substring search matches
+/// only at the start of a word.
 #[must_use]
 pub fn normal(text: &str) -> String {
     let lower = text.to_lowercase();

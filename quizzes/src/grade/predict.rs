@@ -1,4 +1,4 @@
-//! Predictions: the engine runs the script, and what it prints at the asked step is the key.
+//! Grades prediction questions. The engine runs the script, and the output of the labeled step is the correct answer.
 
 use kvorum::script::{RunOptions, run};
 
@@ -6,7 +6,7 @@ use super::{GradeError, Grading, Note, agrees};
 use crate::bank::{Body, Scale, WrongAnswer};
 use crate::drawn::DrawnQuestion;
 
-/// What the run prints at the asked step.
+/// Runs the question's script and returns the output of the labeled step.
 pub(super) fn printed(asked: &DrawnQuestion<'_>) -> Result<String, GradeError> {
     let Body::Predict { ask, .. } = &asked.question().body else {
         return Err(no_answer(asked, "this is not a prediction question"));
@@ -26,7 +26,7 @@ pub(super) fn printed(asked: &DrawnQuestion<'_>) -> Result<String, GradeError> {
         .ok_or_else(|| no_answer(asked, "no step has this label"))
 }
 
-/// The number in what the run prints.
+/// Extracts the numeric answer from a step's output.
 pub(super) fn number_of(
     asked: &DrawnQuestion<'_>,
     scale: &Scale,
@@ -47,7 +47,7 @@ pub(super) fn no_answer(asked: &DrawnQuestion<'_>, what: &str) -> GradeError {
     }
 }
 
-/// Judges a predicted print.
+/// Grades a text prediction against the step's actual output.
 pub(super) fn judge(
     asked: &DrawnQuestion<'_>,
     printed: &str,
@@ -77,7 +77,7 @@ pub(super) fn judge(
     }
 }
 
-/// The number in a print: the first that its unit follows, or the first at all when there is no unit.
+/// Returns the first number in `print` that is followed by `unit`. If `unit` is empty, returns the first number.
 #[must_use]
 pub fn number_in(print: &str, unit: &str) -> Option<f64> {
     let is_part = |c: char| c.is_ascii_digit() || c == '.' || c == '-';

@@ -1,9 +1,9 @@
-//! Whether what somebody predicted is what a run printed, by its meaning: the same values in other words and,
-//! where it has none, in any order; or a figure of a report that is nearly the same.
+//! Compares a free-text prediction with a script's output by meaning. The prediction may use synonyms, list unordered
+//! values in any order, or give an approximate value for a number in a report.
 
 use crate::typed::{numeral, same_unit, seconds, small_number};
 
-/// What [`agrees`] takes for the same number, to be told beside a verdict.
+/// The explanation of the numeric tolerance of [`agrees`], to show with a verdict.
 pub const TOLERANCE: &str =
     "Your answer can be off by 10%, or by 5% for a percentage. Counts up to 100 must be exact.";
 
@@ -11,15 +11,15 @@ const NUMBER_WITHIN: f64 = 0.1;
 const SHARE_WITHIN: f64 = 0.05;
 const EXACT_UP_TO: f64 = 100.0;
 
-/// Stands before the name of an error, and says nothing that the name does not.
+/// The word that precedes an error's name in the output. It adds no information, so the comparison ignores it.
 const ERROR: &str = "error";
 
-/// Words that people put around a value. Where the print has one of them too, it is a value itself.
+/// Filler words that are ignored in a prediction, unless the actual output contains them too.
 const AROUND: &str = "it prints print printed will would returns return gives shows says reads the answer is are be i \
                       think guess say maybe probably perhaps surely just only still both a an of value values siblings \
                       result error fails with about around roughly approximately exactly at all";
 
-/// What a run prints, and other words for it.
+/// Words that appear in script output, each with its synonyms separated by `|`.
 const SYNONYMS: [(&str, &str); 5] = [
     (
         "nothing",
@@ -34,7 +34,8 @@ const SYNONYMS: [(&str, &str); 5] = [
     ("%", "per cent|percent"),
 ];
 
-/// Whether what somebody predicted is what a run printed. [`TOLERANCE`] says which numbers are the same.
+/// Returns whether `prediction` means the same as the script output `printed`. [`TOLERANCE`] describes how numbers are
+/// compared.
 #[must_use]
 pub fn agrees(printed: &str, prediction: &str) -> bool {
     let came: Vec<String> = words(answer_of(printed))
@@ -45,7 +46,8 @@ pub fn agrees(printed: &str, prediction: &str) -> bool {
     !told.iter().all(|word| is_mark(word)) && (same_values(&came, &told) || reports(&came, &told))
 }
 
-/// Without the words around the values. Such a word alone between two marks is a value itself.
+/// Removes the filler words from the prediction `told`. If a list item consists only of filler words, it is kept as a
+/// value.
 fn meant(told: &[String], came: &[String]) -> Vec<String> {
     let is_around =
         |word: &String| AROUND.split(' ').any(|one| one == word) && !came.contains(word);
@@ -57,7 +59,8 @@ fn meant(told: &[String], came: &[String]) -> Vec<String> {
     parts.collect::<Vec<_>>().concat()
 }
 
-/// A history's line ends with what came of the request, and its last line is the latest.
+/// Returns the text after the last `->`, if there is one. In a printed history, that is the result of the latest
+/// request.
 fn answer_of(printed: &str) -> &str {
     match printed.rsplit_once("-> ") {
         Some((_, answer)) => answer,
@@ -65,13 +68,14 @@ fn answer_of(printed: &str) -> &str {
     }
 }
 
-/// Lower-case words, and `,` or `;` between values. A value in quotes or brackets is the value.
+/// Splits text into lowercase words and the separators `,` and `;`. Quotes and brackets are dropped, and synonyms and
+/// numbers are normalized.
 fn words(text: &str) -> Vec<String> {
     let mut plain = String::new();
     let lower = text.trim().to_lowercase();
     let mut rest = lower.as_str();
     while let Some(sign) = rest.chars().next() {
-        // The comma of `6,900` stands in a number.
+        // Parse numbers first, so that the comma in `6,900` isn't treated as a separator.
         let starts_number = !plain.ends_with(|c: char| c.is_alphanumeric() || "._:-".contains(c));
         if (sign.is_ascii_digit() || sign == '-')
             && starts_number
@@ -110,7 +114,7 @@ fn words(text: &str) -> Vec<String> {
     words.collect()
 }
 
-/// Whether a numeral is one number and not several values: `6,900`, and not `9,10`.
+/// Returns whether `numeral` is a single number, such as `6,900`, rather than a list, such as `9,10`.
 fn is_one(numeral: &str) -> bool {
     !numeral.contains(' ') && numeral.split(',').skip(1).all(|group| group.len() >= 3)
 }
@@ -119,13 +123,14 @@ fn is_mark(word: &str) -> bool {
     matches!(word, "," | ";")
 }
 
-/// The values between marks, each as its words.
+/// Splits the words at `,` and `;` into values, each of which may have several words.
 fn values(words: &[String]) -> Vec<&[String]> {
     let parts = words.split(|word| is_mark(word));
     parts.filter(|part| !part.is_empty()).collect()
 }
 
-/// Siblings, sets and pairs have no order. What stands between semicolons has one: each answers another key.
+/// Compares the actual values `came` with the predicted values `told`. Order is ignored for siblings, sets and pairs,
+/// but matters for values separated by semicolons, because each belongs to a different key.
 fn same_values(came: &[String], told: &[String]) -> bool {
     let (came_values, told_values) = (values(came), values(told));
     let same = |one: &[String], other: &[String]| {
@@ -143,7 +148,7 @@ fn same_values(came: &[String], told: &[String]) -> bool {
     if matches(&came_values, &told_values, |one, other| same(one, other)) {
         return true;
     }
-    // Single words need no comma between them.
+    // A list of one-word values may be typed without commas.
     let is_list = came_values.len() > 1 && came_values.iter().all(|value| value.len() == 1);
     let flat = |values: &[&[String]]| values.concat();
     is_list
@@ -152,7 +157,8 @@ fn same_values(came: &[String], told: &[String]) -> bool {
         })
 }
 
-/// What was said for one key: the last `count` words of `bob eggs`, `bob=eggs` or `bob: eggs`.
+/// Strips the key from a predicted value such as `bob eggs`, `bob=eggs` or `bob: eggs` by keeping the last `count`
+/// words. Keeps every word if that would drop a "not".
 fn without_key(told: &[String], count: usize) -> Vec<String> {
     let words = told.iter().flat_map(|word| word.split(['=', ':']));
     let words: Vec<String> = words.map(str::to_owned).collect();
@@ -163,7 +169,7 @@ fn without_key(told: &[String], count: usize) -> Vec<String> {
     }
 }
 
-/// Whether both have the same members, in any order.
+/// Returns whether two lists have the same elements according to `same`, in any order.
 fn matches<T>(some: &[T], others: &[T], same: impl Fn(&T, &T) -> bool) -> bool {
     let mut left: Vec<&T> = others.iter().collect();
     some.len() == others.len()
@@ -183,7 +189,7 @@ fn same_word(came: &str, told: &str) -> bool {
         }
 }
 
-/// A number with what stands right behind it, such as `%` or `ms`.
+/// A number with an optional unit, such as `%` or `ms`.
 #[derive(Clone, Debug, PartialEq)]
 struct Quantity<'w> {
     value: f64,
@@ -202,12 +208,13 @@ impl<'w> Quantity<'w> {
         is_time.then(|| seconds(&format!("{}{}", self.value, self.unit)).ok())?
     }
 
-    /// Whether it was measured and not counted.
+    /// Returns whether this looks like a measurement rather than a count, because it has a unit or a fractional part.
     fn is_measured(&self) -> bool {
         !self.unit.is_empty() || self.value.fract() != 0.0
     }
 
-    /// Whether `told`, which may leave out the unit, is this figure.
+    /// Returns whether the predicted quantity `told` matches this one within the tolerance. The prediction may omit the
+    /// unit.
     fn is(&self, told: &Quantity<'_>) -> bool {
         let (came, told) = match (self.seconds(), told.seconds()) {
             (Some(came), Some(told)) => (came, told),
@@ -225,13 +232,14 @@ impl<'w> Quantity<'w> {
     }
 }
 
-/// A figure of a report, and the words that say what it counts.
+/// A number from a report, with the words that describe what it measures.
 struct Labelled<'w> {
     figure: Quantity<'w>,
     labels: Vec<&'w str>,
 }
 
-/// `1403 errors`, `errors 1403`, `16.4 %`: the figures of a text, each with the words of its part.
+/// Extracts the numbers from text such as `1403 errors`, `errors 1403` or `16.4 %`. The other words in the same list
+/// item become the number's labels.
 fn figures(words: &[String]) -> Vec<Labelled<'_>> {
     let mut found = Vec::new();
     for part in values(words) {
@@ -242,7 +250,7 @@ fn figures(words: &[String]) -> Vec<Labelled<'_>> {
                 None => labels.push(word.as_str()),
             }
         }
-        // A unit may stand apart from its number.
+        // The unit may be a separate word, as in `16.4 %`.
         if let [only] = numbers.as_mut_slice()
             && only.unit.is_empty()
             && let Some(at) = labels.iter().position(|label| is_unit(label))
@@ -268,11 +276,12 @@ fn is_unit(word: &str) -> bool {
     word == "%" || seconds(&format!("1{word}")).is_ok()
 }
 
-/// Words beside a figure of a report; with more it is a sentence, such as `n1 keeps 2 for n3`, and no report.
+/// The maximum number of label words per number in a report. Output with more, such as `n1 keeps 2 for n3`, is a
+/// sentence rather than a report.
 const LABELS_MAX: usize = 2;
 
-/// Whether every figure that was predicted is one of a report, which tells several things: whoever names one of
-/// them need not name the others.
+/// Returns whether the output `came` is a numeric report that contains every number in the prediction `told`. The
+/// prediction doesn't have to mention all of the report's numbers.
 fn reports(came: &[String], told: &[String]) -> bool {
     let (came, claims) = (figures(came), figures(told));
     let parts = values(told).len();
@@ -302,16 +311,17 @@ fn is_reported(came: &[Labelled<'_>], claim: &Labelled<'_>) -> bool {
     came.iter().enumerate().any(|(at, figure)| {
         let is_meant = match (has_unit, claim.labels.is_empty()) {
             (true, _) => !figure.figure.unit.is_empty(),
-            // A number alone is the first, or one that the run has measured; an idle clock's 0 is neither.
+            // A bare number matches the report's first number or any nonzero measurement. A zero measurement, such as
+            // an idle clock's, doesn't count.
             (false, true) => at == 0 || figure.figure.is_measured() && figure.figure.value != 0.0,
-            // What is counted is named, and the report does not know it.
+            // The prediction has a label that isn't in the report, so it can only match an unlabeled number.
             (false, false) => figure.labels.is_empty(),
         };
         is_meant && figure.figure.is(&claim.figure)
     })
 }
 
-/// `errors` and `error`, `changes` and `liveness_changes`.
+/// Returns whether two labels match. For example, `errors` matches `error`, and `liveness_changes` matches `changes`.
 fn same_label(one: &str, other: &str) -> bool {
     const LETTERS_MIN: usize = 3;
     let stem = |label: &str| label.trim_end_matches('s').to_owned();

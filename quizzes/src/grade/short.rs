@@ -1,14 +1,14 @@
-//! Short answers, judged by the points that they make. Keywords cannot follow an argument, so they only propose
-//! which points an answer has; the learner, who sees all of them, sets the marks.
+//! Grades short answers by the key points that they make. Keyword matching can't follow an argument, so it only
+//! suggests a score. The learner sees all the points and makes the final decision.
 
 use super::phrase::{DENIALS, denies, has, normal};
 use super::{Grading, Note, Partial, SEVERAL};
 use crate::bank::KeyPoint;
 
-/// Words that take a claim back within its sentence, as in "they help, but not here".
+/// Words that qualify a claim in the same sentence, as in "they help, but not here".
 const CONTRASTS: [&str; 5] = ["but", "however", "although", "though", "only"];
 
-/// Proposes which points an answer makes.
+/// Suggests a grade for `text` by matching the keywords of each key point.
 pub(super) fn judge(points: &[KeyPoint], need: usize, text: &str) -> Grading {
     let sentences: Vec<String> = text.split(['.', '!', '?', ';', '\n']).map(normal).collect();
     let made: Vec<bool> = points
@@ -28,7 +28,7 @@ pub(super) fn judge(points: &[KeyPoint], need: usize, text: &str) -> Grading {
     }
 }
 
-/// Judges by the points that the learner marked, counted from 1.
+/// Grades by the learner's self-assessment. `had` lists the 1-based numbers of the key points that they made.
 pub(super) fn marked(points: &[KeyPoint], need: usize, had: &[usize]) -> Grading {
     let made: Vec<bool> = (1..=points.len()).map(|at| had.contains(&at)).collect();
     let told = points.iter().zip(&made).filter(|(_, made)| **made);
@@ -79,8 +79,8 @@ fn is_made(point: &KeyPoint, sentences: &[String]) -> bool {
     sentences.iter().any(is_said) && !claims_opposite(point, sentences)
 }
 
-/// Who leaves a point out may just have been brief. Where the bank lists claims of the opposite, only such
-/// a claim shows the misconception.
+/// Returns whether missing this point reveals its misconception. A learner may omit a point just to be brief, so if the
+/// bank lists opposite claims, the answer must make one of them.
 fn shows_misconception(point: &KeyPoint, sentences: &[String]) -> bool {
     point.opposite.is_empty() || claims_opposite(point, sentences)
 }

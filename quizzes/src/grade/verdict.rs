@@ -1,58 +1,59 @@
-//! What is said to an answer.
+//! The grade and feedback for an answer.
 
 use serde::Serialize;
 
 use crate::bank::Misconception;
 
-/// The judgement of one answer, complete: a terminal or a page shows it without knowing the question.
+/// The complete result of grading one answer. A terminal or web page can display it without access to the question.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct AnswerVerdict {
-    /// Whether it counts as right.
+    /// Whether the answer counts as correct.
     pub right: bool,
-    /// Whether it counts by its order of magnitude: an estimate within a factor of two of the answer.
+    /// Whether the answer was accepted only because it is an estimate within a factor of two.
     pub by_magnitude: bool,
-    /// Whether the marks are only proposed, by keywords: the learner sets them ([`crate::DrawnQuestion::mark`]).
+    /// Whether the grade is only a suggestion from keyword matching, which the learner can override with
+    /// [`crate::DrawnQuestion::mark`].
     pub is_proposed: bool,
-    /// How far it goes, where an answer has several parts.
+    /// The partial score, for an answer that has several parts.
     pub partial: Option<Partial>,
-    /// The answer in words, as the record keeps it.
+    /// The learner's answer as text, in the form that the progress database stores.
     pub answer: String,
-    /// The right answer in words.
+    /// The correct answer as text.
     pub key: String,
-    /// How a number is worked out, with this question's values.
+    /// The worked calculation for a numeric answer, using this variant's values.
     pub way: Option<String>,
-    /// What is to be said to this answer, part by part.
+    /// The feedback on each part of the answer.
     pub notes: Vec<Note>,
-    /// The misconceptions that it shows.
+    /// The misconceptions that the answer reveals.
     pub misconceptions: Vec<Misconception>,
-    /// Why the right answer is right.
+    /// The explanation of the correct answer.
     pub explanation: String,
-    /// What to say aloud in an interview.
+    /// A model answer to say aloud in an interview.
     pub interview: String,
-    /// Where the facts come from.
+    /// The citation for the facts in the question.
     pub source: String,
-    /// The lesson, from 1.
+    /// The lesson number, starting at 1.
     pub lesson: u8,
-    /// The lesson's place that treats it.
+    /// A link to the lesson section that covers this topic.
     pub anchor: String,
 }
 
-/// How much of an answer is right.
+/// A partial score for an answer that has several parts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Partial {
-    /// Parts that are right.
+    /// The number of correct parts.
     pub hit: usize,
-    /// Parts in all.
+    /// The total number of parts.
     pub of: usize,
 }
 
-/// A remark on one part of an answer.
+/// Feedback on one part of an answer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Note {
-    /// The part.
+    /// The part that the feedback refers to, such as an option's text or a key point.
     pub about: String,
-    /// Whether the learner had this part right.
+    /// Whether the learner got this part right.
     pub right: bool,
-    /// The remark.
+    /// The feedback text.
     pub text: String,
 }

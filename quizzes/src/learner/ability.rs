@@ -1,52 +1,55 @@
-//! How able the learner is: an Elo rating for the whole course, and one offset for each lesson.
+//! Estimates the learner's ability as an Elo rating for the whole course, plus an offset for each lesson.
 //!
-//! A question's difficulty is its author's and stays as it is; only the learner's side moves. The chance of
-//! a right answer is that of knowing it, a logistic curve over ability less difficulty, or else of guessing
-//! it. Source: Pelánek 2016, "Applications of the Elo rating system in adaptive educational systems", with
-//! its uncertainty function; the step is the gradient of the answer's log likelihood, so that a right answer
-//! that could be guessed counts less.
+//! A question's difficulty is fixed by its author, so only the learner's ratings change. The probability of knowing the
+//! answer is a logistic function of ability minus difficulty, and a learner who doesn't know it may still guess
+//! correctly.
+//!
+//! The model and its uncertainty function follow Pelánek 2016, "Applications of the Elo rating system in adaptive
+//! educational systems". Each update is the gradient of the answer's log likelihood, so a correct answer that could
+//! have been guessed counts for less.
 
 pub use crate::challenge::Challenge;
 
-/// The abilities of one learner, in logits: 0 knows a question of difficulty 3 with chance one half.
+/// An ability rating. A learner rated 0 has a 50% probability of knowing a question of difficulty 3.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rating {
-    /// In logits.
+    /// The rating, in logits.
     pub logits: f64,
-    /// First answers that it rests on.
+    /// The number of answers that the rating is based on. Only the first answer to each question counts.
     pub answers: u32,
 }
 
-/// Logits between one step of difficulty and the next.
+/// The distance between adjacent difficulty levels, in logits.
 const LOGITS_PER_DIFFICULTY: f64 = 0.8;
-/// The step of the first answer, for the course and for a lesson.
+/// The initial learning rates for the course rating and for a lesson's offset.
 const STEP_COURSE: f64 = 0.5;
 const STEP_LESSON: f64 = 0.7;
-/// How fast the steps shrink with the number of answers.
+/// How quickly the learning rates decay with the number of answers.
 const STEP_DECAY: f64 = 0.05;
-/// No learner is rated beyond this, in logits.
+/// The maximum absolute value of a rating, in logits.
 const LOGITS_MAX: f64 = 6.0;
 
 impl Challenge {
-    /// The difficulty in logits.
+    /// Converts the difficulty level to logits.
     fn logits(&self) -> f64 {
         (f64::from(self.difficulty) - 3.0) * LOGITS_PER_DIFFICULTY
     }
 
-    /// The chance that somebody of this ability knows the answer, without guessing.
+    /// Returns the probability that a learner with this `ability` knows the answer without guessing.
     #[must_use]
     pub fn known(&self, ability: f64) -> f64 {
         1.0 / (1.0 + (self.logits() - ability).exp())
     }
 
-    /// The chance of a right answer where it is known with chance `known`.
+    /// Returns the probability of a correct answer, including guesses, given the probability `known` that the learner
+    /// knows it.
     #[must_use]
     pub fn right(&self, known: f64) -> f64 {
         self.guess + (1.0 - self.guess) * known
     }
 }
 
-/// Both ratings after the first answer to a question of a lesson.
+/// Returns the updated course rating and lesson offset after the learner's first answer to a question.
 #[must_use]
 pub fn after(
     course: Rating,
@@ -56,7 +59,8 @@ pub fn after(
 ) -> (Rating, Rating) {
     let known = challenge.known(course.logits + lesson.logits);
     let chance = challenge.right(known);
-    // d/dx of ln P(answer): in the middle of the curve half a step, near 0 and 1 hardly any.
+    // This is the derivative of ln P(answer) with respect to ability. It is about 0.5 in size for a toss-up, and near 0
+    // for an expected result.
     let surprise = match right {
         true => known * (1.0 - known) * (1.0 - challenge.guess) / chance,
         false => -known,
@@ -69,23 +73,23 @@ pub fn after(
     (moved(course, STEP_COURSE), moved(lesson, STEP_LESSON))
 }
 
-/// An exercise that was passed.
+/// A passed exercise, as evidence of the learner's ability.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Proof {
-    /// How hard it was.
+    /// The exercise's difficulty.
     pub challenge: Challenge,
-    /// Hints taken.
+    /// The number of hints used.
     pub hints: u32,
-    /// Whether it tests its lesson out: nothing in the lesson is harder.
+    /// Whether passing lets the learner test out of the lesson, because the lesson has nothing harder.
     pub tests_out: bool,
 }
 
-/// The ability, in logits, of who has tested a lesson out: they know 95% of its questions of difficulty 3.
+/// The minimum ability, in logits, after testing out of a lesson. It corresponds to knowing 95% of the questions of
+/// difficulty 3.
 const TESTED_OUT_LOGITS: f64 = 3.0;
 
-/// The lesson's rating after the first pass of an exercise. It counts as so many right answers as it has points of
-/// difficulty, less one for each hint; it says nothing about other lessons. Failed checks on the way there count as
-/// nothing.
+/// Returns the lesson's rating after the learner first passes an exercise. The pass counts as one correct answer per
+/// difficulty level, minus one per hint. It doesn't affect other lessons, and earlier failed checks are ignored.
 #[must_use]
 pub fn after_exercise(course: Rating, lesson: Rating, proof: Proof) -> Rating {
     let points = u32::from(proof.challenge.difficulty).saturating_sub(proof.hints);
@@ -159,7 +163,7 @@ mod tests {
         assert!(CHOICE.known(passed(4, 0, true)) > 0.94);
     }
 
-    /// A learner whose true ability is known is found, from seeded answers.
+    /// The rating converges to the true ability of a simulated learner.
     #[test]
     fn the_rating_finds_a_learner() {
         let mut rng = kvorum::base::rng::Rng::from_seed(7);

@@ -1,26 +1,27 @@
-//! The formulas of FSRS-6, the free spaced repetition scheduler, with its default weights.
+//! The formulas of FSRS-6, the Free Spaced Repetition Scheduler, with its default weights.
 //!
-//! In goes what is known of a memory, the days since then and a grade; out comes the memory after it. The Open
-//! Spaced Repetition project publishes formulas and weights; its own crate also fits weights to a learner, with
-//! matrices and threads that a build of Kvorum would wait for.
+//! Given a memory state, the days since the last review and a grade, the formulas return the next memory state. The
+//! Open Spaced Repetition project publishes the formulas and weights. We don't use its crate, because that also fits
+//! weights to a learner, with matrix and threading dependencies that would slow down Kvorum's build.
 
 use super::memory::Grade;
 
-/// Weights 0 to 2: the stability after a first answer, by its grade.
+/// FSRS weights 0 to 2: the initial stability in days after a first answer, indexed by grade.
 const FIRST_STABILITY_DAYS: [f32; 3] = [0.212, 1.2931, 2.3065];
 const STABILITY_DAYS: (f32, f32) = (0.001, 36_500.0);
 const DIFFICULTY: (f32, f32) = (1.0, 10.0);
-/// Weight 20: how steeply the chance of recall falls.
+/// FSRS weight 20: the decay exponent of the forgetting curve.
 const DECAY: f32 = 0.1542;
 
-/// What is known of a memory: days until the chance of recall has fallen to 90%, and 1 to 10.
+/// The FSRS state of one item. Stability is the number of days until the probability of recall falls to 90%, and
+/// difficulty ranges from 1 to 10.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct MemoryState {
     pub stability_days: f32,
     pub difficulty: f32,
 }
 
-/// The rating that the formulas know a grade by; 4 is an answer that was easy.
+/// Converts a grade to its FSRS rating. Kvorum has no grade for rating 4, which means "easy".
 fn rating(grade: Grade) -> f32 {
     match grade {
         Grade::Again => 1.0,
@@ -29,13 +30,13 @@ fn rating(grade: Grade) -> f32 {
     }
 }
 
-/// The chance that a memory of this stability is recalled after so many days.
+/// Returns the probability of recalling an item with the given stability after `days` days.
 pub(super) fn recall(stability_days: f32, days: f32) -> f32 {
     let factor = 0.9_f32.powf(1.0 / -DECAY) - 1.0;
     (days / stability_days * factor + 1.0).powf(-DECAY)
 }
 
-/// The memory after a first answer.
+/// Returns the memory state after the first answer to an item.
 pub(super) fn first(grade: Grade) -> MemoryState {
     MemoryState {
         stability_days: FIRST_STABILITY_DAYS[grade as usize],
@@ -43,7 +44,7 @@ pub(super) fn first(grade: Grade) -> MemoryState {
     }
 }
 
-/// The memory after a further answer, whole days later.
+/// Returns the memory state after another answer, given `days` whole days after the previous one.
 pub(super) fn next(state: MemoryState, days: u32, grade: Grade) -> MemoryState {
     let before = MemoryState {
         stability_days: state
@@ -92,7 +93,8 @@ fn first_difficulty(rating: f32) -> f32 {
     6.4133 - (0.8334 * (rating - 1.0)).exp() + 1.0
 }
 
-/// It moves with the grade, the less the nearer it is to its end, and back towards that of an easy item.
+/// Returns the item's new difficulty. The change depends on the grade and shrinks near the maximum, and the result
+/// reverts slightly toward the difficulty of an easy item.
 fn next_difficulty(difficulty: f32, grade: Grade) -> f32 {
     let change = -3.0194 * (rating(grade) - 3.0);
     let moved = difficulty + (10.0 - difficulty) * change / 9.0;
@@ -106,7 +108,7 @@ mod tests {
 
     const GRADES: [Grade; 3] = [Grade::Again, Grade::Hard, Grade::Good];
 
-    /// What the project's own crate, `fsrs` 6.6.2, gives for the same memories.
+    /// The expected values come from the reference implementation, the `fsrs` crate version 6.6.2.
     #[test]
     fn the_numbers_are_those_of_the_reference() {
         let told = |state: MemoryState| (state.stability_days, state.difficulty);

@@ -1,12 +1,13 @@
-//! How well an item is remembered: FSRS, the free spaced repetition scheduler, with its default parameters.
+//! Models how well the learner remembers an item, using FSRS (the Free Spaced Repetition Scheduler) with its default
+//! parameters.
 //!
-//! In go the answers to one item and their times; out comes the chance that it is recalled at any later
-//! time. Two numbers carry it: the stability, days until the chance has fallen to 90%, and the difficulty,
-//! 1 to 10, which slows the stability's growth.
+//! The model predicts the probability of recall at any time from an item's answers and their timestamps. It tracks two
+//! numbers per item. Stability is the number of days until the probability falls to 90%. Difficulty, from 1 to 10,
+//! slows the growth of stability.
 
 use super::fsrs::{self, MemoryState};
 
-/// Milliseconds of a day.
+/// The number of milliseconds in a day.
 pub const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
 /// How far a timestamp may be ahead of the clock and still be trusted. This allows for a wrong time zone.
@@ -21,19 +22,19 @@ pub(crate) fn is_in_future(at_ms: i64, now_ms: i64) -> bool {
     at_ms.saturating_sub(now_ms) > CLOCK_SKEW_MS_MAX
 }
 
-/// What an answer says about the memory of its item.
+/// The FSRS grade of an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Grade {
-    /// It was wrong.
+    /// The answer was wrong.
     Again,
-    /// It was right, with a hint.
+    /// The answer was correct, but needed a hint.
     Hard,
-    /// It was right.
+    /// The answer was correct without hints.
     Good,
 }
 
 impl Grade {
-    /// The grade of an answer.
+    /// Returns the grade for an answer's correctness and hint count.
     #[must_use]
     pub fn of(right: bool, hints: u32) -> Self {
         match (right, hints) {
@@ -44,30 +45,30 @@ impl Grade {
     }
 }
 
-/// The memory of one item after an answer, by the answer's grade.
+/// The possible memory states of an item after the next answer, one for each grade.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct MemoryOutcomes {
-    /// After [`Grade::Again`].
+    /// The memory state after a [`Grade::Again`] answer.
     pub again: Memory,
-    /// After [`Grade::Hard`].
+    /// The memory state after a [`Grade::Hard`] answer.
     pub hard: Memory,
-    /// After [`Grade::Good`].
+    /// The memory state after a [`Grade::Good`] answer.
     pub good: Memory,
 }
 
-/// The memory of one item at its latest answer.
+/// The memory state of one item as of its latest answer.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Memory {
-    /// Days until the chance of recall has fallen to 90%.
+    /// The number of days until the probability of recall falls to 90%.
     pub stability_days: f32,
-    /// 1 to 10: how slowly the stability grows.
+    /// The FSRS difficulty, from 1 to 10. A higher value makes the stability grow more slowly.
     pub difficulty: f32,
-    /// When the latest answer was, milliseconds since 1970 UTC.
+    /// The time of the latest answer, in milliseconds since the Unix epoch.
     pub last_ms: i64,
 }
 
 impl Memory {
-    /// The chance that the item is recalled at `at_ms`, 0 to 1.
+    /// Returns the probability that the learner recalls the item at `at_ms`, from 0 to 1.
     ///
     /// If the latest answer is dated in the future, its real age is unknown, so the item counts as due for review.
     #[must_use]
@@ -80,7 +81,8 @@ impl Memory {
         f64::from(fsrs::recall(self.stability_days, days as f32))
     }
 
-    /// The memory after an answer at `at_ms` that got `grade`; without `before` it is the first.
+    /// Returns the memory state after an answer at `at_ms` with the given `grade`. `before` is `None` for the first
+    /// answer.
     #[must_use]
     pub fn after(before: Option<Self>, grade: Grade, at_ms: i64) -> Self {
         let outcomes = Self::outcomes(before, at_ms);
@@ -91,7 +93,7 @@ impl Memory {
         }
     }
 
-    /// The memory after an answer at `at_ms`, for every grade that it may get.
+    /// Returns the memory state that each possible grade would produce for an answer at `at_ms`.
     #[must_use]
     pub fn outcomes(before: Option<Self>, at_ms: i64) -> MemoryOutcomes {
         // A new answer replaces a timestamp from a wrong clock. Otherwise, the item would stay in the future.
@@ -102,7 +104,7 @@ impl Memory {
             },
             false => before,
         });
-        // A clock that was set back a little must not make an answer come before the one that it follows.
+        // If the clock was set back slightly, clamp the timestamp so that this answer doesn't precede the previous one.
         let at_ms = before.map_or(at_ms, |before| at_ms.max(before.last_ms));
         let of = |grade| {
             let MemoryState {
@@ -135,10 +137,11 @@ impl Memory {
     }
 }
 
-/// An item whose chance of recall has fallen below this is due for review.
+/// An item is due for review when its probability of recall falls below this threshold.
 pub const RETENTION: f32 = 0.9;
 
-/// FSRS counts whole days: an answer on the next morning is a day later.
+/// Rounds a duration to the nearest whole day, as FSRS requires. An evening answer and one the next morning are usually
+/// a day apart.
 fn whole_days(span_ms: i64) -> u32 {
     u32::try_from(span_ms.saturating_add(DAY_MS / 2) / DAY_MS).unwrap_or(u32::MAX)
 }

@@ -1,7 +1,7 @@
-//! What is known about a learner: the memory of each item, and the ability in each lesson.
+//! The learner model, which tracks the memory of each item and the ability in each lesson.
 //!
-//! Answers go in, one by one and in their order; the chance of knowing any question at any time comes out.
-//! Everything is computed from the answers alone, so the record can be folded again and gives the same.
+//! The model processes answers in order, and predicts the probability of knowing any question at any time. It depends
+//! only on the answers, so replaying them from the progress database always gives the same result.
 
 pub mod ability;
 mod fsrs;
@@ -17,36 +17,36 @@ use uuid::Uuid;
 
 use crate::bank::Question;
 
-/// First answers in a lesson that say that it has begun.
+/// The number of distinct questions that the learner must answer before a lesson counts as started.
 pub const ANSWERS_TO_OPEN: u32 = 3;
 
-/// How one item stands.
+/// The learner's memory state and answer counts for one item.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ItemState {
-    /// Its memory.
+    /// The item's FSRS memory state.
     pub memory: Memory,
-    /// Answers so far.
+    /// The number of times that the item has been answered.
     pub answers: u32,
-    /// Of them wrong after an earlier right one.
+    /// The number of wrong answers that directly followed a correct one.
     pub lapses: u32,
     /// Whether the latest answer was right.
     pub last_right: bool,
 }
 
 impl ItemState {
-    /// Whether recall has fallen so far that a review is due.
+    /// Returns whether the probability of recall has fallen below `RETENTION`, which makes a review due.
     #[must_use]
     pub fn is_due(&self, now_ms: i64) -> bool {
         self.memory.recall(now_ms) < f64::from(RETENTION)
     }
 
-    /// Whether any answer was right.
+    /// Returns whether the item has ever been answered correctly.
     #[must_use]
     pub fn was_right(&self) -> bool {
         self.last_right || self.lapses > 0
     }
 
-    /// The state after an answer.
+    /// Returns the item's state after another answer. `before` is `None` for the first answer.
     #[must_use]
     pub fn after(before: Option<Self>, right: bool, hints: u32, at_ms: i64) -> Self {
         let memory = Memory::after(
@@ -64,7 +64,7 @@ impl ItemState {
     }
 }
 
-/// A learner, as the answers show them.
+/// The model of one learner's memory and ability, derived from their answers.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Learner {
     items: BTreeMap<String, ItemState>,
@@ -73,7 +73,7 @@ pub struct Learner {
 }
 
 impl Learner {
-    /// A learner from what the record holds.
+    /// Builds the model from the state stored in the progress database.
     pub(crate) fn from_parts(
         items: BTreeMap<String, ItemState>,
         course: Rating,
@@ -86,7 +86,7 @@ impl Learner {
         }
     }
 
-    /// Takes in an answer to a question.
+    /// Updates the model with an answer. Only the first answer to a question changes the ability ratings.
     pub fn answered(&mut self, question: &Question, right: bool, hints: u32, at_ms: i64) {
         let item = question.id.to_string();
         let before = self.items.get(&item).copied();
@@ -101,21 +101,21 @@ impl Learner {
         self.items.insert(item, after);
     }
 
-    /// How an item stands; `None` when it was never answered.
+    /// Returns the state of the item with this id, or `None` if it was never answered.
     #[must_use]
     pub fn item(&self, item: &str) -> Option<&ItemState> {
         self.items.get(item)
     }
 
-    /// How a question stands; `None` when it was never answered.
+    /// Returns the state of a question, or `None` if it was never answered.
     #[must_use]
     pub fn state(&self, question: &Question) -> Option<&ItemState> {
         let mut item = Uuid::encode_buffer();
         self.item(question.id.hyphenated().encode_lower(&mut item))
     }
 
-    /// Whether a review of the question is due: its recall has fallen. What was missed in a lesson that has not begun
-    /// waits for the lesson, since there is nothing to keep yet.
+    /// Returns whether the question is due for review. A question that was never answered correctly isn't due until its
+    /// lesson has started, because there is nothing to retain yet.
     #[must_use]
     pub fn is_due(&self, question: &Question, now_ms: i64) -> bool {
         let has_begun = self.lesson(question.lesson).answers >= ANSWERS_TO_OPEN;
@@ -123,20 +123,20 @@ impl Learner {
             .is_some_and(|state| state.is_due(now_ms) && (has_begun || state.was_right()))
     }
 
-    /// The rating in the whole course.
+    /// Returns the learner's rating for the whole course.
     #[must_use]
     pub fn course(&self) -> Rating {
         self.course
     }
 
-    /// The offset of a lesson.
+    /// Returns a lesson's offset from the course rating.
     #[must_use]
     pub fn lesson(&self, lesson: u8) -> Rating {
         self.lessons.get(&lesson).copied().unwrap_or_default()
     }
 
-    /// The chance that the learner knows a question at `at_ms`, without guessing: what memory says of one that
-    /// was answered, and what ability says of one that was not.
+    /// Returns the probability that the learner knows a question at `at_ms` without guessing. It comes from the memory
+    /// model for an answered question, and from the ability rating for an unseen one.
     #[must_use]
     pub fn known(&self, question: &Question, at_ms: i64) -> f64 {
         match self.state(question) {
@@ -145,13 +145,13 @@ impl Learner {
         }
     }
 
-    /// The chance of a right answer at `at_ms`, guesses included.
+    /// Returns the probability of a correct answer at `at_ms`, including lucky guesses.
     #[must_use]
     pub fn right(&self, question: &Question, at_ms: i64) -> f64 {
         Challenge::of(question).right(self.known(question, at_ms))
     }
 
-    /// The ability in a lesson, in logits.
+    /// Returns the learner's ability in a lesson, in logits.
     #[must_use]
     pub fn ability(&self, lesson: u8) -> f64 {
         self.course.logits + self.lesson(lesson).logits

@@ -1,5 +1,5 @@
-//! What is there to choose from, to order and to name: how many, each different, none about the others, and none that
-//! gives itself away by its length or its place.
+//! Lint rules for options, ordering items and key points. They check the counts, and that options are distinct, don't
+//! refer to each other, and don't reveal the answer through their length or position.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -13,16 +13,17 @@ const MULTIPLE_OPTIONS: RangeInclusive<usize> = 4..=6;
 const ITEMS: RangeInclusive<usize> = 4..=6;
 const POINTS: RangeInclusive<usize> = 3..=5;
 
-/// Choice questions whose right option is longer than every wrong one, per cent.
+/// The allowed percentage of choice questions in which a correct option is longer than every wrong one.
 const LONGEST: RangeInclusive<f64> = 0.0..=30.0;
-/// Single choices whose right option is shorter than every wrong one, per cent; chance gives 25.
+/// The allowed percentage of single-choice questions in which the correct option is the shortest. Random lengths would
+/// give 25%.
 const SHORTEST: RangeInclusive<f64> = 0.0..=35.0;
-/// How many times longer than the right options the wrong ones may be, on average.
+/// A question is flagged if its wrong options are, on average, this many times as long as its correct ones.
 const SHORTER_MAX: usize = 3;
-/// Right options that stand at one place of the files, per cent.
+/// The allowed percentage of single-choice questions whose correct option is at any one position in the bank files.
 const AT_ONE_PLACE: RangeInclusive<f64> = 0.0..=35.0;
 
-/// What an option that speaks of the others says.
+/// Forbidden phrases that make an option refer to the other options.
 const LAZY: [&str; 6] = [
     "all of the above",
     "none of the above",
@@ -85,7 +86,7 @@ fn each_its_own(question: &Question, options: &[AnswerOption], report: &mut Lint
     }
 }
 
-/// Whether the length of an option gives away that it is right.
+/// Checks that the length of an option doesn't reveal whether it is correct.
 pub(super) fn check_lengths(bank: &Bank, report: &mut LintReport) {
     let (mut all, mut longest) = (0, Vec::new());
     let (mut singles, mut shortest) = (0, Vec::new());
@@ -104,7 +105,7 @@ pub(super) fn check_lengths(bank: &Bank, report: &mut LintReport) {
                 shortest.push(start(&question.stem));
             }
         }
-        // Mean against mean, without a fraction: sums times the other's count.
+        // Compare the mean lengths without division, by multiplying each sum by the other group's count.
         let mean = |ours: &[usize], theirs: &[usize]| ours.iter().sum::<usize>() * theirs.len();
         if mean(&right, &wrong) * SHORTER_MAX <= mean(&wrong, &right) && !wrong.is_empty() {
             let message = "the right option is far shorter than the wrong ones";
@@ -119,7 +120,7 @@ pub(super) fn check_lengths(bank: &Bank, report: &mut LintReport) {
     report.figure("lengths", figure.against(shortest));
 }
 
-/// The characters of the options that are right, or wrong, as one draw fills them.
+/// Returns the lengths in characters of the correct options, or of the wrong ones, in the variant for seed 0.
 fn lengths(question: &Question, options: &[AnswerOption], is_right: bool) -> Vec<usize> {
     let asked = DrawnQuestion::new(question, 0);
     let kept = options
@@ -129,7 +130,7 @@ fn lengths(question: &Question, options: &[AnswerOption], is_right: bool) -> Vec
         .collect()
 }
 
-/// At which place of a single choice the right option stands in the files.
+/// Checks that the correct options of single-choice questions are spread over all positions in the bank files.
 pub(super) fn check_places(bank: &Bank, report: &mut LintReport) {
     let mut counts = [0; 4];
     for question in bank.questions() {

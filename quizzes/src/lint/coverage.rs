@@ -1,4 +1,5 @@
-//! What the bank covers: lessons, types, difficulties, the final exam, polls, misconceptions. Tags and hints.
+//! Lint rules for the bank's coverage of lessons, question types, difficulties, the exam, polls and misconceptions.
+//! Also checks tags and hints.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -7,7 +8,7 @@ use super::report::{BankFigure, LintReport};
 use crate::bank::{Bank, Body, Question};
 use crate::lesson::LESSON_COUNT;
 
-/// The tags that there are.
+/// The valid question tags.
 const TAGS: [&str; 6] = [
     "mechanism",
     "failure",
@@ -16,21 +17,21 @@ const TAGS: [&str; 6] = [
     "trap",
     "scenario",
 ];
-/// The types that there are.
+/// The names of all question types.
 const KINDS: [&str; 6] = [
     "single", "multiple", "numeric", "ordering", "short", "predict",
 ];
-/// Questions of a bank and of a lesson, at least.
+/// The minimum numbers of questions in the whole bank and in each lesson.
 const QUESTIONS_MIN: usize = 130;
 const LESSON_QUESTIONS_MIN: usize = 12;
-/// Predictions, at least.
+/// The minimum number of prediction questions.
 const PREDICT_MIN: usize = 25;
-/// Predictions, numbers and scenarios, per cent.
+/// The allowed percentage of questions that are predictions, numeric or tagged `scenario`.
 const ACTIVE: RangeInclusive<f64> = 40.0..=100.0;
-/// The share of each difficulty from 1, per cent, and how far off it may be.
+/// The target percentage of questions at each difficulty from 1 to 5, and the allowed deviation in percentage points.
 const DIFFICULTIES: [f64; 5] = [15.0, 25.0, 30.0, 20.0, 10.0];
 const DIFFICULTY_OFF_MAX: f64 = 6.0;
-/// Held back for the final exam, per cent.
+/// The allowed percentage of questions reserved for the final exam.
 const EXAM: RangeInclusive<f64> = 12.0..=18.0;
 
 pub(super) fn check(bank: &Bank, report: &mut LintReport) {
@@ -125,7 +126,8 @@ fn lessons(bank: &Bank, report: &mut LintReport) {
     }
 }
 
-/// Whether every misconception is stood for. Unknown ones are refused when the bank is read.
+/// Checks that every misconception is used by some question. References to unknown misconceptions are already rejected
+/// when the bank is loaded.
 pub(super) fn check_misconceptions(bank: &Bank, report: &mut LintReport) {
     let named = bank.questions().iter().flat_map(Question::misconceptions);
     let named: BTreeSet<&str> = named
@@ -143,7 +145,7 @@ pub(super) fn check_misconceptions(bank: &Bank, report: &mut LintReport) {
             value: unused.len().to_string(),
             limit: "none".to_owned(),
             holds: unused.is_empty(),
-            // Of a draft nearly all of them would be.
+            // Don't list them for a draft bank, where nearly all of them would be unused.
             against: if report.whole { unused } else { Vec::new() },
         },
     );

@@ -1,12 +1,12 @@
-//! Two questions that ask the same.
+//! Detects near-duplicate questions by their word overlap.
 
 use std::collections::BTreeSet;
 
 use super::report::{BankFigure, LintReport, start};
 use crate::bank::{Bank, Body, Question};
 
-/// Words that two questions share, of all the words of both, per cent: from here on they ask the same. In a
-/// hundred questions, pairs that treat one mechanism from two sides stay below 50.
+/// The word overlap, in percent, at which two questions count as duplicates. Distinct questions about the same
+/// mechanism usually stay below 50%.
 pub(super) const ALIKE_MIN: usize = 55;
 
 pub(super) fn check(bank: &Bank, report: &mut LintReport) {
@@ -38,7 +38,8 @@ pub(super) fn check(bank: &Bank, report: &mut LintReport) {
     });
 }
 
-/// The words of a stem; of a prediction also those of its script, since many stems ask "what is printed?".
+/// Returns the words of a question's text. For a prediction this includes the script, because many predictions just ask
+/// "what is printed?".
 fn words(question: &Question) -> BTreeSet<String> {
     let script = match &question.body {
         Body::Predict { script, .. } => script.as_str(),
@@ -47,7 +48,7 @@ fn words(question: &Question) -> BTreeSet<String> {
     words_of(&format!("{} {script}", question.stem))
 }
 
-/// The words of a text, each once.
+/// Returns the set of lowercase words in `text`.
 pub(super) fn words_of(text: &str) -> BTreeSet<String> {
     let is_inside = |c: char| c.is_alphanumeric() || matches!(c, '=' | '_');
     text.to_lowercase()
@@ -57,7 +58,7 @@ pub(super) fn words_of(text: &str) -> BTreeSet<String> {
         .collect()
 }
 
-/// What two sets share of their union, per cent.
+/// Returns the Jaccard similarity of two word sets (intersection over union), in percent.
 pub(super) fn alike(one: &BTreeSet<String>, other: &BTreeSet<String>) -> usize {
     let shared = one.intersection(other).count();
     100 * shared / (one.len() + other.len() - shared).max(1)

@@ -1,8 +1,8 @@
-//! The author's rules, checked: what a bank that can be read may still do badly.
+//! Checks a valid question bank against the authoring rules for quality.
 //!
-//! In goes a bank; out comes a [`LintReport`]: what to mend, and figures with their limits. Rules about
-//! shares and counts only hold for a bank that covers every lesson; of a draft they are told as figures.
-//! Spelling is checked where the crate is built with its feature `spelling`.
+//! The result is a [`LintReport`] with the problems to fix, and statistics with their limits. Limits on counts and
+//! percentages are enforced only if the bank covers every lesson. For a draft bank, they are only reported. Spelling is
+//! checked only if the crate is built with the `spelling` feature.
 
 mod choices;
 mod coverage;
@@ -23,13 +23,14 @@ pub use report::{BankFigure, Finding, LintReport};
 #[cfg(feature = "spelling")]
 pub use spelling::misspelt_words;
 
-/// Checks a bank against every rule. `places` says whether an anchor, `NN-name` or `NN-name#heading`, exists.
+/// Checks a bank against every rule. `places` returns whether an anchor of the form `NN-name` or `NN-name#heading`
+/// exists.
 #[must_use]
 pub fn lint(bank: &Bank, places: &dyn Fn(&str) -> bool) -> LintReport {
     lint_watched(bank, places, &mut |_, _| {})
 }
 
-/// As [`lint`]; tells `watch` how many of all the runs of predictions are done, from none to all.
+/// Like [`lint`], but reports progress by calling `watch` with the completed and total numbers of prediction runs.
 #[must_use]
 pub fn lint_watched(
     bank: &Bank,
@@ -38,7 +39,7 @@ pub fn lint_watched(
 ) -> LintReport {
     let mut report = LintReport::of(bank);
     if let Err(error) = bank.check_draws() {
-        // Nothing of such a bank can be asked, so there is nothing else to look at.
+        // The remaining rules need to generate question variants, which would fail for this bank.
         report.of_bank("draws", error.to_string());
         return report;
     }
@@ -57,7 +58,7 @@ pub fn lint_watched(
     report
 }
 
-/// The figures of a bank alone, with their limits: what can be told without running any prediction.
+/// Returns only the bank's statistics and their limits, without running any prediction scripts.
 #[must_use]
 pub fn figures(bank: &Bank) -> Vec<BankFigure> {
     let mut report = LintReport::of(bank);
@@ -68,7 +69,7 @@ pub fn figures(bank: &Bank) -> Vec<BankFigure> {
     report.figures
 }
 
-/// Whether the places that questions and misconceptions send a learner to exist.
+/// Checks that the lesson sections linked from questions and misconceptions exist.
 fn check_anchors(bank: &Bank, places: &dyn Fn(&str) -> bool, report: &mut LintReport) {
     for question in bank.questions() {
         if let Some(message) = no_place(&question.anchor, places) {
@@ -82,7 +83,7 @@ fn check_anchors(bank: &Bank, places: &dyn Fn(&str) -> bool, report: &mut LintRe
     }
 }
 
-/// What is said of a place that is none.
+/// Returns an error message if `anchor` doesn't exist.
 fn no_place(anchor: &str, places: &dyn Fn(&str) -> bool) -> Option<String> {
     let expected = "expected a lesson folder, optionally with a #heading from that lesson";
     (!places(anchor)).then(|| format!("unknown anchor '{anchor}': {expected}"))
@@ -92,7 +93,7 @@ mod tests {
     use super::lint;
     use crate::bank::{Bank, BankFile};
 
-    /// A bank that nobody checked may not even be drawn from.
+    /// Generating a variant from an invalid bank can panic, so the linter must stop after reporting the error.
     #[test]
     fn a_bank_with_a_draw_that_fails_is_looked_at_no_further() {
         let question = r#"

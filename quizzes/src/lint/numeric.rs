@@ -1,13 +1,13 @@
-//! Numeric questions, at every combination of their parameters: no known wrong number counts as the key or as
-//! another.
+//! Lint rules for numeric questions. In every variant, each anticipated wrong answer must be distinguishable from the
+//! correct answer and from the other wrong answers.
 
 use super::report::LintReport;
 use crate::bank::{Bank, Body, Question, Scale, WrongAnswer};
 use crate::drawn::DrawnQuestion;
 
-/// Combinations of parameters, at least.
+/// The minimum number of parameter combinations in a numeric question.
 const COMBINATIONS_MIN: usize = 6;
-/// Known wrong answers, at least.
+/// The minimum number of anticipated wrong answers.
 const WRONG_MIN: usize = 2;
 
 pub(super) fn check(bank: &Bank, report: &mut LintReport) {
@@ -37,14 +37,15 @@ pub(super) fn check(bank: &Bank, report: &mut LintReport) {
     }
 }
 
-/// The first draw at which two numbers that should differ do not.
+/// Describes the first variant in which a wrong answer is within the tolerance of the correct answer or of another
+/// wrong answer.
 fn confusion(
     question: &Question,
     answer: &str,
     scale: &Scale,
     wrong: &[WrongAnswer],
 ) -> Option<String> {
-    // As many consecutive seeds as there are combinations draw all of them.
+    // The seeds from 0 to N - 1 cover all N parameter combinations.
     (0..question.combinations() as u64).find_map(|seed| {
         let asked = DrawnQuestion::new(question, seed);
         let mut known: Vec<(&str, f64)> = vec![(answer, asked.value(answer))];

@@ -1,5 +1,5 @@
-//! Predictions: every draw is run. The draws differ, the runs hold, the keys vary, who knows the rule is
-//! right, and who holds a known wrong idea is not.
+//! Lint rules for prediction questions, which run every variant. The scripts must be distinct and pass, and their
+//! answers must vary. The `fair` answer must be accepted, and the anticipated wrong answers must not be.
 
 use std::collections::BTreeSet;
 
@@ -11,16 +11,17 @@ use crate::bank::{Bank, Body, PrintReading, Question};
 use crate::drawn::DrawnQuestion;
 use crate::grade::GradeError;
 
-/// Combinations of parameters, at least, each with a script of its own.
+/// The minimum number of parameter combinations in a prediction question. Each must produce a different script.
 const COMBINATIONS_MIN: usize = 100;
-/// Draws that are run a second time, and must print the same.
+/// The number of variants that are run twice, to check that their output is deterministic.
 const TWICE: usize = 100;
-/// Lines of a script, and characters of one: it is shown indented by four in 80 columns.
+/// The maximum numbers of lines in a script and of characters per line. A script is shown indented by four in an
+/// 80-column terminal.
 const LINES_MAX: usize = 14;
 const LINE_CHARS_MAX: usize = 72;
-/// Known wrong answers, at least.
+/// The minimum number of anticipated wrong answers.
 const WRONG_MIN: usize = 2;
-/// Different keys, at least.
+/// The minimum number of distinct correct answers across a question's variants.
 const KEYS_MIN: usize = 2;
 
 pub(super) fn check(bank: &Bank, watch: &mut dyn FnMut(usize, usize), report: &mut LintReport) {
@@ -31,7 +32,7 @@ pub(super) fn check(bank: &Bank, watch: &mut dyn FnMut(usize, usize), report: &m
     watch(done, runs);
     for question in predictions {
         let mut survey = DrawSurvey::default();
-        // As many consecutive seeds as there are combinations draw all of them.
+        // The seeds from 0 to N - 1 cover all N parameter combinations.
         for draw in 0..question.combinations() {
             let asked = DrawnQuestion::new(question, draw as u64);
             if let Err(what) = survey.draw(&asked, draw < TWICE) {
@@ -47,15 +48,15 @@ pub(super) fn check(bank: &Bank, watch: &mut dyn FnMut(usize, usize), report: &m
     }
 }
 
-/// What the draws of one question showed.
+/// The results collected from all variants of one prediction question.
 #[derive(Default)]
 struct DrawSurvey {
-    /// Each kind of mistake once, where it shows first.
+    /// The first occurrence of each kind of problem, as the kind and its message.
     mistakes: Vec<(String, String)>,
     scripts: BTreeSet<String>,
     keys: BTreeSet<String>,
     runs: usize,
-    /// How often each of the known wrong answers was right.
+    /// For each anticipated wrong answer, the number of variants in which it was graded as correct.
     wrong_right: Vec<usize>,
 }
 
@@ -66,7 +67,8 @@ impl DrawSurvey {
         }
     }
 
-    /// Runs one draw and judges every answer to it that is known; the error is why it cannot be run.
+    /// Runs one variant and grades its correct, fair and anticipated wrong answers. Returns an error message if the
+    /// script can't be run.
     fn draw(&mut self, asked: &DrawnQuestion<'_>, twice: bool) -> Result<(), String> {
         let Body::Predict {
             ask, reads, wrong, ..
@@ -94,7 +96,7 @@ impl DrawSurvey {
         let judge = |answer: &AnswerInput| asked.grade_printed(answer, printed).map_err(failed);
         let key = asked.key(printed).map_err(failed)?;
         let verdict = match twice {
-            // This runs the script once more.
+            // `grade` runs the script again, which checks determinism.
             true => asked.grade(&key).map_err(failed)?,
             false => judge(&key)?,
         };
@@ -149,7 +151,7 @@ impl DrawSurvey {
         }
     }
 
-    /// What only shows over all the draws.
+    /// Checks the rules that apply to all variants together, after every variant has run.
     fn conclude(&mut self, question: &Question) {
         let Body::Predict { wrong, reads, .. } = &question.body else {
             return;

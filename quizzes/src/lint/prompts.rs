@@ -1,4 +1,4 @@
-//! The author's rules for prompts, which are answered aloud.
+//! Lint rules for speaking prompts.
 
 use super::duplicates::{ALIKE_MIN, alike, words_of};
 use super::report::{BankFigure, LintReport, start};
@@ -6,13 +6,14 @@ use super::{no_place, reading, written};
 use crate::bank::{Bank, Prompt};
 use crate::lesson::LESSON_COUNT;
 
-/// Prompts of a course and of a lesson, at least.
+/// The minimum numbers of prompts in the whole course and in each lesson.
 const PROMPTS_MIN: usize = 60;
 const LESSON_PROMPTS_MIN: usize = 5;
-/// Words of all points of one prompt: what is said in a minute, with time to think.
+/// The maximum total number of words in a prompt's key points. This fits in a one-minute answer, with time to think.
 const POINTS_WORDS_MAX: usize = 110;
 
-/// Checks the prompts beside a bank, and adds what is found to its report. `places` is as for [`super::lint`].
+/// Checks a bank's speaking prompts and adds the findings to `report`. `places` has the same meaning as in
+/// [`super::lint`].
 pub fn lint_prompts(
     prompts: &[Prompt],
     bank: &Bank,

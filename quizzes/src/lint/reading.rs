@@ -1,10 +1,10 @@
-//! How texts read: their lengths, plain ASCII, clean ends.
+//! Lint rules for readability: text lengths, plain ASCII, spacing and final punctuation.
 
 use super::report::LintReport;
 use super::written::{self, FieldText};
 use crate::bank::Bank;
 
-/// Words of a text of one field, at most.
+/// The maximum number of words in each of these fields.
 const WORDS_MAX: [(&str, usize); 6] = [
     ("stem", 70),
     ("options.text", 20),
@@ -13,11 +13,11 @@ const WORDS_MAX: [(&str, usize); 6] = [
     ("points", 25),
     ("weak", 30),
 ];
-/// Words of an explanation, at least.
+/// The minimum number of words in an explanation.
 const EXPLANATION_WORDS_MIN: usize = 40;
-/// Characters of any text.
+/// The maximum number of characters in any text.
 const CHARS_MAX: usize = 600;
-/// Sentences said aloud.
+/// The maximum number of sentences in a question's `interview` field, which is meant to be said aloud.
 const INTERVIEW_SENTENCES_MAX: usize = 2;
 
 pub(super) fn check(bank: &Bank, report: &mut LintReport) {
@@ -28,7 +28,7 @@ pub(super) fn check(bank: &Bank, report: &mut LintReport) {
     }
 }
 
-/// What is wrong with one text.
+/// Returns a message for each readability problem in one text.
 pub(super) fn of_text(FieldText { field, text }: &FieldText) -> Vec<String> {
     let mut found = lengths(field, text);
     found.extend(characters(text).map(|what| format!("{field}: {what}: {text}")));
@@ -72,7 +72,7 @@ fn lengths(field: &str, text: &str) -> Vec<String> {
     found
 }
 
-/// Sentences: a full stop, or another end, and then a capital letter.
+/// Counts the sentences in `text`. A sentence boundary is `.`, `?` or `!` followed by a capitalized word.
 fn sentences(text: &str) -> usize {
     let words: Vec<&str> = text.split_whitespace().collect();
     let is_border = |pair: &&[&str]| {
@@ -86,12 +86,12 @@ fn sentences(text: &str) -> usize {
     1 + words.windows(2).filter(is_border).count()
 }
 
-/// Whether a word is a mark that belongs to the word before it.
+/// Returns whether `word` is a lone punctuation mark, which means that there is a stray space before it.
 fn is_lost_mark(word: &str) -> bool {
     matches!(word, "." | "," | ";" | ":" | "?" | "!")
 }
 
-/// What stands in a text that should not.
+/// Returns a message for each kind of forbidden content in `text`, such as non-ASCII characters, URLs or extra spaces.
 fn characters(text: &str) -> impl Iterator<Item = String> {
     let mut found = Vec::new();
     let is_plain = |c: char| c == ' ' || c == '\n' || c.is_ascii_graphic();

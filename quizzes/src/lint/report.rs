@@ -1,4 +1,4 @@
-//! What the linter found, as JSON and as text.
+//! The linter's report, which can be serialized as JSON or rendered as text.
 
 use std::fmt::Write as _;
 use std::ops::RangeInclusive;
@@ -9,55 +9,55 @@ use textwrap::{Options, wrap};
 use crate::bank::{Bank, Question};
 use crate::lesson::LESSON_COUNT;
 
-/// Characters of a stem that say which question is meant.
+/// The number of characters quoted from a question's text to identify it in the report.
 const STEM_CHARS: usize = 48;
-/// Columns of a figure's name and value in the table.
+/// The widths of the name and value columns in the statistics table, in characters.
 const NAME_COLUMNS: usize = 42;
 const VALUE_COLUMNS: usize = 16;
 
-/// What was found.
+/// The findings and statistics from linting a question bank.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct LintReport {
-    /// Whether the bank covers every lesson, so that the rules about shares and counts hold for it.
+    /// Whether the bank covers every lesson. Limits on counts and percentages are enforced only if it does.
     pub whole: bool,
-    /// Whether this build has the dictionaries to check spelling with.
+    /// Whether spelling was checked, which requires the `spelling` feature.
     pub spelling: bool,
-    /// What to mend.
+    /// The problems to fix.
     pub findings: Vec<Finding>,
-    /// Shares and counts.
+    /// Statistics about the bank, each with its limit.
     pub figures: Vec<BankFigure>,
 }
 
-/// Something to mend.
+/// One violation of a lint rule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Finding {
-    /// The rule that it breaks.
+    /// The name of the violated rule.
     pub rule: &'static str,
-    /// The id of the question, poll or misconception; empty where it is about the bank.
+    /// The id of the question, poll or misconception. It is empty for a finding about the whole bank.
     pub id: String,
-    /// How its text begins.
+    /// The beginning of the entry's text, to help identify it.
     pub stem: String,
     /// What is wrong, and what was expected.
     pub message: String,
 }
 
-/// A share or a count, and its limit.
+/// A statistic about the bank, such as a count or a percentage, with its limit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct BankFigure {
-    /// What is counted.
+    /// The name of the statistic.
     pub name: String,
-    /// How much there is.
+    /// The actual value, formatted for display.
     pub value: String,
-    /// How much there should be.
+    /// The allowed range, formatted for display.
     pub limit: String,
-    /// Whether there is.
+    /// Whether the value is within the limit.
     pub holds: bool,
-    /// How the stems of the questions begin that stand against it, where it can be told.
+    /// Short descriptions of the entries that count against the limit, if they can be identified.
     pub against: Vec<String>,
 }
 
 impl BankFigure {
-    /// A count that has a lower limit.
+    /// Creates a statistic for a count that must be at least `min`.
     pub(super) fn count(name: impl Into<String>, count: usize, min: usize) -> Self {
         Self {
             name: name.into(),
@@ -68,7 +68,8 @@ impl BankFigure {
         }
     }
 
-    /// A part of a whole, with its limits in per cent. Nothing of nothing is 0%.
+    /// Creates a statistic for `part` as a percentage of `whole`, with `limits` in percent. Zero out of zero counts as
+    /// 0%.
     pub(super) fn share(
         name: impl Into<String>,
         part: usize,
@@ -90,14 +91,14 @@ impl BankFigure {
         }
     }
 
-    /// With the stems that stand against it.
+    /// Attaches the list of questions that count against the limit.
     pub(super) fn against(self, against: Vec<String>) -> Self {
         Self { against, ..self }
     }
 }
 
 impl LintReport {
-    /// An empty report about this bank.
+    /// Creates an empty report for `bank`.
     pub(super) fn of(bank: &Bank) -> Self {
         Self {
             whole: bank.lessons().len() == usize::from(LESSON_COUNT),
@@ -107,7 +108,7 @@ impl LintReport {
         }
     }
 
-    /// Whether there is nothing to mend.
+    /// Returns whether the report has no findings.
     #[must_use]
     pub fn is_clean(&self) -> bool {
         self.findings.is_empty()
@@ -141,7 +142,8 @@ impl LintReport {
         self.of_text(rule, "", "", message);
     }
 
-    /// Takes a figure down; of a whole bank it is a finding too where it does not hold.
+    /// Adds a statistic to the report. If it is outside its limit and the bank covers every lesson, also adds a
+    /// finding.
     pub(super) fn figure(&mut self, rule: &'static str, figure: BankFigure) {
         if self.whole && !figure.holds {
             let BankFigure {
@@ -157,7 +159,7 @@ impl LintReport {
         self.figures.push(figure);
     }
 
-    /// The figures as a table, then the findings, in lines of at most `width` columns.
+    /// Renders the statistics table followed by the findings, wrapped to `width` columns.
     #[must_use]
     pub fn render(&self, width: usize) -> String {
         let mut text = String::new();
@@ -227,7 +229,7 @@ impl LintReport {
     }
 }
 
-/// How a text begins.
+/// Truncates `text` to `STEM_CHARS` characters, adding an ellipsis if it was longer.
 pub(super) fn start(text: &str) -> String {
     match text.char_indices().nth(STEM_CHARS) {
         Some((end, _)) => format!("{}...", &text[..end]),

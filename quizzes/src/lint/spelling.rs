@@ -1,4 +1,4 @@
-//! Known misspellings, and words whose spelling is not American.
+//! Checks for known misspellings and non-US spellings.
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -16,7 +16,7 @@ struct Allowed {
     allow: BTreeSet<String>,
 }
 
-/// Words that are right here, whatever the dictionaries say.
+/// The words from `spelling.toml`, which are accepted even if the dictionaries flag them.
 static ALLOWED: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
     let allowed = toml::from_str::<Allowed>(include_str!("../../spelling.toml"));
     allowed
@@ -32,10 +32,10 @@ pub(super) fn check(all: impl Iterator<Item = AuthoredTexts>, report: &mut LintR
     }
 }
 
-/// The words of a text that are misspelled or not American, each with what it should be.
+/// Returns a message with a correction for each misspelled or non-US word in `text`.
 ///
 /// # Panics
-/// Never: a test reads the list of allowed words.
+/// Panics if the embedded `spelling.toml` is invalid, which a test rules out.
 #[must_use]
 pub fn misspelt_words(text: &str) -> Vec<String> {
     mistakes(&FieldText {
@@ -47,7 +47,7 @@ pub fn misspelt_words(text: &str) -> Vec<String> {
 fn mistakes(FieldText { field, text }: &FieldText) -> Vec<String> {
     let unknown = words(text).filter(|word| !ALLOWED.contains(&word.to_lowercase()));
     let found = unknown.filter_map(|word| {
-        // A title keeps its own spelling.
+        // Citations may use non-US spelling, because a title is quoted as published.
         let better = misspelt(word).or_else(|| (*field != "source").then(|| foreign(word))?)?;
         Some(format!(
             "{field}: '{word}' should be {}",
@@ -57,7 +57,7 @@ fn mistakes(FieldText { field, text }: &FieldText) -> Vec<String> {
     found.collect()
 }
 
-/// The words of a text: letters alone, without names such as `RocksDB`, `n3` or `X_MAX`.
+/// Returns the ordinary words in `text`, skipping identifiers such as `RocksDB`, `n3` or `X_MAX`.
 fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| !c.is_alphanumeric() && c != '_')
         .filter(|word| word.chars().all(char::is_alphabetic))
@@ -68,7 +68,7 @@ fn misspelt(word: &str) -> Option<&'static [&'static str]> {
     typos_dict::WORD.find(&UniCase::new(word)).copied()
 }
 
-/// The US spelling of a word that is spelled another way.
+/// Returns the US spellings of `word` if it is a non-US variant.
 fn foreign(word: &str) -> Option<&'static [&'static str]> {
     let entries = typos_vars::VARS.find(&UniCase::new(word))?;
     let is_american = |categories: u8| categories & Category::American as u8 != 0;

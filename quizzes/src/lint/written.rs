@@ -1,26 +1,26 @@
-//! What the bank's authors wrote, each text with the name of its field.
+//! Collects the prose from the bank's entries, labeled by field, for the readability and spelling rules.
 
 use crate::bank::{Bank, Misconception, Poll, Prompt, Question, TextUse};
 use crate::drawn::DrawnQuestion;
 
-/// What stands for the key where a text tells `{{answer}}`.
+/// The dummy value that replaces the `{{answer}}` placeholder while linting.
 const KEY: &str = "1";
 
-/// A text and the field that it stands in.
+/// A text and the name of the field that contains it.
 pub(super) struct FieldText {
     pub field: &'static str,
     pub text: String,
 }
 
-/// A question, a poll, a misconception or a prompt, with every text that a learner reads as prose.
+/// All the learner-facing prose of one question, poll, misconception or prompt.
 pub(super) struct AuthoredTexts {
     pub id: String,
-    /// The text that says which one is meant.
+    /// The entry's main text, which identifies it in the report.
     pub head: String,
     pub texts: Vec<FieldText>,
 }
 
-/// Everything in a bank.
+/// Returns the prose of every question, poll and misconception in the bank.
 pub(super) fn all(bank: &Bank) -> impl Iterator<Item = AuthoredTexts> {
     let questions = bank.questions().iter().map(question);
     let polls = bank.polls().map(poll);
@@ -29,7 +29,7 @@ pub(super) fn all(bank: &Bank) -> impl Iterator<Item = AuthoredTexts> {
         .chain(bank.misconceptions().map(misconception))
 }
 
-/// The gaps of the texts are filled by one draw.
+/// Returns a question's prose, with the placeholders filled in from the variant for seed 0.
 fn question(question: &Question) -> AuthoredTexts {
     let asked = DrawnQuestion::new(question, 0);
     let prose = question

@@ -1,83 +1,83 @@
-//! A piece of work: what it is, why it comes, how long it takes, and the command that does it.
+//! One activity in the study plan, with its description, reason, duration and command.
 
 use serde::Serialize;
 
 use crate::lesson::lesson_title;
 use crate::screen_text::counted;
 
-/// Minutes that reading a lesson takes.
+/// The time to read one lesson, in minutes.
 pub(super) const READING_MINUTES: u32 = 20;
-/// Minutes that an answer aloud takes, with its points read.
+/// The time to answer one speaking prompt and read its key points, in minutes.
 const SPEAKING_MINUTES: u32 = 2;
-/// Minutes that the sheet of the whole course takes.
+/// The time to read the cheat sheet for the whole course, in minutes.
 pub(super) const SHEET_MINUTES: u32 = 5;
 
-/// A kind of work.
+/// The kind of a study activity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum StudyKind {
-    /// An easy question from each lesson, to find where to begin.
+    /// The placement test, which asks an easy question from each lesson to find where to start.
     Placement,
     /// Reading a lesson.
     Reading,
     /// New questions on a lesson.
     Questions,
-    /// Questions whose recall has fallen.
+    /// Questions that are due for review.
     Review,
-    /// Building a part of the store.
+    /// A coding exercise.
     Exercise,
-    /// Answers aloud.
+    /// Answering interview questions aloud.
     Speaking,
-    /// What was held back until the end.
+    /// The final exam, with questions that never appear in practice.
     Exam,
-    /// The whole course on one page.
+    /// Reading the cheat sheet for the whole course.
     Sheet,
 }
 
-/// Something to do on a day.
+/// One activity in a day's study plan.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct StudyBlock {
-    /// What kind of work it is.
+    /// The kind of activity.
     pub work: StudyKind,
-    /// The lesson, where it is about one.
+    /// The lesson number, if the activity is about a single lesson.
     pub lesson: Option<u8>,
-    /// Questions, where it has some.
+    /// The number of questions, or 0 if the activity has none.
     pub count: u32,
-    /// Minutes that it takes.
+    /// The planned duration, in minutes.
     pub minutes: u32,
-    /// What.
+    /// A description of the activity.
     pub what: String,
-    /// Why today.
+    /// The reason that the activity is scheduled.
     pub why: String,
-    /// The command that does it.
+    /// The command that starts the activity.
     pub command: String,
-    /// Whether today's answers say that it is done.
+    /// Whether today's saved answers show that the activity is complete.
     pub is_done: bool,
 }
 
-/// An exercise that can be begun, as the floors above know it.
+/// An exercise that the plan can schedule. The caller supplies these, because this crate doesn't know the exercises.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Offer {
-    /// Its name in the record.
+    /// The exercise's item id in the progress database.
     pub item: String,
-    /// Its lesson.
+    /// The exercise's lesson number.
     pub lesson: u8,
-    /// Its number and title.
+    /// The exercise's number and title.
     pub name: String,
-    /// Minutes that it usually takes from its beginning.
+    /// The typical time to solve the exercise from scratch, in minutes.
     pub minutes: u32,
-    /// Whether it was begun.
+    /// Whether the learner has started the exercise.
     pub is_begun: bool,
-    /// The command that goes on with it.
+    /// The command that starts or continues the exercise.
     pub command: String,
 }
 
-/// Minutes that so many questions take, their feedback read.
+/// Returns the minutes needed to answer this many questions and read their feedback.
 pub(super) fn minutes_for(questions: u32) -> u32 {
     (questions * 11).div_ceil(10)
 }
 
-/// Questions that fit into so many minutes.
+/// Returns the number of questions that fit in `minutes`.
 pub(super) fn questions_in(minutes: u32) -> u32 {
     minutes * 10 / 11
 }
@@ -96,7 +96,7 @@ impl StudyBlock {
         }
     }
 
-    /// Questions of the quiz.
+    /// Creates an activity that runs `kvorum quiz` with `flags` for `count` questions.
     fn asking(work: StudyKind, flags: &str, count: u32, which: &str, why: &str) -> Self {
         let what = format!("{} {which}", counted(count as usize, "question"));
         let command = format!("kvorum quiz {flags} --count {count}");
@@ -185,7 +185,7 @@ impl StudyBlock {
         Self::new(StudyKind::Sheet, SHEET_MINUTES, what, why, command)
     }
 
-    /// What is left of it after so many of its questions.
+    /// Returns the rest of this activity after `answered` of its questions, or marks it as done if none are left.
     pub(super) fn after(self, answered: u32) -> Self {
         let left = self.count.saturating_sub(answered);
         if left == 0 {
@@ -204,7 +204,7 @@ impl StudyBlock {
         }
     }
 
-    /// In two or three words, for the days ahead.
+    /// Returns a description in a few words, for the list of upcoming days.
     pub(super) fn brief(&self) -> String {
         let lesson = self.lesson.unwrap_or_default();
         match self.work {

@@ -1,64 +1,68 @@
-//! How far the learner has come with each kind of work, and how a day's work moves that on.
+//! The planner's model of the learner's progress, which it advances as it schedules each day.
 
 use super::block::{Offer, READING_MINUTES, StudyBlock, StudyKind};
 use crate::bank::Bank;
 use crate::choose::is_known;
 use crate::learner::{ANSWERS_TO_OPEN, Learner};
 
-/// First answers in the whole course after which nobody needs to be placed.
+/// The placement test is skipped once the learner has answered this many distinct questions.
 const ANSWERS_PLACED: u32 = 10;
-/// Minutes that a lesson takes beside its reading, until its questions are known.
+/// The time to practice one lesson's questions after reading it, in minutes.
 const ASKING_MINUTES: u32 = 12;
-/// Of the minutes until the last days, those that are left for new work; the others go into review and speaking.
+/// The fraction of study time before the final days that goes to new material. The rest is for review and speaking
+/// practice.
 const NEW_WORK: f64 = 0.7;
-/// The last days, for review, speaking and the exam.
+/// The number of days before the interview that are reserved for review, speaking practice and the exam.
 pub(super) const LAST_DAYS: i64 = 3;
-/// Lessons that must be read before the last days are only review.
+/// The final days are reserved for review only if the learner has read at least this many lessons.
 const READ_TO_REVIEW: usize = 3;
-/// Questions of a lesson that are asked soon after it was read.
+/// The number of a lesson's questions to ask soon after the learner reads it.
 const ASKED_SOON: u32 = 10;
-/// Minutes of an exercise that are no day's work by themselves.
+/// An exercise with fewer minutes than this remaining counts as finished, rather than being scheduled on another day.
 const MINUTES_LOOSE: u32 = 8;
-/// Of the questions that were met, those that come up for review from one day to the next.
+/// The estimated fraction of the answered questions that becomes due for review each day.
 const FADING: f64 = 0.12;
-/// How much interviews on such a store ask of each lesson's subject, 1 to 3. It decides where time is short.
+/// How often each lesson's topic comes up in interviews, on a scale from 1 to 3. This prioritizes the lessons when time
+/// is short.
 const ASKED: [f64; 10] = [2.0, 3.0, 3.0, 3.0, 2.0, 1.0, 2.0, 1.0, 1.0, 3.0];
 
-/// Every kind of work, and how much of it is done.
+/// The learner's actual or projected progress in each kind of study activity.
 #[derive(Clone, Debug)]
 pub(super) struct CourseState {
     pub lessons: Vec<LessonState>,
-    /// Exercises that can be begun, with the minutes that they still take.
+    /// The available exercises, each with its remaining time in minutes.
     pub offers: Vec<Offer>,
-    /// Minutes that went into exercises.
+    /// The total time spent on exercises, in minutes.
     pub built: u32,
-    /// Exercises that a plan has come to the end of.
+    /// The number of exercises that the plan has scheduled to completion.
     pub finished: u32,
-    /// Questions that the exam has not asked yet.
+    /// The number of exam questions that haven't been asked yet.
     pub held_back: u32,
-    /// Lessons that have no answer yet, while the learner is still to be placed.
+    /// The number of lessons without any answers, or 0 if the learner no longer needs the placement test.
     pub unplaced: u32,
 }
 
-/// One lesson.
+/// The learner's actual or projected progress in one lesson.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LessonState {
     pub number: u8,
-    /// Whether it was read, or need not be.
+    /// Whether the learner has read the lesson or can skip it.
     pub is_read: bool,
-    /// Whether it need not be.
+    /// Whether the learner's answers show that they can skip the lesson.
     is_known: bool,
-    /// Questions answered, and those that were never asked.
+    /// The number of practice questions answered at least once. `open` counts the unanswered ones.
     pub met: u32,
     pub open: u32,
-    /// Questions whose recall has fallen.
+    /// The estimated number of questions that are due for review.
     pub due: f64,
-    /// Worth of an hour with it, for whom time is short.
+    /// The lesson's priority when time is short. It is higher for common interview topics that the learner doesn't know
+    /// yet.
     worth: f64,
 }
 
 impl CourseState {
-    /// How far `learner` has come at `at_ms`. The lessons that `is_closed` names were read to their closing poll.
+    /// Computes the progress of `learner` at `at_ms`. `is_closed` returns whether a lesson's closing poll was answered,
+    /// which means that the lesson was read.
     pub(super) fn of(
         learner: &Learner,
         bank: &Bank,
@@ -111,13 +115,13 @@ impl CourseState {
         self.lessons.iter().filter(|lesson| lesson.is_read)
     }
 
-    /// Lessons that were read and hardly asked.
+    /// Returns the lessons that the learner has read but barely practiced.
     pub(super) fn unasked(&self) -> impl Iterator<Item = &LessonState> {
         self.read()
             .filter(|lesson| !lesson.is_known && lesson.met < ASKED_SOON && lesson.open > 0)
     }
 
-    /// Whether the days that are left belong to review and speaking.
+    /// Returns whether a day that is `days` days before the interview is reserved for review and speaking practice.
     pub(super) fn is_last(&self, days: i64) -> bool {
         days == 0 || days <= LAST_DAYS && self.read().count() >= READ_TO_REVIEW
     }
@@ -126,27 +130,27 @@ impl CourseState {
         self.read().map(|lesson| lesson.due).sum::<f64>() as u32
     }
 
-    /// Minutes for new work until the last days.
+    /// Returns the total minutes available for new material before the final review days.
     fn minutes_left(&self, days: i64, minutes: u32) -> f64 {
         (days - LAST_DAYS).max(1) as f64 * f64::from(minutes) * NEW_WORK
     }
 
-    /// The lesson to read next: in the order of the course where there is time for all of them, otherwise the one
-    /// that is worth most. Tells whether there is time.
+    /// Returns the next lesson to read, and whether there is time for all the remaining lessons. If there is, they come
+    /// in course order. Otherwise, the lesson with the highest priority comes first.
     pub(super) fn next_lesson(&self, days: i64, minutes: u32) -> Option<(u8, bool)> {
         let left = || self.lessons.iter().filter(|lesson| !lesson.is_read);
         let wanted = left().count() as f64 * f64::from(READING_MINUTES + ASKING_MINUTES);
         let has_time = wanted <= self.minutes_left(days, minutes);
         let next = match has_time {
             true => left().next(),
-            // The first of equals: the order of the course.
+            // `max_by` returns the last maximum, so reversing breaks ties in course order.
             false => left().rev().max_by(|a, b| a.worth.total_cmp(&b.worth)),
         };
         next.map(|lesson| (lesson.number, has_time))
     }
 
-    /// The exercise to build now: one that was begun, or one of the latest lesson that was read, as many as there is
-    /// time for beside the lessons, spread over them.
+    /// Returns the index in `offers` of the next exercise. A started exercise comes first, then one from the latest
+    /// lesson read. Exercises only use the time that the lessons leave over, which is spread evenly across the lessons.
     pub(super) fn next_exercise(&self, days: i64, minutes: u32) -> Option<usize> {
         let begun = self.offers.iter().position(|offer| offer.is_begun);
         if begun.is_some() {
@@ -159,7 +163,7 @@ impl CourseState {
         let share = (spare + built) * read as f64 / all.max(1) as f64;
         let fits = |offer: &Offer| read == all || built + f64::from(offer.minutes) <= share;
         let mut lessons = self.read().rev();
-        // Who knew a lesson before goes on to what is new first.
+        // Skip the exercises of lessons that the learner already knew until all lessons have been read.
         lessons.find_map(|lesson| {
             if lesson.is_known && read < all {
                 return None;
@@ -169,7 +173,7 @@ impl CourseState {
         })
     }
 
-    /// Takes a piece of work for done.
+    /// Updates the projected progress as if the learner had completed `block`.
     pub(super) fn worked(&mut self, block: &StudyBlock) {
         let lesson = self
             .lessons
@@ -207,7 +211,7 @@ impl CourseState {
         }
     }
 
-    /// A night's sleep: some of what was met is about to be forgotten.
+    /// Advances the projection by one day, which makes some of the answered questions due for review.
     pub(super) fn slept(&mut self) {
         for lesson in &mut self.lessons {
             lesson.due = (lesson.due + FADING * f64::from(lesson.met)).min(f64::from(lesson.met));

@@ -1,5 +1,5 @@
-//! The day of an interview, and how far away it is. A day is kept as its noon in UTC, so that it is the same day
-//! wherever the record is read; today is the learner's, by the local time zone.
+//! Parses and formats the interview date. A date is stored as noon UTC, so that it is the same in every time zone,
+//! while "today" follows the learner's local time zone.
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
@@ -8,15 +8,15 @@ use jiff::{Timestamp, Unit};
 use crate::choose::USUAL_DAYS;
 use crate::typed::{day, today};
 
-/// The hour of an interview of which only the day is known.
+/// The UTC hour at which an interview date is stored.
 const INTERVIEW_HOUR: i8 = 12;
-/// Days ahead that an interview may lie.
+/// The maximum number of days between today and the interview.
 pub const DAYS_AHEAD_MAX: i64 = 3 * 366;
 
-/// The moment of an interview on the day that `text` names, in milliseconds since 1970.
+/// Parses an interview date, and returns noon UTC on that day in milliseconds since the Unix epoch.
 ///
 /// # Errors
-/// What is wrong with the day: none that [`day`] reads, before today, or too far ahead.
+/// Returns a message if [`day`] can't parse the text, or if the date is in the past or too far ahead.
 pub fn interview_on(text: &str, now_ms: i64) -> Result<i64, String> {
     let today = today(now_ms);
     let date = day(text, today)?;
@@ -58,13 +58,13 @@ fn noon_ms(date: Date) -> Result<i64, String> {
         .map_err(|error| error.to_string())
 }
 
-/// The day of an interview: `Sat 19 Dec 2026`.
+/// Formats an interview date, such as `Sat 19 Dec 2026`.
 #[must_use]
 pub fn day_text(interview_ms: i64) -> String {
     date(interview_ms).strftime("%a %-d %b %Y").to_string()
 }
 
-/// The day so many days after the learner's today: `Tue 22 Dec`.
+/// Formats the date `days` days after the learner's local date, such as `Tue 22 Dec`.
 pub(super) fn day_ahead(now_ms: i64, days: i64) -> String {
     let day = today(now_ms).checked_add(jiff::Span::new().days(days));
     day.map_or_else(
@@ -73,7 +73,8 @@ pub(super) fn day_ahead(now_ms: i64, days: i64) -> String {
     )
 }
 
-/// Whole days from the learner's today to the day of an interview; 0 for today or an earlier one.
+/// Returns the number of days from the learner's local date to the interview, or 0 if the interview is today or in the
+/// past.
 #[must_use]
 pub fn days_between(now_ms: i64, interview_ms: i64) -> i64 {
     whole_days(today(now_ms), date(interview_ms)).max(0)
@@ -94,7 +95,7 @@ mod tests {
     use super::{day_text, days_between, interview_on};
     use crate::learner::memory::DAY_MS;
 
-    /// 2026-11-28, 10:00.
+    /// 2026-11-28 at 10:00 UTC.
     const NOW_MS: i64 = 1_795_860_000_000;
 
     #[test]

@@ -1,27 +1,27 @@
-//! One day: what goes into its minutes, the kinds of work interleaved.
+//! Fills one day's study time with a mix of activities.
 
 use super::block::{READING_MINUTES, StudyBlock, StudyKind, minutes_for, questions_in};
 use super::course::{CourseState, LAST_DAYS};
 
-/// Questions that are worth sitting down for.
+/// The smallest number of questions that is worth scheduling as an activity.
 const QUESTIONS_MIN: u32 = 3;
-/// Questions on one lesson at a time.
+/// The maximum number of questions on one lesson in a single activity.
 const QUESTIONS_MAX: u32 = 8;
-/// Minutes below which no reading and no exercise begins.
+/// The minimum remaining time for starting a lesson or an exercise, in minutes.
 const WORK_MIN: u32 = 10;
-/// Minutes of reading that are worth beginning, on a day that has so many.
+/// The shortest reading session worth scheduling, in minutes. On a short day, half the daily time is enough.
 const READING_LEAST: u32 = 15;
-/// Minutes of a day for each answer aloud.
+/// One spoken answer is scheduled per this many minutes of daily study time.
 const MINUTES_AN_ANSWER: u32 = 30;
-/// Of a day's minutes, one in so many is for review, while no more has faded than a day can hold.
+/// Review normally gets the daily study time divided by this number. It gets more if the backlog exceeds one day.
 const REVIEW_USUAL: u32 = 6;
-/// Lessons that were read and hardly asked, after which questions come before another lesson.
+/// When this many lessons are read but barely practiced, their questions are scheduled before any new lesson.
 const UNASKED_MAX: usize = 2;
-/// Answers aloud at most.
+/// The maximum number of spoken answers per day.
 const ANSWERS_MAX: u32 = 10;
 
-/// What to do in the minutes that are `left` of a day's `minutes`, so many `days` before the interview; `course` moves
-/// on by it.
+/// Plans the activities for a day that is `days` days before the interview, and advances `course` accordingly.
+/// `minutes` is the daily study time, of which `left` minutes are still unscheduled.
 pub(super) fn work(
     course: &mut CourseState,
     days: i64,
@@ -52,7 +52,7 @@ struct Day<'c> {
 }
 
 impl Day<'_> {
-    /// Adds a piece of work where it fits.
+    /// Schedules `block` if it fits in the remaining time, and returns whether it did.
     fn add(&mut self, block: StudyBlock) -> bool {
         if block.minutes == 0 || block.minutes > self.left {
             return false;
@@ -94,7 +94,8 @@ impl Day<'_> {
         }
     }
 
-    /// The last days: the exam, review, and answers aloud. On the day itself only what calms.
+    /// Plans one of the final days, with the exam, review and speaking practice. The day of the interview gets only a
+    /// light warm-up.
     fn rehearse(&mut self) {
         match self.days {
             0 => self.left /= 2,
@@ -127,7 +128,7 @@ impl Day<'_> {
         }
     }
 
-    /// What was read and hardly asked yet.
+    /// Schedules questions on the first lesson that was read but barely practiced.
     fn ask_soon(&mut self) {
         let count = questions_in(self.left / 2).min(QUESTIONS_MAX);
         let Some(lesson) = self.course.unasked().next() else {
@@ -143,7 +144,7 @@ impl Day<'_> {
         }
     }
 
-    /// An exercise, or as much of it as there is time for.
+    /// Schedules as much of the next exercise as fits in the day. Returns whether anything was scheduled.
     fn build(&mut self) -> bool {
         let Some(at) = self.course.next_exercise(self.days, self.minutes) else {
             return false;
@@ -152,7 +153,8 @@ impl Day<'_> {
         self.add(StudyBlock::exercise(offer, offer.minutes.min(self.left)))
     }
 
-    /// A lesson, and a few questions on it while it is fresh: they also tell the record that it was read.
+    /// Schedules the next lesson, followed by a few questions while it is fresh. Those answers also show in the
+    /// progress database that the lesson was read.
     fn read(&mut self) -> bool {
         let Some((lesson, has_time)) = self.course.next_lesson(self.days, self.minutes) else {
             return false;
@@ -173,7 +175,8 @@ impl Day<'_> {
             ))
     }
 
-    /// What time is left goes into the questions that the day ends with, or into the lesson that has most to ask.
+    /// Uses the leftover time to extend the day's final set of questions, or else to practice the lesson with the most
+    /// unseen questions.
     fn ask_more(&mut self) {
         let spare = questions_in(self.left);
         let last = self.blocks.last_mut();

@@ -1,5 +1,5 @@
-//! What was done up to this morning, and what today. The plan of a day is made for its morning, so that it stays the
-//! same while it is worked off.
+//! Splits the learner's history into earlier days and today. A day's plan is based on the state at the start of that
+//! day, so it stays the same while the learner works through it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,16 +16,16 @@ use crate::typed::today;
 
 const MINUTE_MS: u64 = 60_000;
 
-/// The answers of a record, parted at this morning.
+/// The saved answers, split at the start of the learner's current day.
 #[derive(Debug, Default)]
 pub(super) struct StudyHistory {
-    /// The learner as of this morning, with the answers of today that placed them.
+    /// The learner model at the start of today, plus any placement test answers from today.
     pub morning: Learner,
-    /// How many those were.
+    /// The number of placement test answers from today.
     pub placed: u32,
     /// Lessons whose closing poll was answered before today.
     pub closed: BTreeSet<u8>,
-    /// Time that went into each exercise before today.
+    /// The time spent on each exercise before today, in milliseconds.
     built_ms: BTreeMap<String, u64>,
     today: Vec<Attempt>,
 }
@@ -45,7 +45,7 @@ impl StudyHistory {
                 .get(&attempt.lesson)
                 .is_none_or(|reset_ms| *reset_ms < attempt.at_ms)
         };
-        // Of an answer that was marked again, the latest mark counts.
+        // If an answer was regraded, the later entry replaces the earlier one in the map.
         let mut answers = BTreeMap::new();
         for kept in record.attempts(&AttemptFilter::default())? {
             let attempt = kept.attempt;
@@ -103,17 +103,17 @@ impl StudyHistory {
         }
     }
 
-    /// Minutes that went into an exercise before today.
+    /// Returns the minutes spent on an exercise before today.
     pub(super) fn built(&self, item: &str) -> u32 {
         minutes(self.built_ms.get(item).copied().unwrap_or(0))
     }
 
-    /// Minutes that went into all of them.
+    /// Returns the minutes spent on all exercises before today.
     pub(super) fn built_in_all(&self) -> u32 {
         minutes(self.built_ms.values().sum())
     }
 
-    /// Marks what of this morning's plan is done, and what is left of the rest.
+    /// Applies today's answers to the plan, marking the completed activities and shrinking the partly completed ones.
     pub(super) fn mark(&self, blocks: Vec<StudyBlock>, now_ms: i64) -> Vec<StudyBlock> {
         let planned = blocks
             .iter()
@@ -167,7 +167,8 @@ impl StudyHistory {
         marked.collect()
     }
 
-    /// Whether an exercise of the lesson was passed today, or had its minutes.
+    /// Returns whether, today, the learner has passed one of the lesson's exercises or spent the `planned` minutes on
+    /// them.
     fn has_built(&self, lesson: u8, planned: u32) -> bool {
         let checks = self.today.iter();
         let mut spent_ms = 0;

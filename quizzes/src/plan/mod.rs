@@ -1,9 +1,9 @@
-//! What to do today, why, and what it is worth.
+//! Builds a daily study plan and estimates its benefit.
 //!
-//! A plan has every kind of work: reading, questions, exercises, answers aloud, the exam. In go the answers up to this
-//! morning, the minutes of a day and the day of the interview; out come today's pieces of work with their commands, and
-//! the days ahead, each planned from what the day before leaves. Where there is no time for everything, what
-//! interviews ask most comes first; the last days are for review and speaking.
+//! A plan mixes reading, questions, exercises, speaking practice and the exam. Its inputs are the answers up to the
+//! start of today, the daily study time and the interview date. It lists today's activities with their commands, and
+//! plans each later day by assuming that the previous one was completed. If time is short, the most common interview
+//! topics come first. The final days are reserved for review and speaking practice.
 
 mod block;
 mod course;
@@ -26,68 +26,68 @@ use crate::record::Record;
 use course::CourseState;
 use history::StudyHistory;
 
-/// Days ahead that are planned; those beyond are taken as free.
+/// The maximum number of future days to plan. Later days are left empty.
 const DAYS_PLANNED_MAX: i64 = 60;
-/// Days after today that are told.
+/// The number of upcoming days that the plan lists after today.
 const DAYS_TOLD: usize = 3;
-/// Minutes that an exercise still takes at least, until it is passed.
+/// The minimum remaining time assumed for an exercise that hasn't been passed yet, in minutes.
 const BUILDING_MIN: u32 = 10;
-/// Of the questions that were met, the share that is remembered on the day, where review goes on until then.
+/// The assumed fraction of the practiced questions that the learner remembers at the interview, given regular review.
 const KEPT: f64 = 0.9;
 
-/// A plan for today, and what it leads to.
+/// Today's study plan, with a forecast for the day of the interview.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct StudyPlan {
-    /// When the interview is, milliseconds since 1970 UTC.
+    /// The time of the interview, in milliseconds since the Unix epoch.
     pub interview_ms: i64,
-    /// Whole days until then.
+    /// The number of days until the interview.
     pub days: i64,
-    /// Minutes a day.
+    /// The daily study time, in minutes.
     pub minutes: u32,
-    /// What to do today, in order.
+    /// Today's activities, in order.
     pub today: Vec<StudyBlock>,
-    /// The next days.
+    /// A summary of the next few days.
     pub ahead: Vec<DayAhead>,
-    /// Lessons that will have been read on the day.
+    /// The lessons that the learner will have read by the interview.
     pub lessons: Vec<u8>,
-    /// Exercises that there is time for until then.
+    /// The number of exercises that the plan completes before the interview.
     pub exercises: u32,
-    /// Expected share of exam questions, never seen before, that would be right now.
+    /// The learner's expected score today on an exam of unseen questions, from 0 to 1.
     pub now: f64,
-    /// The same on the day when nothing is done.
+    /// The expected exam score on the day of the interview if the learner stops studying now.
     pub on_the_day_without: f64,
-    /// The same on the day when every day is used.
+    /// The expected exam score on the day of the interview if the learner follows the plan every day.
     pub on_the_day_with: f64,
-    /// The lessons on the day when every day is used, the weakest first.
+    /// The expected score for each lesson if the learner follows the plan, weakest first.
     pub weakest: Vec<LessonOutlook>,
-    /// What comes next, for whoever has more time than these minutes.
+    /// The next lesson or exercise from a later day, for a learner who has extra time today.
     pub with_more_time: Option<StudyBlock>,
 }
 
-/// A day after today.
+/// A summary of the plan for one upcoming day.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct DayAhead {
-    /// Its date, as `Tue 22 Dec`.
+    /// The date, such as `Tue 22 Dec`.
     pub day: String,
-    /// What is to be done, in a few words.
+    /// A short description of each activity.
     pub work: Vec<String>,
 }
 
-/// A lesson on the day of the interview.
+/// The forecast for one lesson on the day of the interview.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct LessonOutlook {
-    /// Its number.
+    /// The lesson number.
     pub lesson: u8,
-    /// Expected share of exam questions on it that would be right then.
+    /// The expected score on exam questions about this lesson, from 0 to 1.
     pub share: f64,
 }
 
 impl StudyPlan {
-    /// Plans the days until `interview_ms`, `minutes` each. `offers` are the exercises that can be begun, in the order
-    /// in which they are worth it.
+    /// Plans the days until `interview_ms`, with `minutes` of study per day. `offers` lists the available exercises in
+    /// priority order.
     ///
     /// # Errors
-    /// [`QuizError::Record`] when the record cannot be read.
+    /// Returns [`QuizError::Record`] if the progress database can't be read.
     pub fn gather(
         record: &Record,
         bank: &Bank,
@@ -174,14 +174,14 @@ impl StudyPlan {
         })
     }
 
-    /// What comes next today; nothing when all is done.
+    /// Returns today's next unfinished activity, or `None` if all are done.
     #[must_use]
     pub fn next(&self) -> Option<&StudyBlock> {
         self.today.iter().find(|block| !block.is_done)
     }
 }
 
-/// An exercise with the minutes that it still takes.
+/// Returns a copy of `offer` with its duration reduced by the time already spent on the exercise.
 fn left_of(offer: &Offer, history: &StudyHistory) -> Offer {
     let spent = history.built(&offer.item);
     Offer {

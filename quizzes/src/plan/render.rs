@@ -1,14 +1,14 @@
-//! A plan as text.
+//! Renders a study plan as terminal text.
 
 use super::course::LAST_DAYS;
 use super::{StudyPlan, day_text, days_text};
 use crate::lesson::{LESSON_COUNT, lesson_title};
 use crate::screen_text::{ScreenText, percent};
 
-/// Lessons that are told as weak.
+/// The number of weakest lessons to list.
 const WEAKEST_SHOWN: usize = 3;
 
-/// The plan for a terminal of `width` columns.
+/// Renders the full study plan for a terminal that is `width` columns wide.
 #[must_use]
 pub fn render_plan(plan: &StudyPlan, width: usize, colour: bool) -> String {
     let mut text = ScreenText::new(width, colour);
@@ -52,7 +52,7 @@ pub fn render_plan(plan: &StudyPlan, width: usize, colour: bool) -> String {
     text.into_text()
 }
 
-/// Today's part of it.
+/// Renders only today's activities.
 #[must_use]
 pub fn render_today(plan: &StudyPlan, width: usize, colour: bool) -> String {
     let mut text = ScreenText::new(width, colour);
@@ -74,10 +74,10 @@ pub fn render_today(plan: &StudyPlan, width: usize, colour: bool) -> String {
     text.into_text()
 }
 
-/// The columns beside what is to be done.
+/// The indentation that aligns continuation lines with an activity's description.
 const BESIDE: &str = "           ";
 
-/// What there is time for until the last days.
+/// Describes the lessons and exercises that fit in the time before the final review days.
 fn reach(plan: &StudyPlan) -> String {
     let exercises = match plan.exercises {
         0 => String::new(),
@@ -85,7 +85,7 @@ fn reach(plan: &StudyPlan) -> String {
         count => format!(" and {count} exercises"),
     };
     let lessons: Vec<String> = plan.lessons.iter().map(u8::to_string).collect();
-    // What to do about lessons that there is no time for.
+    // This advice is for the lessons that don't fit in the plan.
     let sheets = " For the other lessons, read the cheat sheets: kvorum cheatsheet N.";
     let (lessons, others) = match lessons.as_slice() {
         all if all.len() == usize::from(LESSON_COUNT) => ("all lessons".to_owned(), ""),

@@ -1,19 +1,19 @@
-//! What was answered day by day.
+//! The learner's daily activity and study streak.
 
 use serde::Serialize;
 
 use crate::learner::memory::DAY_MS;
 use crate::record::DayCount;
 
-/// Days that a trend shows.
+/// The number of days in the trend.
 const DAYS_SHOWN: i64 = 28;
 
-/// What was answered day by day.
+/// The learner's study streak and recent daily answer counts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Trend {
-    /// Days in a row with an answer, up to today or yesterday.
+    /// The number of consecutive days with at least one answer, ending today or yesterday.
     pub streak_days: u32,
-    /// The latest four weeks, day by day, oldest first; days without an answer have zeros.
+    /// The counts for each day of the last four weeks, oldest first. Days without answers have zero counts.
     pub days: Vec<DayCount>,
 }
 
@@ -21,7 +21,7 @@ impl Trend {
     pub(super) fn of(days: &[DayCount], now_ms: i64) -> Self {
         let today = now_ms.div_euclid(DAY_MS);
         let on = |day: i64| days.iter().find(|count| count.day == day).copied();
-        // Today may still come.
+        // Having no answers today doesn't break the streak, because the day isn't over.
         let last = if on(today).is_some() {
             today
         } else {

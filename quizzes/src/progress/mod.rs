@@ -1,4 +1,4 @@
-//! Where the learner stands: everything here follows from the record and the bank, nothing is stored.
+//! The learner's progress report. It is computed from the progress database and the question bank, and is never stored.
 
 mod history;
 mod readiness;
@@ -20,106 +20,107 @@ use crate::lesson::lesson_title;
 use crate::plan::is_upcoming;
 use crate::record::{AttemptKind, Calibration, InterviewPlan, LessonCount, Record};
 
-/// The learner's standing, as text shows it and as JSON tells it.
+/// The learner's progress report, which is rendered as text or serialized as JSON.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Progress {
-    /// Expected share of exam questions, none of them seen before, that would be right now.
+    /// The learner's expected score right now on an exam of unseen questions.
     pub readiness: Readiness,
-    /// First answers that this rests on; without any it is a guess about learners in general.
+    /// The number of first answers that `readiness` is based on. With none, it is a default estimate for a typical
+    /// learner.
     pub measured: u32,
-    /// What would raise it most; nothing where every question is fresh.
+    /// The lesson whose questions would improve readiness most, or `None` if no question is new or due.
     pub raises: Option<Raise>,
-    /// The plan that holds, if one was made.
+    /// The current interview date and daily study time, if the learner has set them.
     pub plan: Option<InterviewPlan>,
-    /// Questions due for review now.
+    /// The number of questions that are due for review.
     pub due: u32,
-    /// What was answered day by day.
+    /// The study streak and recent daily answer counts.
     pub trend: Trend,
-    /// How well forecasts held.
+    /// A comparison of the predicted and actual rates of correct answers.
     pub calibration: Vec<Calibration>,
-    /// Lessons with questions or answers, ascending.
+    /// The progress in each lesson that has questions or answers, in lesson order.
     pub lessons: Vec<LessonProgress>,
-    /// Misconceptions that the latest answers still show, the most frequent first.
+    /// The misconceptions that the latest answers still reveal, most frequent first.
     pub weak: Vec<WeakMisconception>,
-    /// What to do next.
+    /// The recommended next step.
     pub next: NextStep,
 }
 
-/// One lesson.
+/// The learner's progress in one lesson.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct LessonProgress {
-    /// Its number.
+    /// The lesson number.
     pub lesson: u8,
-    /// Its title.
+    /// The lesson's title.
     pub title: &'static str,
-    /// Expected share of exam questions on it, none of them seen before, that would be right now.
+    /// The learner's expected score right now on unseen exam questions about this lesson.
     pub readiness: Readiness,
-    /// Questions due for review now.
+    /// The number of questions that are due for review.
     pub due: u32,
-    /// Questions in the bank, without those of the exam.
+    /// The number of practice questions in the lesson, which excludes exam questions.
     pub questions: u32,
-    /// Of them answered at least once.
+    /// The number of practice questions answered at least once.
     pub seen: u32,
-    /// Of them right at the latest answer.
+    /// The number of practice questions whose latest answer was correct.
     pub known: u32,
-    /// Answers given to quiz questions, over all time.
+    /// The total number of quiz answers, including repeats.
     pub asked: u32,
-    /// Of these answers right.
+    /// The total number of correct quiz answers.
     pub right: u32,
-    /// Exercises tried.
+    /// The number of exercises attempted.
     pub exercises_tried: u32,
-    /// Of them passed.
+    /// The number of exercises passed.
     pub exercises_passed: u32,
-    /// Minutes that they took.
+    /// The time spent on the lesson's exercises, in minutes.
     pub exercise_minutes: u64,
-    /// When the latest answer or check was, milliseconds since 1970 UTC.
+    /// The time of the latest answer or exercise check, in milliseconds since the Unix epoch.
     pub last_ms: Option<i64>,
 }
 
-/// A misconception that still shows.
+/// A misconception that the learner's latest answers still reveal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct WeakMisconception {
-    /// Its id.
+    /// The misconception's id.
     pub id: String,
-    /// The idea in one line.
+    /// A one-line statement of the misconception.
     pub name: String,
-    /// What is true.
+    /// The correction.
     pub truth: String,
-    /// The lesson's place that treats it.
+    /// A link to the lesson section that covers the misconception.
     pub anchor: String,
-    /// Items whose latest answer shows it.
+    /// The number of items whose latest answer reveals the misconception.
     pub open: u32,
-    /// Answers that ever showed it.
+    /// The total number of answers that have revealed the misconception.
     pub shown: u32,
 }
 
-/// The lesson whose questions would raise readiness most.
+/// The lesson whose questions would improve the learner's readiness most.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Raise {
-    /// Its number.
+    /// The lesson number.
     pub lesson: u8,
-    /// Its questions that are new or about to be forgotten.
+    /// The number of the lesson's questions that are new or due for review.
     pub questions: u32,
-    /// What they would add to the share of the whole course, 0 to 1.
+    /// The expected increase in the overall exam score from learning those questions, from 0 to 1.
     pub gain: f64,
-    /// The command.
+    /// The command to run.
     pub command: String,
 }
 
-/// What to do next, and the command for it.
+/// The recommended next step, with the command that starts it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NextStep {
-    /// In words.
+    /// A description of the step.
     pub text: String,
-    /// The command.
+    /// The command to run.
     pub command: String,
 }
 
 impl Progress {
-    /// Reads the record, and judges it as of `now_ms`.
+    /// Computes the learner's progress as of `now_ms`.
     ///
     /// # Errors
-    /// [`QuizError::Record`] when it cannot be read.
+    /// Returns [`QuizError::Record`] if the progress database can't be read.
     pub fn gather(record: &Record, bank: &Bank, now_ms: i64) -> Result<Self, QuizError> {
         let learner = record.learner()?;
         let quiz = by_lesson(record.lesson_counts(AttemptKind::Quiz)?);
@@ -179,7 +180,7 @@ fn by_lesson(counts: Vec<LessonCount>) -> BTreeMap<u8, LessonCount> {
 }
 
 impl LessonProgress {
-    /// What the questions say that are still in the bank.
+    /// Computes a lesson's readiness and question counts, using only the questions that are still in the bank.
     fn of_questions(lesson: u8, bank: &Bank, learner: &Learner, now_ms: i64) -> Self {
         let mut progress = Self {
             readiness: Readiness::of(learner, bank, Some(lesson), now_ms),
@@ -218,7 +219,8 @@ fn weak(record: &Record, bank: &Bank) -> Result<Vec<WeakMisconception>, QuizErro
         .collect())
 }
 
-/// The lesson that would add most if all of its questions were fresh; of equals the first.
+/// Finds the lesson that would improve readiness most if the learner knew all its questions. The earliest lesson wins a
+/// tie.
 fn raises(
     learner: &Learner,
     bank: &Bank,
@@ -239,7 +241,7 @@ fn raises(
     open.reduce(|best, next| if next.gain > best.gain { next } else { best })
 }
 
-/// A started lesson is finished before a new one begins: unseen questions, then missed ones.
+/// Recommends finishing the unseen and missed questions of a started lesson before beginning a new one.
 fn next_step(lessons: &[LessonProgress]) -> NextStep {
     let started = |lesson: &&LessonProgress| lesson.seen > 0 && lesson.known < lesson.questions;
     let untouched = |lesson: &&LessonProgress| lesson.seen == 0 && lesson.questions > 0;

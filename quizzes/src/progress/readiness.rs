@@ -1,8 +1,8 @@
-//! How ready a learner is: the share of exam questions that would be right at this moment, none of them seen before.
+//! Estimates readiness, which is the learner's expected score right now on an exam of unseen questions.
 //!
-//! Two things speak for it. First answers show an ability. And of what was practised in a lesson and is still
-//! remembered, a part carries over to questions that are new. How much each counts is fitted to simulated learners, to
-//! whom [`crate::simulate::examined`] holds it.
+//! The estimate combines two signals. One is the ability shown by first answers. The other is the practiced material
+//! that the learner still remembers, part of which transfers to new questions. The weights are fitted to simulated
+//! learners, and [`crate::simulate::examined`] checks the estimate against them.
 
 use serde::Serialize;
 
@@ -10,38 +10,38 @@ use crate::bank::{Bank, Question};
 use crate::learner::Learner;
 use crate::learner::ability::Challenge;
 
-/// Logits of who has answered nothing.
+/// The model's intercept: the readiness of a learner with no answers, in logits.
 const AT_FIRST: f64 = -0.71;
-/// What a logit of ability counts.
+/// The weight of the learner's ability rating in the readiness model.
 const PER_ABILITY: f64 = 0.54;
-/// What a lesson counts that is remembered whole.
+/// The readiness gained from remembering all of a lesson's questions, in logits.
 const PER_LEARNT: f64 = 1.81;
-/// How far a learner may be off, as a standard deviation in logits: before the first answer, and after many.
+/// The standard deviation of the estimate in logits, before the first answer and after many answers.
 const UNSURE: (f64, f64) = (0.95, 0.42);
-/// First answers that are worth as much as what is known of learners in general.
+/// The number of first answers that carries as much weight as the prior for a typical learner.
 const ANSWERS_TELLING: f64 = 60.0;
-/// Standard deviations on either side that hold 90%.
+/// The half-width of a 90% interval of the normal distribution, in standard deviations.
 const DEVIATIONS_90: f64 = 1.645;
 
-/// An expected share, 0 to 1, with the interval that holds it with 90%.
+/// An expected exam score from 0 to 1, with its 90% interval.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 pub struct Readiness {
-    /// The expected share.
+    /// The expected fraction of correct answers.
     pub share: f64,
-    /// The interval's lower end.
+    /// The lower bound of the 90% interval.
     pub low: f64,
-    /// The interval's upper end.
+    /// The upper bound of the 90% interval.
     pub high: f64,
 }
 
-/// What speaks for a learner in one lesson.
+/// The inputs to the readiness estimate for one lesson.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Grounds {
-    /// In logits.
+    /// The learner's ability in the lesson, in logits.
     ability: f64,
-    /// First answers in the whole course.
+    /// The number of first answers in the whole course.
     answers: u32,
-    /// The share of the lesson's questions that were met and are remembered.
+    /// The expected fraction of the lesson's questions that the learner has practiced and still remembers.
     learnt: f64,
 }
 
@@ -62,7 +62,7 @@ impl Grounds {
         }
     }
 
-    /// The same learner, who remembers at least this share of the lesson's questions.
+    /// Returns these inputs with the remembered fraction raised to at least `learnt`, for what-if estimates.
     pub(crate) fn learning(self, learnt: f64) -> Self {
         Self {
             learnt: self.learnt.max(learnt),
@@ -74,7 +74,7 @@ impl Grounds {
         AT_FIRST + PER_ABILITY * self.ability + PER_LEARNT * self.learnt
     }
 
-    /// How far the learner may be off, in logits.
+    /// Returns the standard deviation of the estimate in logits, which shrinks as the learner answers more questions.
     fn unsure(&self) -> f64 {
         let (at_first, at_last) = UNSURE;
         let told = f64::from(self.answers) / ANSWERS_TELLING;
@@ -83,7 +83,7 @@ impl Grounds {
 }
 
 impl Readiness {
-    /// How ready `learner` is at `at_ms` for exam questions on `lesson`, or on the whole course.
+    /// Estimates the readiness of `learner` at `at_ms` for one lesson, or for the whole course if `lesson` is `None`.
     #[must_use]
     pub fn of(learner: &Learner, bank: &Bank, lesson: Option<u8>, at_ms: i64) -> Self {
         let lessons = bank.lessons().into_iter();
@@ -94,7 +94,8 @@ impl Readiness {
         Self::on(bank, &grounds)
     }
 
-    /// The mean over lessons; all zero for none. Each is asked as hard as the exam is.
+    /// Averages the readiness over the lessons in `grounds`, assuming the exam's mix of difficulties for each. Returns
+    /// zeros if there are no lessons.
     pub(crate) fn on(bank: &Bank, grounds: &[Grounds]) -> Self {
         let held_back = |question: &&Question| question.is_exam;
         let mut exam: Vec<Challenge> = bank

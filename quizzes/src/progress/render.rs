@@ -1,4 +1,4 @@
-//! Progress as text.
+//! Renders the progress report as terminal text.
 
 use super::{LessonProgress, Progress, Trend};
 use crate::bank::Bank;
@@ -8,28 +8,28 @@ use crate::plan::{day_text, days_between, days_text, is_upcoming};
 use crate::record::{Calibration, DayCount, Record};
 use crate::screen_text::{ScreenText, Tone, percent};
 
-/// Misconceptions that are told at once; more would be no advice.
+/// The maximum number of misconceptions to list. A longer list wouldn't tell the learner where to focus.
 const WEAK_SHOWN_MAX: usize = 5;
-/// Answers before forecasts are compared with what came.
+/// The minimum number of answers needed to show how accurate the predictions were.
 const CALIBRATION_ANSWERS_MIN: u32 = 20;
 
-/// What is said before the first answer.
+/// The note shown instead of the usual explanation until the learner has answered a question.
 const NOT_MEASURED: &str = "You haven't answered any questions yet, so this is a default estimate. For a better \
     one, take the placement test: kvorum quiz --place";
 
-/// Columns of a bar, and of one where there is little room.
+/// The width of a readiness bar in columns, in a normal and in a narrow terminal.
 const BAR_COLUMNS: usize = 20;
 const BAR_COLUMNS_NARROW: usize = 8;
-/// Terminals below this are narrow.
+/// Terminals with fewer columns than this use the narrow layout.
 const NARROW: usize = 64;
-/// Columns beside the title and the bar: number, share, counts.
+/// The columns that a lesson's row needs besides the title and the bar, for the lesson number, score and counts.
 const COUNT_COLUMNS: usize = 33;
 
-/// Where the learner stands at `now_ms`, for a terminal of `width` columns: how ready for each lesson, the
-/// trend, the misconceptions that still show, how well forecasts held, and the next step.
+/// Renders the learner's progress at `now_ms` for a terminal that is `width` columns wide. The report shows the
+/// readiness for each lesson, the trend, remaining misconceptions, prediction accuracy and the next step.
 ///
 /// # Errors
-/// [`QuizError::Record`] when the record cannot be read.
+/// Returns [`QuizError::Record`] if the progress database can't be read.
 pub fn render_progress(
     record: &Record,
     bank: &Bank,
@@ -73,7 +73,7 @@ pub fn render_progress(
     Ok(text.into_text())
 }
 
-/// What would raise readiness most; where nothing would, the next step.
+/// Renders the lesson that would improve readiness most, or the general next step if there is no such lesson.
 fn next(text: &mut ScreenText, progress: &Progress) {
     let Some(raise) = &progress.raises else {
         text.labelled("Next", &progress.next.text);
@@ -148,7 +148,7 @@ fn row(text: &mut ScreenText, lesson: &LessonProgress) {
     }
 }
 
-/// `2 weeks ago 41% of 22 right, last week 63% of 40, this week 78% of 31`, with a mark a day.
+/// Renders a sparkline of the daily scores, followed by weekly totals such as `last week 63% of 40 correct`.
 fn trend(trend: &Trend) -> String {
     const MARKS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
     let mark = |day: &DayCount| match (8 * day.right).checked_div(day.answers) {

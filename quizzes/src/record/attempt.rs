@@ -1,4 +1,4 @@
-//! Answers in the record: how they are read from it, and chosen.
+//! Connects attempts to the progress database: SQL conversion, query filters and the `Ledger` implementation.
 
 use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ValueRef};
 
@@ -7,14 +7,14 @@ pub use crate::attempt::{ANSWER_CHARS_MAX, Attempt, AttemptKind, StoredAttempt};
 use crate::error::QuizError;
 use crate::ledger::Ledger;
 
-/// The latest time that an import takes: the end of the year 9999, milliseconds since 1970 UTC. Later ones are
-/// no dates.
+/// The latest timestamp that an import accepts, in milliseconds since the Unix epoch. This is the end of the year 9999,
+/// after which dates can't be represented.
 pub const AT_MS_MAX: i64 = 253_402_300_799_999;
 
 impl AttemptKind {
     const ALL: [Self; 4] = [Self::Quiz, Self::Exercise, Self::Poll, Self::Mock];
 
-    /// Whether such items are remembered and forgotten, one by one.
+    /// Returns whether the memory model tracks items of this kind, which is true for everything except polls.
     pub(super) fn has_memory(self) -> bool {
         !matches!(self, Self::Poll)
     }
@@ -30,16 +30,16 @@ impl FromSql for AttemptKind {
     }
 }
 
-/// Which answers to read; the default is all of them.
+/// Selects the attempts to read. The default filter matches all of them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AttemptFilter {
-    /// Only this kind.
+    /// Matches only attempts of this kind.
     pub kind: Option<AttemptKind>,
-    /// Only this lesson.
+    /// Matches only attempts in this lesson.
     pub lesson: Option<u8>,
-    /// Only this item.
+    /// Matches only attempts for this item id.
     pub item: Option<String>,
-    /// Only items whose names begin so, as `interview/` does.
+    /// Matches only item ids with this prefix, such as `interview/`.
     pub item_prefix: Option<String>,
 }
 

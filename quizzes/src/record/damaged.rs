@@ -1,5 +1,5 @@
-//! What becomes of a damaged record: it is moved out of the way, whole, and stays; and what can still be read in it goes
-//! into the next one.
+//! Recovers from a corrupt progress database. The damaged files are moved aside intact, and the readable rows are
+//! copied into a new database.
 
 use std::fs;
 use std::io;
@@ -13,18 +13,18 @@ use super::query::{ATTEMPT_COLUMNS, kept};
 use super::transfer::RecordLine;
 use super::{Record, RecordError, read_only};
 
-/// Answers in a row that cannot be read before the search for later ones ends: a damaged page that points to
-/// others takes some thousands along.
+/// Salvage stops after this many consecutive unreadable row ids. One damaged interior page can make thousands of rows
+/// unreachable.
 const UNREADABLE_MAX: u64 = 10_000;
 
 impl Record {
-    /// Moves the damaged record at `path` with its companions, as they are, into a new folder beside it, and
-    /// returns where it is; nothing where another process was quicker. Answers that come meanwhile wait, and go
-    /// into the record that comes next.
+    /// Moves the damaged database at `path` and its WAL and journal files, unchanged, into a new folder next to it.
+    /// Returns the new path, or `None` if another process already moved it. Concurrent writers wait, and then write to
+    /// the replacement database.
     ///
     /// # Errors
-    /// [`RecordError::NotSetAside`]; then the record is where it was. Any other that says that the file is no
-    /// damaged record.
+    /// Returns [`RecordError::NotSetAside`] if the move fails, in which case the database stays in place. Returns
+    /// another error if the file has a problem other than corruption.
     pub fn set_aside(path: &Path) -> Result<Option<PathBuf>, RecordError> {
         let path = resolved(path);
         let home = Home::of(&path);
@@ -44,7 +44,7 @@ impl Record {
                 Err(source) => return Err(not_set_aside(&path, folder, source)),
             }
         };
-        // The folder has everything before anything goes from where it was, however this ends.
+        // Put every file in the new folder before deleting any original, so that a crash can't lose one.
         for suffix in COMPANIONS.into_iter().chain([""]) {
             let (from, to) = (beside(&path, suffix), beside(&folder.join(name), suffix));
             match keep(&from, &to) {
@@ -54,7 +54,8 @@ impl Record {
                 _ => {}
             }
         }
-        // The companions go first: left alone, they would be read into the record that comes next.
+        // Delete the WAL and journal before the main file. If they were left behind, SQLite would replay them into the
+        // next database.
         for suffix in COMPANIONS.into_iter().chain([""]) {
             match fs::remove_file(beside(&path, suffix)) {
                 Err(error) if error.kind() != io::ErrorKind::NotFound => {
@@ -66,11 +67,11 @@ impl Record {
         Ok(Some(folder.join(name)))
     }
 
-    /// Takes in every answer, plan and reset that can still be read in the damaged record at `path`, which stays as
-    /// it is. Returns the number of answers.
+    /// Imports every answer, plan and reset that is still readable from the damaged database at `path`, without
+    /// modifying it. Returns the number of answers recovered.
     ///
     /// # Errors
-    /// Any [`RecordError`] of a write; then nothing was taken in.
+    /// Returns [`RecordError`] if the write fails, in which case nothing is imported.
     pub fn salvage(&self, path: &Path) -> Result<u64, RecordError> {
         let copy = read_only::copy_of(path).map_err(|source| RecordError::NotReadable {
             path: path.to_path_buf(),
@@ -78,12 +79,12 @@ impl Record {
         })?;
         let connection = Connection::open(copy.path().join(read_only::COPY));
         let connection = connection.map_err(|source| self.failed(source))?;
-        // With it, SQLite also reads a file that lacks its end.
+        // With `writable_schema`, SQLite also reads a truncated file.
         let opened = connection.pragma_update(None, "writable_schema", true);
         opened.map_err(|source| self.failed(source))?;
         let damaged = Self::of(connection, path);
         let readable = damaged.readable();
-        // Half an answer may look like a whole one, until it breaks a rule.
+        // Skip rows that violate a constraint, because a corrupt row can look valid until it is inserted.
         let taken = self.take(&readable, |_, _| Ok(()))?;
         Ok(taken.answers)
     }
@@ -118,7 +119,8 @@ impl Record {
     }
 }
 
-/// A second name for the file takes no room, and what a program still writes to the file arrives there too.
+/// Hard-links `from` to `to`, or copies and fsyncs it if linking fails. A hard link needs no disk space, and also
+/// captures later writes from a process that still has the file open.
 fn keep(from: &Path, to: &Path) -> io::Result<()> {
     match fs::hard_link(from, to) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => {

@@ -1,7 +1,7 @@
-//! The tables that follow from the answers, folded one answer at a time.
+//! Maintains the `derived_*` tables, which are computed from the answers one at a time.
 //!
-//! One function takes in one answer, whether it has just been given or is read again: so a rebuilt record
-//! and one that grew are the same. Everything happens in the transaction that keeps the answer.
+//! The same function, `fold`, applies both new and replayed answers, so a rebuilt database matches one that was updated
+//! incrementally. Each update runs in the transaction that saves the answer.
 
 use rusqlite::{Connection, OptionalExtension as _, TransactionBehavior, params};
 
@@ -12,35 +12,37 @@ use crate::learner::ItemState;
 use crate::learner::ability::{self, Challenge, Proof, Rating};
 use crate::learner::memory::{DAY_MS, Memory};
 
-/// Changes with every change of what is folded: a record that was folded by other rules is folded again.
+/// The version of the derivation logic. Increment it whenever `fold` changes, so that existing databases are rebuilt.
 const RULES: i64 = 6;
 
-/// Of an answer that was marked again, the earlier rows: a later one has the same time, item and seed.
+/// An SQL condition that matches an attempt superseded by a regrade, which is a later row with the same kind, item,
+/// timestamp and seed.
 pub(super) const IS_REPLACED: &str = "EXISTS (
     SELECT 1 FROM attempt AS later
     WHERE later.item = attempt.item AND later.id > attempt.id AND later.at_ms = attempt.at_ms
       AND later.seed = attempt.seed AND later.kind = attempt.kind)";
 
-/// What is assumed of an answer from a release that did not keep how hard its question was.
+/// The difficulty assumed for answers saved by older releases, which didn't store it.
 const CHALLENGE_UNKNOWN: Challenge = Challenge {
     difficulty: 3,
     guess: 0.25,
 };
 
-/// The row of the whole course among the ratings.
+/// The `lesson` value of the row in `derived_rating` that holds the rating for the whole course.
 pub(super) const COURSE: u8 = 0;
 
 impl Record {
-    /// Folds every answer again. Nothing that was answered changes.
+    /// Recomputes the derived tables by replaying every answer, and returns the number replayed. The answers themselves
+    /// don't change.
     ///
     /// # Errors
-    /// Any [`RecordError`]; then the tables are as they were.
+    /// Returns [`RecordError`] if the transaction fails, in which case the tables are unchanged.
     pub fn rebuild(&mut self) -> Result<u64, RecordError> {
         self.write(|transaction| rebuild(transaction).map_err(|source| self.failed(source)))
     }
 }
 
-/// Folds everything again if the tables are not up to date, as after another release wrote to the file.
+/// Rebuilds the derived tables if they are out of date, for example because a different release wrote to the file.
 pub(super) fn catch_up(connection: &mut Connection) -> rusqlite::Result<()> {
     if is_current(connection)? {
         return Ok(());
@@ -52,7 +54,7 @@ pub(super) fn catch_up(connection: &mut Connection) -> rusqlite::Result<()> {
     transaction.commit()
 }
 
-/// Whether the tables hold every answer.
+/// Returns whether the derived tables include every answer and were computed with the current `RULES`.
 pub(super) fn is_current(connection: &Connection) -> rusqlite::Result<bool> {
     connection
         .prepare_cached(
@@ -62,7 +64,7 @@ pub(super) fn is_current(connection: &Connection) -> rusqlite::Result<bool> {
         .query_row([RULES], |row| row.get(0))
 }
 
-/// Empties the tables and folds every answer, in the transaction that `connection` is in.
+/// Clears the derived tables and replays every answer, inside the caller's transaction.
 pub(super) fn rebuild(connection: &Connection) -> rusqlite::Result<u64> {
     connection.execute_batch(
         "DELETE FROM derived_item;
@@ -78,7 +80,7 @@ pub(super) fn rebuild(connection: &Connection) -> rusqlite::Result<u64> {
         [],
         |row| row.get(0),
     )?;
-    // What was merged from several records goes by its time, all else as it came.
+    // Replay the answers merged by an import in timestamp order, and all later answers in insertion order.
     let mut select = connection.prepare(&format!(
         "SELECT {ATTEMPT_COLUMNS} FROM attempt WHERE NOT {IS_REPLACED}
          ORDER BY CASE WHEN id <= ?1 THEN at_ms ELSE 9223372036854775807 END, id"
@@ -95,7 +97,7 @@ pub(super) fn rebuild(connection: &Connection) -> rusqlite::Result<u64> {
     Ok(answers)
 }
 
-/// Notes that the tables hold every answer that there is.
+/// Records that the derived tables are up to date with the latest answer.
 pub(super) fn settled(connection: &Connection) -> rusqlite::Result<()> {
     connection
         .prepare_cached(
@@ -106,8 +108,8 @@ pub(super) fn settled(connection: &Connection) -> rusqlite::Result<()> {
         .map(drop)
 }
 
-/// Whether an answer is there already: nobody answers one item twice in one millisecond, so this is the same one,
-/// marked again.
+/// Returns whether an attempt with the same kind, item, timestamp and seed exists. Nobody answers an item twice in one
+/// millisecond, so a match means that `attempt` is a regrade.
 pub(super) fn is_there(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<bool> {
     connection
         .prepare_cached(
@@ -125,7 +127,8 @@ pub(super) fn is_there(connection: &Connection, attempt: &Attempt) -> rusqlite::
         )
 }
 
-/// The chance of a right answer, as the tables foretell it before this answer is folded in.
+/// Returns the predicted probability that a quiz answer is correct, based on the derived tables before this answer is
+/// applied.
 pub(super) fn forecast(
     connection: &Connection,
     attempt: &Attempt,
@@ -146,7 +149,7 @@ pub(super) fn forecast(
     Ok(Some(challenge.right(known).clamp(0.0, 1.0)))
 }
 
-/// Takes one answer in.
+/// Applies one answer to the derived tables.
 pub(super) fn fold(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<()> {
     if is_reset(connection, attempt)? {
         return Ok(());
@@ -161,7 +164,7 @@ pub(super) fn fold(connection: &Connection, attempt: &Attempt) -> rusqlite::Resu
     keep_item(connection, attempt, &after)?;
     let (course, lesson) = ratings(connection, attempt.lesson)?;
     let challenge = attempt.challenge.unwrap_or(CHALLENGE_UNKNOWN);
-    // What somebody said aloud tells an ability where it was marked against something, as in an interview.
+    // A spoken answer affects the ability ratings only if it has a difficulty, as mock interview scores do.
     let is_measured = match attempt.kind {
         AttemptKind::Quiz => true,
         AttemptKind::Mock => attempt.challenge.is_some(),
@@ -195,7 +198,7 @@ fn is_reset(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<bool
     Ok(last_reset(connection, attempt.lesson)?.is_some_and(|at_ms| at_ms >= attempt.at_ms))
 }
 
-/// When a lesson was last reset.
+/// Returns the timestamp of the lesson's latest reset that is still in effect.
 pub(super) fn last_reset(connection: &Connection, lesson: u8) -> rusqlite::Result<Option<i64>> {
     connection
         .prepare_cached(&format!(
@@ -204,7 +207,7 @@ pub(super) fn last_reset(connection: &Connection, lesson: u8) -> rusqlite::Resul
         .query_row([lesson], |row| row.get(0))
 }
 
-/// How an item stands.
+/// Reads an item's memory state and answer counts from `derived_item`.
 pub(super) fn item(
     connection: &Connection,
     kind: AttemptKind,
@@ -219,7 +222,7 @@ pub(super) fn item(
         .optional()
 }
 
-/// Reads six columns from `first` on.
+/// Decodes an `ItemState` from the six columns of `row` that start at index `first`.
 pub(super) fn item_state(row: &rusqlite::Row<'_>, first: usize) -> rusqlite::Result<ItemState> {
     let number = |at: usize| row.get::<_, f64>(first + at).map(|number| number as f32);
     Ok(ItemState {
@@ -257,7 +260,7 @@ fn keep_item(
         .map(drop)
 }
 
-/// The rating in the course, and the offset of a lesson.
+/// Reads the course rating and the lesson's offset from it.
 fn ratings(connection: &Connection, lesson: u8) -> rusqlite::Result<(Rating, Rating)> {
     let mut select = connection
         .prepare_cached("SELECT logits, answers FROM derived_rating WHERE lesson = ?1")?;
@@ -306,7 +309,7 @@ fn count_day(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<()>
         .map(drop)
 }
 
-/// The latest answer to an item says which misconceptions stay open there.
+/// Replaces the item's open misconceptions with those from this answer, and updates the all-time counts.
 fn open_misconceptions(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<()> {
     connection
         .prepare_cached("DELETE FROM derived_open WHERE kind = ?1 AND item = ?2")?

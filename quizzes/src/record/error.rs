@@ -1,130 +1,130 @@
-//! What can go wrong with a record. No variant changes the file: what was saved before stays saved.
+//! Errors from the progress database. No error modifies the file, so previously saved answers are safe.
 
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// An error of the learner's record. Nothing in the file is overwritten or deleted by any of them.
+/// An error from the progress database. No data is overwritten or deleted when one occurs.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum RecordError {
-    /// No folder for a user's data is known.
+    /// The platform's folder for user data can't be determined.
     #[error(
         "cannot find your home folder to store the progress database; choose a file with --db FILE or KVORUM_DB=FILE"
     )]
     NoPlace,
-    /// The record's folder is not there and cannot be made.
+    /// The database's folder doesn't exist and can't be created.
     #[error("cannot create the folder {} for your progress database: {source}; choose another file with --db FILE or KVORUM_DB=FILE", .folder.display())]
     Folder {
-        /// The folder.
+        /// The folder that couldn't be created.
         folder: PathBuf,
-        /// Why.
+        /// The underlying I/O error.
         source: io::Error,
     },
     /// The path names something that is not a file.
     #[error("{} is not a file, so it cannot be your progress database; choose a file with --db FILE or KVORUM_DB=FILE", .path.display())]
     NotAFile {
-        /// The path.
+        /// The requested database path.
         path: PathBuf,
     },
     /// The file cannot be opened or written.
     #[error("cannot write your progress database {}: {source}; check the permissions of the file and its folder, or choose another file with --db FILE or KVORUM_DB=FILE", .path.display())]
     NotWritable {
-        /// The record.
+        /// The path of the progress database.
         path: PathBuf,
-        /// Why.
+        /// The underlying SQLite error.
         source: rusqlite::Error,
     },
     /// The file can be neither written nor read.
     #[error("cannot read your progress database {}: {source}; check the permissions of the file and its folder, or choose another file with --db FILE or KVORUM_DB=FILE", .path.display())]
     NotReadable {
-        /// The record.
+        /// The path of the progress database.
         path: PathBuf,
-        /// Why.
+        /// The underlying I/O error.
         source: io::Error,
     },
     /// The disk is full.
     #[error("the disk that holds your progress database {} is full. This answer was not saved, but your earlier answers are safe. Free some space and answer again", .path.display())]
     DiskFull {
-        /// The record.
+        /// The path of the progress database.
         path: PathBuf,
     },
     /// Another program kept the file locked.
     #[error("another program has locked your progress database {}. This answer was not saved, but your earlier answers are safe. Close the other program and try again", .path.display())]
     Locked {
-        /// The record.
+        /// The path of the progress database.
         path: PathBuf,
     },
-    /// A file that never was a record: a text, a picture.
+    /// The file was never a progress database. It might be a text file or an image, for example.
     #[error("{} is not a Kvorum progress database, so it was left unchanged. Choose another file with --db FILE or KVORUM_DB=FILE, or move this file away to start a new database here", .path.display())]
     NotARecord {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
     },
-    /// A record that is damaged.
+    /// The progress database is corrupt.
     #[error("your progress database {} cannot be read: {what}. Nothing in it was overwritten. Run `kvorum quiz` to move it aside and recover the readable answers into a new database", .path.display())]
     Damaged {
-        /// The record.
+        /// The path of the progress database.
         path: PathBuf,
-        /// What was found.
+        /// A description of the corruption.
         what: String,
     },
-    /// A database of some other program.
+    /// The file is an SQLite database that belongs to another program.
     #[error("{} is another program's database, not a Kvorum progress database. Nothing in it was changed. Choose another file with --db FILE or KVORUM_DB=FILE", .path.display())]
     Foreign {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
     },
-    /// A record that a later release of Kvorum wrote.
+    /// The database was written by a newer release of Kvorum.
     #[error("your progress database {} has version {found}, but this Kvorum supports versions up to {known}. Nothing in it was changed. Use the newer Kvorum that wrote it, or choose another file with --db FILE or KVORUM_DB=FILE", .path.display())]
     Newer {
-        /// The record.
+        /// The path of the progress database.
         path: PathBuf,
-        /// Its version.
+        /// The database's schema version.
         found: i64,
-        /// The newest version this build knows.
+        /// The newest schema version that this build supports.
         known: i64,
     },
-    /// An answer that breaks a rule of the record, like a lesson 0.
+    /// The answer violates a database constraint, for example because its lesson is 0.
     #[error("the progress database {} rejected this answer: {source}", .path.display())]
     Refused {
-        /// The record.
+        /// The path of the progress database.
         path: PathBuf,
-        /// Which rule.
+        /// The SQLite error that names the constraint.
         source: rusqlite::Error,
     },
-    /// What is to be exported cannot be written.
+    /// The export can't be written.
     #[error("cannot write the export: {0}")]
     NotExported(#[source] io::Error),
-    /// What is to be imported cannot be read.
+    /// The file to import is unreadable or invalid.
     #[error("{what}; nothing in your progress database {} was changed", .path.display())]
     Transfer {
-        /// The record.
+        /// The path of the progress database.
         path: PathBuf,
-        /// What is wrong, and in which line.
+        /// A description of the problem, with its line number.
         what: String,
     },
-    /// A damaged record could not be moved out of the way.
+    /// A corrupt database couldn't be moved aside.
     #[error("your progress database {} is damaged and cannot be moved to {}: {source}; move it yourself, along with its -wal and -shm files, or choose another file with --db FILE or KVORUM_DB=FILE", .path.display(), .to.display())]
     NotSetAside {
-        /// The record.
+        /// The path of the progress database.
         path: PathBuf,
-        /// The folder it was to go to.
+        /// The destination folder.
         to: PathBuf,
-        /// Why.
+        /// The underlying I/O error.
         source: io::Error,
     },
     /// Anything else that SQLite reports.
     #[error("your progress database {}: {source}", .path.display())]
     Sqlite {
-        /// The record.
+        /// The path of the progress database.
         path: PathBuf,
-        /// What SQLite says.
+        /// The underlying SQLite error.
         source: rusqlite::Error,
     },
 }
 
 impl RecordError {
-    /// The same of another file: of the one that a copy was made of.
+    /// Replaces the path in the error with `file`, so that an error from a temporary copy names the original.
     pub(super) fn about(self, file: &Path) -> Self {
         let file = file.to_path_buf();
         match self {
@@ -140,7 +140,7 @@ impl RecordError {
         }
     }
 
-    /// Sorts what SQLite says by what the learner can do about it.
+    /// Classifies an SQLite error by what the learner can do to fix it.
     pub(super) fn from_sqlite(path: &Path, source: rusqlite::Error) -> Self {
         use rusqlite::ErrorCode;
         let path = path.to_path_buf();

@@ -1,9 +1,11 @@
-//! Where the record's file is, and who may move it away.
+//! Locates the progress database, and coordinates moving it with a lock on its folder.
 //!
-//! A damaged record is set aside while other processes may have it open. SQLite's locks do not help there: they go
-//! with the file that is moved. And it finds a journal by its name: even to read the moved file would play the next record's
-//! journal into it, and delete that. So whoever uses a record and whoever moves it meet at a lock on the folder, and
-//! the former looks first whether the file that it has open is still the one at this path.
+//! A corrupt database may be moved aside while other processes have it open. SQLite's own locks don't help, because
+//! they move with the file. SQLite also finds a journal by its path, so even reading the moved file would replay the
+//! new database's journal into it and then delete that journal.
+//!
+//! To prevent this, normal access takes a shared lock on the folder, and moving takes an exclusive one. Before each
+//! access, a process also checks that its open file is still the one at the path.
 
 use std::cell::Cell;
 use std::env;
@@ -12,13 +14,13 @@ use std::path::{Path, PathBuf};
 
 use super::{LOCK_PAUSE, LOCK_WAIT, RecordError};
 
-/// The file name in the platform's data folder.
+/// The name of the database file in the platform's data folder.
 const FILE_NAME: &str = "record.sqlite";
 
-/// The record's file when none is named: `KVORUM_DB`, or `record.sqlite` in the platform's data folder.
+/// Returns the default database path: the value of `KVORUM_DB`, or else `record.sqlite` in the platform's data folder.
 ///
 /// # Errors
-/// [`RecordError::NoPlace`] where the platform knows no home folder.
+/// Returns [`RecordError::NoPlace`] if the home folder is unknown.
 pub fn default_path() -> Result<PathBuf, RecordError> {
     if let Some(named) = env::var_os("KVORUM_DB").filter(|named| !named.is_empty()) {
         return Ok(PathBuf::from(named));
@@ -28,41 +30,42 @@ pub fn default_path() -> Result<PathBuf, RecordError> {
     Ok(folders.data_local_dir().join(FILE_NAME))
 }
 
-/// The path without links: what stands beside a record stands beside the file itself.
+/// Resolves symbolic links, so that the WAL and other related files are looked up next to the real database file.
 pub(super) fn resolved(path: &Path) -> PathBuf {
     fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf())
 }
 
-/// Tells two files apart that had the same name one after the other.
+/// A file's device and inode numbers, which reveal when a path has come to refer to a different file.
 type FileIdentity = (u64, u64);
 
-/// The place of a record that this process has open.
+/// The path, folder and file identity of a database that this process has open.
 #[derive(Debug)]
 pub(super) struct Home {
     path: PathBuf,
-    /// None where a folder cannot be locked.
+    /// The handle used to lock the folder, or `None` if the folder can't be opened.
     folder: Option<File>,
     file: Cell<Option<FileIdentity>>,
 }
 
-/// What somebody holds the folder for.
+/// The reason for locking the database's folder, which determines whether the lock is shared or exclusive.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum LockPurpose {
-    /// To open, read or write the record; others may, too.
+    /// A shared lock for opening, reading or writing the database.
     Use,
-    /// To move it, alone.
+    /// An exclusive lock for moving the database aside.
     Move,
-    /// To read a record that was moved away, alone: so that nobody makes the next one, and its journal, meanwhile.
+    /// An exclusive lock for reading a database that was moved. It stops other processes from creating a new database
+    /// and journal in the meantime.
     ReadMoved,
 }
 
-/// The folder, held until this is dropped.
+/// A guard that releases the folder lock when it is dropped.
 pub(super) struct FolderLock<'h>(Option<&'h File>);
 
 impl Drop for FolderLock<'_> {
     fn drop(&mut self) {
         if let Some(folder) = self.0 {
-            // It would end with the process at the latest.
+            // Ignore errors, because the lock is released anyway when the process exits.
             drop(folder.unlock());
         }
     }
@@ -93,7 +96,7 @@ impl Home {
             match tried {
                 Ok(()) => return Ok(FolderLock(Some(folder))),
                 Err(TryLockError::WouldBlock) => std::thread::sleep(LOCK_PAUSE),
-                // A file system without such locks.
+                // The file system doesn't support locking, so continue without a lock.
                 Err(TryLockError::Error(_)) => return Ok(FolderLock(None)),
             }
         }
@@ -102,24 +105,24 @@ impl Home {
         })
     }
 
-    /// Whether another file, or none, is at the path by now.
+    /// Returns whether the path no longer refers to the file that this process opened.
     pub(super) fn is_left(&self) -> bool {
         identity(&self.path) != self.file.get()
     }
 
-    /// Whether there was a file, and none has its place.
+    /// Returns whether the opened file has been moved or deleted, and no new file exists at the path.
     pub(super) fn is_vacant(&self) -> bool {
         self.file.get().is_some() && identity(&self.path).is_none()
     }
 
-    /// Whether there was a file, and another has its place.
+    /// Returns whether the opened file has been replaced by a different file at the same path.
     pub(super) fn is_replaced(&self) -> bool {
         identity(&self.path)
             .zip(self.file.get())
             .is_some_and(|(now, then)| now != then)
     }
 
-    /// Takes the file that is at the path for the one that is open.
+    /// Records the file that is now at the path as the one that this process has open.
     pub(super) fn settle(&self) {
         self.file.set(identity(&self.path));
     }
@@ -132,7 +135,7 @@ fn identity(path: &Path) -> Option<FileIdentity> {
     Some((file.dev(), file.ino()))
 }
 
-/// Elsewhere a file that is open cannot be moved.
+/// On other platforms an open file can't be moved, so its identity doesn't need to be tracked.
 #[cfg(not(unix))]
 fn identity(_: &Path) -> Option<FileIdentity> {
     None

@@ -1,4 +1,4 @@
-//! Opens a file without writing to it, and refuses what is not a sound record.
+//! Opens a file without modifying it, and checks that it is a healthy progress database.
 
 use std::fs::{self, OpenOptions};
 use std::io::Read as _;
@@ -10,31 +10,33 @@ use rusqlite::config::DbConfig;
 use super::migrate::{self, FileOrigin};
 use super::{LOCK_WAIT, RecordError};
 
-/// A record up to this size is checked whole at every start, in some 20 ms; it holds 25,000 answers.
+/// A database up to this size in bytes, or about 25,000 answers, is small enough to check in full at every start.
 const CHECKED_WHOLE_BYTES_MAX: i64 = 4 * 1024 * 1024;
 
-/// So far into a damaged file is looked for what only a record has.
+/// The number of bytes at the start of a corrupt file that are searched for signs of a progress database.
 const LOOKED_AT_BYTES: u64 = 256 * 1024;
 
-/// What SQLite writes beside a database: the log of one in WAL mode with its index, and the journal of any other.
+/// The suffixes of the files that SQLite creates next to a database: the WAL, its shared-memory index, and the rollback
+/// journal.
 pub(super) const COMPANIONS: [&str; 3] = ["-wal", "-shm", "-journal"];
 
-/// The path of a companion.
+/// Returns `path` with `suffix` appended to the file name.
 pub(super) fn beside(path: &Path, suffix: &str) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(suffix);
     PathBuf::from(name)
 }
 
-/// Whether answers may stand in a log beside the record.
+/// Returns whether the database has a non-empty WAL, which may contain answers.
 pub(super) fn has_log(path: &Path) -> bool {
     fs::metadata(beside(path, "-wal")).is_ok_and(|log| log.len() > 0)
 }
 
-/// Opens the file at `path`, or an empty one, and judges it. Its bytes and those of its log stay as they are.
+/// Opens and validates the database at `path`, creating an empty file if there is none. Validation doesn't modify the
+/// file or its WAL.
 ///
 /// # Errors
-/// Any [`RecordError`] that says what the file is instead of a sound record.
+/// Returns a [`RecordError`] that explains why the file isn't a healthy progress database.
 pub(super) fn open(path: &Path) -> Result<Connection, RecordError> {
     let fail = |source| RecordError::from_sqlite(path, source);
     let damaged = |what: &str| {
@@ -45,7 +47,7 @@ pub(super) fn open(path: &Path) -> Result<Connection, RecordError> {
     };
     let has_log = has_log(path);
     let was_empty = is_empty(path);
-    // SQLite deletes the log of a database without a byte.
+    // Stop before opening the file, because SQLite deletes the WAL of a zero-length database.
     if has_log && was_empty {
         return Err(damaged(
             "it is empty, but its -wal file still contains data",
@@ -55,7 +57,7 @@ pub(super) fn open(path: &Path) -> Result<Connection, RecordError> {
     connection.busy_timeout(LOCK_WAIT).map_err(fail)?;
     keep_log(&connection, has_log).map_err(fail)?;
     inspect(&connection, path)?;
-    // SQLite takes a short text, or zeros, for an empty database, and would write over it.
+    // SQLite treats a short text file or a file of zeros as an empty database, and would overwrite it.
     let pages: i64 = connection
         .pragma_query_value(None, "page_count", |row| row.get(0))
         .map_err(fail)?;
@@ -66,20 +68,20 @@ pub(super) fn open(path: &Path) -> Result<Connection, RecordError> {
     Ok(connection)
 }
 
-/// Whether there is no byte at `path`.
+/// Returns whether the file at `path` is missing or has zero length.
 fn is_empty(path: &Path) -> bool {
     fs::metadata(path).map_or(true, |file| file.len() == 0)
 }
 
-/// Whether the log is left as it is when the connection is closed. Otherwise the last one to close a database
-/// writes the log into it, sound or not, and deletes what has its name.
+/// Sets whether to leave the WAL untouched when the connection closes. By default, the last connection checkpoints the
+/// WAL into the database, even a corrupt one, and then deletes whatever file is at the WAL's path.
 pub(super) fn keep_log(connection: &Connection, keep: bool) -> rusqlite::Result<()> {
     connection
         .set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, keep)
         .map(drop)
 }
 
-/// Refuses what is not a sound record.
+/// Returns an error unless the connection's file is empty or is a healthy progress database.
 pub(super) fn inspect(connection: &Connection, path: &Path) -> Result<(), RecordError> {
     judge(connection, path).map_err(named)
 }
@@ -105,7 +107,8 @@ fn judge(connection: &Connection, path: &Path) -> Result<(), RecordError> {
     Ok(())
 }
 
-/// What looks damaged may never have been a record: a text, a picture, another program's database.
+/// Changes a `Damaged` error to `NotARecord` if the file was never a progress database, such as a text file or an
+/// image.
 fn named(error: RecordError) -> RecordError {
     match error {
         RecordError::Damaged { path, .. } if !was_a_record(&path) => {
@@ -115,8 +118,9 @@ fn named(error: RecordError) -> RecordError {
     }
 }
 
-/// Whether a file that SQLite cannot read, or its log, has what only a record has: our mark in the header, or
-/// our words in the schema. Where nothing is left to tell, another process has just moved the record away.
+/// Returns whether an unreadable file or its WAL looks like a progress database, because it has our application id or a
+/// name from our schema. An empty or missing file also counts, because another process has just moved the database
+/// away.
 fn was_a_record(path: &Path) -> bool {
     is_empty(path)
         || [path.to_path_buf(), beside(path, "-wal")]
@@ -124,7 +128,7 @@ fn was_a_record(path: &Path) -> bool {
             .any(|path| {
                 let mut bytes = Vec::new();
                 let file = OpenOptions::new().read(true).open(path);
-                // What can be read decides.
+                // Ignore read errors, and search whatever bytes were read.
                 drop(file.and_then(|file| file.take(LOOKED_AT_BYTES).read_to_end(&mut bytes)));
                 let has = |part: &[u8]| bytes.windows(part.len()).any(|window| window == part);
                 let mark = migrate::APPLICATION_ID.to_be_bytes();
@@ -133,8 +137,8 @@ fn was_a_record(path: &Path) -> bool {
             })
 }
 
-/// What is checked at every start: all of it, or of a long record what a session reads; the rest is checked by
-/// [`super::Record::check`], and page by page when it is read.
+/// Returns the integrity checks to run at startup. A small database is checked in full, and a large one only in the
+/// tables that a session reads. The rest is covered by [`super::Record::check`], and by SQLite as it reads each page.
 fn checks(connection: &Connection) -> rusqlite::Result<&'static [&'static str]> {
     const ALL: &[&str] = &["PRAGMA quick_check(1)"];
     const READ_AT_ONCE: &[&str] = &[
@@ -150,7 +154,7 @@ fn checks(connection: &Connection) -> rusqlite::Result<&'static [&'static str]> 
     Ok(if is_long { READ_AT_ONCE } else { ALL })
 }
 
-/// Runs one of SQLite's checks.
+/// Runs the SQLite integrity pragma `check`, and returns a `Damaged` error if it finds a problem.
 pub(super) fn check_pages(
     connection: &Connection,
     path: &Path,

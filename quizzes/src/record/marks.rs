@@ -1,4 +1,4 @@
-//! What the learner decides: when the interview is, and which lesson begins anew. Rows are only added.
+//! Stores the learner's interview plans and lesson resets. Both tables are append-only.
 
 use rusqlite::{Connection, params};
 use serde::{Deserialize, Serialize};
@@ -6,39 +6,39 @@ use serde::{Deserialize, Serialize};
 use super::{Record, RecordError, derive};
 use crate::learner::memory::CLOCK_SKEW_MS_MAX;
 
-/// Minutes a day that a plan may have.
+/// The maximum daily study time, in minutes.
 pub const PLAN_MINUTES_MAX: u32 = 24 * 60;
 
-/// When the interview is, and what there is time for.
+/// The learner's interview date and daily study time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct InterviewPlan {
-    /// When this was decided, milliseconds since 1970 UTC.
+    /// The time at which the plan was saved, in milliseconds since the Unix epoch.
     pub at_ms: i64,
-    /// When the interview is, milliseconds since 1970 UTC.
+    /// The time of the interview, in milliseconds since the Unix epoch.
     pub interview_ms: i64,
-    /// Minutes a day, 1 to [`PLAN_MINUTES_MAX`].
+    /// The daily study time in minutes, from 1 to [`PLAN_MINUTES_MAX`].
     pub minutes: u32,
 }
 
-/// A lesson that begins anew: its answers up to then count no more, and stay in the record.
+/// A reset of one lesson's progress. Earlier answers stay in the database but no longer count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Reset {
-    /// When, milliseconds since 1970 UTC.
+    /// The time of the reset, in milliseconds since the Unix epoch.
     pub at_ms: i64,
-    /// The lesson.
+    /// The number of the lesson that was reset.
     pub lesson: u8,
 }
 
-/// A read fails with the [`RecordError`] that says why.
+/// Methods for interview plans and lesson resets. Reads return a [`RecordError`] if the database can't be read.
 impl Record {
-    /// The plan that holds; `None` where none was made.
+    /// Returns the current interview plan, or `None` if the learner hasn't made one.
     pub fn plan(&self) -> Result<Option<InterviewPlan>, RecordError> {
         Ok(self.plans()?.pop())
     }
 
-    /// Every plan that was made, oldest first.
+    /// Returns every saved interview plan, oldest first.
     pub fn plans(&self) -> Result<Vec<InterviewPlan>, RecordError> {
         self.rows(
             "SELECT at_ms, interview_ms, minutes FROM plan ORDER BY at_ms, id",
@@ -53,7 +53,7 @@ impl Record {
         )
     }
 
-    /// Every reset that holds, oldest first.
+    /// Returns the lesson resets that are still in effect, oldest first.
     pub fn resets(&self) -> Result<Vec<Reset>, RecordError> {
         self.rows(
             &format!("SELECT at_ms, lesson FROM reset_mark WHERE {IN_FORCE} ORDER BY at_ms, id"),
@@ -67,10 +67,10 @@ impl Record {
         )
     }
 
-    /// Makes a plan, which holds from now on.
+    /// Saves an interview plan, which supersedes the previous one.
     ///
     /// # Errors
-    /// [`RecordError::Refused`] for minutes that no day has; any other of a write.
+    /// Returns [`RecordError::Refused`] if the daily minutes are out of range, or another error if the write fails.
     pub fn keep_plan(&self, plan: &InterviewPlan) -> Result<(), RecordError> {
         self.write(|transaction| {
             // The plan with the latest timestamp applies, so this one must not sort before a plan from a fast clock.
@@ -82,10 +82,11 @@ impl Record {
         })
     }
 
-    /// Begins a lesson anew; its answers stay in the record, but count no more. Says how many those are.
+    /// Resets a lesson's progress, and returns the number of answers affected. They stay in the database but no longer
+    /// count.
     ///
     /// # Errors
-    /// Any [`RecordError`] of a write; then nothing has changed.
+    /// Returns [`RecordError`] if the write fails, in which case nothing changes.
     pub fn reset_lesson(&mut self, reset: Reset) -> Result<u64, RecordError> {
         self.write(|transaction| {
             reset_lesson(transaction, reset).map_err(|source| self.failed(source))
@@ -93,7 +94,7 @@ impl Record {
     }
 }
 
-/// Which rows of `reset_mark` hold: those that no import took back.
+/// An SQL condition that matches the rows of `reset_mark` that no import has undone.
 pub(super) const IN_FORCE: &str = "id NOT IN (SELECT reset FROM reset_undone)";
 
 pub(super) fn insert_plan(connection: &Connection, plan: &InterviewPlan) -> rusqlite::Result<()> {
@@ -114,7 +115,7 @@ pub(super) fn insert_reset(connection: &Connection, reset: &Reset) -> rusqlite::
         .map(drop)
 }
 
-/// Takes back the resets of a lesson that cover answers from `at_ms` on; tells whether there were any.
+/// Undoes the lesson's resets that would hide an answer given at `at_ms`. Returns whether there were any.
 pub(super) fn take_back_resets(
     connection: &Connection,
     lesson: u8,
