@@ -33,7 +33,7 @@ jobs:
           name: logs
           path: target/tests-run
 
-  # tests/run needs Linux. The other systems run the engine's tests, then install and try every release file.
+  # tests/run needs Linux. The other systems test the crates listed below, then install and try every release file.
   other-systems:
     strategy:
       fail-fast: false
@@ -47,5 +47,6 @@ jobs:
       - run: >-
           cargo test --release --locked --no-fail-fast
           -p kvorum -p kvorum-base -p kvorum-storage -p kvorum-node -p kvorum-sim -p kvorum-script
+          -p kvorum-estimator -p kvorum-exercise-runner -p kvorum-interviewer
       - if: ${{ !cancelled() }}
         run: python tests/release

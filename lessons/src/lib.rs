@@ -1,16 +1,22 @@
-//! The ten lessons, with their text, cheat sheets, lab scripts, exercises, bug hunts and mock interview.
+//! The ten lessons: their text, labs, cheat sheets and bug hunts.
 //!
-//! All content is embedded in the binary, so an installed command or a wheel doesn't need a checkout.
+//! All of the files are embedded, so an installed command or wheel doesn't need a checkout.
+//!
+//! The programs that the lessons use are separate crates. This crate re-exports the exercise runner as [`exercise`],
+//! the mock interview as [`interview`] and the capacity estimator as [`estimate`].
 
 mod catalogue;
-pub mod estimate;
-pub mod exercise;
 pub mod hunt;
-pub mod interview;
 mod paragraph;
 mod place;
 mod sources;
-mod whole_file;
+
+pub use kvorum_estimator as estimate;
+pub use kvorum_exercise_runner as exercise;
+pub use kvorum_exercise_runner::{
+    Existing, WholeFile, adapters, call, examples, properties, record,
+};
+pub use kvorum_interviewer as interview;
 
 pub use catalogue::{
     Lab, Lesson, by_slug, cheatsheet, files, labs, lesson, lessons, whole_cheatsheet,
@@ -18,4 +24,3 @@ pub use catalogue::{
 pub use paragraph::{paragraph, with_figures};
 pub use place::has_place;
 pub use sources::source;
-pub use whole_file::{Existing, WholeFile};

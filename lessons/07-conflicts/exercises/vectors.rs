@@ -6,7 +6,7 @@ use std::fmt;
 use kvorum::NodeId;
 use kvorum::causal::{Actor, Dot, VersionVector};
 
-use crate::exercise::Value;
+use crate::Value;
 
 /// A version vector. Servers whose counter is 0 are omitted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -19,7 +19,7 @@ use kvorum::expiry::trace::Replay;
 use kvorum::script::torture::Ran;
 use kvorum::script::{RunOptions, Session};
 
-use crate::exercise::Stage;
+use crate::Stage;
 
 /// The capacity of the cache, in keys.
 pub(super) const CAPACITY: u32 = 12;

@@ -3,9 +3,10 @@
 
 use kvorum::base::rng::Rng;
 
-use crate::exercise::durable::{CUT, Durable};
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{adapters, call, examples, properties, record};
+use crate::durable::{CUT, Durable};
+use crate::{
+    Checks, Done, Example, Step, Value, Wrong, adapters, call, examples, properties, record,
+};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

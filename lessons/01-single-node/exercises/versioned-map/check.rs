@@ -7,8 +7,7 @@ use kvorum::storage::{Condition, Durability, Options, Store, WriteBatch};
 use kvorum::vfs::MemoryDisk;
 use kvorum::{Error, Result as EngineResult};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties, record};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

@@ -3,8 +3,7 @@
 use kvorum::base::rng::Rng;
 use kvorum::ring::jump_hash;
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

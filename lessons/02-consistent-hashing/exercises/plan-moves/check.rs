@@ -7,8 +7,7 @@ use kvorum::base::rng::Rng;
 use kvorum::ring::{Member, Partitions, Placement};
 use kvorum::{NodeId, Zone};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties, record};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

@@ -7,8 +7,7 @@ use kvorum::base::rng::Rng;
 use kvorum::ring::{Allocation, Member, Ring, Token};
 use kvorum::{NodeId, Zone};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties};
 
 pub(super) mod part;
 

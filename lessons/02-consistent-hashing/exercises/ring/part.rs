@@ -9,8 +9,7 @@ use kvorum::script::torture::Ordeal;
 use kvorum::sim::OwnParts;
 use kvorum::{NodeId, Result};
 
-use crate::call;
-use crate::exercise::{Object, Part, Stage, Step, Value, Wrong};
+use crate::{Object, Part, Stage, Step, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster that uses your ring works correctly as nodes join and leave",

@@ -1,8 +1,7 @@
 //! Checks for the quorum write exercise. They verify the outcome, the time at which it is returned, and which replicas
 //! end up with the item. The adapters simulate the replicas and the clock.
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{adapters, call, properties, record};
+use crate::{Checks, Done, Example, Step, Value, Wrong, adapters, call, properties, record};
 use kvorum::base::rng::Rng;
 
 pub(super) const CHECKS: Checks = Checks {

@@ -6,8 +6,7 @@ use kvorum::NodeId;
 use kvorum::base::rng::Rng;
 use kvorum::causal::{Actor, Cell, Dot, KeepLatest, Stamp, Version, VersionVector};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties, record};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
 pub(super) mod part;
 

@@ -10,8 +10,7 @@ use kvorum::node::ResolveRead;
 use kvorum::script::torture::Ordeal;
 use kvorum::sim::OwnParts;
 
-use crate::exercise::{Object, Part, Value, Wrong};
-use crate::{call, record};
+use crate::{Object, Part, Value, Wrong, call, record};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster that uses your read plans never loses a write",

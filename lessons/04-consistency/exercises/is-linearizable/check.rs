@@ -8,8 +8,7 @@ use kvorum::check::{Asked, History, Judgement, Operation, Outcome, Promise, judg
 use kvorum::node::{Answer, Level};
 use kvorum::{Code, NodeId};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, properties, record};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties, record};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

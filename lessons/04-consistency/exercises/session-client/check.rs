@@ -10,8 +10,7 @@ use kvorum::check::{Asked, History, Operation, Outcome, Promise, Survivors, sess
 use kvorum::node::{Answer, Level};
 use kvorum::{Code, NodeId};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{adapters, call, examples, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, adapters, call, examples, properties};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

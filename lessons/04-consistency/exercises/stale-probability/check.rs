@@ -10,8 +10,7 @@ use kvorum::blocking::{Cluster, ClusterConfig, GetOptions, PutOptions};
 use kvorum::node::{Hints, Level, ReadRepair};
 use kvorum::{NodeId, Result};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

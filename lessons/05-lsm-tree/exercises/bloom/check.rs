@@ -4,8 +4,7 @@
 use kvorum::base::rng::Rng;
 use kvorum::storage::table::filter::expected_rate;
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) mod part;
 

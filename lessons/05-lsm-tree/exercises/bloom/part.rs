@@ -10,8 +10,7 @@ use kvorum::storage::Options;
 use kvorum::storage::table::FilterChoice;
 use kvorum::storage::table::filter::FilterPolicy;
 
-use crate::call;
-use crate::exercise::{Object, Part, Stage, Value, Wrong};
+use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster that uses your filters loses no writes",

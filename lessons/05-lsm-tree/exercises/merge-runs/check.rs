@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 
 use kvorum::base::rng::Rng;
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{adapters, call, examples, properties, record};
+use crate::{
+    Checks, Done, Example, Step, Value, Wrong, adapters, call, examples, properties, record,
+};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

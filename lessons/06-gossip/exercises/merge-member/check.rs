@@ -9,8 +9,7 @@ use kvorum::membership::{
     merge_member,
 };
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties, record};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

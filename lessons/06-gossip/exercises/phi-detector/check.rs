@@ -7,8 +7,7 @@ use kvorum::base::rng::Rng;
 use kvorum::base::time::Mono;
 use kvorum::membership::{PhiDetector, PhiSettings};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) mod part;
 

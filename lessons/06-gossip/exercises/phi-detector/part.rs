@@ -14,8 +14,7 @@ use kvorum::membership::{
 use kvorum::script::torture::Ordeal;
 use kvorum::sim::{DetectorStart, OwnParts};
 
-use crate::call;
-use crate::exercise::{Object, Part, Stage, Value, Wrong};
+use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster with your detectors sees failures and recoveries",

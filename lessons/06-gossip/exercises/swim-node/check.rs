@@ -3,8 +3,7 @@
 
 use kvorum::base::rng::Rng;
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{adapters, call, examples, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, adapters, call, examples, properties};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

@@ -5,8 +5,7 @@ use kvorum::base::rng::Rng;
 use kvorum::causal::{Cell, Dot, KeepSiblings, Stamp, Version};
 
 use super::vectors::{Vector, actor};
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) mod part;
 
@@ -203,7 +202,7 @@ fn agreed(done: &[Done]) -> Result<(), Wrong> {
     Err(Wrong::rule(format!(
         "Cell {one_name} synced from cell {other_name}, and then cell {other_name} synced from cell {one_name}. \
          They should now be identical, but cell {one_name} returned {}.",
-        one.answer.told(crate::exercise::Language::Python)
+        one.answer.told(crate::Language::Python)
     )))
 }
 

@@ -18,8 +18,7 @@ use kvorum::script::torture::Ordeal;
 use kvorum::sim::OwnParts;
 
 use super::super::vectors::Vector;
-use crate::call;
-use crate::exercise::{Object, Part, Stage, Value, Wrong};
+use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster with your cells never loses or resurrects a write",

@@ -6,8 +6,7 @@ use kvorum::base::rng::Rng;
 use kvorum::base::time::Wall;
 use kvorum::causal::{HLC_AHEAD_MS_MAX, Hlc, Stamp, StampClock as _};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties, record};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
 pub(super) mod part;
 

@@ -10,8 +10,7 @@ use kvorum::sim::OwnParts;
 use kvorum::{Error, NodeId, Result};
 
 use super::{pair, shown, update};
-use crate::call;
-use crate::exercise::{Object, Part, Stage, Value, Wrong};
+use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster with your clocks loses no writes to clock skew",

@@ -8,8 +8,7 @@ use kvorum::base::rng::Rng;
 use kvorum::causal::{Actor, Dot, Stamp};
 use kvorum::crdt::{Change, Kind, Origin, State};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

@@ -4,8 +4,7 @@ use kvorum::base::rng::Rng;
 use kvorum::causal::Relation;
 
 use super::vectors::Vector;
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,
@@ -274,6 +273,6 @@ fn shown(answer: &Value) -> String {
             let items: Vec<String> = items.iter().map(shown).collect();
             format!("[{}]", items.join(", "))
         }
-        (other, _) => other.told(crate::exercise::Language::Python),
+        (other, _) => other.told(crate::Language::Python),
     }
 }

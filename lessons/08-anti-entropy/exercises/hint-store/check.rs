@@ -2,8 +2,7 @@
 
 use kvorum::base::rng::Rng;
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties, record};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
 pub(super) mod part;
 

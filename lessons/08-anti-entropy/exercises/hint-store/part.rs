@@ -11,8 +11,7 @@ use kvorum::node::{Hint, HintStore};
 use kvorum::script::torture::Ordeal;
 use kvorum::sim::OwnParts;
 
-use crate::call;
-use crate::exercise::{Object, Part, Stage, Value, Wrong};
+use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "In a five-node cluster, your hint store delivers every write that a replica missed",

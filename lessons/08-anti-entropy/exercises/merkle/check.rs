@@ -5,8 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use kvorum::base::rng::Rng;
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties};
 
 pub(super) mod part;
 

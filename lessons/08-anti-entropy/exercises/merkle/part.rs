@@ -13,8 +13,7 @@ use kvorum::node::{DiffRows, PlaceByPlace, TreeRow};
 use kvorum::script::torture::Ordeal;
 use kvorum::sim::OwnParts;
 
-use crate::call;
-use crate::exercise::{Object, Part, Stage, Value, Wrong};
+use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster that uses your Merkle trees converges with little repair traffic",

@@ -7,8 +7,7 @@ use kvorum::NodeId;
 use kvorum::base::rng::Rng;
 use kvorum::causal::{Actor, Dot, Relation, VersionVector};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

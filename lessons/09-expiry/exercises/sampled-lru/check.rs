@@ -5,8 +5,7 @@ use kvorum::base::rng::Rng;
 use kvorum::expiry::policy::{EvictionPolicy, Item, Lru};
 use kvorum::expiry::{NEVER_MS, Slot};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties, record};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
 pub(super) mod front;
 

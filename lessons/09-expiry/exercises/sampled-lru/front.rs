@@ -6,8 +6,7 @@ use kvorum::base::rng::Rng;
 use kvorum::expiry::policy::{IdleTime, Sampled, Scope};
 
 use super::super::aside::{CAPACITY, Cache, requests, run};
-use crate::exercise::{Front, Object, Value, Wrong};
-use crate::{call, record};
+use crate::{Front, Object, Value, Wrong, call, record};
 
 pub(crate) const FRONT: Front = Front {
     name: "In front of a cluster, your cache matches the hit rate of Kvorum's sampled LRU, with no stale reads",

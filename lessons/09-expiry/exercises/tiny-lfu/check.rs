@@ -5,8 +5,7 @@ use kvorum::base::rng::Rng;
 use kvorum::expiry::policy::Lru;
 use kvorum::expiry::trace::Replay;
 
-use crate::exercise::{Checks, Done, Example, Step, Wrong};
-use crate::{adapters, call, examples, properties};
+use crate::{Checks, Done, Example, Step, Wrong, adapters, call, examples, properties};
 
 pub(super) mod front;
 

@@ -5,8 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use kvorum::expiry::policy::{Lru, TinyLfu};
 
 use super::super::aside::{CAPACITY, Cache, requests, run};
-use crate::call;
-use crate::exercise::{Front, Object, Value, Wrong};
+use crate::{Front, Object, Value, Wrong, call};
 
 pub(crate) const FRONT: Front = Front {
     name: "In front of a five-node cluster, your cache matches the hit rate of Kvorum's TinyLFU, even after a scan",

@@ -4,8 +4,7 @@ use kvorum::base::rng::Rng;
 use kvorum::expiry::NEVER_MS;
 use kvorum::expiry::cache::{ByteCache, CacheConfig, MaxmemoryPolicy};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, examples, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

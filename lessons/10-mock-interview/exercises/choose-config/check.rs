@@ -8,8 +8,7 @@ use kvorum::blocking::{Cluster, ClusterConfig, Conflict, GetOptions, PutOptions}
 use kvorum::node::{Condition, Edit, Level, Quorum, ReadRepair};
 use kvorum::{Error, NodeId, Result};
 
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, properties, record};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties, record};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

@@ -1,10 +1,9 @@
 //! Checks for the capacity estimation exercise. The worksheet behind `kvorum estimate` provides the expected plans.
 
 use kvorum::base::rng::Rng;
+use kvorum_estimator::{Inputs, Worksheet, estimate, shown};
 
-use crate::estimate::{Inputs, Worksheet, estimate, shown};
-use crate::exercise::{Checks, Done, Example, Step, Value, Wrong};
-use crate::{call, properties, record};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties, record};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

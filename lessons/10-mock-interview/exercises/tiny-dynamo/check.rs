@@ -7,9 +7,8 @@ use kvorum::NodeId;
 use kvorum::base::rng::Rng;
 use kvorum::sim::{ClockFault, Delay, NetworkConfig};
 
-use crate::exercise::whole::{Act, Asked, Ordeal, Scene, Stage, USUAL};
-use crate::exercise::{Checks, Layer, Value};
-use crate::{adapters, call};
+use crate::whole::{Act, Asked, Ordeal, Scene, Stage, USUAL};
+use crate::{Checks, Layer, Value, adapters, call};
 
 pub(super) const CHECKS: Checks = Checks {
     examples: Vec::new,
@@ -326,8 +325,8 @@ fn judge(asked: &[Asked], place: usize) -> Result<(), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::exercise::Step;
-    use crate::exercise::whole::Ended;
+    use crate::Step;
+    use crate::whole::Ended;
 
     /// Builds a history from `(method, items, start time, end time)` tuples. An end time of 0 means that the request
     /// was never answered.

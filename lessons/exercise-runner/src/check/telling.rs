@@ -1,0 +1,185 @@
+//! Builds failure reports in the learner's programming language, with line numbers from the learner's file.
+
+use super::{Miss, Trial, What};
+use crate::failure::{Failure, Frame, Happened};
+use crate::form::{Layer, Step, Wrong};
+use crate::harness::{Raised, Reply};
+use crate::language::Language;
+
+impl Trial<'_> {
+    pub(super) fn not_loaded(&self, loaded: Reply) -> Failure {
+        let card = &self.exercise.card;
+        let class = match self.language {
+            Language::Python => card.class.as_deref(),
+            Language::Java => Some(card.stem(self.language)),
+        };
+        // An exception with no stack frames, other than a syntax error, may mean that the file is valid but lacks the
+        // expected class.
+        let is_whole = matches!(&loaded.answer, Err(Raised::Exception { kind, frames, .. })
+            if frames.is_empty() && kind != "SyntaxError");
+        let has = |class: &&str| self.source.contains(&format!("class {class}"));
+        let missing = class.filter(|class| is_whole && !has(class));
+        let words = match loaded.answer {
+            Err(Raised::Exception { text, frames, .. }) => match frames.last() {
+                Some(Frame { file, line, .. }) => format!("{file}:{line}  {text}"),
+                None => text,
+            },
+            Err(Raised::Stuck { frames }) => {
+                let line = frames
+                    .last()
+                    .map_or(String::new(), |at| format!(":{}", at.line));
+                format!("{}{line}  loading the file timed out", self.file())
+            }
+            Err(Raised::Gone { text }) => format!(
+                "{}  loading the file terminated the process ({text})",
+                self.file()
+            ),
+            Ok(_) => String::new(),
+        };
+        let words = missing.map_or(words, |class| {
+            format!(
+                "{}  has no class {class}, which the checks need. Give your class that name, or start over with `kvorum exercise reset {}`, which keeps a backup of this file.",
+                self.file(),
+                card.number,
+            )
+        });
+        Failure {
+            layer: Layer::Examples,
+            test: "the file loads".to_owned(),
+            file: self.file(),
+            line: None,
+            method: String::new(),
+            happened: Happened::NotLoaded(words),
+            program: Vec::new(),
+            run: None,
+            printed: loaded.printed,
+            more: loaded.more,
+        }
+    }
+
+    pub(crate) fn file(&self) -> String {
+        self.exercise.card.file(self.language).to_owned()
+    }
+
+    pub(crate) fn failure(&self, layer: Layer, test: &str, miss: Miss) -> Failure {
+        let last = miss.steps.last().cloned();
+        let (happened, line) = match miss.what {
+            What::Raised(raised) => self.told(raised),
+            What::Wrong(Wrong { expected, why }, got) => {
+                let happened = Happened::Wrong {
+                    got: got.told(self.language),
+                    expected: expected.map(|expected| expected.told(self.language)),
+                    why: self.language.told(&why),
+                };
+                (happened, None)
+            }
+        };
+        Failure {
+            layer,
+            test: test.to_owned(),
+            file: self.file(),
+            line: line.or_else(|| self.declared(last.as_ref()?)),
+            method: last.map_or(String::new(), |step| self.method(&step)),
+            happened,
+            program: self.exercise.card.program(&miss.steps, self.language),
+            run: None,
+            printed: miss.printed,
+            more: miss.more,
+        }
+    }
+
+    fn method(&self, step: &Step) -> String {
+        match (step.method, &self.exercise.card.class) {
+            ("new", Some(class)) => class.clone(),
+            (method, _) => self.language.named(method),
+        }
+    }
+
+    /// Converts an error from the learner's code to a failure description, and returns it with the line number to
+    /// report.
+    pub(crate) fn told(&self, raised: Raised) -> (Happened, Option<u32>) {
+        let line = |frames: &[Frame]| frames.last().map(|frame| frame.line);
+        match raised {
+            Raised::Stuck { frames } => (Happened::Stuck, line(&frames)),
+            Raised::Gone { text } => (Happened::Gone(text), None),
+            Raised::Exception { text, frames, .. } => {
+                let at = line(&frames);
+                let own = self.file();
+                let source = |frame: &Frame| {
+                    let text = self
+                        .source
+                        .lines()
+                        .nth(frame.line.saturating_sub(1) as usize);
+                    let text = text
+                        .filter(|_| frame.file == own)
+                        .unwrap_or(&frame.function);
+                    text.trim().to_owned()
+                };
+                let frames = frames.into_iter().map(|frame| {
+                    let source = source(&frame);
+                    (frame, source)
+                });
+                let frames = frames.collect();
+                (Happened::Raised { text, frames }, at)
+            }
+        }
+    }
+
+    /// Finds the line in the learner's file that declares the method called by `step`.
+    fn declared(&self, step: &Step) -> Option<u32> {
+        let called = format!("{}(", self.method(step));
+        let declares = |line: &str| match self.language {
+            Language::Python => {
+                let line = line.trim_start();
+                let line = line.strip_prefix("async ").unwrap_or(line);
+                line.starts_with(&format!("def {called}"))
+            }
+            Language::Java => {
+                let is_head = line.trim_end().ends_with('{') && !line.contains(" new ");
+                is_head
+                    && line.contains(&format!(" {called}"))
+                    && parameters(line) == step.with.len()
+            }
+        };
+        let begin = class_line(&self.source, self.exercise.card.class.as_deref());
+        let at = self.source.lines().skip(begin).position(declares)?;
+        u32::try_from(begin + at + 1).ok()
+    }
+}
+
+/// Returns the number of lines before the class declaration. The method search skips them, because an earlier protocol
+/// may declare the same methods.
+fn class_line(source: &str, class: Option<&str>) -> usize {
+    let begins = class.map(|class| format!("class {class}"));
+    let at = begins.and_then(|begins| source.lines().position(|line| line.contains(&begins)));
+    at.unwrap_or(0)
+}
+
+/// Counts the parameters in a Java method signature.
+fn parameters(line: &str) -> usize {
+    let Some((_, list)) = line.split_once('(') else {
+        return 0;
+    };
+    let list = list.rsplit_once(')').map_or(list, |(list, _)| list);
+    let mut depth = 0;
+    let commas = list.chars().filter(|c| {
+        depth += i32::from(*c == '<') - i32::from(*c == '>');
+        depth == 0 && *c == ','
+    });
+    match list.trim() {
+        "" => 0,
+        _ => commas.count() + 1,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::class_line;
+
+    #[test]
+    fn a_method_is_looked_for_in_its_class() {
+        let source = "class Replica(Protocol):\n    def get(self): ...\n\nclass Client:\n    def get(self):\n";
+        assert_eq!(class_line(source, Some("Client")), 3);
+        assert_eq!(class_line(source, None), 0);
+    }
+}

@@ -1,0 +1,250 @@
+//! Handles that let a simulated cluster call objects in the learner's process.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use kvorum::base::stop::Stop;
+
+use crate::check::{Miss, PRINTED_CHARS_MAX, What, locked};
+use crate::error::ExerciseError;
+use crate::form::{Step, Wrong};
+use crate::harness::Harness;
+use crate::value::Value;
+
+/// The connection between one cluster run and the learner's process. Clones share the same run.
+#[derive(Clone, Debug)]
+pub struct Stage(Arc<Inner>);
+
+#[derive(Debug)]
+struct Inner {
+    harness: Arc<Mutex<Harness>>,
+    stop: Stop,
+    state: Mutex<State>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct State {
+    objects: u64,
+    /// The call history of each object that was passed as an argument to another object.
+    handed: BTreeMap<u64, Vec<Step>>,
+    /// The failure or error that stopped the run, if any.
+    pub(super) over: Option<Result<Miss, ExerciseError>>,
+    /// A diagnostic from the adapter that may explain a later failure.
+    pub(super) remark: Option<String>,
+    pub(super) printed: String,
+    pub(super) more: u64,
+}
+
+impl Stage {
+    /// Creates the state for a cluster run that can be ended through `stop`.
+    pub(super) fn new(harness: &Arc<Mutex<Harness>>, stop: Stop) -> Self {
+        Self(Arc::new(Inner {
+            harness: Arc::clone(harness),
+            stop,
+            state: Mutex::default(),
+        }))
+    }
+
+    pub(super) fn state(&self) -> MutexGuard<'_, State> {
+        let state = self.0.state.lock();
+        state.unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Creates an object in the learner's process by running `steps`, the first of which must be `new`.
+    #[must_use]
+    pub fn object(&self, steps: Vec<Step>) -> Object {
+        let mut state = self.state();
+        state.objects += 1;
+        let number = state.objects;
+        drop(state);
+        self.carry_out(number, Vec::new, &steps);
+        Object {
+            stage: self.clone(),
+            number,
+            steps: Mutex::new(steps),
+        }
+    }
+
+    /// Runs `steps` on an object and returns the last result, or `None` if the run has been stopped. `before` supplies
+    /// the object's earlier calls for a failure report.
+    fn carry_out(
+        &self,
+        object: u64,
+        before: impl FnOnce() -> Vec<Step>,
+        steps: &[Step],
+    ) -> Option<Value> {
+        if self.0.stop.is_stopped() || steps.is_empty() {
+            return None;
+        }
+        let calls: Vec<Step> = steps.iter().map(|step| step.clone().on(object)).collect();
+        let mut replies = match locked(&self.0.harness).calls(&calls) {
+            Ok(replies) => replies,
+            Err(error) => {
+                self.end(Err(error));
+                return None;
+            }
+        };
+        let mut state = self.state();
+        for reply in &replies {
+            if state.printed.len() < PRINTED_CHARS_MAX {
+                state.printed.push_str(&reply.printed);
+            }
+            state.more += reply.more;
+        }
+        drop(state);
+        let made = replies.len();
+        match replies.pop()?.answer {
+            Ok(answer) => Some(answer),
+            Err(raised) => {
+                let steps = [before().as_slice(), &steps[..made]].concat();
+                self.end(Ok((steps, What::Raised(raised))));
+                None
+            }
+        }
+    }
+
+    /// Stops the run, recording either the calls that led to the learner's failure or an unrelated error.
+    fn end(&self, why: Result<(Vec<Step>, What), ExerciseError>) {
+        let mut state = self.state();
+        let (printed, more) = (core::mem::take(&mut state.printed), state.more);
+        let handed = core::mem::take(&mut state.handed);
+        state.over = Some(why.map(|(steps, what)| Miss {
+            steps: with_handed(&handed, steps),
+            what,
+            printed,
+            more,
+        }));
+        self.0.stop.stop();
+    }
+
+    /// Records a diagnostic to show if the cluster later violates a guarantee. Only the first one is kept.
+    pub fn remark(&self, text: impl FnOnce() -> String) {
+        self.state().remark.get_or_insert_with(text);
+    }
+}
+
+/// A handle to an object in the learner's process.
+#[derive(Debug)]
+pub struct Object {
+    stage: Stage,
+    number: u64,
+    steps: Mutex<Vec<Step>>,
+}
+
+impl Object {
+    /// Calls a mutating method and parses its result with `read`. An exception or an invalid result stops the run. From
+    /// then on, calls return `None` and the adapter should fall back to any valid value.
+    pub fn call<T>(&self, step: Step, read: impl FnOnce(&Value) -> Result<T, Wrong>) -> Option<T> {
+        let answer = self.ask(step.clone(), read);
+        self.steps().push(step);
+        answer
+    }
+
+    /// Calls a read-only method. This works like [`call`](Self::call), but doesn't add the step to the object's
+    /// history.
+    pub fn ask<T>(&self, step: Step, read: impl FnOnce(&Value) -> Result<T, Wrong>) -> Option<T> {
+        let steps = [step];
+        let before = || self.history();
+        let answer = self.stage.carry_out(self.number, before, &steps)?;
+        match read(&answer) {
+            Ok(answer) => Some(answer),
+            Err(wrong) => {
+                let steps = [self.history(), steps.into()].concat();
+                self.stage.end(Ok((steps, What::Wrong(wrong, answer))));
+                None
+            }
+        }
+    }
+
+    /// Returns a value that passes this object as an argument to another object. This object must not be mutated
+    /// afterward, because it becomes part of the other object's history.
+    #[must_use]
+    pub fn handed(&self) -> Value {
+        let steps = self.history();
+        self.stage.state().handed.insert(self.number, steps);
+        Value::Object(self.number)
+    }
+
+    /// Returns the calls that created and mutated this object.
+    #[must_use]
+    pub fn history(&self) -> Vec<Step> {
+        self.steps().clone()
+    }
+
+    fn steps(&self) -> MutexGuard<'_, Vec<Step>> {
+        self.steps.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Prepends the histories of all objects that `steps` use as arguments, directly or indirectly, so that the result can
+/// be replayed on its own.
+fn with_handed(handed: &BTreeMap<u64, Vec<Step>>, steps: Vec<Step>) -> Vec<Step> {
+    let objects = |steps: &[Step]| -> Vec<u64> {
+        let arguments = steps.iter().flat_map(|step| &step.with);
+        let object = |argument: &Value| match argument {
+            Value::Object(number) => Some(*number),
+            _ => None,
+        };
+        arguments.filter_map(object).collect()
+    };
+    let (mut needed, mut open) = (BTreeSet::new(), objects(&steps));
+    while let Some(number) = open.pop() {
+        if needed.insert(number) {
+            open.extend(
+                handed
+                    .get(&number)
+                    .map_or(Vec::new(), |steps| objects(steps)),
+            );
+        }
+    }
+    if needed.is_empty() {
+        return steps;
+    }
+    // An argument was created before the object that received it, so ordering by object number respects dependencies.
+    let names: BTreeMap<u64, u64> = needed.into_iter().zip(1..).collect();
+    let last = names.len() as u64 + 1;
+    let named = |step: &Step, on: u64| {
+        let mut step = step.clone().on(on);
+        for argument in &mut step.with {
+            if let Value::Object(number) = argument {
+                *number = names[number];
+            }
+        }
+        step
+    };
+    let before = names.iter().flat_map(|(number, name)| {
+        let steps = handed.get(number).map_or(&[][..], Vec::as_slice);
+        steps.iter().map(|step| named(step, *name))
+    });
+    before
+        .chain(steps.iter().map(|step| named(step, last)))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::call;
+
+    #[test]
+    fn what_was_handed_to_an_object_is_told_before_it() {
+        let sync = |from: u64| call!("sync", Value::Object(from));
+        let handed = BTreeMap::from([
+            (3, vec![call!("new", "x")]),
+            (5, vec![call!("new", "y")]),
+            (8, vec![call!("new", "z"), sync(3)]),
+        ]);
+        assert_eq!(
+            with_handed(&handed, vec![call!("new", "w"), sync(8)]),
+            [
+                call!("new", "x").on(1),
+                call!("new", "z").on(2),
+                sync(1).on(2),
+                call!("new", "w").on(3),
+                sync(2).on(3),
+            ]
+        );
+        let alone = vec![call!("new", "w"), call!("values")];
+        assert_eq!(with_handed(&handed, alone.clone()), alone);
+    }
+}

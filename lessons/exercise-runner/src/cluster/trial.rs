@@ -1,0 +1,216 @@
+//! Runs random cluster scenarios with the learner's code until one fails, then shrinks the failing scenario.
+#![expect(
+    clippy::disallowed_methods,
+    reason = "this keeps to a learner's patience"
+)]
+
+use std::time::{Duration, Instant};
+
+use kvorum::base::hash::hash64_with;
+use kvorum::base::rng::Rng;
+use kvorum::base::shrink::leave_out;
+use kvorum::base::stop::Stop;
+use kvorum::draw::{SpacetimeOptions, spacetime_svg, spacetime_text};
+use kvorum::script::torture::Ran;
+
+use super::{Play, Stage};
+use crate::check::{Miss, SHRINK_TRIES_MAX, Trial, What, locked};
+use crate::error::ExerciseError;
+use crate::failure::{Failure, Happened, Run};
+use crate::form::Layer;
+use crate::harness::Raised;
+
+/// The maximum height of the text diagram that shows the end of a failed run, in lines.
+const EVENT_LINES: usize = 12;
+/// The width of the text diagram, in columns.
+const EVENT_COLUMNS: usize = 76;
+/// The time limit for shrinking a failing case.
+const SHRINKING: Duration = Duration::from_secs(3);
+/// The maximum number of calls to show from an object's history.
+const STEPS_SHOWN: usize = 12;
+
+/// A scenario that failed.
+struct Fall {
+    lines: Vec<String>,
+    ran: Ran,
+    /// The exception, timeout or invalid result from the learner's code, if one stopped the run.
+    miss: Option<Miss>,
+    remark: Option<String>,
+    printed: String,
+    more: u64,
+}
+
+impl Trial<'_> {
+    /// Runs random scenarios with the learner's code and returns the first failure, shrunk to a minimal script.
+    pub(crate) fn play(
+        &mut self,
+        play: &dyn Play,
+        seed: u64,
+    ) -> Result<Option<Failure>, ExerciseError> {
+        (self.tell)(play.name());
+        let mut rng = Rng::from_seed(hash64_with(seed, play.name().as_bytes()));
+        let end = self.drawing_ends();
+        let mut cases = 0;
+        let mut fall = None;
+        while fall.is_none() && cases < play.cases() && Instant::now() < end {
+            cases += 1;
+            // Keep the seed short, because it appears in the script that the learner sees.
+            fall = self.fall(play, play.lines(rng.below(1_000)))?;
+        }
+        self.tried(play.name(), Layer::Cluster, cases);
+        let Some(fall) = fall else { return Ok(None) };
+        let smallest = self.smallest_run(play, fall)?;
+        Ok(Some(self.told_run(play, smallest)))
+    }
+
+    /// Runs one scenario. Returns `None` if it passes, or if it also fails with the engine's built-in component.
+    fn fall(&self, play: &dyn Play, lines: Vec<String>) -> Result<Option<Fall>, ExerciseError> {
+        let stop = Stop::default();
+        let stage = Stage::new(self.harness, stop.clone());
+        let malformed = |error| self.malformed(play, &error);
+        let ran = play.run(&lines, &stage, stop).map_err(malformed)?;
+        let mut state = core::mem::take(&mut *stage.state());
+        let miss = state.over.take().transpose()?;
+        if miss.is_none() && (ran.broken.is_none() || !play.holds(&lines).map_err(malformed)?) {
+            return Ok(None);
+        }
+        Ok(Some(Fall {
+            lines,
+            ran,
+            miss,
+            remark: state.remark,
+            printed: state.printed,
+            more: state.more,
+        }))
+    }
+
+    fn malformed(&self, play: &dyn Play, error: &kvorum::Error) -> ExerciseError {
+        ExerciseError::Malformed {
+            exercise: self.exercise.path.to_owned(),
+            what: format!("{}: {error}", play.name()),
+        }
+    }
+
+    /// Shrinks a failing script by removing lines and settings for as long as it still fails.
+    fn smallest_run(&self, play: &dyn Play, fall: Fall) -> Result<Fall, ExerciseError> {
+        let Some(end) = self.shrinking_ends(SHRINKING) else {
+            return Ok(fall);
+        };
+        let mut lines = fall.lines.clone();
+        let last = fall.ran.script.last().cloned();
+        let mut smallest = fall;
+        if smallest.miss.as_ref().is_some_and(ends_process) {
+            return Ok(smallest);
+        }
+        let mut fails = |lines: &[String]| -> Result<bool, ExerciseError> {
+            if Instant::now() > end {
+                return Ok(false);
+            }
+            let Some(found) = self.fall(play, lines.to_vec())? else {
+                return Ok(false);
+            };
+            smallest = found;
+            Ok(true)
+        };
+        let mut without = lines.clone();
+        without.retain(|line| !play.matters_little(line) || Some(line) == last.as_ref());
+        if fails(&without)? {
+            lines = without;
+        }
+        // Always keep the first line, which creates the cluster.
+        lines = leave_out(lines, 1, SHRINK_TRIES_MAX, &mut fails)?;
+        for at in 1..lines.len() {
+            let words: Vec<String> = lines[at].split(' ').map(str::to_owned).collect();
+            let settings = words.iter().filter(|word| word.contains('='));
+            for setting in settings {
+                let mut simpler = lines.clone();
+                simpler[at] = simpler[at].replacen(&format!(" {setting}"), "", 1);
+                if fails(&simpler)? {
+                    lines = simpler;
+                }
+            }
+        }
+        Ok(smallest)
+    }
+
+    /// Replays the failing calls in isolation. If the result differs, adds a hint that the learner's objects may share
+    /// state.
+    fn compare_alone(&self, miss: &mut Miss) {
+        let What::Wrong(wrong, answer) = &mut miss.what else {
+            return;
+        };
+        let replies = locked(self.harness).calls(&miss.steps);
+        if let Some(Ok(alone)) = replies
+            .ok()
+            .and_then(|mut all| all.pop())
+            .map(|last| last.answer)
+            && alone != *answer
+        {
+            wrong.why.push_str(&format!(
+                " The same calls return {} when this is the only object. Do your objects share state?",
+                alone.told(self.language)
+            ));
+        }
+    }
+
+    fn told_run(&self, play: &dyn Play, fall: Fall) -> Failure {
+        let options = SpacetimeOptions {
+            // End the diagram at the last action. The remaining lines only wait and check assertions.
+            to: Some(fall.ran.acted_until),
+            max_lines: Some(EVENT_LINES),
+            ..SpacetimeOptions::default()
+        };
+        let trace = fall.ran.cluster.trace();
+        let events = spacetime_text(trace, &options, EVENT_COLUMNS);
+        let run = Run {
+            script: fall.ran.script,
+            events: events.lines().map(str::to_owned).collect(),
+            picture: spacetime_svg(trace, &SpacetimeOptions::default()),
+            kept: self.exercise.card.picture(),
+        };
+        if let Some(mut miss) = fall.miss {
+            let is_small = !ends_process(&miss);
+            self.compare_alone(&mut miss);
+            let left_out = miss.steps.len().saturating_sub(STEPS_SHOWN);
+            let mut failure = self.failure(Layer::Cluster, play.name(), miss);
+            if left_out > 0 {
+                let gap = format!("... {left_out} more calls ...");
+                drop(failure.program.splice(1..=left_out, [gap]));
+            }
+            failure.run = is_small.then_some(run);
+            return failure;
+        }
+        // Keep only the first line of the checker's message, because a diagram may follow it.
+        let broken = fall.ran.broken.unwrap_or_default();
+        let words = broken.lines().next().unwrap_or_default();
+        let words = words.replacen(": failed: ", ": ", 1);
+        let words = words.trim_end_matches('.');
+        let why = match fall.remark {
+            Some(remark) => format!("{words}. {remark}"),
+            None => {
+                format!("{words}. The same script passes with Kvorum's built-in implementation.")
+            }
+        };
+        Failure {
+            layer: Layer::Cluster,
+            test: play.name().to_owned(),
+            file: self.file(),
+            line: None,
+            method: String::new(),
+            happened: Happened::Broken(self.language.told(&why)),
+            program: Vec::new(),
+            run: Some(run),
+            printed: fall.printed,
+            more: fall.more,
+        }
+    }
+}
+
+/// Returns whether the failure was a timeout or a process exit. Such runs are slow to reproduce, so they aren't shrunk
+/// and their script isn't shown.
+fn ends_process(miss: &Miss) -> bool {
+    matches!(
+        miss.what,
+        What::Raised(Raised::Stuck { .. } | Raised::Gone { .. })
+    )
+}

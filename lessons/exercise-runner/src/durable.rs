@@ -1,0 +1,163 @@
+//! A durability model for stores under power failures. The store must act as a plain map, except that an interrupted
+//! call may or may not take effect.
+//!
+//! The model tracks `put(key, value)`, `delete(key)` and `get(key)`. No other call may change a value. A call that a
+//! power failure interrupted returns [`CUT`].
+
+use core::ops::RangeInclusive;
+use std::collections::BTreeMap;
+
+use super::form::{Done, Wrong};
+use super::value::Value;
+
+/// The result that an adapter returns for a call that a power failure interrupted.
+pub(super) const CUT: &str = "power cut";
+
+/// The set of values that each key may legally have.
+#[derive(Debug, Default)]
+pub(super) struct Durable<'a> {
+    keys: BTreeMap<&'a [u8], Known>,
+}
+
+#[derive(Debug)]
+struct Known {
+    may_be: Vec<Option<Vec<u8>>>,
+    /// The index of the last call that wrote or read this key.
+    by: usize,
+}
+
+impl<'a> Durable<'a> {
+    /// Replays the calls, validates each `get`, and returns the possible values of every key.
+    ///
+    /// # Errors
+    /// Returns [`Wrong`] if a `get` returned a value that the key can't have.
+    pub(super) fn judged(done: &'a [Done]) -> Result<Self, Wrong> {
+        let mut store = Self::default();
+        for (at, Done { step, answer }) in done.iter().enumerate() {
+            let [Value::Bytes(key), value @ ..] = step.with.as_slice() else {
+                continue;
+            };
+            let known = store.keys.entry(key).or_insert_with(|| Known {
+                may_be: vec![None],
+                by: 0,
+            });
+            match step.method {
+                "put" | "delete" => {
+                    if answer.text() != Some(CUT) {
+                        known.may_be.clear();
+                    }
+                    known.may_be.push(value.first().and_then(bytes));
+                    known.by = at;
+                }
+                "get" => {
+                    let found = bytes(answer);
+                    if !known.may_be.contains(&found) {
+                        return Err(known.lost(&done[known.by..at], key));
+                    }
+                    // Once a read has observed a value, that value must persist.
+                    known.may_be = vec![found];
+                    known.by = at;
+                }
+                _ => {}
+            }
+        }
+        Ok(store)
+    }
+
+    /// Returns the minimum and maximum possible number of live keys.
+    pub(super) fn living(&self) -> RangeInclusive<usize> {
+        let surely = |known: &&Known| known.may_be.iter().all(Option::is_some);
+        let perhaps = |known: &&Known| known.may_be.iter().any(Option::is_some);
+        self.keys.values().filter(surely).count()..=self.keys.values().filter(perhaps).count()
+    }
+}
+
+impl Known {
+    /// Explains why a `get` returned the wrong value. `since` starts at the last call that wrote or read the key.
+    fn lost(&self, since: &[Done], key: &[u8]) -> Wrong {
+        let key = String::from_utf8_lossy(key);
+        let opened =
+            |done: &&Done| done.step.method == "restart" || done.answer.text() == Some(CUT);
+        let opened = match since.iter().rfind(opened) {
+            Some(Done { step, .. }) if step.method == "restart" => {
+                " Then the store was restarted.".to_owned()
+            }
+            Some(Done { step, .. }) => format!(" Then the power failed during `{}`.", step.method),
+            None => String::new(),
+        };
+        let value = |value: &Option<Vec<u8>>| match value {
+            Some(value) => String::from_utf8_lossy(value).into_owned(),
+            None => "no value".to_owned(),
+        };
+        let told = match (
+            self.may_be.as_slice(),
+            since.first().map(|done| done.step.method),
+        ) {
+            ([only], Some("get")) => {
+                format!("The previous `get` of {key} returned {}.", value(only))
+            }
+            ([None], Some("delete")) => {
+                format!("{key} was deleted, and the delete was acknowledged.")
+            }
+            ([None], _) => format!("{key} was never written."),
+            ([only], _) => format!(
+                "{key} was set to {}, and the write was acknowledged.",
+                value(only)
+            ),
+            (several, _) => {
+                let several: Vec<String> = several.iter().map(value).collect();
+                format!("A `get` of {key} must return {}.", several.join(" or "))
+            }
+        };
+        match self.may_be.as_slice() {
+            [only] => Wrong::answer(only.as_deref(), told + &opened),
+            _ => Wrong::rule(told + &opened),
+        }
+    }
+}
+
+fn bytes(value: &Value) -> Option<Vec<u8>> {
+    match value {
+        Value::Bytes(value) => Some(value.clone()),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Step;
+    use crate::call;
+
+    fn done(step: Step, answer: impl Into<Value>) -> Done {
+        Done {
+            step,
+            answer: answer.into(),
+        }
+    }
+
+    #[test]
+    fn what_was_cut_off_is_done_or_not_until_it_is_seen() {
+        let put = |value: &[u8]| call!("put", b"a", value);
+        let mut calls = vec![done(put(b"1"), Value::Nothing), done(put(b"2"), CUT)];
+        for (seen, is_right) in [(b"1", true), (b"2", true), (b"3", false)] {
+            calls.truncate(2);
+            calls.push(done(call!("get", b"a"), &seen[..]));
+            assert_eq!(Durable::judged(&calls).is_ok(), is_right);
+            // A second read must return the same value as the first.
+            calls.push(done(call!("get", b"a"), &b"1"[..]));
+            assert_eq!(Durable::judged(&calls).is_ok(), seen == b"1");
+        }
+    }
+
+    #[test]
+    fn a_delete_that_was_cut_off_leaves_a_key_that_may_live() {
+        let calls = [
+            done(call!("put", b"a", b"1"), Value::Nothing),
+            done(call!("put", b"b", b"1"), Value::Nothing),
+            done(call!("delete", b"a"), CUT),
+        ];
+        let store = Durable::judged(&calls).unwrap();
+        assert_eq!(store.living(), 1..=2);
+    }
+}

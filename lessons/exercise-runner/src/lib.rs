@@ -1,0 +1,57 @@
+//! Coding exercises. A learner implements part of the store in Python or Java, and the same checks test both languages.
+//!
+//! ```text
+//!   check.rs: steps as data --> harness (a child process) --> the learner's ring.py or Ring.java
+//!        ^                                                              |
+//!        '---- results, exceptions, timeouts and output ----------------'
+//! ```
+//!
+//! - [`Exercise`] holds an exercise's metadata, task and [`Checks`], plus a starter and a solution for each
+//!   [`Language`]. [`exercises`] lists them all.
+//! - [`Harness`] runs the learner's file in a child process, so that the learner's code can't crash this one.
+//! - [`check()`] runs the test layers in order: the task's examples, property tests, comparisons with the engine, and a
+//!   cluster that uses the learner's [`Part`]. It reports only the first failure, shrunk to a minimal case.
+//! - [`whole`] simulates a faulty network for exercises in which the learner implements a whole node.
+//! - [`Workshop`] manages the learner's exercise folder.
+//! - [`lint()`](lint::lint) validates the exercises themselves.
+//!
+//! `lessons/README.md` explains how to add an exercise.
+
+mod card;
+mod catalogue;
+mod check;
+mod cluster;
+mod code;
+mod draft;
+mod durable;
+mod error;
+mod failure;
+mod form;
+mod harness;
+mod host;
+mod language;
+pub mod lint;
+mod playground;
+mod results;
+mod sheet;
+mod suite;
+mod value;
+pub mod whole;
+mod whole_file;
+mod workshop;
+
+pub use card::{Card, Mutant};
+pub use catalogue::{Exercise, exercises, exercises_in, find, overview, tests_out};
+pub use check::{Checked, Tested, check};
+pub use cluster::{Front, Object, Part, Stage};
+pub use draft::{DRAFT_BYTES_MAX, Draft, Saved};
+pub use error::ExerciseError;
+pub use failure::{Failure, Frame, Happened, Run};
+pub use form::{Adapters, Checks, Done, Example, Layer, Property, Step, Wrong};
+pub use harness::{Harness, Raised, Ran, Reply};
+pub use host::on_path;
+pub use language::Language;
+pub use sheet::Sheet;
+pub use value::Value;
+pub use whole_file::{Existing, WholeFile};
+pub use workshop::{Settings, WORKSHOP, Work, Workshop};

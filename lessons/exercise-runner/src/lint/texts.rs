@@ -1,0 +1,103 @@
+//! Static lint checks, which don't run an exercise's Python or Java code.
+
+use kvorum::base::rng::Rng;
+
+use super::SEED;
+use crate::catalogue::Exercise;
+use crate::find;
+use crate::form::Step;
+use crate::language::Language;
+
+/// The minimum length of a solution line, in characters, that counts as a giveaway if a hint contains it.
+const TELLING_CHARS: usize = 24;
+/// The maximum width of a line in the task, which is shown in the learner's file and in a terminal.
+const TASK_COLUMNS_MAX: usize = 80;
+
+/// Returns the problems in an exercise's metadata, task, hints and generated calls.
+pub(super) fn findings(exercise: &Exercise) -> Vec<String> {
+    let mut findings = card(exercise);
+    findings.extend(task(exercise));
+    findings.extend(given(exercise));
+    findings.extend(steps(exercise));
+    findings
+}
+
+fn card(exercise: &Exercise) -> Vec<String> {
+    let card = &exercise.card;
+    let mut findings = Vec::new();
+    let mut find_if = |is_wrong: bool, what: &str| {
+        findings.extend(is_wrong.then(|| what.to_owned()));
+    };
+    find_if(
+        !(1..=5).contains(&card.difficulty),
+        "its difficulty must be from 1 to 5",
+    );
+    find_if(card.mutants.len() < 3, "it needs at least three mutants");
+    find_if(
+        !exercise.path.ends_with(&format!("/{}", card.id)),
+        "its folder name must match its id",
+    );
+    let others = card.builds_on.iter().filter(|other| find(other).is_none());
+    findings
+        .extend(others.map(|other| format!("it builds on '{other}', which is not an exercise")));
+    findings
+}
+
+fn task(exercise: &Exercise) -> Vec<String> {
+    // Check the Python version, because camel case makes the Java names shorter.
+    let task = exercise.task(Language::Python);
+    let lines = (1..).zip(task.lines().map(|line| line.chars().count()));
+    let long = lines.filter(|(_, columns)| *columns > TASK_COLUMNS_MAX);
+    let told = long.map(|(line, columns)| {
+        format!("line {line} of task.md has {columns} columns; the limit is {TASK_COLUMNS_MAX}")
+    });
+    told.collect()
+}
+
+/// Checks that no hint quotes the solution and that every placeholder in the starter is filled.
+fn given(exercise: &Exercise) -> Vec<String> {
+    let mut findings = Vec::new();
+    for language in Language::ALL {
+        let given = exercise.starter(language);
+        let lines = exercise.solution(language).lines().map(str::trim);
+        let telling = lines.filter(|line| line.len() >= TELLING_CHARS && !given.contains(line));
+        let hints = &exercise.card.hints;
+        let told = telling.filter(|line| hints.iter().any(|hint| hint.contains(line)));
+        findings.extend(told.map(|line| format!("a hint gives away '{line}'")));
+        let gaps = ["{{task}}", "{{example}}"].into_iter();
+        let left = gaps.filter(|gap| given.contains(gap));
+        findings.extend(left.map(|gap| format!("its starter has an unfilled '{gap}'")));
+    }
+    findings
+}
+
+/// Checks that the tests make only calls that the task allows and mentions.
+fn steps(exercise: &Exercise) -> Vec<String> {
+    let checks = &exercise.checks;
+    let task = exercise.task(Language::Python);
+    let mut findings = Vec::new();
+    let mut look = |from: &str, steps: &[Step]| {
+        if !(checks.fits)(steps) {
+            findings.push(format!(
+                "'{from}' makes calls that the task does not allow: {steps:?}"
+            ));
+        }
+        for step in steps.iter().filter(|step| step.method != "new") {
+            if !task.contains(&format!("`{}", step.method)) {
+                findings.push(format!("task.md does not mention `{}`", step.method));
+            }
+        }
+    };
+    for example in (checks.examples)() {
+        look(example.name, &example.steps);
+    }
+    let mut rng = Rng::from_seed(SEED);
+    for property in checks.properties {
+        for _ in 0..property.cases {
+            look(property.name, &(property.draw)(&mut rng));
+        }
+    }
+    findings.sort();
+    findings.dedup();
+    findings
+}

@@ -1,0 +1,116 @@
+//! Runs the test stages of a whole-node exercise and builds the failure report.
+#![expect(
+    clippy::disallowed_methods,
+    reason = "a learner's patience is kept to by the clock"
+)]
+
+use std::time::{Duration, Instant};
+
+use kvorum::draw::{SpacetimeOptions, spacetime_svg, spacetime_text};
+
+use super::play::{Broken, BrokenPromise, Then, play, smallest};
+use super::{Ordeal, Stage};
+use crate::check::Trial;
+use crate::error::ExerciseError;
+use crate::failure::{Failure, Happened, Run};
+use crate::form::Layer;
+use crate::harness::Raised;
+
+/// The time limit for shrinking a failing scenario.
+const SHRINKING: Duration = Duration::from_secs(8);
+/// The maximum height of a failed run's text diagram, in lines.
+const EVENTS_LINES_MAX: usize = 24;
+/// The width of a failed run's text diagram, in columns.
+const EVENTS_COLUMNS: usize = 76;
+
+impl Trial<'_> {
+    /// Runs the scenarios of each stage in order and returns the first failure.
+    pub(crate) fn ordeal(
+        &mut self,
+        ordeal: &Ordeal,
+        seed: u64,
+    ) -> Result<Option<Failure>, ExerciseError> {
+        for stage in ordeal.stages {
+            if let Some(failure) = self.stage(ordeal, stage, seed, stage.cases)? {
+                return Ok(Some(failure));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Runs up to `cases_max` scenarios of a stage and returns the first failure.
+    pub(super) fn stage(
+        &mut self,
+        ordeal: &Ordeal,
+        stage: &Stage,
+        seed: u64,
+        cases_max: u32,
+    ) -> Result<Option<Failure>, ExerciseError> {
+        (self.tell)(stage.name);
+        let mut rng = stage.rng(seed);
+        let end = self.drawing_ends();
+        let mut cases = 0;
+        let mut found = None;
+        while found.is_none() && cases < cases_max && (cases == 0 || Instant::now() < end) {
+            cases += 1;
+            let scene = (stage.draw)(&mut rng);
+            found = play(ordeal, self.harness, &scene, Then::Settle)?.map(|miss| (scene, miss));
+        }
+        self.tried(stage.name, stage.layer, cases);
+        let Some((scene, miss)) = found else {
+            return Ok(None);
+        };
+        let miss = match self.shrinking_ends(SHRINKING) {
+            Some(end) => smallest(ordeal, self.harness, &scene, miss, end)?,
+            None => miss,
+        };
+        Ok(Some(self.shown(stage.layer, stage.name, miss)))
+    }
+
+    fn shown(&self, layer: Layer, test: &str, miss: BrokenPromise) -> Failure {
+        let (method, (happened, line)) = match miss.what {
+            Broken::Raised(raised) => (entered(&raised), self.told(raised)),
+            Broken::Rule(why) => {
+                let why = self.language.told(&why);
+                (String::new(), (Happened::Broken(why), None))
+            }
+        };
+        let options = SpacetimeOptions {
+            max_lines: Some(EVENTS_LINES_MAX),
+            ..SpacetimeOptions::default()
+        };
+        // Show only the events since the last action, because the end of a long run matters most.
+        let end = SpacetimeOptions {
+            from: Some(miss.last),
+            ..options.clone()
+        };
+        let events = spacetime_text(&miss.trace, &end, EVENTS_COLUMNS);
+        Failure {
+            layer,
+            test: test.to_owned(),
+            file: self.file(),
+            line,
+            method,
+            happened,
+            program: Vec::new(),
+            run: Some(Run {
+                script: miss.script,
+                events: events.lines().map(str::to_owned).collect(),
+                picture: spacetime_svg(&miss.trace, &options),
+                kept: self.exercise.card.picture(),
+            }),
+            printed: miss.printed,
+            more: miss.more,
+        }
+    }
+}
+
+/// Returns the name of the outermost learner method on the stack when the error occurred.
+fn entered(raised: &Raised) -> String {
+    let frames = match raised {
+        Raised::Exception { frames, .. } | Raised::Stuck { frames } => frames.as_slice(),
+        Raised::Gone { .. } => &[],
+    };
+    let first = frames.first().map(|frame| frame.function.clone());
+    first.unwrap_or_else(|| "a node".to_owned())
+}

@@ -1,0 +1,245 @@
+//! Delivers events to the learner's nodes and applies the effects that they produce.
+
+use core::time::Duration;
+
+use kvorum::NodeId;
+use kvorum::base::time::Mono;
+use kvorum::sim::Posted;
+use kvorum::sim::trace::{EventKind, Lost, MessageId, MessagePurpose};
+
+use super::{ComingMessage, Halt, HeldMessage, NodeWorld, TIMER, WINDOW};
+use crate::form::Step;
+use crate::harness::Raised;
+use crate::value::Value;
+
+/// The maximum number of messages per simulated second, across all nodes.
+const MESSAGES_A_SECOND_MAX: u32 = 2_000;
+
+impl<'a> NodeWorld<'a> {
+    /// Returns the value that each replica stores locally for each key.
+    pub(in crate::whole) fn held(&mut self) -> Result<HeldMessage<'a>, Halt> {
+        let mut all = match self.call("held", Vec::new())? {
+            Value::List(all) => all.into_iter(),
+            _ => Vec::new().into_iter(),
+        };
+        let keys = self.scene.owners.iter().map(|(key, owners)| {
+            let held = owners.iter().copied().zip(all.by_ref());
+            (key.as_str(), held.collect())
+        });
+        Ok(keys.collect())
+    }
+
+    /// Cancels a delayed kill that is pending for `node`.
+    pub(in crate::whole) fn spare(&mut self, node: NodeId) -> Result<(), Halt> {
+        self.tell(node, "kill", vec![u32::MAX.into()])
+    }
+
+    /// Delivers a control event, such as `start` or `kill`, to a node immediately.
+    pub(super) fn tell(&mut self, node: NodeId, kind: &str, about: Vec<Value>) -> Result<(), Halt> {
+        let event = self.event(self.now, node, kind, about);
+        let (done, raised) = self.events(vec![event])?;
+        self.effects(self.now, node, done.first(), MessagePurpose::Request)?;
+        raised.map_or(Ok(()), |raised| Err(Halt::Raised(raised)))
+    }
+
+    /// Delivers a batch of events to the nodes and applies the resulting effects.
+    pub(super) fn hand_over(
+        &mut self,
+        comes: Vec<(Mono, Posted<ComingMessage>)>,
+    ) -> Result<(), Halt> {
+        let mut events = Vec::new();
+        let mut taken = Vec::new();
+        for (at, posted) in comes {
+            let Some(machine) = self.machines.get_mut(&posted.to) else {
+                continue;
+            };
+            let is_old =
+                matches!(posted.body, ComingMessage::Timer { life } if life != machine.life);
+            if is_old || !machine.is_up && !matches!(posted.body, ComingMessage::Message { .. }) {
+                continue;
+            }
+            if posted.lost.is_none() && machine.is_up && machine.paused_until.is_some() {
+                machine.waiting.push_back(posted);
+                continue;
+            }
+            let event = (posted.lost.is_none() && machine.is_up).then(|| {
+                let (kind, about) = match &posted.body {
+                    ComingMessage::Message { body, .. } => (
+                        "message",
+                        vec![posted.from.to_string().into(), body.clone()],
+                    ),
+                    ComingMessage::Request(request) => {
+                        let step = &self.asked[*request].step;
+                        let mut with = step.with.clone();
+                        with.resize(2, "".into());
+                        let mut about = vec![(*request + 1).into(), step.method.into()];
+                        about.append(&mut with);
+                        ("request", about)
+                    }
+                    ComingMessage::Timer { .. } | ComingMessage::Resume => ("timer", Vec::new()),
+                };
+                self.event(at, posted.to, kind, about)
+            });
+            taken.push((at, posted, event.is_some()));
+            events.extend(event);
+        }
+        let (done, raised) = self.events(events)?;
+        let mut done = done.into_iter();
+        for (at, posted, is_handed) in taken {
+            let effects = if is_handed { done.next() } else { None };
+            if is_handed && effects.is_none() {
+                break;
+            }
+            self.arrived(at, &posted);
+            let purpose = match posted.body {
+                ComingMessage::Message { purpose, .. } => purpose,
+                ComingMessage::Timer { .. } if !self.has_open(posted.to) => MessagePurpose::Upkeep,
+                _ => MessagePurpose::Request,
+            };
+            self.effects(at, posted.to, effects.as_ref(), purpose)?;
+        }
+        raised.map_or(Ok(()), |raised| Err(Halt::Raised(raised)))
+    }
+
+    /// Records a message's delivery or loss in the trace, or reschedules a timer that has fired.
+    fn arrived(&mut self, at: Mono, posted: &Posted<ComingMessage>) {
+        let Posted { from, to, .. } = *posted;
+        let down = (!self.is_up(to)).then_some(Lost::Down);
+        match posted.body {
+            ComingMessage::Message { message, .. } => {
+                let what = match posted.lost.or(down) {
+                    Some(why) => EventKind::Drop {
+                        message,
+                        from,
+                        to,
+                        why,
+                    },
+                    None => EventKind::Deliver { message, from, to },
+                };
+                self.trace.push(at, what);
+            }
+            ComingMessage::Timer { life } => {
+                let next = at.after(TIMER);
+                self.post.remind(next, to, ComingMessage::Timer { life });
+            }
+            ComingMessage::Request(_) | ComingMessage::Resume => {}
+        }
+    }
+
+    fn event(&self, at: Mono, node: NodeId, kind: &str, about: Vec<Value>) -> Value {
+        let wall = self.machines.get(&node).map(|it| it.clock.wall(at).0);
+        let mut event = vec![node.to_string().into(), wall.into(), kind.into()];
+        event.extend(about);
+        Value::List(event)
+    }
+
+    /// Sends events to the learner's process. Returns the effects of each event up to the first exception, and that
+    /// exception.
+    pub(super) fn events(
+        &mut self,
+        events: Vec<Value>,
+    ) -> Result<(Vec<Value>, Option<Raised>), Halt> {
+        if events.is_empty() {
+            return Ok((Vec::new(), None));
+        }
+        let list = |value| match value {
+            Value::List(done) => done,
+            _ => Vec::new(),
+        };
+        match self.call("run", vec![Value::List(events)]) {
+            Ok(done) => Ok((list(done), None)),
+            Err(Halt::Raised(raised @ Raised::Exception { .. })) => {
+                Ok((list(self.call("done", Vec::new())?), Some(raised)))
+            }
+            Err(halt) => Err(halt),
+        }
+    }
+
+    pub(super) fn call(&mut self, method: &'static str, with: Vec<Value>) -> Result<Value, Halt> {
+        let reply = self.harness.call(&Step::new(method, with), 0)?;
+        self.printed.push_str(&reply.printed);
+        self.more += reply.more;
+        reply.answer.map_err(Halt::Raised)
+    }
+
+    /// Applies the effects of one event on a node. `purpose` labels any sent messages as client or background traffic.
+    pub(super) fn effects(
+        &mut self,
+        at: Mono,
+        node: NodeId,
+        effects: Option<&Value>,
+        purpose: MessagePurpose,
+    ) -> Result<(), Halt> {
+        let Some(Value::List(effects)) = effects else {
+            return Ok(());
+        };
+        for effect in effects {
+            let Value::List(parts) = effect else { continue };
+            match parts.as_slice() {
+                [Value::Text(_), Value::Text(to), body, Value::Text(kind)] => {
+                    let to = to.parse().unwrap_or(node);
+                    let message = MessageId(self.messages);
+                    self.messages += 1;
+                    let what = EventKind::Send {
+                        message,
+                        from: node,
+                        to,
+                        label: kind.clone().into(),
+                        purpose,
+                    };
+                    self.trace.push(at, what);
+                    let body = body.clone();
+                    let coming = ComingMessage::Message {
+                        message,
+                        body,
+                        purpose,
+                    };
+                    self.sends(at, node, to, coming)?;
+                }
+                [Value::Text(_), Value::Text(key)] => {
+                    let text = key.clone().into();
+                    self.trace.push(at, EventKind::Stored { node, text });
+                }
+                [Value::Text(_), Value::Int(request), answer] => {
+                    self.answers(at, node, *request, Some(answer))?;
+                }
+                [Value::Text(_), Value::Int(request)] => self.answers(at, node, *request, None)?,
+                _ => {
+                    self.trace.push(at, EventKind::Kill { node });
+                    if let Some(machine) = self.machines.get_mut(&node) {
+                        machine.is_up = false;
+                        machine.paused_until = None;
+                        machine.waiting.clear();
+                    }
+                    self.look();
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn sends(
+        &mut self,
+        at: Mono,
+        from: NodeId,
+        to: NodeId,
+        coming: ComingMessage,
+    ) -> Result<(), Halt> {
+        if from == to {
+            self.post.remind(at.after(WINDOW), to, coming);
+        } else {
+            self.post.send(at, from, to, coming);
+        }
+        if at.since(self.lately.0) > Duration::from_secs(1) {
+            self.lately = (at, 0);
+        }
+        self.lately.1 += 1;
+        if self.lately.1 > MESSAGES_A_SECOND_MAX {
+            return Err(Halt::Broken(format!(
+                "More than {MESSAGES_A_SECOND_MAX} messages were sent in one second, and the last one went from \
+                 {from} to {to}. Check whether your nodes reply to each other in an endless loop."
+            )));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,75 @@
+//! Estimates the cost of a candidate's design.
+
+use core::time::Duration;
+
+use kvorum::base::time::Pretty;
+use kvorum::sim::trace::TraceKeep;
+use kvorum_estimator::{estimate, shown};
+
+use super::design::Design;
+use super::trial::{Client, ComparedRow, Rehearsal};
+
+/// A design's node count, storage size and operation latencies.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Cost {
+    /// The number of nodes in the design.
+    pub nodes: u32,
+    /// The number of nodes that the workload needs in order to survive the loss of one zone.
+    pub needed: u32,
+    /// The name of the bottleneck step in the capacity estimate.
+    pub decisive: &'static str,
+    /// The total size of the data on all disks, in bytes.
+    pub bytes: f64,
+    /// The latency of each operation without faults, including any read that the client must do first.
+    pub took: Vec<(String, Duration)>,
+}
+
+impl Cost {
+    /// Estimates a design's capacity needs and measures its latencies in the simulator.
+    #[must_use]
+    pub fn of(design: &Design) -> Self {
+        let sheet = estimate(&design.inputs()).ok();
+        let step = |name: &str| {
+            let steps = sheet.iter().flat_map(|sheet| &sheet.steps);
+            let mut found = steps.filter(|step| step.name == name);
+            found.next().map_or(0.0, |step| step.value)
+        };
+        let operations = &design.scenario.operations;
+        let took = operations.iter().filter_map(|operation| {
+            let mut scene =
+                Rehearsal::open(design, "", &operation.name, TraceKeep::Nothing).ok()?;
+            let (took, _) = scene.timed(operation, Client::Near, None).ok()??;
+            Some((operation.name.clone(), took))
+        });
+        Self {
+            nodes: design.number("nodes"),
+            needed: sheet.as_ref().map_or(0, |sheet| sheet.nodes as u32),
+            decisive: sheet.as_ref().map_or("", |sheet| sheet.decisive),
+            bytes: step("data on disks"),
+            took: took.collect(),
+        }
+    }
+
+    /// Returns table rows that compare this cost with that of an earlier design.
+    pub(super) fn compare(&self, before: &Self) -> Vec<ComparedRow> {
+        let row = |what: &str, before: String, after: String| ComparedRow {
+            what: what.to_owned(),
+            before,
+            after,
+        };
+        let nodes = |cost: &Self| format!("{} ({} needed)", cost.nodes, cost.needed);
+        let bytes = |cost: &Self| shown(cost.bytes, "B");
+        let mut rows = vec![
+            row("nodes", nodes(before), nodes(self)),
+            row("data on disk", bytes(before), bytes(self)),
+        ];
+        for ((name, after), (_, before)) in self.took.iter().zip(&before.took) {
+            rows.push(row(
+                &format!("{name} latency"),
+                Pretty(*before).to_string(),
+                Pretty(*after).to_string(),
+            ));
+        }
+        rows
+    }
+}

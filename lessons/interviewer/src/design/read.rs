@@ -1,0 +1,250 @@
+//! Parses a design file and reports all of its errors at once, each with its line number.
+
+use core::ops::Range;
+use std::collections::BTreeMap;
+
+use kvorum::script::nearest;
+use toml::Spanned;
+use toml::de::{DeTable, DeValue};
+
+use super::{Claim, Design, Problem, SETTINGS, load, setting};
+use crate::scenario::{self, Scenario};
+
+type Value<'a> = Spanned<DeValue<'a>>;
+
+/// The top-level keys of a design file that aren't settings.
+const PARTS: [&str; 4] = ["scenario", "claims", "levels", "load"];
+
+struct DesignReader<'a> {
+    text: &'a str,
+    problems: Vec<Problem>,
+    /// The line number of each setting and each consistency level.
+    lines: BTreeMap<String, usize>,
+}
+
+/// Parses a design for `scenario`, or for the scenario that the file names if it is `None`.
+pub(super) fn read(
+    text: &str,
+    scenario: Option<&'static Scenario>,
+) -> Result<Design, Vec<Problem>> {
+    let mut reader = DesignReader {
+        text,
+        problems: Vec::new(),
+        lines: BTreeMap::new(),
+    };
+    let (table, errors) = DeTable::parse_recoverable(text);
+    for error in errors {
+        reader.problem(error.span().unwrap_or_default(), error.message());
+    }
+    let table = table.into_inner();
+    // Stop after TOML syntax errors, because the rest of the file may have been parsed incorrectly.
+    let design = match reader.problems.is_empty() {
+        true => reader.design(&table, scenario),
+        false => None,
+    };
+    match design {
+        Some(design) if reader.problems.is_empty() => Ok(design),
+        _ => {
+            reader.problems.sort_by_key(|problem| problem.line);
+            Err(reader.problems)
+        }
+    }
+}
+
+impl DesignReader<'_> {
+    fn line(&self, at: usize) -> usize {
+        let before = self.text.get(..at).unwrap_or(self.text);
+        before.matches('\n').count() + 1
+    }
+
+    fn problem(&mut self, span: Range<usize>, message: impl Into<String>) {
+        let line = self.line(span.start);
+        self.problems.push(Problem {
+            line,
+            message: message.into(),
+        });
+    }
+
+    fn design(
+        &mut self,
+        table: &DeTable<'_>,
+        scenario: Option<&'static Scenario>,
+    ) -> Option<Design> {
+        let scenario = scenario.or_else(|| self.scenario(table))?;
+        let mut design = Design {
+            scenario,
+            claims: Vec::new(),
+            load: load::of(scenario),
+            settings: BTreeMap::new(),
+            levels: BTreeMap::new(),
+        };
+        for (name, value) in table.iter() {
+            let span = name.span();
+            match name.get_ref().as_ref() {
+                "scenario" => {}
+                "claims" => self.claims(&mut design, value),
+                "levels" => self.levels(&mut design, value),
+                "load" => self.load(&mut design, value),
+                name => self.setting(&mut design, name, span, value),
+            }
+        }
+        if !table.iter().any(|(name, _)| name.get_ref() == "claims") {
+            let message = format!(
+                "the design has no claims to test; add claims = [\"{}\"]",
+                scenario.must.join("\", \"")
+            );
+            self.problem(0..0, message);
+        }
+        // Check the combination of settings. Individually invalid settings were discarded above, so they aren't
+        // reported again.
+        if let Err((name, message)) = design.check() {
+            let line = self.lines.get(&name).copied().unwrap_or(1);
+            self.problems.push(Problem { line, message });
+        }
+        Some(design)
+    }
+
+    fn scenario(&mut self, table: &DeTable<'_>) -> Option<&'static Scenario> {
+        let ids: Vec<&str> = scenario::all()
+            .iter()
+            .map(|known| known.id.as_str())
+            .collect();
+        let named = table.iter().find(|(name, _)| name.get_ref() == "scenario");
+        let Some((_, value)) = named else {
+            let message = format!(
+                "the design doesn't name a scenario; add scenario = \"{}\", or use one of: {}",
+                ids[0],
+                ids.join(", ")
+            );
+            self.problem(0..0, message);
+            return None;
+        };
+        let id = word(value.get_ref()).unwrap_or_default();
+        let found = scenario::find(&id);
+        if found.is_none() {
+            let message = unknown("scenario", &id, &ids);
+            self.problem(value.span(), message);
+        }
+        found
+    }
+
+    fn claims(&mut self, design: &mut Design, value: &Value<'_>) {
+        let DeValue::Array(claims) = value.get_ref() else {
+            return self.problem(
+                value.span(),
+                "claims must be a list: claims = [\"...\", \"...\"]",
+            );
+        };
+        for claim in claims.iter() {
+            let Some(text) = claim.get_ref().as_str() else {
+                self.problem(claim.span(), "each claim must be a sentence in quotes");
+                continue;
+            };
+            match Claim::read(design.scenario, text) {
+                Ok(claim) => design.claims.push(claim),
+                Err(message) => self.problem(claim.span(), message),
+            }
+        }
+        if claims.is_empty() {
+            self.problem(
+                value.span(),
+                "add at least one claim for the simulator to test",
+            );
+        }
+    }
+
+    fn setting(&mut self, design: &mut Design, name: &str, span: Range<usize>, value: &Value<'_>) {
+        let line = self.line(span.start);
+        let Some(setting) = setting::find(name) else {
+            let operation = design.scenario.operation(name).is_some();
+            let message = match operation {
+                true => format!("the consistency level for {name} belongs in the [levels] section"),
+                false => {
+                    let names = SETTINGS.iter().map(|setting| setting.name);
+                    unknown("setting", name, &names.chain(PARTS).collect::<Vec<_>>())
+                }
+            };
+            return self.problem(span, message);
+        };
+        let Some(text) = word(value.get_ref()) else {
+            return self.problem(value.span(), format!("{name} must be a word or a number"));
+        };
+        self.lines.insert(name.to_owned(), line);
+        // `Design::check` validates `conflict` later, because the valid policies depend on the scenario's data.
+        if name != "conflict"
+            && let Err(message) = setting.check(&text)
+        {
+            return self.problem(value.span(), message);
+        }
+        design.settings.insert(setting.name, text);
+    }
+
+    fn levels(&mut self, design: &mut Design, value: &Value<'_>) {
+        let operations = design.scenario.operations.iter();
+        let names: Vec<&str> = operations.map(|known| known.name.as_str()).collect();
+        let Some(levels) = value.get_ref().as_table() else {
+            let message = format!(
+                "levels must be a [levels] section, with lines such as {} = 2",
+                names[0]
+            );
+            return self.problem(value.span(), message);
+        };
+        for (name, value) in levels.iter() {
+            let operation = name.get_ref().as_ref();
+            let text = word(value.get_ref());
+            match text {
+                _ if !names.contains(&operation) => {
+                    let message = unknown("operation", operation, &names);
+                    self.problem(name.span(), message);
+                }
+                None => self.problem(
+                    value.span(),
+                    "a consistency level must be a number, quorum or all",
+                ),
+                Some(text) => {
+                    let line = self.line(name.span().start);
+                    self.lines.insert(operation.to_owned(), line);
+                    design.levels.insert(operation.to_owned(), text);
+                }
+            }
+        }
+    }
+
+    fn load(&mut self, design: &mut Design, value: &Value<'_>) {
+        let Some(inputs) = value.get_ref().as_table() else {
+            return self.problem(
+                value.span(),
+                "load must be a [load] section, with lines such as users = \"1M\"",
+            );
+        };
+        for (name, value) in inputs.iter() {
+            let text = word(value.get_ref()).unwrap_or_default();
+            if let Err(message) = load::set(&mut design.load, name.get_ref(), &text) {
+                self.problem(value.span(), message);
+            }
+        }
+    }
+}
+
+/// Converts a TOML scalar to the syntax of scenario scripts. Returns `None` for other values, such as arrays and
+/// tables.
+fn word(value: &DeValue<'_>) -> Option<String> {
+    Some(match value {
+        DeValue::String(text) => text.to_string(),
+        DeValue::Integer(number) => number.to_string(),
+        DeValue::Float(number) => number.to_string(),
+        DeValue::Boolean(true) => "on".to_owned(),
+        DeValue::Boolean(false) => "off".to_owned(),
+        _ => return None,
+    })
+}
+
+fn unknown(what: &str, word: &str, known: &[&str]) -> String {
+    match nearest(word, known.iter().copied()) {
+        Some(near) => format!("there is no {what} '{word}'; did you mean '{near}'?"),
+        None => format!(
+            "there is no {what} '{word}'; use one of: {}",
+            known.join(", ")
+        ),
+    }
+}

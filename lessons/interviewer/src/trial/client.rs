@@ -1,0 +1,305 @@
+//! Translates client operations into script lines for a design's data model. For example, adding to a cart is an `add`
+//! if the cart is a set, and a read-modify-write if it is a plain value.
+
+use kvorum::script::ScriptError;
+
+use super::answer::{ReadAnswer, is_served, is_success};
+use super::rehearsal::{Client, Joining, Rehearsal, usual_level};
+use crate::scenario::{ClientOperation, OperationKind};
+
+/// The response that a check expects for a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum WantedAnswer {
+    Any,
+    Success,
+    Refusal,
+    /// The request must fail because another client won the race.
+    Conflict,
+}
+
+impl Rehearsal<'_> {
+    /// Returns the key that an operation uses. A split collection has one key per item. For a split counter, both
+    /// clients use the same shard, as many clients would in practice.
+    pub(super) fn key(&self, kind: OperationKind, word: &str) -> String {
+        let key = &self.scenario().data.key;
+        match (self.is_split(), kind) {
+            (true, OperationKind::Add | OperationKind::Delete) => format!("{key}:{word}"),
+            (true, OperationKind::Count) => format!("{key}:1"),
+            _ => key.clone(),
+        }
+    }
+
+    /// Returns whether this kind of operation requires a read before the write.
+    fn looks_first(&self, kind: OperationKind) -> bool {
+        match kind {
+            OperationKind::Read => false,
+            OperationKind::Put => matches!(self.store(), Joining::Versions | Joining::Agreed),
+            OperationKind::Add | OperationKind::Delete if self.is_split() => false,
+            OperationKind::Delete if self.scenario().doing(OperationKind::Add).is_none() => false,
+            OperationKind::Add | OperationKind::Delete => {
+                !matches!(self.store(), Joining::Items | Joining::Fields)
+            }
+            OperationKind::Count => matches!(
+                self.store(),
+                Joining::Versions | Joining::Latest | Joining::Register
+            ),
+            OperationKind::Take => self.store() != Joining::Agreed,
+        }
+    }
+
+    /// Performs the read that precedes a write, or returns `None` if the operation doesn't need one.
+    fn look(
+        &mut self,
+        kind: OperationKind,
+        word: &str,
+        side: Client,
+        want: WantedAnswer,
+    ) -> Result<Option<ReadAnswer>, ScriptError> {
+        if !self.looks_first(kind) {
+            return Ok(None);
+        }
+        let (key, via, name) = (self.key(kind, word), self.via(side), self.name(side));
+        let line = format!("get {key} via {via} as ${name}");
+        let printed = match want == WantedAnswer::Success && !self.can_put_beside(kind) {
+            true => self.play.claim(&line, "(nothing)", is_served)?,
+            false => self.play.ask(&line)?,
+        };
+        Ok(Some(ReadAnswer(printed)))
+    }
+
+    /// Returns whether a client can still write after its read failed, by creating a sibling.
+    fn can_put_beside(&self, kind: OperationKind) -> bool {
+        self.store() == Joining::Versions && kind != OperationKind::Take
+    }
+
+    /// Builds the script line for an operation. If the earlier read makes the client give up, returns the error that
+    /// the client sees.
+    fn line(
+        &self,
+        operation: &ClientOperation,
+        word: &str,
+        side: Client,
+        seen: Option<&ReadAnswer>,
+    ) -> Result<String, String> {
+        let (kind, store) = (operation.kind, self.store());
+        let (key, via, name) = (self.key(kind, word), self.via(side), self.name(side));
+        let mut known = match store {
+            Joining::Agreed => format!(" if=version:${name}"),
+            Joining::Versions | Joining::Latest if seen.is_some() => format!(" context=${name}"),
+            _ => String::new(),
+        };
+        if let Some(seen) = seen
+            && seen.is_refused()
+        {
+            // The read failed. If the store keeps siblings, the client can still write without a context.
+            if !self.can_put_beside(kind) {
+                return Err(seen.0.clone());
+            }
+            known.clear();
+        }
+        let there = seen.map(ReadAnswer::items).unwrap_or_default();
+        let request = match (kind, store) {
+            (OperationKind::Read, _) => return Ok(self.reading(operation, side)),
+            (OperationKind::Add, Joining::Items) => format!("add {key} {word}"),
+            (OperationKind::Add, Joining::Fields) => format!("set {key} {word}:1"),
+            (OperationKind::Delete, Joining::Items) => format!("remove {key} {word}"),
+            (OperationKind::Delete, Joining::Fields) => format!("unset {key} {word}"),
+            (OperationKind::Delete, Joining::Agreed) if seen.is_none() => {
+                format!("delete {key} if=any")
+            }
+            (OperationKind::Delete, _) if seen.is_none() => format!("delete {key}"),
+            (OperationKind::Count, Joining::Counter | Joining::Agreed) => format!("incr {key}"),
+            (OperationKind::Count, Joining::Items) => format!("add {key} {name}"),
+            (OperationKind::Take, _) if !there.is_empty() => {
+                return Err("error conflict".to_owned());
+            }
+            (OperationKind::Take, Joining::Agreed) => match &self.scenario().data.lease {
+                Some(lease) => format!("lease acquire {key} {name} ttl={lease}"),
+                None => format!("put {key} {name} if=absent"),
+            },
+            _ => {
+                let value = match kind {
+                    OperationKind::Add => [&there[..], &[word]].concat().join(","),
+                    OperationKind::Delete => {
+                        let left: Vec<&str> =
+                            there.into_iter().filter(|item| *item != word).collect();
+                        left.join(",")
+                    }
+                    OperationKind::Count => {
+                        let counts = there.iter().filter_map(|item| item.parse::<u64>().ok());
+                        (counts.max().unwrap_or(0) + 1).to_string()
+                    }
+                    OperationKind::Take => name.to_owned(),
+                    OperationKind::Put | OperationKind::Read => word.to_owned(),
+                };
+                match (value.is_empty(), store) {
+                    (true, _) => format!("delete {key}{known}"),
+                    (false, Joining::Register) => format!("set {key} {value}"),
+                    (false, Joining::Agreed) if seen.is_none() => {
+                        format!("put {key} {value} if=any")
+                    }
+                    (false, _) => format!("put {key} {value}{known}"),
+                }
+            }
+        };
+        let token = self.token.map(|token| format!(" token={token}"));
+        let is_lease = request.starts_with("lease ");
+        let token = token.filter(|_| !is_lease).unwrap_or_default();
+        let level = match is_lease {
+            true => String::new(),
+            false => self.level(operation),
+        };
+        Ok(format!("{request} via {via}{level}{token}"))
+    }
+
+    /// Builds the script line for a read at the operation's consistency level.
+    fn reading(&self, operation: &ClientOperation, side: Client) -> String {
+        let level = self.level(operation);
+        self.read_line(&format!(" via {}{level}", self.via(side)))
+    }
+
+    pub(super) fn read_line(&self, rest: &str) -> String {
+        let key = &self.scenario().data.key;
+        match self.is_split() {
+            true => format!("scan prefix={key}:{rest}"),
+            false => format!("get {key}{rest}"),
+        }
+    }
+
+    /// Returns the `read=` or `write=` option for an operation, or an empty string if it uses the cluster's default
+    /// consistency level.
+    fn level(&self, operation: &ClientOperation) -> String {
+        let level = self.design.level(&operation.name);
+        let is_read = operation.kind == OperationKind::Read;
+        let usual = match self.design.is_agreed() {
+            true => "serial",
+            false => usual_level(self.design, is_read),
+        };
+        if usual == level {
+            return String::new();
+        }
+        format!(" {}={level}", if is_read { "read" } else { "write" })
+    }
+
+    /// Runs a complete operation for one client, including any preceding read, and returns the response.
+    pub(super) fn do_one(
+        &mut self,
+        operation: &ClientOperation,
+        side: Client,
+        want: WantedAnswer,
+    ) -> Result<String, ScriptError> {
+        self.do_word(operation, self.word(side), side, want)
+    }
+
+    pub(super) fn do_word(
+        &mut self,
+        operation: &ClientOperation,
+        word: &str,
+        side: Client,
+        want: WantedAnswer,
+    ) -> Result<String, ScriptError> {
+        let seen = self.look(operation.kind, word, side, want)?;
+        match self.line(operation, word, side, seen.as_ref()) {
+            Ok(line) => self.wanted(operation.kind, &line, want),
+            Err(refused) => Ok(refused),
+        }
+    }
+
+    fn wanted(
+        &mut self,
+        kind: OperationKind,
+        line: &str,
+        want: WantedAnswer,
+    ) -> Result<String, ScriptError> {
+        match want {
+            WantedAnswer::Any => self.play.ask(line),
+            WantedAnswer::Success => {
+                let right = match kind {
+                    OperationKind::Read => &self.scenario().data.first,
+                    _ => "ok",
+                };
+                self.play.claim(line, right, is_served)
+            }
+            WantedAnswer::Conflict => self
+                .play
+                .claim(line, "error conflict", |told| !is_success(told)),
+            WantedAnswer::Refusal => self
+                .play
+                .claim(line, "error unavailable", |told| !is_success(told)),
+        }
+    }
+
+    /// Runs the operation on both clients concurrently, so that both read before either writes. Returns both responses.
+    pub(super) fn race(
+        &mut self,
+        operation: &ClientOperation,
+        second: WantedAnswer,
+    ) -> Result<[String; 2], ScriptError> {
+        let sides = [Client::Near, Client::Far];
+        let mut lines = Vec::new();
+        for side in sides {
+            lines.push((
+                side,
+                self.look(operation.kind, self.word(side), side, WantedAnswer::Any)?,
+            ));
+        }
+        let mut told = [String::new(), String::new()];
+        for (side, seen) in &lines {
+            match self.line(operation, self.word(*side), *side, seen.as_ref()) {
+                Ok(line) => self
+                    .play
+                    .act(&format!("start {}: {line}", self.name(*side)))?,
+                Err(refused) => told[*side as usize] = refused,
+            }
+        }
+        for side in sides {
+            if told[side as usize].is_empty() {
+                let line = format!("wait {}", self.name(side));
+                let first_won = side == Client::Far && is_success(&told[0]);
+                told[side as usize] = match (first_won, second) {
+                    (true, WantedAnswer::Conflict) => {
+                        self.play
+                            .claim(&line, "error conflict", |told| !is_success(told))?
+                    }
+                    _ => self.play.ask(&line)?,
+                };
+            }
+        }
+        Ok(told)
+    }
+
+    /// Reads the key from all replicas and asserts `holds` on the result. `right` is the expected output to show if the
+    /// assertion fails.
+    pub(super) fn look_at_all(
+        &mut self,
+        right: &str,
+        holds: impl FnOnce(&ReadAnswer) -> bool,
+    ) -> Result<ReadAnswer, ScriptError> {
+        let level = if self.design.is_agreed() {
+            ""
+        } else {
+            " read=all"
+        };
+        let line = self.read_line(&format!(" via {}{level}", self.cast.near));
+        let printed = self
+            .play
+            .claim(&line, right, |told| holds(&ReadAnswer(told.to_owned())))?;
+        Ok(ReadAnswer(printed))
+    }
+
+    /// Reads the key as one client and asserts `holds` on the result. `right` is the expected output to show if the
+    /// assertion fails.
+    pub(super) fn read(
+        &mut self,
+        operation: &ClientOperation,
+        side: Client,
+        right: &str,
+        holds: impl FnOnce(&ReadAnswer) -> bool,
+    ) -> Result<ReadAnswer, ScriptError> {
+        let line = self.reading(operation, side);
+        let printed = self
+            .play
+            .claim(&line, right, |told| holds(&ReadAnswer(told.to_owned())))?;
+        Ok(ReadAnswer(printed))
+    }
+}
