@@ -3,7 +3,7 @@
 use kvorum_lessons::exercise::overview;
 use kvorum_lessons::hunt;
 
-use super::expand::Place;
+use super::place::Place;
 use crate::BookError;
 
 /// Renders a lesson's exercises and bug hunts, with their difficulty, duration and start commands.

@@ -1,16 +1,19 @@
 //! Expands Kvorum's directives in a page, line by line. Ordinary code fences are left unchanged.
 
 use std::collections::BTreeMap;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 
 use kvorum::live::read_text;
+use kvorum_stage::AskedLine;
 use kvorum_stage::guesses::LabGuesses;
 
 use super::directive::{Arguments, Directive, Fence, on_line};
 use super::lab::{self, Lab, Pictures};
+use super::lesson_files::{LESSON_BYTES_MAX, lesson_text, read_lesson};
 use super::measured::Measured;
+use super::place::Place;
 use super::tabs::Tab;
-use super::{Tally, exercises, figures, poll, quiz, reading_time, source, tabs, toy};
+use super::{exercises, figures, poll, quiz, reading_time, source, tabs, toy};
 use crate::{BookError, WhiteboardDiagram};
 
 /// Directives that mdBook handles itself.
@@ -43,9 +46,6 @@ const DIRECTIVES: [&str; 14] = [
 /// The opening of a `#measured` directive, which can appear anywhere in a line.
 const MEASURED: &str = "{{#measured ";
 
-/// The maximum size of a lesson file, in bytes.
-const LESSON_BYTES_MAX: usize = 1 << 24;
-
 /// The maximum depth of nested `#lesson` includes.
 const NESTING_MAX: usize = 4;
 
@@ -61,6 +61,14 @@ struct LabText<'a> {
     path: &'a str,
 }
 
+/// Totals collected from the labs of one build.
+#[derive(Debug, Default)]
+pub(crate) struct Tally {
+    pub(crate) asked: Vec<AskedLine>,
+    pub(crate) labs: usize,
+    pub(crate) expectations: usize,
+}
+
 /// The state shared while expanding all pages of a book.
 #[derive(Debug)]
 pub(crate) struct Expansion {
@@ -70,23 +78,6 @@ pub(crate) struct Expansion {
     guesses: BTreeMap<String, LabGuesses>,
     figures: Measured,
     depth: usize,
-}
-
-/// A source location for error messages.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Place<'a> {
-    pub(crate) file: &'a str,
-    pub(crate) line: usize,
-}
-
-impl Place<'_> {
-    pub(crate) fn error(&self, message: impl Into<String>) -> BookError {
-        BookError::Page {
-            file: self.file.into(),
-            line: self.line,
-            message: message.into(),
-        }
-    }
 }
 
 impl Expansion {
@@ -385,29 +376,6 @@ impl Expansion {
         let text = lesson_text(place, &self.lessons, path)?;
         Ok((path.clone(), text))
     }
-}
-
-/// The text of a file in `lessons/`.
-pub(super) fn lesson_text(
-    place: Place<'_>,
-    lessons: &Path,
-    path: &str,
-) -> Result<String, BookError> {
-    read_lesson(lessons, path).map_err(|wrong| place.error(wrong))
-}
-
-fn read_lesson(lessons: &Path, path: &str) -> Result<String, String> {
-    if !is_inside(path) {
-        return Err(format!("'{path}' is outside the lessons folder"));
-    }
-    read_text(&lessons.join(path), LESSON_BYTES_MAX)
-        .map_err(|wrong| format!("cannot read lessons/{path}: {wrong}"))
-}
-
-/// Returns whether `path` is relative and can't escape its base directory.
-fn is_inside(path: &str) -> bool {
-    let mut parts = Path::new(path).components();
-    parts.all(|part| matches!(part, Component::Normal(_)))
 }
 
 fn push_line(out: &mut String, line: &str) {

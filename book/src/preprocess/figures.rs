@@ -6,7 +6,7 @@ use kvorum_quiz::simulate::SimulationReport;
 use kvorum_stage::html::escape;
 use kvorum_stage::steps::figure;
 
-use super::expand::Place;
+use super::place::Place;
 use crate::BookError;
 
 /// The command that produces the simulation results shown in the book.

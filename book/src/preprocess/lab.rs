@@ -7,7 +7,7 @@ use kvorum_stage::guesses::LabGuesses;
 use kvorum_stage::html::{escape, prose};
 use kvorum_stage::steps::{figure, highlighted, steps_html};
 
-use super::expand::Place;
+use super::place::Place;
 use crate::BookError;
 
 /// The prefix of a script line that only makes an assertion.

@@ -9,8 +9,9 @@ use kvorum_quiz::number_in;
 use kvorum_stage::html::escape;
 
 use super::directive::Arguments;
-use super::expand::{Place, lesson_text};
 use super::lab::labelled;
+use super::lesson_files::lesson_text;
+use super::place::Place;
 use crate::BookError;
 
 /// A cache of lab results, so that each lab runs only once however often it is quoted.

@@ -28,7 +28,9 @@ mod exercises;
 mod expand;
 mod figures;
 mod lab;
+mod lesson_files;
 mod measured;
+mod place;
 mod poll;
 mod quiz;
 mod reading_time;
@@ -37,6 +39,7 @@ mod tabs;
 mod toy;
 
 pub use directive::{Arguments, Directive, on_line as directive_on};
+pub(crate) use expand::Tally;
 pub use source::source_lines;
 
 use std::cell::RefCell;
@@ -44,7 +47,6 @@ use std::io::{Read, Write};
 use std::path::PathBuf;
 use std::rc::Rc;
 
-use kvorum_stage::AskedLine;
 use mdbook_preprocessor::book::{Book, Chapter};
 use mdbook_preprocessor::errors::Result as MdResult;
 use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
@@ -59,14 +61,6 @@ pub(crate) enum Face {
     Plain,
     /// Served by `kvorum learn`, which handles the API calls and stores answers in the progress database.
     Live,
-}
-
-/// Totals collected from the labs of one build.
-#[derive(Debug, Default)]
-pub(crate) struct Tally {
-    pub(crate) asked: Vec<AskedLine>,
-    pub(crate) labs: usize,
-    pub(crate) expectations: usize,
 }
 
 /// The `kvorum` preprocessor declared in `book.toml`.

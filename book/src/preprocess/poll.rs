@@ -10,7 +10,7 @@
 use kvorum_quiz::{Bank, PollRound};
 use kvorum_stage::html::{escape, prose};
 
-use super::expand::Place;
+use super::place::Place;
 use crate::BookError;
 
 /// The reply to either answer in a lesson's opening vote.

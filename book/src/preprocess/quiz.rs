@@ -6,7 +6,7 @@ use kvorum_stage::PAGE_SEED;
 use kvorum_stage::html::{escape, prose};
 use kvorum_stage::steps::highlighted;
 
-use super::expand::Place;
+use super::place::Place;
 use crate::BookError;
 
 /// Renders the quiz questions for a lesson's page as HTML.

@@ -3,7 +3,7 @@
 use kvorum_stage::html::escape;
 
 use super::directive::Arguments;
-use super::expand::Place;
+use super::place::Place;
 use crate::BookError;
 
 /// The maximum number of lines in an excerpt, which keeps excerpts focused.

@@ -1,5 +1,7 @@
 use std::path::Path;
 
+use kvorum_stage::AskedLine;
+
 use super::*;
 
 fn expand(text: &str) -> Result<String, String> {

@@ -6,8 +6,8 @@ use kvorum_stage::html::escape;
 use serde_json::{Value, json};
 
 use super::directive::Arguments;
-use super::expand::Place;
 use super::lab;
+use super::place::Place;
 use crate::BookError;
 
 /// The number of steps to simulate, chosen so that the LSM tree has several levels to show.

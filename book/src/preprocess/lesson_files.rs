@@ -1,0 +1,34 @@
+//! Reads the files in `lessons/` that directives refer to.
+
+use std::path::{Component, Path};
+
+use kvorum::live::read_text;
+
+use super::place::Place;
+use crate::BookError;
+
+/// The maximum size of a lesson file, in bytes.
+pub(super) const LESSON_BYTES_MAX: usize = 1 << 24;
+
+/// The text of a file in `lessons/`.
+pub(super) fn lesson_text(
+    place: Place<'_>,
+    lessons: &Path,
+    path: &str,
+) -> Result<String, BookError> {
+    read_lesson(lessons, path).map_err(|wrong| place.error(wrong))
+}
+
+pub(super) fn read_lesson(lessons: &Path, path: &str) -> Result<String, String> {
+    if !is_inside(path) {
+        return Err(format!("'{path}' is outside the lessons folder"));
+    }
+    read_text(&lessons.join(path), LESSON_BYTES_MAX)
+        .map_err(|wrong| format!("cannot read lessons/{path}: {wrong}"))
+}
+
+/// Returns whether `path` is relative and can't escape its base directory.
+fn is_inside(path: &str) -> bool {
+    let mut parts = Path::new(path).components();
+    parts.all(|part| matches!(part, Component::Normal(_)))
+}
