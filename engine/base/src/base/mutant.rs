@@ -1,5 +1,5 @@
 //! Injected bugs (mutants), which tests enable by name. They prove that the checkers detect the failures they were
-//! written for, and the course uses them as debugging exercises. See `node/planted` for where each bug is injected.
+//! written for, and the course uses them as debugging exercises. See `node/dispatcher/injected_bugs.rs` for where each bug is injected.
 
 macro_rules! mutants {
     ($($(#[doc = $doc:literal])+ $variant:ident = $name:literal, $breaks:literal;)+) => {

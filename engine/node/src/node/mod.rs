@@ -4,35 +4,24 @@
 //! completions and timers. The outputs are replies, messages, storage operations and timers. The node never reads a
 //! clock, generates a random number, starts a thread or touches a disk.
 //!
-//! A node consists of components. Each has its own folder or file with its state, messages, pending work and tests. A
-//! component gets its inputs through `receive`, `on_stored` and `on_alarm`, and works on the shared `context`.
-//! Components interact by calling each other or by raising a `PartEvent`.
+//! The source is arranged in layers. A layer imports only from the layers above it in this table, and one protocol
+//! never imports another. The crate's `tests/layers.rs` enforces both rules.
 //!
-//! | Component | Responsibility |
+//! | Folder | Contents |
 //! |---|---|
-//! | `node`, `request` | dispatches inputs and client requests to the other components |
-//! | `write` | coordinates writes or forwards them to a replica; finds fallback nodes |
-//! | `read` | coordinates reads: digests, hedged requests, read repair, session tokens |
-//! | `scan` | range scans across all nodes |
-//! | `hints` | hinted handoff: stores and replays hints |
-//! | [`paxos`] | compare-and-set on registers |
-//! | `repair` | anti-entropy with Merkle trees; streaming for rebuilds and topology changes |
-//! | [`purge`] | decides when a tombstone can be removed safely |
-//! | [`topology`] | membership, key placement and topology changes |
-//! | `gossip` | drives the failure detector |
-//! | `replica` | executes storage operations on the local disk |
-//! | `whole` | runs a custom node in place of all other components |
+//! | `types` | requests, consistency levels ([`level`]), tables ([`table`]), settings, the topology view, register state |
+//! | `replica` | the [`Replica`], which executes storage operations on the local disk and maintains the Merkle trees |
+//! | `messages` | every [`Message`] between nodes, and the wire format |
+//! | `context` | what the protocols share: the outbox, timers, the clock, a key's replicas and their quorums |
+//! | `protocols/leaderless` | quorum reads and writes, scans, hinted handoff, anti-entropy, and the tombstone [`purge`] |
+//! | `protocols/paxos` | compare-and-set on registers ([`paxos`]) |
+//! | `protocols/topology` | membership, key placement and topology changes ([`topology`]) |
+//! | `protocols/gossip` | drives the failure detector |
+//! | `protocols/custom` | runs a custom node in place of all other protocols |
+//! | `dispatcher` | the [`Node`], which admits requests and passes each input to a protocol |
 //!
-//! | Shared module | Contents |
-//! |---|---|
-//! | `context` | the node's identity, settings and outbox |
-//! | `ownership`, `quorums`, [`level`] | a key's replicas, and which responses form a quorum |
-//! | `clock` | the current time, corrected for clock skew; timestamps |
-//! | `repair_epoch`, `intake` | validation of cells received from peers |
-//! | `remove` | the read that precedes a delete |
-//! | `planted` | hooks for injected bugs |
-//! | `wire` | message serialization |
-//! | [`table`], `settings`, `stats` | tables, settings, counters |
+//! To add a protocol, give it a folder under `protocols`, variants of `Message`, `NodeTimer` and `Continuation`, and
+//! the matching arms in the dispatcher.
 //!
 //! This is the path of a write when the client contacts one of the key's replicas:
 //!
@@ -57,65 +46,45 @@
 //! - It tags each outgoing message with the value that [`Node::epoch`] returns after the node has handled the input
 //!   that produced the message.
 
-mod clock;
-#[doc(hidden)]
-pub mod contents;
 mod context;
-mod gossip;
-mod hints;
-mod intake;
-mod io;
-pub mod level;
-mod message;
-#[expect(clippy::module_inception, reason = "the node itself, among its parts")]
-mod node;
-mod operations;
-mod ownership;
-pub mod paxos;
-mod peers;
-mod pending;
-mod planted;
-pub mod purge;
-mod quorums;
-mod read;
-mod remove;
-mod repair;
-mod repair_epoch;
+mod deprecated;
+mod dispatcher;
+mod messages;
+mod protocols;
 mod replica;
-mod request;
-mod requests;
-mod scan;
-mod settings;
-mod stats;
-pub mod table;
 #[cfg(test)]
 mod tests;
-pub mod topology;
-mod whole;
-mod wire;
-mod write;
+mod types;
 
-pub use clock::TimeMessage;
-pub use hints::{HintMessage, HintStore, HintWindow};
-pub use io::{AdminCommand, Answer, Input, Outbox, Output, Page, Promise, Request, RequestKind};
-pub use level::Level;
-pub use message::Message;
-pub use node::{Boot, Node, Parts};
-pub use paxos::{Acceptor, Ballot, Condition, Edit, PaxosMessage, RegisterState};
-pub use read::{ReadMessage, ReadPart, ReadReply, ResolveRead};
-pub use remove::{Learnt, Removal};
-pub use repair::{RepairMessage, RepairStats, Streams};
+pub use context::{AdminCommand, Input, Outbox, Output};
+#[allow(deprecated)]
+pub use deprecated::{FORWARD_PATIENCE, Forest, read_floor};
+pub use dispatcher::{Boot, Node, Parts};
+pub use messages::{
+    HintMessage, Message, PaxosMessage, ReadMessage, ReadPart, ReadReply, RepairMessage,
+    ScanMessage, TimeMessage, TopologyMessage, WIRE_VERSION, WriteMessage,
+};
+pub use protocols::custom::{NodeAction, OwnNode, WHOLE_TIMER};
+pub use protocols::leaderless::{HintStore, HintWindow, RepairStats, ResolveRead, Streams};
 pub use replica::{
-    Content, DiffRows, Disk, Forest, Hint, HintCount, Hinted, KeyDigest, Keyspace, MerkleTree,
+    Content, DiffRows, Disk, Hint, HintCount, Hinted, KeyDigest, Keyspace, MerkleTree, MerkleTrees,
     OwnerGroup, PlaceByPlace, Recovered, RegisterOp, Replica, StoreOp, StoreResult, StreamProgress,
-    StreamWhy, TreeOp, TreeResult, TreeRow, Writer, read_acceptor, read_cell, read_floor,
+    StreamWhy, TreeOp, TreeResult, TreeRow, Writer, read_acceptor, read_cell, read_low_water_mark,
     read_topology, scan_acceptors, scan_cells,
 };
-pub use scan::ScanMessage;
-pub use settings::{Hedge, Hints, Purge, Quorum, ReadRepair, Reads, Settings};
-pub use stats::{HotKeys, Stats};
-pub use table::{MergeValues, Policy, StampedBy, Table, TableId, Tables, client_key, full_key};
-pub use topology::{Shape, TopologyMessage};
-pub use whole::{Deed, OwnNode, WHOLE_TIMER};
-pub use wire::WIRE_VERSION;
-pub use write::{FORWARD_PATIENCE, StampedWrite, WriteChange, WriteMessage};
+#[allow(deprecated)]
+pub use types::Shape;
+pub use types::{
+    Acceptor, Answer, Ballot, Condition, Edit, FORWARD_TIMEOUT, Hedge, Hints, HotKeys, Learnt,
+    Level, MergeValues, Page, Policy, Promise, Purge, Quorum, ReadRepair, Reads, RegisterState,
+    Removal, Request, RequestKind, Settings, StampedBy, StampedWrite, Stats, Table, TableId,
+    Tables, TopologyView, WriteChange, client_key, full_key,
+};
+
+#[allow(deprecated)]
+pub use deprecated::Deed;
+#[doc(hidden)]
+pub use messages::contents;
+pub use protocols::leaderless::purge;
+pub use protocols::{paxos, topology};
+pub use types::{level, table};

@@ -6,15 +6,14 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::Replica;
-use super::cells::{self, StoredCell};
-use super::forest::{Forest, PlaceByPlace};
-use super::hints::{self, HintCount, HintIndex};
+use super::cells::StoredCell;
+use super::hints::{HintCount, HintIndex};
 use super::keyspace::{HINTS, Keyspace, METADATA, REGISTERS, is_cell};
-use super::metadata::{IDENTITY, LIFE, Metadata};
+use super::merkle::{MerkleTrees, PlaceByPlace};
+use super::metadata::{IDENTITY, INCARNATION, Metadata};
 use super::op::{Content, StoreOp};
-use super::registers;
 use super::result::StoreResult;
+use super::{Replica, cells, hints, registers};
 use crate::causal::Stamp;
 use crate::storage::{Store, WriteBatch};
 use crate::{Error, NodeId, Result};
@@ -28,10 +27,10 @@ pub struct Recovered {
     pub cells: u64,
     /// The number and size of the stored hints for each target.
     pub hints: BTreeMap<NodeId, HintCount>,
-    /// The repair epoch last stored by [`StoreOp::SetRepairEpoch`](super::StoreOp::SetRepairEpoch), or 0 if none was
+    /// The repair epoch last stored by [`StoreOp::SetRepairEpoch`], or 0 if none was
     /// stored.
     pub repair_epoch: u64,
-    /// The rebuild status last stored by [`StoreOp::SetContent`](super::StoreOp::SetContent). `None` if the disk is
+    /// The rebuild status last stored by [`StoreOp::SetContent`]. `None` if the disk is
     /// blank, because it is new or replaces a lost disk.
     pub content: Option<Content>,
     /// The starting epoch of the last topology change for which this node received all of its ranges, or 0 if there is
@@ -40,7 +39,7 @@ pub struct Recovered {
     /// The progress of each peer's stream: the starting epoch of the topology change, and the last key received (`None`
     /// if the stream is complete).
     pub progress: BTreeMap<NodeId, (u64, Option<Bytes>)>,
-    /// The incarnation that last used this disk, as recorded by [`Replica::begin_life`].
+    /// The incarnation that last used this disk, as recorded by [`Replica::begin_incarnation`].
     pub life: Option<u32>,
     /// The key-value pairs that a [custom node](crate::node::OwnNode) saved, in key order.
     pub saved: Vec<(Bytes, Bytes)>,
@@ -50,7 +49,7 @@ impl Replica {
     /// Opens the replica of node `id` on `store`, scanning the entire store once to recover its state.
     ///
     /// # Errors
-    /// Returns [`Error::Corruption`](crate::Error::Corruption) if stored data is malformed.
+    /// Returns [`Error::Corruption`] if stored data is malformed.
     pub fn open(
         store: impl Into<Arc<Store>>,
         id: NodeId,
@@ -58,7 +57,7 @@ impl Replica {
     ) -> Result<(Self, Recovered)> {
         let store = store.into();
         let Survey {
-            forest,
+            trees,
             hints,
             mut metadata,
             mut found,
@@ -69,16 +68,16 @@ impl Replica {
             )));
         }
         (found.repair_epoch, found.content) = (metadata.repair_epoch, metadata.content);
-        (found.moved, found.life) = (metadata.moved, metadata.life);
+        (found.moved, found.life) = (metadata.moved, metadata.incarnation);
         found.progress.clone_from(&metadata.progress);
         found.saved = core::mem::take(&mut metadata.saved);
         let dropping = metadata.dropping;
         let mut replica = Self {
             durable: store.snapshot()?,
-            shape_before: None,
+            view_before: None,
             store,
             keys,
-            forest,
+            trees,
             diff: Box::new(PlaceByPlace),
             hints,
             metadata,
@@ -88,7 +87,7 @@ impl Replica {
             tail: VecDeque::new(),
         };
         if dropping {
-            replica.drop_strangers()?;
+            replica.clean_up()?;
             found.hints = replica.hint_counts();
         }
         Ok((replica, found))
@@ -99,9 +98,9 @@ impl Replica {
     ///
     /// # Errors
     /// Returns an error if the write or the fsync fails.
-    pub fn begin_life(&mut self, life: u32) -> Result<()> {
-        self.batch.put(IDENTITY, self.forest.here().0.to_be_bytes());
-        self.batch.put(LIFE, life.to_be_bytes());
+    pub fn begin_incarnation(&mut self, incarnation: u32) -> Result<()> {
+        self.batch.put(IDENTITY, self.trees.here().0.to_be_bytes());
+        self.batch.put(INCARNATION, incarnation.to_be_bytes());
         self.commit()?;
         self.sync()
     }
@@ -111,11 +110,11 @@ impl Replica {
     /// Rolls the replica back to its state at the last successful fsync.
     pub(super) fn forget_undurable(&mut self) -> Result<()> {
         self.store.return_to(&self.durable)?;
-        if let Some(shape) = self.shape_before.take() {
-            self.keys = self.keys.shaped(shape);
+        if let Some(view) = self.view_before.take() {
+            self.keys = self.keys.with_topology_view(view);
         }
-        let survey = Survey::of(&self.store, self.forest.here(), &self.keys)?;
-        (self.forest, self.hints, self.metadata) = (survey.forest, survey.hints, survey.metadata);
+        let survey = Survey::of(&self.store, self.trees.here(), &self.keys)?;
+        (self.trees, self.hints, self.metadata) = (survey.trees, survey.hints, survey.metadata);
         Ok(())
     }
 
@@ -135,7 +134,7 @@ impl Replica {
 
 /// The state that a replica keeps in memory, rebuilt by scanning the entire store.
 struct Survey {
-    forest: Forest,
+    trees: MerkleTrees,
     hints: HintIndex,
     metadata: Metadata,
     /// The recovered state, except for the fields that the caller fills in from `metadata`.
@@ -144,7 +143,7 @@ struct Survey {
 
 impl Survey {
     fn of(store: &Store, id: NodeId, keys: &Keyspace) -> Result<Self> {
-        let (mut forest, mut hints) = (Forest::new(id), HintIndex::default());
+        let (mut trees, mut hints) = (MerkleTrees::new(id), HintIndex::default());
         let (mut metadata, mut found) = (Metadata::default(), Recovered::default());
         let mut range = store.range(Bound::Unbounded, Bound::Unbounded)?;
         while let Some((key, value)) = range.next()? {
@@ -156,20 +155,20 @@ impl Survey {
                     found.stamp = found.stamp.max(hint.cell.stamp());
                 }
                 Some(&METADATA) => metadata.take(key, value)?,
-                Some(&REGISTERS) => registers::add_to_trees(&mut forest, keys, &key[1..], value)?,
+                Some(&REGISTERS) => registers::add_to_trees(&mut trees, keys, &key[1..], value)?,
                 _ if is_cell(key) => {
                     let held = StoredCell::of(value)?;
-                    forest.apply(keys, key, None, held.digest);
+                    trees.apply(keys, key, None, held.digest);
                     found.stamp = found.stamp.max(held.cell.stamp());
                     found.cells += 1;
                 }
-                // Skip the remaining record kinds, such as registers, which recovery doesn't need.
+                // Skip keys with an unknown prefix.
                 _ => {}
             }
         }
         found.hints = hints.counts();
         Ok(Self {
-            forest,
+            trees,
             hints,
             metadata,
             found,
@@ -177,19 +176,19 @@ impl Survey {
     }
 }
 
-/// Builds the Merkle trees from scratch by scanning all cells in the store.
-pub(super) fn plant(store: &Store, keys: &Keyspace, here: NodeId) -> Result<Forest> {
-    let mut forest = Forest::new(here);
+/// Builds the Merkle trees from scratch by scanning all cells and registers in the store.
+pub(super) fn build_trees(store: &Store, keys: &Keyspace, here: NodeId) -> Result<MerkleTrees> {
+    let mut trees = MerkleTrees::new(here);
     let mut range = cells::range(store, Bound::Unbounded, Bound::Unbounded)?;
     while let Some((key, value)) = range.next()? {
-        forest.apply(keys, key, None, StoredCell::of(value)?.digest);
+        trees.apply(keys, key, None, StoredCell::of(value)?.digest);
     }
     let mut range = store.range(
         Bound::Included(&[REGISTERS]),
         Bound::Excluded(&[REGISTERS + 1]),
     )?;
     while let Some((key, value)) = range.next()? {
-        registers::add_to_trees(&mut forest, keys, &key[1..], value)?;
+        registers::add_to_trees(&mut trees, keys, &key[1..], value)?;
     }
-    Ok(forest)
+    Ok(trees)
 }

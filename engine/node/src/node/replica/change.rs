@@ -3,16 +3,16 @@
 
 use bytes::Bytes;
 
-use super::Replica;
-use super::cells::{self, StoredCell};
-use super::hints::{self, HintCount};
-use super::metadata::{CONTENT, OWN, REPAIR_EPOCH, content_byte};
+use super::cells::StoredCell;
+use super::hints::HintCount;
+use super::metadata::{CONTENT, CUSTOM_NODE, REPAIR_EPOCH, content_byte};
 use super::op::{Content, Disk, Hinted, Writer};
+use super::removal::remove;
 use super::result::StoreResult;
+use super::{Replica, cells, hints};
 use crate::base::time::Wall;
 use crate::causal::{Cell, Context, Merged, Version, VersionVector};
-use crate::node::remove::{Removal, remove};
-use crate::node::table::Policy;
+use crate::node::types::{Policy, Removal};
 use crate::storage::{Durability, WriteBatch};
 use crate::{Error, NodeId, Result, crdt};
 
@@ -264,7 +264,7 @@ impl Replica {
     }
 
     pub(super) fn save(&mut self, key: &[u8], value: &[u8]) -> Result<(StoreResult, Disk)> {
-        self.batch.put([OWN, key].concat(), value);
+        self.batch.put([CUSTOM_NODE, key].concat(), value);
         self.commit()?;
         Ok((StoreResult::Done, Disk::Dirty))
     }
@@ -304,7 +304,7 @@ impl Replica {
                 self.committed_with(bug);
             }
             for StagedChange { key, old, new } in &self.staged {
-                self.forest.apply(&self.keys, key, *old, *new);
+                self.trees.apply(&self.keys, key, *old, *new);
             }
         }
         self.unstage();

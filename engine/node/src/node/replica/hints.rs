@@ -138,7 +138,7 @@ pub(super) fn decode(number: u64, value: &[u8]) -> Result<Hint> {
     })
 }
 
-/// Reads the next batch of hints for `target`. Implements [`StoreOp::Hints`](super::StoreOp::Hints).
+/// Reads the next batch of hints for `target`. Implements [`StoreOp::Hints`](crate::node::StoreOp::Hints).
 pub(super) fn read(
     store: &Store,
     target: NodeId,

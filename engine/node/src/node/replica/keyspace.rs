@@ -3,28 +3,31 @@
 
 use std::sync::Arc;
 
-use super::planted;
 use crate::base::hash::hash64;
 use crate::base::mutant::Mutant;
 use crate::causal::Resolve;
-use crate::node::table::{Policy, Tables, client_key};
-use crate::node::topology::Shape;
+use crate::node::types::{Policy, Tables, TopologyView, client_key};
 use crate::ring::{Placement, Ring};
 use crate::{Error, NodeId, Result};
 
+use super::injected_bugs;
+
 /// The lowest key prefix byte of the replica's internal records. Lower prefix bytes are table ids.
 pub(super) const RECORDS: u8 = 0xf0;
+
 /// The key prefix byte of stored hints.
 pub(super) const HINTS: u8 = 0xf1;
+
 /// The key prefix byte of stored Paxos acceptor state.
-pub(in crate::node) const REGISTERS: u8 = 0xf3;
+pub(crate) const REGISTERS: u8 = 0xf3;
+
 /// The key prefix byte of the replica's metadata records.
 pub(super) const METADATA: u8 = 0xf2;
 
 /// Maps a full key to its table, replicas and conflict policy. The results depend only on the key, not on stored data.
 #[derive(Clone, Debug)]
 pub struct Keyspace {
-    shape: Shape,
+    view: TopologyView,
     pub(super) tables: Arc<Tables>,
     pub(super) mutant: Option<Mutant>,
 }
@@ -35,25 +38,25 @@ impl Keyspace {
     #[must_use]
     pub fn new(placement: Arc<dyn Placement>, tables: Arc<Tables>, mutant: Option<Mutant>) -> Self {
         Self {
-            shape: Shape::founding(placement),
+            view: TopologyView::founding(placement),
             tables,
             mutant,
         }
     }
 
-    /// Returns a copy of this keyspace that uses the topology `shape`.
+    /// Returns a copy of this keyspace that uses the topology `view`.
     #[must_use]
-    pub fn shaped(&self, shape: Shape) -> Self {
+    pub fn with_topology_view(&self, view: TopologyView) -> Self {
         Self {
-            shape,
+            view,
             ..self.clone()
         }
     }
 
     /// Returns the current topology, including the placement of keys on replicas.
     #[must_use]
-    pub fn shape(&self) -> &Shape {
-        &self.shape
+    pub fn topology_view(&self) -> &TopologyView {
+        &self.view
     }
 
     fn replication(&self, key: &[u8]) -> usize {
@@ -62,19 +65,19 @@ impl Keyspace {
 
     /// Returns whether `node` is a current or pending replica of the key.
     pub(super) fn holds(&self, node: NodeId, key: &[u8]) -> bool {
-        self.shape.holds(node, key, self.replication(key))
+        self.view.holds(node, key, self.replication(key))
     }
 
     /// Returns whether `node` is a current replica of the key.
     pub(super) fn owns(&self, node: NodeId, key: &[u8]) -> bool {
-        self.shape
+        self.view
             .owners_of(key, self.replication(key))
             .contains(&node)
     }
 
     /// Returns whether `node` is a pending replica of the key but not a current one.
     pub(super) fn gains(&self, node: NodeId, key: &[u8]) -> bool {
-        self.shape.gains(node, key, self.replication(key))
+        self.view.gains(node, key, self.replication(key))
     }
 
     /// Replaces the table definitions.
@@ -103,25 +106,25 @@ impl Keyspace {
     /// Returns the resolver that decides which of the key's concurrent versions are kept.
     #[must_use]
     pub fn resolve(&self, key: &[u8]) -> &dyn Resolve {
-        planted::resolve(self.mutant, self.tables.resolve(key))
+        injected_bugs::resolve(self.mutant, self.tables.resolve(key))
     }
 
     /// Returns the key's replication factor.
     #[must_use]
     pub fn copies(&self, key: &[u8]) -> usize {
-        self.shape.copies(key, self.replication(key))
+        self.view.copies(key, self.replication(key))
     }
 
     /// Returns the key's replicas, primary replica first.
     #[must_use]
     pub fn owners(&self, key: &[u8]) -> Vec<NodeId> {
-        self.shape.owners.owners(placed(key), self.copies(key))
+        self.view.owners.owners(placed(key), self.copies(key))
     }
 
     /// Returns the ring and the key's segment, which is the index of the token that owns the key. All keys in a segment
     /// have the same replicas. Returns `None` if the placement is not a ring.
     pub(super) fn segment(&self, key: &[u8]) -> Option<(&Ring, usize)> {
-        let ring = self.shape.owners.as_ring()?;
+        let ring = self.view.owners.as_ring()?;
         let (position, tokens) = (hash64(placed(key)), ring.tokens());
         let first = tokens.partition_point(|(token, _)| token.0 < position);
         Some((ring, if first == tokens.len() { 0 } else { first }))
@@ -134,11 +137,11 @@ fn placed(key: &[u8]) -> &[u8] {
 }
 
 /// Returns the full key of a register, if `stored` is the stored key of one.
-pub(in crate::node) fn register_key(stored: &[u8]) -> Option<&[u8]> {
+pub(crate) fn register_key(stored: &[u8]) -> Option<&[u8]> {
     stored.strip_prefix(&[REGISTERS])
 }
 
 /// Returns whether a stored key holds a table's cell, as opposed to an internal record.
-pub(in crate::node) fn is_cell(key: &[u8]) -> bool {
+pub(crate) fn is_cell(key: &[u8]) -> bool {
     key.first().is_some_and(|table| *table < RECORDS)
 }

@@ -3,31 +3,40 @@
 use bytes::Bytes;
 
 use super::keyspace::METADATA;
-use super::moving::Progresses;
 use super::op::Content;
+use super::topology_change::Progresses;
 use crate::base::codec::Reader;
-use crate::node::paxos::Floor;
+use crate::node::types::LowWaterMark;
 use crate::storage::STORED_KEY_BYTES_MAX;
 use crate::{Error, NodeId, Result};
 
 pub(super) const REPAIR_EPOCH: &[u8] = &[METADATA, b'e'];
+
 pub(super) const CONTENT: &[u8] = &[METADATA, b'c'];
+
 /// The key of the latest topology document.
 pub(super) const TOPOLOGY: &[u8] = &[METADATA, b't'];
+
 /// The key of a marker that exists while the cleanup of keys that this node no longer replicates is unfinished.
 pub(super) const DROPPING: &[u8] = &[METADATA, b'd'];
+
 /// The key that stores the starting epoch of the last topology change whose ranges this node fully received.
 pub(super) const MOVED: &[u8] = &[METADATA, b'm'];
+
 /// The key prefix for the progress of a peer's stream. The peer's node id follows the prefix.
 pub(super) const PROGRESS: &[u8] = &[METADATA, b'p'];
-/// The key of the `Floor`, the low-water mark for erased registers.
-pub(super) const FLOOR: &[u8] = &[METADATA, b'f'];
+
+/// The key of the `LowWaterMark`, the low-water mark for erased registers.
+pub(super) const LOW_WATER_MARK: &[u8] = &[METADATA, b'f'];
+
 /// The key that stores the id of the node that this disk belongs to.
 pub(super) const IDENTITY: &[u8] = &[METADATA, b'i'];
+
 /// The key that stores the incarnation that last used this disk.
-pub(super) const LIFE: &[u8] = &[METADATA, b'l'];
+pub(super) const INCARNATION: &[u8] = &[METADATA, b'l'];
+
 /// The key prefix for values saved by a custom node. The custom node's own key follows the prefix.
-pub(super) const OWN: &[u8] = &[METADATA, b'o'];
+pub(super) const CUSTOM_NODE: &[u8] = &[METADATA, b'o'];
 
 /// An in-memory copy of the replica's metadata records.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -38,8 +47,8 @@ pub(super) struct Metadata {
     pub(super) moved: u64,
     pub(super) progress: Progresses,
     pub(super) identity: Option<NodeId>,
-    pub(super) life: Option<u32>,
-    pub(super) floor: Floor,
+    pub(super) incarnation: Option<u32>,
+    pub(super) low_water_mark: LowWaterMark,
     /// The key-value pairs saved by a custom node, in key order.
     pub(super) saved: Vec<(Bytes, Bytes)>,
 }
@@ -59,7 +68,7 @@ impl Metadata {
                     _ => return Err(damaged(key)),
                 });
             }
-            FLOOR => self.floor = Floor::decode(value)?,
+            LOW_WATER_MARK => self.low_water_mark = LowWaterMark::decode(value)?,
             DROPPING => self.dropping = true,
             MOVED => {
                 let number = value.try_into().map_err(|_| damaged(key))?;
@@ -69,13 +78,14 @@ impl Metadata {
                 let number = value.try_into().map_err(|_| damaged(key))?;
                 self.identity = Some(NodeId(u32::from_be_bytes(number)));
             }
-            LIFE => {
+            INCARNATION => {
                 let number = value.try_into().map_err(|_| damaged(key))?;
-                self.life = Some(u32::from_be_bytes(number));
+                self.incarnation = Some(u32::from_be_bytes(number));
             }
-            _ if key.starts_with(OWN) => {
+            _ if key.starts_with(CUSTOM_NODE) => {
                 let copy = Bytes::copy_from_slice;
-                self.saved.push((copy(&key[OWN.len()..]), copy(value)));
+                self.saved
+                    .push((copy(&key[CUSTOM_NODE.len()..]), copy(value)));
             }
             _ if key.starts_with(PROGRESS) => {
                 let number = key[PROGRESS.len()..].try_into().map_err(|_| damaged(key))?;

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!  StoreOp --> Replica --> one batch into the Store      cells under their keys, hints under f1, metadata under f2
-//!                 |------> Forest: three XORs per key    in-memory Merkle trees, rebuilt by a scan at startup
+//!                 |------> trees: three XORs per key     in-memory Merkle trees, rebuilt by a scan at startup
 //!                 '------> StoreResult, and whether an fsync is needed
 //! ```
 //!
@@ -23,18 +23,19 @@
 mod boot;
 mod cells;
 mod change;
-mod forest;
 mod hints;
+mod injected_bugs;
 mod keyspace;
+mod merkle;
 mod metadata;
-mod moving;
 mod op;
 mod pages;
-mod planted;
 mod registers;
+mod removal;
 mod result;
 #[cfg(test)]
 pub(super) mod tests;
+mod topology_change;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -43,38 +44,36 @@ use bytes::Bytes;
 
 use crate::base::time::Wall;
 use crate::causal::Cell;
+use crate::node::types::{Tables, TopologyView};
 use crate::storage::{Snapshot, Step, Store, WriteBatch};
-
-use super::table::Tables;
-use super::topology::Shape;
 use crate::{NodeId, Result};
-
-pub use boot::Recovered;
-pub use cells::{read_cell, scan_cells};
-pub(super) use forest::LeafSet;
-pub use forest::{DiffRows, Forest, Leaves, MerkleTree, OwnerGroup, PlaceByPlace, TreeRow};
-#[cfg(test)]
-pub(super) use forest::{FANOUT, leaf_of};
-pub use hints::HintCount;
-pub use keyspace::Keyspace;
-pub(super) use keyspace::register_key;
-pub(super) use keyspace::{REGISTERS, is_cell};
-pub use moving::read_topology;
-pub use op::{
-    Content, Disk, Hint, Hinted, KeyDigest, Page, RegisterOp, StoreOp, StreamProgress, StreamWhy,
-    TreeOp, TreeResult, Writer,
-};
-pub use registers::{read_acceptor, read_floor, scan_acceptors};
-pub use result::StoreResult;
-
 use cells::StoredCell;
 use change::StagedChange;
 use hints::HintIndex;
 use metadata::Metadata;
 use pages::KeysWanted;
 
+pub use boot::Recovered;
+pub use cells::{read_cell, scan_cells};
+pub use hints::HintCount;
+pub use keyspace::Keyspace;
+pub(crate) use keyspace::{REGISTERS, is_cell, register_key};
+pub use merkle::{
+    DiffRows, LeafSet, Leaves, MerkleTree, MerkleTrees, OwnerGroup, PlaceByPlace, TreeRow,
+};
+#[cfg(test)]
+pub use merkle::{FANOUT, leaf_of};
+pub use op::{
+    Content, Disk, Hint, Hinted, KeyDigest, Page, RegisterOp, StoreOp, StreamProgress, StreamWhy,
+    TreeOp, TreeResult, Writer,
+};
+pub use registers::{read_acceptor, read_low_water_mark, scan_acceptors};
+pub(crate) use removal::remove;
+pub use result::StoreResult;
+pub use topology_change::read_topology;
+
 /// The number of bytes that one background maintenance step of the store compacts.
-const UPKEEP_STEP_BYTES: u64 = 1 << 20;
+const MAINTENANCE_STEP_BYTES: u64 = 1 << 20;
 
 /// A node's local store, together with the in-memory state derived from it, such as Merkle trees and hint counts.
 #[derive(Debug)]
@@ -82,7 +81,7 @@ pub struct Replica {
     /// The storage engine. A live driver shares it with its flush and compaction threads.
     store: Arc<Store>,
     keys: Keyspace,
-    forest: Forest,
+    trees: MerkleTrees,
     /// The comparison that finds the Merkle tree branches and leaves that differ from a peer's.
     diff: Box<dyn DiffRows>,
     hints: HintIndex,
@@ -93,10 +92,10 @@ pub struct Replica {
     /// The most recently written keys, which the injected bug `stream-without-tail` omits from streams. Empty if that
     /// bug is off.
     tail: VecDeque<Bytes>,
-    /// A snapshot from the last successful fsync, to which the replica rolls back if an fsync fails. `shape_before`
+    /// A snapshot from the last successful fsync, to which the replica rolls back if an fsync fails. `view_before`
     /// holds the topology from that time if it has changed since.
     durable: Snapshot,
-    shape_before: Option<Shape>,
+    view_before: Option<TopologyView>,
 }
 
 impl Replica {
@@ -108,14 +107,14 @@ impl Replica {
 
     /// Returns the topology that this replica last stored.
     #[must_use]
-    pub fn shape(&self) -> &Shape {
-        self.keys.shape()
+    pub fn topology_view(&self) -> &TopologyView {
+        self.keys.topology_view()
     }
 
     /// Returns the Merkle trees over this replica's cells.
     #[must_use]
-    pub fn forest(&self) -> &Forest {
-        &self.forest
+    pub fn merkle_trees(&self) -> &MerkleTrees {
+        &self.trees
     }
 
     /// Returns all stored cells, in key order.
@@ -143,7 +142,7 @@ impl Replica {
         match Store::sync(&self.store) {
             Ok(()) => {
                 self.durable = self.store.snapshot()?;
-                self.shape_before = None;
+                self.view_before = None;
                 Ok(())
             }
             Err(error) => {
@@ -158,7 +157,7 @@ impl Replica {
     /// # Errors
     /// Returns the errors of [`Store::step`].
     pub fn maintain(&mut self) -> Result<Step> {
-        self.store.step(UPKEEP_STEP_BYTES)
+        self.store.step(MAINTENANCE_STEP_BYTES)
     }
 
     /// Executes `op` without an fsync, because the driver syncs once for a group of operations. If the store is
@@ -211,8 +210,8 @@ impl Replica {
             StoreOp::Purge(keys) => return self.purge(keys),
             StoreOp::SetRepairEpoch(epoch) => return self.set_repair_epoch(epoch),
             StoreOp::SetContent(content) => return self.set_content(content),
-            StoreOp::Adopt(shape) => return self.adopt(shape),
-            StoreOp::DropStrangers => return self.drop_strangers(),
+            StoreOp::Adopt(view) => return self.adopt(view),
+            StoreOp::DropStrangers => return self.clean_up(),
             StoreOp::Import(page, progress) => return self.import(page, progress),
             StoreOp::SetMoved(since) => return self.set_moved(since),
             StoreOp::Register(op) => return self.register(op),
@@ -234,7 +233,7 @@ impl Replica {
                 after,
                 keys_max,
                 now,
-            } => pages::dead(&self.store, after.as_deref(), keys_max, now)?,
+            } => pages::scan_deleted(&self.store, after.as_deref(), keys_max, now)?,
             StoreOp::Same { cells, now } => StoreResult::Same(self.same(&cells, now)?),
             StoreOp::Tree(op) => StoreResult::Tree(self.read_tree(op)?),
         };
@@ -275,23 +274,23 @@ impl Replica {
     }
 
     fn read_tree(&mut self, op: TreeOp) -> Result<TreeResult> {
-        let (store, keys, forest) = (&self.store, &self.keys, &mut self.forest);
+        let (store, keys, trees) = (&self.store, &self.keys, &mut self.trees);
         let diff = &mut *self.diff;
         Ok(match op {
             TreeOp::Roots {
                 peer,
                 after,
                 groups_max,
-            } => forest.roots_with(peer, after.as_ref(), groups_max),
+            } => trees.roots_with(peer, after.as_ref(), groups_max),
             TreeOp::Branches {
                 peer,
                 after,
                 upto,
                 theirs,
                 groups_max,
-            } => forest.branches_against(peer, (after, upto), theirs, groups_max),
-            TreeOp::Leaves { theirs, rows_max } => forest.leaves_against(theirs, rows_max, diff),
-            TreeOp::Differing { theirs } => TreeResult::Differing(forest.differing(theirs, diff)),
+            } => trees.branches_against(peer, (after, upto), theirs, groups_max),
+            TreeOp::Leaves { theirs, rows_max } => trees.leaves_against(theirs, rows_max, diff),
+            TreeOp::Differing { theirs } => TreeResult::Differing(trees.differing(theirs, diff)),
             TreeOp::Keys {
                 leaves,
                 after,
@@ -306,7 +305,7 @@ impl Replica {
                     keys_max,
                     looks_max,
                 };
-                pages::keys_in(store, keys, forest, &wanted)?
+                pages::keys_in(store, keys, trees, &wanted)?
             }
             TreeOp::Stream {
                 peer,

@@ -1,14 +1,13 @@
 //! The storage operations that a node issues, and the types that they take and return.
 
-use bytes::Bytes;
 use core::ops::Bound;
 
-use super::forest::{Leaves, OwnerGroup, TreeRow};
+use bytes::Bytes;
+
+use super::merkle::{Leaves, OwnerGroup, TreeRow};
 use crate::base::time::Wall;
 use crate::causal::{Actor, Cell, Context, Stamp, Token, VersionVector};
-use crate::node::paxos::{Acceptor, Ballot, Floor, RegisterState};
-use crate::node::remove::Removal;
-use crate::node::topology::Shape;
+use crate::node::types::{Acceptor, Ballot, LowWaterMark, RegisterState, Removal, TopologyView};
 use crate::{NodeId, crdt};
 
 /// The metadata of a write: its actor, timestamp, expiry time and idempotency key.
@@ -136,7 +135,7 @@ pub enum StoreOp {
     /// Persists whether the replica is complete or still rebuilding.
     SetContent(Content),
     /// Persists a new topology and switches to its key placement.
-    Adopt(Shape),
+    Adopt(TopologyView),
     /// Deletes the keys that this node no longer replicates. A member that missed a topology change converts them into
     /// hints for their new replicas.
     DropStrangers,
@@ -160,7 +159,7 @@ pub struct Page {
     /// The sender's Paxos acceptor state for each streamed register, in key order.
     pub registers: Vec<(Bytes, Acceptor)>,
     /// The sender's low-water mark for the registers that it has erased.
-    pub floor: Floor,
+    pub floor: LowWaterMark,
 }
 
 /// The progress of one peer's stream during a topology change.
@@ -262,7 +261,7 @@ pub struct Hinted {
     pub bytes: u64,
 }
 
-/// A read of the Merkle trees in the [`Forest`](super::Forest), or of the keys that they cover.
+/// A read of the Merkle trees in the [`MerkleTrees`](crate::node::MerkleTrees), or of the keys that they cover.
 #[derive(Clone, Debug)]
 pub enum TreeOp {
     /// Reads the root hashes of the replica groups that this node shares with `peer`.

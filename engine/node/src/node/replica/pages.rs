@@ -7,16 +7,15 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 
 use super::cells::{behind, dead_since, range};
-use super::forest::{Forest, LeafSet, Leaves, leaf_of};
 use super::keyspace::{Keyspace, RECORDS, REGISTERS, register_key};
+use super::merkle::{LeafSet, Leaves, MerkleTrees, leaf_of};
 use super::op::{KeyDigest, TreeResult};
 use super::registers::digest_of;
 use super::result::StoreResult;
 use crate::Result;
 use crate::base::time::Wall;
 use crate::causal::Cell;
-use crate::node::paxos::Acceptor;
-use crate::node::topology::is_log_key;
+use crate::node::types::{Acceptor, is_log_key};
 use crate::storage::Store;
 
 fn as_slice(bound: &Bound<Bytes>) -> Bound<&[u8]> {
@@ -29,16 +28,16 @@ fn as_slice(bound: &Bound<Bytes>) -> Bound<&[u8]> {
 
 /// The progress of a scan: the last key examined and the number of keys examined.
 #[derive(Default)]
-struct Stride {
+struct ScanCursor {
     last: Vec<u8>,
-    looks: usize,
+    examined: usize,
 }
 
-impl Stride {
-    fn look(&mut self, key: &[u8]) {
+impl ScanCursor {
+    fn examine(&mut self, key: &[u8]) {
         self.last.clear();
         self.last.extend_from_slice(key);
-        self.looks += 1;
+        self.examined += 1;
     }
 
     fn place(&self) -> Option<Bytes> {
@@ -46,7 +45,7 @@ impl Stride {
     }
 }
 
-/// Reads a page of cells in key order. Implements [`StoreOp::Scan`](super::StoreOp::Scan).
+/// Reads a page of cells in key order. Implements [`StoreOp::Scan`](crate::node::StoreOp::Scan).
 pub(super) fn page(
     store: &Store,
     from: &Bound<Bytes>,
@@ -67,21 +66,21 @@ pub(super) fn page(
     Ok(StoreResult::Page { cells, more })
 }
 
-/// Scans a batch of keys for deleted or expired cells. Implements [`StoreOp::Dead`](super::StoreOp::Dead).
-pub(super) fn dead(
+/// Scans a batch of keys for deleted or expired cells. Implements [`StoreOp::Dead`](crate::node::StoreOp::Dead).
+pub(super) fn scan_deleted(
     store: &Store,
     after: Option<&[u8]>,
     keys_max: usize,
     now: Wall,
 ) -> Result<StoreResult> {
     let mut range = behind(store, after, None)?;
-    let (mut cells, mut stride, mut next) = (Vec::new(), Stride::default(), None);
+    let (mut cells, mut cursor, mut next) = (Vec::new(), ScanCursor::default(), None);
     while let Some((key, stored)) = range.next()? {
-        if stride.looks >= keys_max.max(1) {
-            next = stride.place();
+        if cursor.examined >= keys_max.max(1) {
+            next = cursor.place();
             break;
         }
-        stride.look(key);
+        cursor.examine(key);
         let cell = Cell::decode(stored)?;
         if let Some(since) = dead_since(&cell, now) {
             cells.push((Bytes::copy_from_slice(key), cell.digest(), since));
@@ -100,14 +99,14 @@ pub(super) struct KeysWanted<'a> {
 }
 
 /// Lists a page of the keys in the given Merkle tree leaves, with their digests. Implements
-/// [`TreeOp::Keys`](super::TreeOp::Keys).
+/// [`TreeOp::Keys`](crate::node::TreeOp::Keys).
 pub(super) fn keys_in(
     store: &Store,
     keyspace: &Keyspace,
-    forest: &mut Forest,
+    trees: &mut MerkleTrees,
     wanted: &KeysWanted<'_>,
 ) -> Result<TreeResult> {
-    let sets: BTreeMap<usize, LeafSet> = forest.numbered(wanted.leaves);
+    let sets: BTreeMap<usize, LeafSet> = trees.numbered(wanted.leaves);
     if sets.is_empty() {
         // This replica has no keys in any of the requested groups, so one empty page covers the whole range.
         return Ok(TreeResult::Keys {
@@ -118,7 +117,10 @@ pub(super) fn keys_in(
     let mut any = LeafSet::default();
     sets.values().for_each(|set| any.join(set));
     let mut keys = Vec::new();
-    let (mut stride, upto) = (Stride::default(), wanted.upto.map(Bytes::copy_from_slice));
+    let (mut cursor, upto) = (
+        ScanCursor::default(),
+        wanted.upto.map(Bytes::copy_from_slice),
+    );
     // Registers are listed under their stored keys, which sort after those of all cells.
     for (first, end) in [(0, RECORDS), (REGISTERS, REGISTERS + 1)] {
         let (first, end): (&[u8], &[u8]) = (&[first], &[end]);
@@ -138,20 +140,20 @@ pub(super) fn keys_in(
             if register.is_some_and(is_log_key) {
                 continue;
             }
-            if keys.len() >= wanted.keys_max.max(1) || stride.looks >= wanted.looks_max.max(1) {
+            if keys.len() >= wanted.keys_max.max(1) || cursor.examined >= wanted.looks_max.max(1) {
                 return Ok(TreeResult::Keys {
                     keys,
-                    upto: stride.place(),
+                    upto: cursor.place(),
                 });
             }
-            stride.look(key);
-            // Most keys fall out here, by their hash alone.
+            cursor.examine(key);
+            // Most keys are skipped here, based on their hash alone.
             let full = register.unwrap_or(key);
             let leaf = leaf_of(full);
             if !any.contains(leaf) {
                 continue;
             }
-            let number = forest.number_of(keyspace, full);
+            let number = trees.number_of(keyspace, full);
             if !sets.get(&number).is_some_and(|set| set.contains(leaf)) {
                 continue;
             }

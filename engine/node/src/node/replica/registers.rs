@@ -10,16 +10,15 @@ use core::ops::Bound;
 use bytes::Bytes;
 
 use super::Replica;
-use super::forest::Forest;
 use super::keyspace::{Keyspace, REGISTERS};
-use super::metadata::FLOOR;
+use super::merkle::MerkleTrees;
+use super::metadata::LOW_WATER_MARK;
 use super::op::{Disk, RegisterOp};
 use super::result::StoreResult;
 use crate::Result;
 use crate::base::hash::hash64_with;
 use crate::base::time::Wall;
-use crate::node::paxos::{Acceptor, Ballot, Floor, Vote};
-use crate::node::topology::is_log_key;
+use crate::node::types::{Acceptor, Ballot, LowWaterMark, Vote, is_log_key};
 use crate::storage::Store;
 
 /// Returns the storage key under which a register's acceptor state is stored.
@@ -30,13 +29,13 @@ pub(super) fn key_of(key: &[u8]) -> Vec<u8> {
     stored
 }
 
-/// Reads the acceptor state of a register. If the register has no accepted state, because it is new or was erased, its
-/// promised ballot and version start at `floor`.
+/// Reads the acceptor state of a register. If nothing is stored, because the register is new or was erased, its
+/// promised ballot starts at `mark`. Its version starts at `mark` until it has accepted a state.
 ///
 /// # Errors
 /// Returns [`Error::Corruption`](crate::Error::Corruption) if the stored state is malformed.
-pub fn read_acceptor(store: &Store, key: &[u8], floor: Floor) -> Result<Acceptor> {
-    Ok(with_floor(read_stored(store, key)?, floor))
+pub fn read_acceptor(store: &Store, key: &[u8], mark: LowWaterMark) -> Result<Acceptor> {
+    Ok(with_low_water_mark(read_stored(store, key)?, mark))
 }
 
 fn read_stored(store: &Store, key: &[u8]) -> Result<Option<Acceptor>> {
@@ -44,17 +43,17 @@ fn read_stored(store: &Store, key: &[u8]) -> Result<Option<Acceptor>> {
     stored.map(|stored| Acceptor::decode(&stored)).transpose()
 }
 
-/// Applies the floor to a register that may have been purged.
+/// Applies the low-water mark to a register that may have been purged.
 ///
-/// A stored promise was checked against the floor when it was made, and the register hasn't been purged since. Applying
-/// a later floor to it would let purges of other keys reject a proposal between its two phases.
-fn with_floor(stored: Option<Acceptor>, floor: Floor) -> Acceptor {
+/// A stored promise was checked against the mark when it was made, and the register hasn't been purged since. Applying
+/// a later mark to it would let purges of other keys reject a proposal between its two phases.
+fn with_low_water_mark(stored: Option<Acceptor>, mark: LowWaterMark) -> Acceptor {
     let mut acceptor = stored.unwrap_or_else(|| Acceptor {
-        promised: floor.ballot,
+        promised: mark.ballot,
         ..Acceptor::default()
     });
     if acceptor.accepted.is_none() {
-        acceptor.state.version = acceptor.state.version.max(floor.version);
+        acceptor.state.version = acceptor.state.version.max(mark.version);
     }
     acceptor
 }
@@ -69,13 +68,13 @@ pub(super) fn digest_of(acceptor: &Acceptor) -> Option<u64> {
 
 /// Adds a stored register to Merkle trees that are being built.
 pub(super) fn add_to_trees(
-    forest: &mut Forest,
+    trees: &mut MerkleTrees,
     keys: &Keyspace,
     key: &[u8],
     stored: &[u8],
 ) -> Result<()> {
     if !is_log_key(key) {
-        forest.apply(keys, key, None, digest_of(&Acceptor::decode(stored)?));
+        trees.apply(keys, key, None, digest_of(&Acceptor::decode(stored)?));
     }
     Ok(())
 }
@@ -103,10 +102,10 @@ pub fn scan_acceptors(store: &Store) -> Result<Vec<(Bytes, Acceptor)>> {
 ///
 /// # Errors
 /// Returns the same errors as [`read_acceptor`].
-pub fn read_floor(store: &Store) -> Result<Floor> {
-    let stored = store.get(FLOOR)?;
+pub fn read_low_water_mark(store: &Store) -> Result<LowWaterMark> {
+    let stored = store.get(LOW_WATER_MARK)?;
     Ok(stored
-        .map(|bytes| Floor::decode(&bytes))
+        .map(|bytes| LowWaterMark::decode(&bytes))
         .transpose()?
         .unwrap_or_default())
 }
@@ -116,7 +115,7 @@ impl Replica {
         let key = match (&op, op.key()) {
             (_, Some(key)) => key.clone(),
             (RegisterOp::Dead(after, looks_max, now), _) => {
-                let found = self.dead_registers(after.as_deref(), *looks_max, *now)?;
+                let found = self.deleted_registers(after.as_deref(), *looks_max, *now)?;
                 return Ok((found, Disk::Clean));
             }
             (
@@ -131,17 +130,17 @@ impl Replica {
                 let found = self.scan_registers(from, to, *keys_max, *bytes_max)?;
                 return Ok((found, Disk::Clean));
             }
-            (_, None) => unreachable!("only a look has no key"),
+            (_, None) => unreachable!("only a scan has no key"),
         };
         self.keys.check(&key)?;
         let stored = read_stored(&self.store, &key)?;
         let asks = matches!(op, RegisterOp::Query(_));
-        let mut floor = self.metadata.floor;
+        let mut mark = self.metadata.low_water_mark;
         if asks {
-            // A reader takes a promise as a sign of an unfinished change, and the floor is not one.
-            floor.ballot = Ballot::NONE;
+            // A reader takes a promise as a sign of an unfinished change, and the mark is not one.
+            mark.ballot = Ballot::NONE;
         }
-        let mut acceptor = with_floor(stored, floor);
+        let mut acceptor = with_low_water_mark(stored, mark);
         let old_digest = if asks { None } else { digest_of(&acceptor) };
         let (verdict, dirty) = match op {
             RegisterOp::Query(_) | RegisterOp::Dead(..) | RegisterOp::Scan { .. } => {
@@ -196,17 +195,17 @@ impl Replica {
         ))
     }
 
-    /// Deletes a register's acceptor state and raises the floor to cover its ballot and version.
+    /// Deletes a register's acceptor state and raises the low-water mark to cover its ballot and version.
     pub(super) fn forget_register(
         &mut self,
         key: &Bytes,
         acceptor: Acceptor,
     ) -> Result<(StoreResult, Disk)> {
-        let mut floor = self.metadata.floor;
-        floor.raise(Floor::under(acceptor.promised, &acceptor.state));
+        let mut mark = self.metadata.low_water_mark;
+        mark.raise(LowWaterMark::under(acceptor.promised, &acceptor.state));
         self.batch.delete(key_of(key));
         self.stage_digest(key, digest_of(&acceptor), None);
-        self.put_floor(floor);
+        self.put_low_water_mark(mark);
         self.commit()?;
         Ok((
             StoreResult::Voted(Vote::Taken, Box::new(acceptor)),
@@ -214,14 +213,14 @@ impl Replica {
         ))
     }
 
-    /// Raises the floor to that of a peer which streams its ranges to this node.
+    /// Raises the low-water mark to that of a peer which streams its ranges to this node.
     ///
-    /// The peer may have purged a register before this node promised a lower ballot for it. Stored promises don't follow
-    /// the floor, so they are raised here.
-    pub(super) fn import_floor(&mut self, theirs: Floor) -> Result<()> {
-        let mut floor = self.metadata.floor;
-        floor.raise(theirs);
-        if floor == self.metadata.floor {
+    /// The peer may have purged a register before this node promised a lower ballot for it. Stored promises don't
+    /// follow the low-water mark, so they are raised here.
+    pub(super) fn import_low_water_mark(&mut self, theirs: LowWaterMark) -> Result<()> {
+        let mut mark = self.metadata.low_water_mark;
+        mark.raise(theirs);
+        if mark == self.metadata.low_water_mark {
             return Ok(());
         }
         let mut promises = Vec::new();
@@ -240,22 +239,23 @@ impl Replica {
             acceptor.promised = theirs.ballot;
             self.put_acceptor(&key, None, &acceptor);
         }
-        let before = self.metadata.floor;
-        self.put_floor(floor);
+        let before = self.metadata.low_water_mark;
+        self.put_low_water_mark(mark);
         // After a failure, the next page must raise the promises again.
-        self.commit().inspect_err(|_| self.metadata.floor = before)
+        self.commit()
+            .inspect_err(|_| self.metadata.low_water_mark = before)
     }
 
-    pub(super) fn put_floor(&mut self, floor: Floor) {
+    pub(super) fn put_low_water_mark(&mut self, mark: LowWaterMark) {
         let mut bytes = Vec::new();
-        floor.encode(&mut bytes);
-        self.batch.put(FLOOR, bytes);
-        // Updating the in-memory floor before the commit is safe: if the batch fails, a floor that is too high does no
+        mark.encode(&mut bytes);
+        self.batch.put(LOW_WATER_MARK, bytes);
+        // Updating the in-memory mark before the commit is safe: if the batch fails, a mark that is too high does no
         // harm.
-        self.metadata.floor = floor;
+        self.metadata.low_water_mark = mark;
     }
 
-    fn dead_registers(
+    fn deleted_registers(
         &self,
         after: Option<&[u8]>,
         looks_max: usize,
@@ -266,12 +266,12 @@ impl Replica {
             .as_deref()
             .map_or(Bound::Included(&[REGISTERS][..]), Bound::Excluded);
         let mut range = self.store.range(from, Bound::Excluded(&[REGISTERS + 1]))?;
-        let (mut dead, mut last, mut looks) = (Vec::new(), None, 0);
+        let (mut dead, mut last, mut examined) = (Vec::new(), None, 0);
         while let Some((key, stored)) = range.next()? {
-            if looks >= looks_max {
+            if examined >= looks_max {
                 return Ok(StoreResult::DeadRegisters { dead, next: last });
             }
-            looks += 1;
+            examined += 1;
             let full = Bytes::copy_from_slice(&key[1..]);
             let state = Acceptor::decode(stored)?.state;
             if !is_log_key(&full) && state.dead_since(now).is_some() {

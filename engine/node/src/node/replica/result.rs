@@ -6,11 +6,11 @@ use bytes::Bytes;
 
 use super::hints::HintCount;
 use super::op::{Hint, Hinted, TreeResult};
-#[expect(unused_imports, reason = "named in documentation")]
+#[cfg(doc)]
 use super::op::{RegisterOp, StoreOp};
 use crate::base::time::Wall;
 use crate::causal::{Cell, Wrote};
-use crate::node::paxos::{Acceptor, RegisterState, Vote};
+use crate::node::types::{Acceptor, RegisterState, Vote};
 use crate::{Error, NodeId, Result};
 
 /// The result of a storage operation.
@@ -87,10 +87,10 @@ pub enum StoreResult {
 }
 
 /// Generates one accessor per kind of result. Each returns the expected payload, or the error if the operation failed.
-macro_rules! told {
+macro_rules! accessors {
     ($($name:ident -> $type:ty { $($found:pat => $value:expr),+ $(,)? })+) => {
         impl StoreResult {
-            $(pub(in crate::node) fn $name(self) -> Result<$type> {
+            $(pub(crate) fn $name(self) -> Result<$type> {
                 match self {
                     $($found => Ok($value),)+
                     other => Err(other.failure()),
@@ -100,7 +100,7 @@ macro_rules! told {
     };
 }
 
-told! {
+accessors! {
     cell -> Cell { Self::Cell(cell) => cell }
     cells -> (Vec<(Bytes, Cell)>, usize) { Self::Cells { cells, bytes, .. } => (cells, bytes) }
     written -> (Wrote, Cell) { Self::Written(wrote, cell) => (wrote, cell) }
@@ -115,7 +115,7 @@ told! {
     dropped -> BTreeMap<NodeId, HintCount> { Self::Dropped(hints) => hints }
     done -> () { Self::Done => () }
     voted -> (Vote, Box<Acceptor>) { Self::Voted(verdict, acceptor) => (verdict, acceptor) }
-    dead_registers -> (Vec<(Bytes, RegisterState)>, Option<Bytes>) {
+    deleted_registers -> (Vec<(Bytes, RegisterState)>, Option<Bytes>) {
         Self::DeadRegisters { dead, next } => (dead, next)
     }
     tree -> TreeResult { Self::Tree(found) => found }
@@ -124,7 +124,7 @@ told! {
 impl StoreResult {
     /// Returns the error of a failed operation. Panics if the operation succeeded, because the caller then expected the
     /// wrong kind of result.
-    pub(in crate::node) fn failure(self) -> Error {
+    pub(crate) fn failure(self) -> Error {
         match self {
             Self::Failed(error) | Self::Undurable(error) => error,
             other => unreachable!("a disk gives what was asked for, and not {other:?}"),

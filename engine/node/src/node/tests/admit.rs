@@ -4,15 +4,15 @@ use core::time::Duration;
 
 use bytes::Bytes;
 
-use super::fixture::{One, get, put, request, settings};
+use super::fixture::{TestNode, get, put, request, settings};
 use crate::base::limits::{KEY_BYTES_MAX, REQUESTS_PENDING_MAX, TTL_MS_MAX, VALUE_BYTES_MAX};
 use crate::causal::{Context, HLC_AHEAD_MS_MAX, Stamp};
 use crate::node::{Level, RequestKind, Settings, full_key};
 use crate::{Code, NodeId, crdt};
 
 #[test]
-fn what_is_too_large_is_refused_and_what_just_fits_is_not() {
-    let mut one = One::new(1);
+fn size_limits_are_exact() {
+    let mut one = TestNode::new(1);
     let keyed = |bytes| {
         let mut request = get();
         request.key = full_key(0, &vec![b'k'; bytes]);
@@ -36,8 +36,8 @@ fn what_is_too_large_is_refused_and_what_just_fits_is_not() {
 }
 
 #[test]
-fn a_node_holds_so_many_requests_and_says_overloaded_to_more() {
-    let mut one = One::new(1);
+fn requests_over_the_in_flight_limit_are_overloaded() {
+    let mut one = TestNode::new(1);
     for id in 0..REQUESTS_PENDING_MAX as u64 {
         assert_eq!(one.ask(id, put("milk")).reply(id), None);
     }
@@ -53,8 +53,8 @@ fn a_node_holds_so_many_requests_and_says_overloaded_to_more() {
 }
 
 #[test]
-fn a_node_admits_its_rate_and_says_overloaded_to_more() {
-    let mut one = One::with(
+fn requests_over_the_rate_limit_are_overloaded() {
+    let mut one = TestNode::with(
         1,
         Settings {
             admit_rate: 10,
@@ -70,14 +70,14 @@ fn a_node_admits_its_rate_and_says_overloaded_to_more() {
 }
 
 #[test]
-fn what_makes_no_sense_is_refused_before_anything_is_sent() {
-    let mut one = One::new(1);
+fn invalid_requests_are_rejected_before_anything_is_sent() {
+    let mut one = TestNode::new(1);
     let mut ask = |change: &dyn Fn(&mut crate::node::Request)| {
         let mut request = put("milk");
         change(&mut request);
-        let heard = one.ask(1, request);
-        assert!(one.waiting.is_empty() && heard.sent().is_empty());
-        heard.reply(1)
+        let outputs = one.ask(1, request);
+        assert!(one.waiting.is_empty() && outputs.sent().is_empty());
+        outputs.reply(1)
     };
     let refused = Some(Err(Code::InvalidArgument));
     assert_eq!(ask(&|put| put.level = Level::Count(4)), refused);

@@ -25,12 +25,13 @@ use crate::vfs::MemoryDisk;
 use crate::{Code, NodeId, Zone};
 
 /// A full key whose replicas are n1, n2 and n3, in that order. Its fallback nodes are n4 and n5.
-pub(in crate::node) const KEY: Bytes = Bytes::from_static(b"\0k1");
+pub(crate) const KEY: Bytes = Bytes::from_static(b"\0k1");
+
 /// The default client timeout in tests, in milliseconds.
-pub(in crate::node) const TIMEOUT_MS: u64 = 500;
+pub(crate) const TIMEOUT_MS: u64 = 500;
 
 /// Returns the default test settings, with periodic repair, periodic purging, hedging and rate limits disabled.
-pub(in crate::node) fn settings() -> Settings {
+pub(crate) fn settings() -> Settings {
     Settings {
         tables: tables(),
         quorum: Quorum::Strict,
@@ -51,7 +52,7 @@ pub(in crate::node) fn settings() -> Settings {
     }
 }
 
-pub(in crate::node) fn placement() -> Arc<dyn Placement> {
+pub(crate) fn placement() -> Arc<dyn Placement> {
     let member = |node| Member {
         node: NodeId(node),
         zone: Zone(1),
@@ -62,9 +63,9 @@ pub(in crate::node) fn placement() -> Arc<dyn Placement> {
 
 /// A fake failure detector in which the test sets which nodes are down, as a bit mask by node id.
 #[derive(Clone, Debug, Default)]
-struct Told(Arc<AtomicU32>);
+struct ScriptedDetector(Arc<AtomicU32>);
 
-impl Detector for Told {
+impl Detector for ScriptedDetector {
     fn next_due(&self) -> Option<Mono> {
         None
     }
@@ -92,17 +93,17 @@ impl Detector for Told {
 }
 
 /// The outputs that a node produced, excluding timers and storage operations.
-pub(in crate::node) struct Heard(pub(in crate::node) Vec<Output>);
+pub(crate) struct NodeOutputs(pub(crate) Vec<Output>);
 
-impl Heard {
+impl NodeOutputs {
     /// Returns the recipient and label of each message sent, such as `"n2 put"`.
-    pub(in crate::node) fn sent(&self) -> Vec<String> {
+    pub(crate) fn sent(&self) -> Vec<String> {
         self.messages()
             .map(|(to, message)| format!("{to} {}", message.label()))
             .collect()
     }
 
-    pub(in crate::node) fn messages(&self) -> impl Iterator<Item = (NodeId, &Message)> {
+    pub(crate) fn messages(&self) -> impl Iterator<Item = (NodeId, &Message)> {
         self.0.iter().filter_map(|output| match output {
             Output::Send(to, message) => Some((*to, message)),
             _ => None,
@@ -110,7 +111,7 @@ impl Heard {
     }
 
     /// Returns the message sent to `node`. Panics unless there is exactly one.
-    pub(in crate::node) fn to(&self, node: u32) -> &Message {
+    pub(crate) fn to(&self, node: u32) -> &Message {
         let mut to = self.messages().filter(|(to, _)| *to == NodeId(node));
         let (_, message) = to
             .next()
@@ -123,7 +124,7 @@ impl Heard {
     }
 
     /// Returns the response to the client request `id`, if it is among these outputs.
-    pub(in crate::node) fn reply(&self, id: u64) -> Option<Result<Answer, Code>> {
+    pub(crate) fn reply(&self, id: u64) -> Option<Result<Answer, Code>> {
         self.0.iter().find_map(|output| match output {
             Output::Reply(to, result) if *to == RequestId(id) => {
                 Some(result.clone().map_err(|error| error.code()))
@@ -132,14 +133,14 @@ impl Heard {
         })
     }
 
-    pub(in crate::node) fn answer(&self, id: u64) -> Answer {
+    pub(crate) fn answer(&self, id: u64) -> Answer {
         match self.reply(id) {
             Some(Ok(answer)) => answer,
             other => panic!("r{id}: {other:?}"),
         }
     }
 
-    pub(in crate::node) fn events(&self) -> Vec<&str> {
+    pub(crate) fn events(&self) -> Vec<&str> {
         let events = self.0.iter().filter_map(|output| match output {
             Output::Event(text) => Some(text.as_str()),
             _ => None,
@@ -147,51 +148,51 @@ impl Heard {
         events.collect()
     }
 
-    pub(in crate::node) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 }
 
-impl fmt::Debug for Heard {
+impl fmt::Debug for NodeOutputs {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_list().entries(&self.0).finish()
     }
 }
 
 /// A single node under test, with an in-memory disk and a manual clock. Its storage operations are queued until
-/// [`One::run_disk`] runs them.
-pub(in crate::node) struct One {
-    pub(in crate::node) node: Node,
-    pub(in crate::node) replica: Replica,
+/// [`TestNode::run_disk`] runs them.
+pub(crate) struct TestNode {
+    pub(crate) node: Node,
+    pub(crate) replica: Replica,
     disk: MemoryDisk,
     id: NodeId,
     settings: Settings,
-    life: u32,
-    dead: Told,
+    incarnation: u32,
+    detector: ScriptedDetector,
     ms: u64,
     /// The offset of the node's wall clock from the true time, in milliseconds.
-    pub(in crate::node) skew_ms: i64,
-    pub(in crate::node) waiting: VecDeque<(OpId, StoreOp)>,
+    pub(crate) skew_ms: i64,
+    pub(crate) waiting: VecDeque<(OpId, StoreOp)>,
     armed: BTreeMap<TimerId, Mono>,
     /// The outputs that the node produced when it last booted.
-    pub(in crate::node) at_boot: Heard,
+    pub(crate) at_boot: NodeOutputs,
 }
 
-impl One {
+impl TestNode {
     /// Boots node `id` for the first time, on a blank disk with the default test settings.
-    pub(in crate::node) fn new(id: u32) -> Self {
+    pub(crate) fn new(id: u32) -> Self {
         Self::with(id, settings())
     }
 
-    pub(in crate::node) fn with(id: u32, settings: Settings) -> Self {
+    pub(crate) fn with(id: u32, settings: Settings) -> Self {
         Self::boot(id, settings, 1, |_| {})
     }
 
-    /// Boots node `id` with incarnation `life`, on a disk that `before` has populated.
-    pub(in crate::node) fn boot(
+    /// Boots node `id` with incarnation `incarnation`, on a disk that `before` has populated.
+    pub(crate) fn boot(
         id: u32,
         settings: Settings,
-        life: u32,
+        incarnation: u32,
         before: impl FnOnce(&mut Replica),
     ) -> Self {
         let (id, disk) = (NodeId(id), MemoryDisk::new());
@@ -199,29 +200,37 @@ impl One {
         before(&mut prepared);
         prepared.sync().unwrap();
         drop(prepared);
-        Self::start(id, settings, life, disk, Told::default(), 0).told_time()
+        Self::start(
+            id,
+            settings,
+            incarnation,
+            disk,
+            ScriptedDetector::default(),
+            0,
+        )
+        .with_time_known()
     }
 
     /// Restarts the node on the same disk with the next incarnation, and answers its time query.
-    pub(in crate::node) fn restart(self) -> Self {
-        self.restart_unsure().told_time()
+    pub(crate) fn restart(self) -> Self {
+        self.restart_unsure().with_time_known()
     }
 
     /// Restarts the node like [`restart`](Self::restart), but leaves its time query unanswered.
-    pub(in crate::node) fn restart_unsure(self) -> Self {
+    pub(crate) fn restart_unsure(self) -> Self {
         drop(self.replica);
         Self::start(
             self.id,
             self.settings,
-            self.life + 1,
+            self.incarnation + 1,
             self.disk,
-            self.dead,
+            self.detector,
             self.ms,
         )
     }
 
     /// Answers the time query that a restarted node sends at boot, with two peers confirming its clock.
-    fn told_time(mut self) -> Self {
+    fn with_time_known(mut self) -> Self {
         let wall = self.now().wall;
         let answer = |(to, message): (NodeId, &Message)| match message {
             Message::Time(TimeMessage::Ask(at, _)) => {
@@ -239,28 +248,28 @@ impl One {
     fn start(
         id: NodeId,
         settings: Settings,
-        life: u32,
+        incarnation: u32,
         disk: MemoryDisk,
-        dead: Told,
+        detector: ScriptedDetector,
         ms: u64,
     ) -> Self {
         let (mut replica, mut recovered) = open(&disk, id);
         // Format a new node's disk before its first boot, as a real driver does.
-        if life == 1 && recovered.content.is_none() {
+        if incarnation == 1 && recovered.content.is_none() {
             recovered.content = Some(replica.format().unwrap());
         }
         let parts = Parts {
             clock: Box::new(Hlc::starting_after(recovered.stamp)),
-            detector: Box::new(dead.clone()),
+            detector: Box::new(detector.clone()),
             reads: None,
             hints: Box::new(HintWindow(settings.hint_window)),
             whole: None,
         };
         let boot = Boot {
             id,
-            incarnation: life,
+            incarnation,
             settings: settings.clone(),
-            shape: replica.shape().clone(),
+            shape: replica.topology_view().clone(),
             parts,
             recovered,
         };
@@ -272,21 +281,21 @@ impl One {
             disk,
             id,
             settings,
-            life,
-            dead,
+            incarnation,
+            detector,
             ms,
             skew_ms: 0,
             waiting: VecDeque::new(),
             armed: BTreeMap::new(),
-            at_boot: Heard(Vec::new()),
+            at_boot: NodeOutputs(Vec::new()),
         };
-        one.at_boot = Heard(one.carry_out(out));
+        one.at_boot = NodeOutputs(one.execute(out));
         one.run_disk();
         one
     }
 
-    fn carry_out(&mut self, mut out: Outbox) -> Vec<Output> {
-        let mut heard = Vec::new();
+    fn execute(&mut self, mut out: Outbox) -> Vec<Output> {
+        let mut outputs = Vec::new();
         for output in out.drain() {
             match output {
                 Output::Store(id, op) => self.waiting.push_back((id, op)),
@@ -297,47 +306,47 @@ impl One {
                         "{timer:?} was not armed"
                     );
                 }
-                other => heard.push(other),
+                other => outputs.push(other),
             }
         }
-        heard
+        outputs
     }
 
-    pub(in crate::node) fn tell(&mut self, input: Input) -> Heard {
+    pub(crate) fn handle(&mut self, input: Input) -> NodeOutputs {
         let mut out = Outbox::default();
         self.node.handle(at(self.ms, self.skew_ms), input, &mut out);
-        Heard(self.carry_out(out))
+        NodeOutputs(self.execute(out))
     }
 
-    pub(in crate::node) fn peer(&mut self, from: u32, message: Message) -> Heard {
+    pub(crate) fn peer(&mut self, from: u32, message: Message) -> NodeOutputs {
         let epoch = self.node.epoch();
-        self.tell(Input::Peer(NodeId(from), epoch, message))
+        self.handle(Input::Peer(NodeId(from), epoch, message))
     }
 
-    pub(in crate::node) fn command(&mut self, command: AdminCommand) -> Heard {
-        self.tell(Input::Admin(command))
+    pub(crate) fn command(&mut self, command: AdminCommand) -> NodeOutputs {
+        self.handle(Input::Admin(command))
     }
 
     /// Runs all queued storage operations, including any that their completions trigger.
-    pub(in crate::node) fn run_disk(&mut self) -> Heard {
-        let mut heard = Vec::new();
+    pub(crate) fn run_disk(&mut self) -> NodeOutputs {
+        let mut outputs = Vec::new();
         while !self.waiting.is_empty() {
-            heard.extend(self.run_one().0);
+            outputs.extend(self.run_one().0);
         }
-        Heard(heard)
+        NodeOutputs(outputs)
     }
 
     /// Fails the oldest queued storage operation with `error`.
-    pub(in crate::node) fn disk_fails(&mut self, error: crate::Error) -> Heard {
+    pub(crate) fn disk_fails(&mut self, error: crate::Error) -> NodeOutputs {
         let (id, _) = self
             .waiting
             .pop_front()
             .expect("nothing waits for the disk");
-        self.tell(Input::Stored(id, StoreResult::Failed(error)))
+        self.handle(Input::Stored(id, StoreResult::Failed(error)))
     }
 
     /// Runs the oldest queued storage operation, syncs it, and delivers its result to the node.
-    pub(in crate::node) fn run_one(&mut self) -> Heard {
+    pub(crate) fn run_one(&mut self) -> NodeOutputs {
         let (id, op) = self
             .waiting
             .pop_front()
@@ -346,12 +355,12 @@ impl One {
         if disk == Disk::Dirty {
             self.replica.sync().unwrap();
         }
-        self.tell(Input::Stored(id, result))
+        self.handle(Input::Stored(id, result))
     }
 
     /// Advances time by `ms` milliseconds, firing each timer when it is due.
-    pub(in crate::node) fn pass(&mut self, ms: u64) -> Heard {
-        let (end, mut heard) = (self.ms + ms, Vec::new());
+    pub(crate) fn pass(&mut self, ms: u64) -> NodeOutputs {
+        let (end, mut outputs) = (self.ms + ms, Vec::new());
         loop {
             let due = self.armed.iter().map(|(timer, at)| (*at, *timer)).min();
             let Some((when, timer)) = due.filter(|(when, _)| *when <= at(end, 0).mono) else {
@@ -359,38 +368,38 @@ impl One {
             };
             self.ms = self.ms.max(when.0.div_ceil(1_000_000));
             self.armed.remove(&timer);
-            heard.extend(self.tell(Input::Timer(timer)).0);
+            outputs.extend(self.handle(Input::Timer(timer)).0);
         }
         self.ms = end;
-        Heard(heard)
+        NodeOutputs(outputs)
     }
 
     /// Sets whether the failure detector reports `node` as dead or alive.
-    pub(in crate::node) fn sees(&mut self, node: u32, liveness: Liveness) {
+    pub(crate) fn sees(&mut self, node: u32, liveness: Liveness) {
         match liveness {
-            Liveness::Dead => self.dead.0.fetch_or(1 << node, Ordering::Relaxed),
-            _ => self.dead.0.fetch_and(!(1 << node), Ordering::Relaxed),
+            Liveness::Dead => self.detector.0.fetch_or(1 << node, Ordering::Relaxed),
+            _ => self.detector.0.fetch_and(!(1 << node), Ordering::Relaxed),
         };
     }
 
-    pub(in crate::node) fn ask(&mut self, id: u64, request: Request) -> Heard {
-        self.tell(Input::Client(RequestId(id), request))
+    pub(crate) fn ask(&mut self, id: u64, request: Request) -> NodeOutputs {
+        self.handle(Input::Client(RequestId(id), request))
     }
 
     /// Sends a client put of `value` under [`KEY`], and runs storage operations until the write is durable locally.
-    pub(in crate::node) fn put(&mut self, id: u64, value: &'static str) -> Heard {
-        let mut heard = self.ask(id, put(value)).0;
-        heard.extend(self.run_disk().0);
-        Heard(heard)
+    pub(crate) fn put(&mut self, id: u64, value: &'static str) -> NodeOutputs {
+        let mut outputs = self.ask(id, put(value)).0;
+        outputs.extend(self.run_disk().0);
+        NodeOutputs(outputs)
     }
 
     /// Returns the cell stored under [`KEY`] on the node's disk.
-    pub(in crate::node) fn held(&self) -> Cell {
+    pub(crate) fn held(&self) -> Cell {
         self.replica.cell(&KEY).unwrap()
     }
 
     /// Returns the number of hints on disk for the target `node`.
-    pub(in crate::node) fn hints_for(&self, node: u32) -> usize {
+    pub(crate) fn hints_for(&self, node: u32) -> usize {
         self.replica
             .hint_counts()
             .get(&NodeId(node))
@@ -398,11 +407,11 @@ impl One {
     }
 
     /// Sets the node's hint counts as if it had recovered them from disk at boot.
-    pub(in crate::node) fn finds_hints(&mut self, hints: BTreeMap<NodeId, HintCount>) {
-        self.node.hints.counted(&hints);
+    pub(crate) fn finds_hints(&mut self, hints: BTreeMap<NodeId, HintCount>) {
+        self.node.protocols.hints.counted(&hints);
     }
 
-    pub(in crate::node) fn now(&self) -> Now {
+    pub(crate) fn now(&self) -> Now {
         at(self.ms, self.skew_ms)
     }
 }
@@ -421,7 +430,7 @@ fn at(ms: u64, skew_ms: i64) -> Now {
 }
 
 /// Returns a request for [`KEY`] that needs responses from two replicas.
-pub(in crate::node) fn request(kind: RequestKind) -> Request {
+pub(crate) fn request(kind: RequestKind) -> Request {
     Request {
         key: KEY,
         kind,
@@ -434,14 +443,14 @@ pub(in crate::node) fn request(kind: RequestKind) -> Request {
     }
 }
 
-pub(in crate::node) fn put(value: &'static str) -> Request {
+pub(crate) fn put(value: &'static str) -> Request {
     request(RequestKind::Put {
         value: Bytes::from_static(value.as_bytes()),
         context: Context::default(),
     })
 }
 
-pub(in crate::node) fn get() -> Request {
+pub(crate) fn get() -> Request {
     request(RequestKind::Get)
 }
 

@@ -2,5 +2,5 @@
 
 mod admit;
 mod clock;
-pub(super) mod fixture;
-mod swamped;
+pub(crate) mod fixture;
+mod overload;

@@ -1,7 +1,7 @@
 //! Tests of a replica on an in-memory disk.
 
-pub(in crate::node) mod fixture;
-mod forest;
+pub(crate) mod fixture;
+mod merkle;
 mod model;
 mod operations;
 mod pages;

@@ -11,7 +11,7 @@ use crate::NodeId;
 use crate::base::rng::Rng;
 use crate::base::time::Wall;
 use crate::causal::VersionVector;
-use crate::node::replica::boot::plant;
+use crate::node::replica::boot::build_trees;
 use crate::node::{Content, Recovered, Replica, StoreOp, StoreResult};
 use crate::seeded::cases;
 use crate::vfs::MemoryDisk;
@@ -108,15 +108,15 @@ fn op(replica: &Replica, step: &Step) -> StoreOp {
 
 /// Asserts that the incrementally updated Merkle trees equal the trees built by a full scan.
 fn check(replica: &Replica) {
-    let planted = plant(replica.store(), &keyspace(5), NodeId(1)).unwrap();
+    let rebuilt = build_trees(replica.store(), &keyspace(5), NodeId(1)).unwrap();
     assert!(
-        *replica.forest() == planted,
+        *replica.merkle_trees() == rebuilt,
         "the trees are not those of the disk"
     );
 }
 
 fn check_boot(before: &Replica, after: &Replica, found: &Recovered) {
-    assert!(before.forest() == after.forest());
+    assert!(before.merkle_trees() == after.merkle_trees());
     assert_eq!(before.hint_counts(), found.hints);
     assert_eq!(before.metadata, after.metadata);
     let metadata = (found.repair_epoch, found.content);
@@ -130,7 +130,7 @@ proptest! {
     #![proptest_config(cases(96))]
 
     #[test]
-    fn trees_and_counts_are_those_of_the_disk_and_an_operation_is_whole(steps in steps()) {
+    fn trees_and_counts_match_the_disk_and_operations_are_atomic(steps in steps()) {
         let disk = MemoryDisk::new();
         let (mut replica, _) = open(&disk, 1);
         // The states that the disk may hold after a crash: the last synced state, or any later one.
@@ -145,7 +145,7 @@ proptest! {
                 Step::Reopen => {
                     replica.sync().unwrap();
                     // Drop the store first to release its directory lock.
-                    let Replica { store, keys, forest, diff, hints, metadata, batch, staged, scratch, tail, durable, shape_before } = replica;
+                    let Replica { store, keys, trees, diff, hints, metadata, batch, staged, scratch, tail, durable, view_before } = replica;
                     drop(store);
                     let (again, found) = open(&disk, 1);
                     let before = Replica {
@@ -154,7 +154,7 @@ proptest! {
                             crate::storage::Options::small(),
                         )
                         .unwrap().into(),
-                        keys, forest, diff, hints, metadata, batch, staged, scratch, tail, durable, shape_before,
+                        keys, trees, diff, hints, metadata, batch, staged, scratch, tail, durable, view_before,
                     };
                     check_boot(&before, &again, &found);
                     replica = again;

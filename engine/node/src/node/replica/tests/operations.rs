@@ -43,7 +43,7 @@ fn digest(replica: &Replica, key: &[u8]) -> u64 {
 }
 
 #[test]
-fn what_is_merged_twice_is_news_once_and_one_key_may_come_twice_in_a_batch() {
+fn merge_is_idempotent_and_accepts_a_repeated_key_in_a_batch() {
     let mut replica = fresh();
     let cells = vec![
         (key(1), cell(1, Some(b"milk"))),
@@ -70,7 +70,7 @@ fn one_cell_is_merged_as_a_list_of_one() {
         assert_eq!(format!("{alone:?}"), format!("{listed:?}"));
     }
     assert_eq!(one.cells().unwrap(), list.cells().unwrap());
-    assert_eq!(one.forest().roots(), list.forest().roots());
+    assert_eq!(one.merkle_trees().roots(), list.merkle_trees().roots());
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn several_keys_are_read_up_to_a_size_and_the_rest_is_named() {
 }
 
 #[test]
-fn a_peer_reaches_no_record_of_the_replica_s_own() {
+fn peer_cannot_write_internal_records() {
     let mut replica = fresh();
     hint(&mut replica, TARGET, 1);
     let before = replica.hint_counts();
@@ -256,7 +256,7 @@ fn a_hint_past_a_limit_is_refused_and_room_comes_back_with_a_drop() {
 }
 
 #[test]
-fn the_dead_are_found_a_few_keys_at_a_time_and_the_living_are_not() {
+fn scan_for_deleted_cells_is_paged_and_skips_live_cells() {
     let mut replica = fresh();
     for number in 0..50 {
         write(&mut replica, &key(number), 1, Some(b"milk"));
@@ -325,10 +325,10 @@ fn only_a_cell_that_has_not_changed_since_is_purged() {
         (StoreResult::Purged(0), Disk::Clean)
     ));
     replica.sync().unwrap();
-    let roots = replica.forest().roots();
+    let roots = replica.merkle_trees().roots();
     drop(replica);
     let (replica, found) = open(&disk, 1);
-    assert_eq!((found.cells, replica.forest().roots()), (1, roots));
+    assert_eq!((found.cells, replica.merkle_trees().roots()), (1, roots));
     assert_eq!(replica.cell(&key(1)).unwrap().shown_values(), ["back"]);
 }
 
@@ -359,13 +359,13 @@ fn epoch_content_and_the_highest_stamp_outlive_a_restart() {
 }
 
 #[test]
-fn after_a_failed_sync_a_replica_stands_where_the_last_good_one_left_it() {
+fn failed_sync_rolls_back_to_the_last_successful_sync() {
     let disk = MemoryDisk::new();
     let (mut replica, _) = open(&disk, 1);
     merge(&mut replica, vec![(key(2), cell(1, Some(b"eggs")))]);
     hint(&mut replica, TARGET, 1);
     replica.sync().unwrap();
-    let (roots, cells_before) = (replica.forest().roots(), replica.cells().unwrap());
+    let (roots, cells_before) = (replica.merkle_trees().roots(), replica.cells().unwrap());
     let cells = || vec![(key(1), cell(1, Some(b"milk")))];
     assert_eq!(merge(&mut replica, cells()), 1);
     merge(&mut replica, vec![(key(2), cell(2, Some(b"tea")))]);
@@ -392,7 +392,7 @@ fn after_a_failed_sync_a_replica_stands_where_the_last_good_one_left_it() {
         StoreResult::Failed(_)
     ));
     assert_eq!(
-        (replica.forest().roots(), replica.cells().unwrap()),
+        (replica.merkle_trees().roots(), replica.cells().unwrap()),
         (roots, cells_before)
     );
     assert_eq!(replica.hint_counts()[&TARGET].count, 1);
@@ -420,14 +420,17 @@ fn a_full_disk_refuses_writes_and_its_trees_stay() {
     }
     assert!(refused > 0);
     assert_eq!(replica.cells().unwrap().len(), stored);
-    let planted =
-        crate::node::replica::boot::plant(replica.store(), &super::fixture::keyspace(5), NodeId(1));
-    assert!(*replica.forest() == planted.unwrap());
+    let rebuilt = crate::node::replica::boot::build_trees(
+        replica.store(),
+        &super::fixture::keyspace(5),
+        NodeId(1),
+    );
+    assert!(*replica.merkle_trees() == rebuilt.unwrap());
 }
 
 #[test]
-fn an_imported_floor_applies_to_promises_that_were_made_before() {
-    use crate::node::paxos::{Ballot, Floor, Vote};
+fn imported_low_water_mark_applies_to_earlier_promises() {
+    use crate::node::paxos::{Ballot, LowWaterMark, Vote};
     use crate::node::replica::{Page, RegisterOp};
 
     let ballot = |round| Ballot {
@@ -437,7 +440,7 @@ fn an_imported_floor_applies_to_promises_that_were_made_before() {
     };
     let (mut replica, _) = open(&MemoryDisk::new(), 1);
     replica.execute(StoreOp::Register(RegisterOp::Prepare(key(1), ballot(1))));
-    let floor = Floor {
+    let floor = LowWaterMark {
         ballot: ballot(9),
         version: 70,
     };

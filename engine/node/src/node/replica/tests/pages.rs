@@ -1,6 +1,5 @@
 //! Tests that paginated scans return every key exactly once, for any page size.
 
-use crate::node::replica::{Page, StreamWhy};
 use core::ops::Bound;
 
 use bytes::Bytes;
@@ -10,7 +9,8 @@ use super::fixture::{cell, keyspace, merge, open};
 use crate::NodeId;
 use crate::base::time::Wall;
 use crate::causal::Cell;
-use crate::node::replica::forest::{LEAVES, LeafSet, Leaves, leaf_of};
+use crate::node::replica::merkle::{LEAVES, LeafSet, Leaves, leaf_of};
+use crate::node::replica::op::{Page, StreamWhy};
 use crate::node::{OwnerGroup, Replica, StoreOp, StoreResult, TreeOp, TreeResult};
 use crate::seeded::cases;
 use crate::vfs::MemoryDisk;

@@ -1,0 +1,95 @@
+//! Connects the topology protocol to the other protocols.
+
+use core::time::Duration;
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+
+use super::DataProtocols;
+use crate::NodeId;
+use crate::base::id::RequestId;
+use crate::node::context::NodeContext;
+use crate::node::protocols::topology::TopologyHost;
+use crate::node::replica::HintCount;
+
+impl TopologyHost for DataProtocols {
+    fn propose(
+        &mut self,
+        cx: &mut NodeContext,
+        id: RequestId,
+        key: Bytes,
+        document: Vec<u8>,
+        timeout: Duration,
+    ) {
+        self.registers
+            .start_decision(cx, id, key, document, timeout);
+    }
+
+    fn cancel_proposal(&mut self, cx: &mut NodeContext, id: RequestId) {
+        self.registers.drop_decision(cx, id);
+    }
+
+    fn on_members_changed(&mut self, cx: &mut NodeContext) {
+        self.gossip.schedule(cx);
+    }
+
+    fn stop_background_work(&mut self, cx: &mut NodeContext) {
+        self.repair.forget();
+        self.purge.stop(cx);
+    }
+
+    fn restart_requests(&mut self, cx: &mut NodeContext, skipped_epoch: bool) {
+        self.registers.restart_proposals(cx);
+        self.registers.restart_queries(cx);
+        self.writes.recheck(cx, skipped_epoch);
+        self.reads.restart(cx);
+        self.writes.offer_again(cx, &mut self.hints);
+        self.scans.restart(cx);
+    }
+
+    fn on_earlier_ack(&mut self, cx: &mut NodeContext, id: RequestId, from: NodeId) {
+        self.writes.on_earlier_ack(cx, id, from);
+    }
+
+    fn on_hints_counted(&mut self, cx: &mut NodeContext, hints: &BTreeMap<NodeId, HintCount>) {
+        self.hints.counted(hints);
+        self.hints.schedule(cx);
+    }
+
+    fn has_writes(&self) -> bool {
+        self.writes.len() > 0
+    }
+
+    fn has_hints(&self) -> bool {
+        !self.hints.is_empty()
+    }
+
+    fn start_gaining(
+        &mut self,
+        cx: &mut NodeContext,
+        since: u64,
+        left: BTreeMap<NodeId, Option<Bytes>>,
+    ) {
+        self.streams.start_gaining(cx, since, left);
+    }
+
+    fn gains_since(&self, since: u64) -> bool {
+        self.streams.gains_since(since)
+    }
+
+    fn stop_asking(&mut self, cx: &mut NodeContext, down: &[NodeId]) {
+        self.streams.stop_asking(cx, down);
+    }
+
+    fn stop_gaining(&mut self) {
+        self.streams.stop_gaining();
+    }
+
+    fn start_rebuild(&mut self, cx: &mut NodeContext) {
+        self.streams.start_rebuild(cx);
+    }
+
+    fn rebuild_registers(&mut self, cx: &mut NodeContext) {
+        self.streams.rebuild_registers(cx);
+    }
+}

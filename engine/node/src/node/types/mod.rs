@@ -1,0 +1,29 @@
+//! Layer 1: the data types that every other layer shares. They do no I/O and know nothing about the protocols.
+
+mod deprecated;
+pub mod level;
+mod register;
+mod request;
+mod request_map;
+mod settings;
+mod stats;
+pub mod table;
+mod topology_view;
+mod write;
+
+#[allow(deprecated)]
+pub use deprecated::{Floor, Shape};
+pub use level::{Level, Need};
+pub(crate) use register::format_sum;
+pub use register::{
+    Acceptor, Acceptors, Ballot, Condition, DoneOperation, Edit, LowWaterMark, OperationId,
+    RegisterState, Vote,
+};
+pub(crate) use request::RegisterPage;
+pub use request::{Answer, Page, Promise, Request, RequestKind};
+pub(crate) use request_map::RequestMap;
+pub use settings::{FORWARD_TIMEOUT, Hedge, Hints, Purge, Quorum, ReadRepair, Reads, Settings};
+pub use stats::{HotKeys, Stats};
+pub use table::{MergeValues, Policy, StampedBy, Table, TableId, Tables, client_key, full_key};
+pub use topology_view::{TopologyView, is_log_key, log_epoch, log_key};
+pub use write::{Learnt, Removal, StampedWrite, WriteChange};
