@@ -6,6 +6,8 @@
 #![cfg(unix)]
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+#[expect(dead_code, reason = "this test uses only a few of the helpers")]
+#[path = "suite/store_support/mod.rs"]
 mod store_support;
 
 use std::io::{BufRead, BufReader, Write};
@@ -94,7 +96,7 @@ fn child_that_writes_until_it_is_killed() {
 
 /// Starts the child process, lets it write for `span`, and kills it. Returns the number of each writer's last
 /// acknowledged write.
-fn life(folder: &Path, span: Duration) -> [u64; WRITERS as usize] {
+fn run_until_killed(folder: &Path, span: Duration) -> [u64; WRITERS as usize] {
     let mut child = Command::new(env::current_exe().unwrap())
         .args([
             "--exact",
@@ -196,7 +198,7 @@ fn a_killed_process_loses_no_acknowledged_write() {
             folder = tempfile::tempdir().unwrap();
         }
         let span = Duration::from_millis(rng.between(20, 600));
-        let acknowledged = life(folder.path(), span);
+        let acknowledged = run_until_killed(folder.path(), span);
         check(folder.path(), acknowledged);
         writes = acknowledged;
     }

@@ -20,16 +20,17 @@ export const unreadableLabels = () => {
       overlap(inner, outer, "x", "width") >= inner.width - SLACK_PIXELS &&
       overlap(inner, outer, "y", "height") >= inner.height - SLACK_PIXELS;
     const labels = [...svg.querySelectorAll("text")].filter((text) => text.textContent !== "");
+    const inks = labels.map(inkOf);
     for (const [index, text] of labels.entries()) {
-      const ink = inkOf(text);
+      const ink = inks[index];
       const own = /** @type {SVGGraphicsElement | null} */ (text.parentElement?.querySelector("rect, circle"));
       if (!isInside(ink, frame)) report(text, "leaves the panel");
       if (text.parentElement?.matches(".d-box, .d-group, .d-circle") && own && !isInside(ink, own.getBBox()))
         report(text, "leaves its box");
       if (Number.parseFloat(getComputedStyle(text).fontSize) * scale < FONT_PIXELS_MIN) report(text, "is too small");
-      for (const other of labels.slice(index + 1))
-        if (overlap(ink, inkOf(other), "x", "width") > 0 && overlap(ink, inkOf(other), "y", "height") > 0)
-          report(text, `overlaps "${other.textContent}"`);
+      for (let other = index + 1; other < labels.length; other += 1)
+        if (overlap(ink, inks[other], "x", "width") > 0 && overlap(ink, inks[other], "y", "height") > 0)
+          report(text, `overlaps "${labels[other].textContent}"`);
     }
   }
   return problems;

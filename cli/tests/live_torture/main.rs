@@ -10,7 +10,8 @@
     reason = "a test of real processes"
 )]
 
-#[path = "../command/mod.rs"]
+#[expect(dead_code, reason = "this test uses only a few of the helpers")]
+#[path = "../suite/command/mod.rs"]
 mod command;
 mod stores;
 mod workloads;
@@ -43,9 +44,9 @@ const FAULTS_PER_LOSS: usize = 4;
 const FIRST_PORT: u16 = 7500;
 /// Clients go on to a new key after so many requests, which keeps the checker's search short.
 const REQUESTS_PER_KEY: usize = 60;
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
-struct Ordeal {
+struct TortureRun {
     place: Place,
     supervisor: Child,
     host: Ipv4Addr,
@@ -74,14 +75,14 @@ fn kvorum_command(place: &Place, args: &[&str]) -> Command {
 
 #[track_caller]
 fn wait_until(what: &str, mut holds: impl FnMut() -> bool) {
-    let until = Instant::now() + PATIENCE;
+    let until = Instant::now() + TIMEOUT;
     while !holds() {
         assert!(Instant::now() < until, "timed out waiting until {what}");
         sleep(Duration::from_millis(20));
     }
 }
 
-impl Ordeal {
+impl TortureRun {
     fn begin(test: u8, nodes: u64, options: &str) -> Self {
         let [low, high, ..] = std::process::id().to_le_bytes();
         let (place, host) = (Place::new(), Ipv4Addr::new(127, high | 128, low, test));
@@ -143,7 +144,7 @@ impl Ordeal {
     fn connect(&self, node: NodeId) -> Option<RespClient> {
         RespClient::connect(
             SocketAddr::from((self.host, FIRST_PORT - 1 + node.0 as u16)),
-            PATIENCE,
+            TIMEOUT,
         )
         .ok()
     }
@@ -278,7 +279,7 @@ impl Ordeal {
     }
 
     fn insist<T>(&self, ask: impl Fn(&mut RespClient) -> Option<T>) -> T {
-        let until = Instant::now() + PATIENCE;
+        let until = Instant::now() + TIMEOUT;
         loop {
             if let Some(told) = self.connect(NodeId(1)).as_mut().and_then(&ask) {
                 return told;
@@ -329,7 +330,7 @@ impl Ordeal {
     }
 }
 
-impl Drop for Ordeal {
+impl Drop for TortureRun {
     fn drop(&mut self) {
         kill(Pid::from_raw(self.supervisor.id() as i32), Signal::SIGTERM).unwrap();
         self.supervisor.wait().unwrap();
@@ -382,30 +383,30 @@ fn registers_are_linearizable_and_nothing_acknowledged_is_lost() {
         eprintln!("replay with SEED={seed}");
         let (mut rng, nodes) = (Rng::from_seed(seed), [5, 3][seed as usize % 2]);
         // Short intervals make the nodes purge deleted and expired keys during the faults.
-        let ordeal = &Ordeal::begin(
+        let torture = &TortureRun::begin(
             1,
             nodes,
             "--table cas timeout=300ms grace=1s purgeevery=500ms",
         );
         scope(|threads| {
             let own = rng.fork();
-            let faults = &threads.spawn(move || ordeal.inject_faults(own));
+            let faults = &threads.spawn(move || torture.inject_faults(own));
             scope(|clients| {
                 for client in 0..CLIENTS {
                     let own = rng.fork();
-                    clients.spawn(move || ordeal.be_client(client, own, || faults.is_finished()));
+                    clients.spawn(move || torture.be_client(client, own, || faults.is_finished()));
                 }
                 for (client, steps) in (CLIENTS..).zip(WORKLOADS.repeat(2)) {
                     let own = rng.fork();
                     clients.spawn(move || {
-                        ordeal.run_workload(client, steps, own, || faults.is_finished())
+                        torture.run_workload(client, steps, own, || faults.is_finished())
                     });
                 }
             });
         });
-        ordeal.wait_for_refill();
-        (acknowledged, rounds) = (acknowledged + ordeal.judge(), rounds + 1);
-        for (event, count) in &*ordeal.counts.lock().unwrap() {
+        torture.wait_for_refill();
+        (acknowledged, rounds) = (acknowledged + torture.judge(), rounds + 1);
+        for (event, count) in &*torture.counts.lock().unwrap() {
             *counts.entry(event.clone()).or_default() += count;
         }
         is_covered = acknowledged >= 1000 && counts.values().all(|count| *count > 0);
@@ -421,13 +422,13 @@ fn registers_are_linearizable_and_nothing_acknowledged_is_lost() {
 
 #[test]
 fn the_same_record_convicts_a_cluster_that_reads_one_copy() {
-    let ordeal = Ordeal::begin(2, 3, "--table lww read=1 write=1 timeout=30s");
-    ordeal.fault("isolate n3");
+    let torture = TortureRun::begin(2, 3, "--table lww read=1 write=1 timeout=30s");
+    torture.fault("isolate n3");
     for (node, words) in [
         (NodeId(1), &["set", "0", "milk"][..]),
         (NodeId(3), &["get", "0"]),
     ] {
-        assert!(ordeal.recorded(0, node, &mut ordeal.connect(node).unwrap(), words));
+        assert!(torture.recorded(0, node, &mut torture.connect(node).unwrap(), words));
     }
-    assert!(linearizable(&ordeal.history.lock().unwrap()).is_err());
+    assert!(linearizable(&torture.history.lock().unwrap()).is_err());
 }

@@ -10,7 +10,7 @@ use kvorum::NodeId;
 use kvorum::base::rng::Rng;
 use nix::sys::signal::Signal;
 
-use crate::{Ordeal, wait_until};
+use crate::{TortureRun, wait_until};
 
 #[derive(Clone, Copy, Debug)]
 pub enum StoreLoss {
@@ -33,7 +33,7 @@ impl StoreLoss {
     ];
 }
 
-impl Ordeal {
+impl TortureRun {
     /// Makes one node lose state. The function can return during the refill, so that other faults interrupt it.
     pub fn lose_store(&self, loss: StoreLoss, rng: &mut Rng) {
         // Only one store at a time is incomplete, because two could be a majority of a key's replicas.

@@ -9,7 +9,7 @@ use kvorum::base::rng::Rng;
 use kvorum::{Error, NodeId, Result};
 use kvorum_server::resp::{Resp, RespClient};
 
-use crate::{Ordeal, reply};
+use crate::{TortureRun, reply};
 
 const ACCOUNTS: [&str; 4] = ["{bank}a", "{bank}b", "{bank}c", "{bank}d"];
 /// The first set shares a hash tag with `{jobs}todo`, and the others need a two-phase commit.
@@ -19,7 +19,7 @@ const LEASES_PER_CLIENT: usize = 8;
 const CLOCK_MARGIN: Duration = Duration::from_millis(50);
 
 /// One client's step. It gets a name that no other step has, and the state that the client keeps between steps.
-pub type Workload = fn(&Ordeal, &str, &mut Rng, &mut Vec<Lease>) -> Result<()>;
+pub type Workload = fn(&TortureRun, &str, &mut Rng, &mut Vec<Lease>) -> Result<()>;
 
 /// The steps of each client. Two clients run each list, so that they compete for the same keys.
 pub const WORKLOADS: [&[Workload]; 3] = [
@@ -90,16 +90,21 @@ fn texts(reply: &Resp) -> Vec<String> {
     }
 }
 
-fn any_node(ordeal: &Ordeal, rng: &mut Rng) -> Result<RespClient> {
-    let node = NodeId(rng.between(1, ordeal.nodes) as u32);
-    ordeal.connect(node).ok_or_else(|| Error::Unavailable {
+fn any_node(torture: &TortureRun, rng: &mut Rng) -> Result<RespClient> {
+    let node = NodeId(rng.between(1, torture.nodes) as u32);
+    torture.connect(node).ok_or_else(|| Error::Unavailable {
         detail: format!("{node} is down"),
     })
 }
 
 /// A lease lasts for its TTL and no longer. Once a node has reported it missing, no node shows it again.
-fn use_lease(ordeal: &Ordeal, name: &str, rng: &mut Rng, leases: &mut Vec<Lease>) -> Result<()> {
-    let (mut node, index) = (any_node(ordeal, rng)?, rng.index(LEASES_PER_CLIENT));
+fn use_lease(
+    torture: &TortureRun,
+    name: &str,
+    rng: &mut Rng,
+    leases: &mut Vec<Lease>,
+) -> Result<()> {
+    let (mut node, index) = (any_node(torture, rng)?, rng.index(LEASES_PER_CLIENT));
     let is_due = |lease: &Lease| {
         lease.was_missing || lease.expires_latest.elapsed() > Duration::from_secs(2)
     };
@@ -123,13 +128,13 @@ fn use_lease(ordeal: &Ordeal, name: &str, rng: &mut Rng, leases: &mut Vec<Lease>
             was_missing: false,
         });
         if old.is_some_and(|old| old.was_missing) {
-            ordeal.count("leases set again");
+            torture.count("leases set again");
         }
         return Ok(());
     };
     let sent = Instant::now();
     let found = text(&reply(node.call(&["get", &lease.key]))?);
-    let are_clocks_right = !ordeal.was_clock_skewed.load(Ordering::SeqCst);
+    let are_clocks_right = !torture.was_clock_skewed.load(Ordering::SeqCst);
     let problem = match &*found {
         "" if are_clocks_right && Instant::now() < lease.expires_earliest => Some("expired early"),
         "" => None,
@@ -139,13 +144,13 @@ fn use_lease(ordeal: &Ordeal, name: &str, rng: &mut Rng, leases: &mut Vec<Lease>
         _ => None,
     };
     if let Some(problem) = problem {
-        ordeal.violated(
+        torture.violated(
             &format!("a lease {problem}"),
             format!("{}={}", lease.key, lease.value),
         );
     }
     lease.was_missing |= found.is_empty();
-    ordeal.count(if found.is_empty() {
+    torture.count(if found.is_empty() {
         "leases expired"
     } else {
         "leases read"
@@ -154,26 +159,26 @@ fn use_lease(ordeal: &Ordeal, name: &str, rng: &mut Rng, leases: &mut Vec<Lease>
 }
 
 /// Renames the log while other clients append to it.
-fn rotate_log(ordeal: &Ordeal, name: &str, rng: &mut Rng, _: &mut Vec<Lease>) -> Result<()> {
+fn rotate_log(torture: &TortureRun, name: &str, rng: &mut Rng, _: &mut Vec<Lease>) -> Result<()> {
     let (command, archive) = (
         ["rename", "renamenx"][rng.index(2)],
         format!("archive:{name}"),
     );
-    let result = match any_node(ordeal, rng)?.call(&[command, "log", &archive]) {
+    let result = match any_node(torture, rng)?.call(&[command, "log", &archive]) {
         Ok(Resp::Error(why)) if why == "ERR no such key" => Ok(Resp::Integer(0)),
         other => reply(other),
     };
     let effect = effect_of(&result, |reply| *reply != Resp::Integer(0));
-    ordeal.journal().archives.push((archive, effect));
+    torture.journal().archives.push((archive, effect));
     if effect == Some(true) {
-        ordeal.count("renames");
+        torture.count("renames");
     }
     Ok(())
 }
 
-fn add_job(ordeal: &Ordeal, name: &str, rng: &mut Rng, _: &mut Vec<Lease>) -> Result<()> {
-    let result = reply(any_node(ordeal, rng)?.call(&["sadd", "{jobs}todo", name]));
-    ordeal
+fn add_job(torture: &TortureRun, name: &str, rng: &mut Rng, _: &mut Vec<Lease>) -> Result<()> {
+    let result = reply(any_node(torture, rng)?.call(&["sadd", "{jobs}todo", name]));
+    torture
         .journal()
         .jobs
         .push((name.to_owned(), effect_of(&result, |_| true)));
@@ -181,23 +186,23 @@ fn add_job(ordeal: &Ordeal, name: &str, rng: &mut Rng, _: &mut Vec<Lease>) -> Re
 }
 
 /// Tries to move the newest job to a worker, as the other client may be doing at the same time.
-fn claim_job(ordeal: &Ordeal, _: &str, rng: &mut Rng, _: &mut Vec<Lease>) -> Result<()> {
-    let Some((job, _)) = ordeal.journal().jobs.last().cloned() else {
+fn claim_job(torture: &TortureRun, _: &str, rng: &mut Rng, _: &mut Vec<Lease>) -> Result<()> {
+    let Some((job, _)) = torture.journal().jobs.last().cloned() else {
         return Ok(());
     };
     let worker = WORKERS[rng.index(WORKERS.len())];
-    let result = reply(any_node(ordeal, rng)?.call(&["smove", "{jobs}todo", worker, &job]));
+    let result = reply(any_node(torture, rng)?.call(&["smove", "{jobs}todo", worker, &job]));
     let effect = effect_of(&result, |reply| *reply == Resp::Integer(1));
-    ordeal.journal().claims.push((job, worker, effect));
+    torture.journal().claims.push((job, worker, effect));
     if effect == Some(true) {
-        ordeal.count("jobs claimed");
+        torture.count("jobs claimed");
     }
     Ok(())
 }
 
 /// Runs the commands in a transaction that also logs its name, and returns whether it committed.
 fn commit(
-    ordeal: &Ordeal,
+    torture: &TortureRun,
     node: &mut RespClient,
     name: &str,
     commands: &[[&str; 3]],
@@ -209,7 +214,7 @@ fn commit(
     }
     let result = reply(node.call(&["exec"])).map(|reply| reply != Resp::NilArray);
     let effect = effect_of(&result, |is_committed| *is_committed);
-    ordeal.journal().appended.push((entry, effect));
+    torture.journal().appended.push((entry, effect));
     result
 }
 
@@ -221,31 +226,36 @@ fn two_accounts(rng: &mut Rng) -> [usize; 2] {
     ]
 }
 
-fn transfer(ordeal: &Ordeal, name: &str, rng: &mut Rng, _: &mut Vec<Lease>) -> Result<()> {
+fn transfer(torture: &TortureRun, name: &str, rng: &mut Rng, _: &mut Vec<Lease>) -> Result<()> {
     let ([from, to], amount) = (two_accounts(rng), rng.between(1, 1000).to_string());
     let commands = [
         ["decrby", ACCOUNTS[from], &amount],
         ["incrby", ACCOUNTS[to], &amount],
     ];
     assert!(commit(
-        ordeal,
-        &mut any_node(ordeal, rng)?,
+        torture,
+        &mut any_node(torture, rng)?,
         name,
         &commands
     )?);
-    ordeal.count("transfers");
+    torture.count("transfers");
     Ok(())
 }
 
 /// Writes balances that the client computed, so a change that WATCH misses makes the total wrong.
-fn transfer_watched(ordeal: &Ordeal, name: &str, rng: &mut Rng, _: &mut Vec<Lease>) -> Result<()> {
-    let (mut node, [from, to]) = (any_node(ordeal, rng)?, two_accounts(rng));
+fn transfer_watched(
+    torture: &TortureRun,
+    name: &str,
+    rng: &mut Rng,
+    _: &mut Vec<Lease>,
+) -> Result<()> {
+    let (mut node, [from, to]) = (any_node(torture, rng)?, two_accounts(rng));
     reply(node.call(&["watch", ACCOUNTS[from], ACCOUNTS[to]]))?;
-    let (before, amount) = (balances(ordeal, &mut node)?, rng.between(1, 1000) as i64);
+    let (before, amount) = (balances(torture, &mut node)?, rng.between(1, 1000) as i64);
     let [less, more] =
         [before[from] - amount, before[to] + amount].map(|balance| balance.to_string());
     let commands = [["set", ACCOUNTS[from], &less], ["set", ACCOUNTS[to], &more]];
-    ordeal.count(match commit(ordeal, &mut node, name, &commands)? {
+    torture.count(match commit(torture, &mut node, name, &commands)? {
         true => "transfers with WATCH",
         false => "transfers aborted",
     });
@@ -253,29 +263,29 @@ fn transfer_watched(ordeal: &Ordeal, name: &str, rng: &mut Rng, _: &mut Vec<Leas
 }
 
 /// Reads all accounts, and checks that their balances add up to zero.
-fn balances(ordeal: &Ordeal, node: &mut RespClient) -> Result<Vec<i64>> {
+fn balances(torture: &TortureRun, node: &mut RespClient) -> Result<Vec<i64>> {
     let found = texts(&reply(node.call(&[&["mget"][..], &ACCOUNTS].concat()))?);
     let balances: Vec<i64> = found.iter().map(|text| text.parse().unwrap_or(0)).collect();
     if balances.iter().sum::<i64>() != 0 {
-        ordeal.violated("the balances don't add up to zero", format!("{found:?}"));
+        torture.violated("the balances don't add up to zero", format!("{found:?}"));
     }
     Ok(balances)
 }
 
-fn audit(ordeal: &Ordeal, _: &str, rng: &mut Rng, _: &mut Vec<Lease>) -> Result<()> {
-    balances(ordeal, &mut any_node(ordeal, rng)?)?;
-    ordeal.count("audits");
+fn audit(torture: &TortureRun, _: &str, rng: &mut Rng, _: &mut Vec<Lease>) -> Result<()> {
+    balances(torture, &mut any_node(torture, rng)?)?;
+    torture.count("audits");
     Ok(())
 }
 
 /// A transaction must abort if another client has created and deleted the watched key.
 fn watch_transient_key(
-    ordeal: &Ordeal,
+    torture: &TortureRun,
     name: &str,
     rng: &mut Rng,
     _: &mut Vec<Lease>,
 ) -> Result<()> {
-    let (mut watcher, mut writer) = (any_node(ordeal, rng)?, any_node(ordeal, rng)?);
+    let (mut watcher, mut writer) = (any_node(torture, rng)?, any_node(torture, rng)?);
     let key = format!("transient:{name}");
     reply(watcher.call(&["watch", &key]))?;
     reply(writer.call(&["set", &key, "1"]))?;
@@ -283,13 +293,13 @@ fn watch_transient_key(
     reply(watcher.call(&["multi"]))?;
     reply(watcher.call(&["set", &key, "2"]))?;
     match reply(watcher.call(&["exec"]))? {
-        Resp::NilArray => ordeal.count("transient keys noticed"),
-        _ => ordeal.violated("WATCH missed a key that was created and deleted", key),
+        Resp::NilArray => torture.count("transient keys noticed"),
+        _ => torture.violated("WATCH missed a key that was created and deleted", key),
     }
     Ok(())
 }
 
-impl Ordeal {
+impl TortureRun {
     pub fn run_workload(
         &self,
         client: u32,

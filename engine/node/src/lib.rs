@@ -15,7 +15,7 @@ pub mod node;
 pub mod ring;
 
 #[cfg(test)]
-#[path = "../../tests/seeded/mod.rs"]
+#[path = "../../tests/suite/seeded/mod.rs"]
 mod seeded;
 
 use kvorum_base::{Error, NodeId, Result, Zone, base};

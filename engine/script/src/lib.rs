@@ -9,7 +9,7 @@ pub mod draw;
 pub mod script;
 
 #[cfg(test)]
-#[path = "../../tests/seeded/mod.rs"]
+#[path = "../../tests/suite/seeded/mod.rs"]
 mod seeded;
 
 use kvorum_base::{Code, Error, NodeId, Result, Zone, base};

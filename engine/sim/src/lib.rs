@@ -13,7 +13,7 @@ pub mod parts;
 pub mod sim;
 
 #[cfg(test)]
-#[path = "../../tests/seeded/mod.rs"]
+#[path = "../../tests/suite/seeded/mod.rs"]
 mod seeded;
 
 use kvorum_base::{Code, Error, NodeId, Result, Zone, base};

@@ -14,7 +14,7 @@ pub mod storage;
 pub mod vfs;
 
 #[cfg(test)]
-#[path = "../../tests/seeded/mod.rs"]
+#[path = "../../tests/suite/seeded/mod.rs"]
 mod seeded;
 
 pub use kvorum_base::{Code, Error, Result, base};

@@ -29,7 +29,9 @@ public final class BuildNative {
         Path folder = Files.createDirectories(
                 Path.of(arguments[1], "native", platform).toAbsolutePath());
 
-        String messages = run(crate, CARGO_BUILD.split(" "));
+        // tests/run sets this variable, so that the JAR reuses the crates that it has already compiled.
+        String features = System.getenv().getOrDefault("KVORUM_CARGO_FEATURES", "");
+        String messages = run(crate, (CARGO_BUILD + " --features=" + features).split(" "));
         for (String name : List.of(System.mapLibraryName("kvorum_jni"), program)) {
             Files.copy(built(messages, name), folder.resolve(name), StandardCopyOption.REPLACE_EXISTING);
         }

@@ -4,6 +4,7 @@
 mod checks;
 mod cluster;
 mod config;
+mod deprecated;
 mod explain;
 mod faults;
 mod journal;
@@ -15,27 +16,30 @@ mod planned;
 mod policy;
 mod request_text;
 mod requests;
-mod reshape;
 mod sessions;
 mod settings;
-mod skipped;
 mod start;
 #[cfg(test)]
 mod tests;
 mod tickets;
+mod topology;
 
+pub use checks::CheckKind;
 #[doc(hidden)]
 pub use checks::DISKS_UNREADABLE;
+#[doc(hidden)]
+pub use checks::skipped_note;
 pub use cluster::{Cluster, EndedRun};
 pub use config::{ClusterConfig, PlacementKind, owners_needed};
+#[allow(deprecated)]
+pub use deprecated::JournalDeed;
 pub use explain::FailedCheck;
-pub use journal::{Journal, JournalDeed};
+pub use journal::{Journal, JournalEntry};
 pub use lease::{Lease, LeaseAsked};
 pub use load::{LoadPlan, LoadReport};
 pub use look::{ClusterStats, sample_keys};
 pub use options::{Context, Cursor, GetOptions, PutOptions, Read, Scan, Ticket};
 pub use policy::Conflict;
-pub use settings::{SETTINGS, Setting, SettingChoice, SettingValue};
-pub use skipped::CheckKind;
-#[doc(hidden)]
-pub use skipped::skipped_note;
+pub use settings::{
+    SETTING_SPECS, SETTINGS, Setting, SettingChoice, SettingSection, SettingSpec, SettingValue,
+};

@@ -1,0 +1,102 @@
+//! Runs the test vectors that Rust, Python and Java share. Every script in `tests/conformance` must produce its
+//! recorded trace hash. After a change that is meant to alter runs, set `BLESS=1` to update the hashes.
+#![expect(
+    clippy::disallowed_methods,
+    reason = "tests read the shared vectors from disk"
+)]
+
+use std::fmt::Write as _;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use kvorum::script::{RunOptions, VERBS, run};
+
+fn folder() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/conformance")
+}
+
+fn scripts() -> Vec<String> {
+    let entries = fs::read_dir(folder())
+        .unwrap()
+        .map(|entry| entry.unwrap().file_name());
+    let names = entries.map(|name| name.into_string().unwrap());
+    let mut names: Vec<String> = names.filter(|name| name.ends_with(".kv")).collect();
+    names.sort();
+    names
+}
+
+/// Runs a conformance script and returns its seed and trace hash. Panics if any expectation in the script fails.
+fn seed_and_hash(name: &str) -> (u64, String) {
+    let text = fs::read_to_string(folder().join(name)).unwrap();
+    let report = run(name, &text, &RunOptions::default()).unwrap();
+    for step in &report.steps {
+        let (source, printed) = (&step.source, &step.printed);
+        assert!(
+            step.ok,
+            "{name}:{}: {source} -> {printed}, expected {:?}",
+            step.line, step.expected
+        );
+    }
+    (report.cluster.config().seed, report.trace_hash())
+}
+
+#[test]
+fn every_script_gives_the_hash_that_stands_beside_it() {
+    let mut found = String::from("file\tseed\thash\n");
+    for name in scripts() {
+        let (seed, hash) = seed_and_hash(&name);
+        writeln!(found, "{name}\t{seed}\t{hash}").unwrap();
+    }
+    let path = folder().join("trace-hashes.tsv");
+    if std::env::var_os("BLESS").is_some() {
+        fs::write(&path, &found).unwrap();
+    }
+    let expected = fs::read_to_string(&path).unwrap();
+    assert_eq!(
+        found, expected,
+        "a change that is meant to alter runs is recorded with BLESS=1"
+    );
+    assert!(expected.lines().count() > 5, "the vectors are there");
+}
+
+/// The conformance scripts run in every language binding, so covering every command here shows that each binding
+/// supports them all.
+#[test]
+fn a_shared_script_has_every_verb_and_every_word_that_one_takes() {
+    let read = |name| fs::read_to_string(folder().join(name)).unwrap();
+    let text = read("every-verb.kv") + &read("planned.kv");
+    let words: Vec<Vec<&str>> = text.lines().map(|line| line.split(' ').collect()).collect();
+    for verb in VERBS {
+        let mut lines = words.iter().filter(|line| line[0] == verb.name);
+        assert!(lines.clone().next().is_some(), "{}", verb.name);
+        for word in verb.words {
+            assert!(
+                lines.clone().any(|line| line[1] == *word),
+                "{} {word}",
+                verb.name
+            );
+        }
+        assert!(
+            lines.all(|line| line.len() > verb.needed()),
+            "{}",
+            verb.name
+        );
+    }
+}
+
+#[test]
+fn the_picture_in_the_readme_is_what_the_engine_draws() {
+    let text = fs::read_to_string(folder().join("siblings.kv")).unwrap();
+    let drawn = run("siblings.kv", &text, &RunOptions::default())
+        .unwrap()
+        .svg();
+    let path = folder().join("../../book/pictures/siblings.svg");
+    if std::env::var_os("BLESS").is_some() {
+        fs::write(&path, &drawn).unwrap();
+    }
+    let kept = fs::read_to_string(&path).unwrap();
+    assert_eq!(
+        kept, drawn,
+        "a change that is meant to alter pictures is recorded with BLESS=1"
+    );
+}

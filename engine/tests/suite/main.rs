@@ -1,0 +1,44 @@
+//! The engine's integration tests, linked as one executable. `../README.md` describes them.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+mod a_run_is_recorded_and_forked;
+mod agreement_models;
+mod cluster_on_disk;
+mod common_draw;
+mod common_ring;
+mod conformance;
+mod draw_ring;
+mod draw_spacetime;
+mod draw_timeline;
+mod fuzz_corpus;
+mod fuzz_seeds;
+mod generated_settings;
+mod lesson_labs;
+mod memtable_speed;
+mod models;
+mod own_parts;
+mod promises;
+mod registers_history;
+mod removals;
+mod replica_speed;
+mod ring_allocation;
+mod ring_lookup;
+mod ring_movement;
+mod ring_placement;
+mod ring_tables;
+mod rules;
+mod seeded;
+mod store_crash;
+mod store_damage;
+mod store_faults;
+mod store_figures;
+mod store_histories;
+mod store_maintenance;
+mod store_memory;
+mod store_model;
+mod store_release;
+mod store_scans;
+mod store_support;
+mod store_threads;
+mod torture;
+mod torture_found;

@@ -1,0 +1,103 @@
+//! Tests the error messages for invalid design files in the mock interview.
+
+use kvorum_lessons::interview::design::{Design, Problem, template};
+use kvorum_lessons::interview::scenario;
+
+/// The width of a terminal, in columns.
+const COLUMNS_MAX: usize = 80;
+
+fn problems(text: &str) -> Vec<Problem> {
+    Design::read(text).expect_err("this design is wrong")
+}
+
+#[test]
+fn the_template_of_each_scenario_reads_as_it_stands() {
+    for scenario in scenario::all() {
+        let text = template(scenario);
+        let read = Design::read(&text);
+        let design = read.unwrap_or_else(|wrong| panic!("{}: {wrong:?}\n{text}", scenario.id));
+        let claims: Vec<String> = design.claims.iter().map(ToString::to_string).collect();
+        assert_eq!(claims, scenario.must);
+        let widest = text
+            .lines()
+            .max_by_key(|line| line.chars().count())
+            .unwrap();
+        assert!(
+            widest.chars().count() <= COLUMNS_MAX,
+            "{}: {widest}",
+            scenario.id
+        );
+    }
+}
+
+#[test]
+fn everything_that_is_wrong_is_told_at_once_and_at_its_line() {
+    let found = problems(
+        "scenario = \"cart\"\nclaims = [\"no add is refuse\", \"p99 pay under 5ms\"]\nreplicaton = 3\nconflict = \"newest\"\n\
+         [levels]\nadd = 2\nbuy = 1\n[load]\nusers = \"many\"\n",
+    );
+    let told: Vec<(usize, &str)> = [
+        (2, "did you mean 'no add is refused'?"),
+        (2, "'pay' is not valid in this claim; use add or remove"),
+        (3, "did you mean 'replication'?"),
+        (
+            4,
+            "'newest' is not a conflict policy for this scenario's data",
+        ),
+        (7, "no operation 'buy'"),
+        (9, "many"),
+    ]
+    .into();
+    assert_eq!(found.len(), told.len(), "{found:#?}");
+    for ((line, part), problem) in told.iter().zip(&found) {
+        assert_eq!(problem.line, *line, "{problem}");
+        assert!(problem.message.contains(part), "{problem}");
+    }
+}
+
+#[test]
+fn what_does_not_fit_together_names_its_line() {
+    let claims = "claims = [\"no add is refused\"]\n";
+    for (rest, line, part) in [
+        (
+            "nodes = 3\nreplication = 5\n",
+            4,
+            "from 1 to 3, the number of nodes",
+        ),
+        (
+            "conflict = \"counter\"\n",
+            3,
+            "is not a conflict policy for this scenario's data",
+        ),
+        ("[levels]\nadd = 4\n", 4, "from 1 to 3, the replication"),
+        (
+            "[levels]\nadd = \"serial\"\n",
+            4,
+            "only with conflict = \"cas\"",
+        ),
+        (
+            "conflict = \"cas\"\n[levels]\npage = 1\n",
+            5,
+            "serial or local_serial",
+        ),
+    ] {
+        let found = problems(&format!("scenario = \"cart\"\n{claims}{rest}"));
+        assert_eq!(found.len(), 1, "{rest}: {found:#?}");
+        assert_eq!(found[0].line, line, "{rest}: {}", found[0]);
+        assert!(found[0].message.contains(part), "{rest}: {}", found[0]);
+    }
+}
+
+#[test]
+fn what_is_no_design_at_all_is_told_what_to_write() {
+    for (text, part) in [
+        ("", "scenario = \"cart\""),
+        ("scenario = \"card\"", "did you mean 'cart'?"),
+        ("scenario = \"cart\"", "claims = [\"no add is refused\""),
+        ("scenario = \"cart\"\nclaims = []", "add at least one claim"),
+        ("nodes = = 3", "line 1"),
+    ] {
+        let found = problems(text);
+        assert!(found[0].to_string().contains(part), "{text}: {found:?}");
+    }
+}

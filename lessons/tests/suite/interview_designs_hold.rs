@@ -1,0 +1,318 @@
+//! Validates the mock interview's sample designs. Correct designs must pass under every fault, and flawed designs must
+//! fail exactly where their scenario says. The files are read from disk, so editing them doesn't require a rebuild. Set
+//! `SCENARIO=cart` to run one scenario, and `DESIGN=set` to run one design.
+
+use std::path::Path;
+use std::sync::LazyLock;
+
+use kvorum::base::rng::Rng;
+use kvorum::script::{RunOptions, run};
+use kvorum_lessons::interview::design::{Design, fitting, sentences};
+use kvorum_lessons::interview::drawing;
+use kvorum_lessons::interview::scenario::{self, Sample, Scenario};
+use kvorum_lessons::interview::trial::{self, ClaimOutcome};
+
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/10-mock-interview/interview");
+/// The maximum number of lines in a trial's script, which the candidate must read under time pressure.
+const SCRIPT_LINES_MAX: usize = 20;
+/// The ids of the sample designs that can't be fixed by changing a single setting.
+const TWO_CHANGES: [&str; 2] = ["two-zones", "exact"];
+/// The width of a terminal, in columns.
+const COLUMNS_MAX: usize = 80;
+
+/// Returns the scenarios, read from disk instead of from the embedded copies.
+fn scenarios() -> &'static [Scenario] {
+    static READ: LazyLock<Vec<Scenario>> = LazyLock::new(|| {
+        let text = |path: &str| {
+            let text = std::fs::read_to_string(Path::new(FOLDER).join(path)).ok()?;
+            Some(&*text.leak())
+        };
+        let folders = std::fs::read_dir(FOLDER).unwrap();
+        let is_scenario = |name: &String| text(&format!("{name}/scenario.toml")).is_some();
+        let names = folders.map(|folder| folder.unwrap().file_name().into_string().unwrap());
+        let mut names: Vec<String> = names.filter(is_scenario).collect();
+        names.sort_unstable();
+        let read =
+            |id: &String| Scenario::read(id, &text).unwrap_or_else(|wrong| panic!("{wrong}"));
+        names.iter().map(read).collect()
+    });
+    &READ
+}
+
+fn is_asked(variable: &str, id: &str) -> bool {
+    std::env::var(variable).map_or(true, |asked| asked.split(',').any(|asked| asked == id))
+}
+
+fn read(scenario: &'static Scenario, sample: &Sample) -> Design {
+    let read = Design::read_for(scenario, sample.text);
+    read.unwrap_or_else(|wrong| panic!("{}/{}: {wrong:#?}", scenario.id, sample.id))
+}
+
+/// Formats a claim's outcome for a test failure message.
+fn told(outcome: &ClaimOutcome) -> String {
+    let ClaimOutcome {
+        claim, why, script, ..
+    } = outcome;
+    format!("{claim}, under {}: {why}\n{script}", outcome.under.id)
+}
+
+/// Returns the differences between a sample design's actual results and those that its scenario declares.
+fn wrongs(scenario: &'static Scenario, sample: &Sample) -> Vec<String> {
+    let design = read(scenario, sample);
+    let name = format!("{}/{}", scenario.id, sample.id);
+    let claims: Vec<String> = design.claims.iter().map(ToString::to_string).collect();
+    let missing = scenario.must.iter().filter(|must| !claims.contains(must));
+    let mut wrong: Vec<String> = missing
+        .map(|must| format!("{name} does not claim '{must}'"))
+        .collect();
+    for claim in &design.claims {
+        let outcome = trial::try_claim(&design, claim);
+        let fall = sample
+            .falls
+            .iter()
+            .find(|fall| fall.claim == claim.to_string());
+        let is_as_said = match fall {
+            Some(fall) => !outcome.held && outcome.under.id == fall.under,
+            None => outcome.held,
+        };
+        if !is_as_said {
+            wrong.push(format!("{name}: {}", told(&outcome)));
+        }
+        // Running the displayed script on its own must reproduce the same result.
+        let report = run("shown.kv", &outcome.script, &RunOptions::default()).unwrap();
+        let step = report
+            .steps
+            .iter()
+            .find(|step| !step.ok)
+            .map(|step| step.line);
+        if step != outcome.step || outcome.script.lines().count() > SCRIPT_LINES_MAX {
+            wrong.push(format!(
+                "{name}: its script fails at {step:?}: {}",
+                told(&outcome)
+            ));
+        }
+    }
+    for fall in &sample.falls {
+        if !claims.contains(&fall.claim) {
+            wrong.push(format!("{name} falls, and does not claim '{}'", fall.claim));
+        }
+    }
+    wrong
+}
+
+#[test]
+fn designs_hold_and_fall_where_their_text_says_so() {
+    let mut wrong = Vec::new();
+    for scenario in scenarios()
+        .iter()
+        .filter(|known| is_asked("SCENARIO", &known.id))
+    {
+        for sample in scenario
+            .designs
+            .iter()
+            .filter(|known| is_asked("DESIGN", &known.id))
+        {
+            wrong.extend(wrongs(scenario, sample));
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn each_scenario_has_sound_designs_that_differ_traps_and_a_cut() {
+    for scenario in scenarios() {
+        let id = &scenario.id;
+        let sound = scenario
+            .designs
+            .iter()
+            .filter(|sample| sample.falls.is_empty());
+        let sound: Vec<Design> = sound.map(|sample| read(scenario, sample)).collect();
+        assert!(sound.len() >= 2, "{id}");
+        assert_ne!(sound[0], sound[1], "{id}");
+        assert!(scenario.designs.len() - sound.len() >= 3, "{id}");
+        assert!(scenario.faults.iter().any(|fault| fault.cuts()), "{id}");
+        for twist in &scenario.twists {
+            let fault = twist.fault.as_ref();
+            assert!(
+                fault.is_none_or(|fault| scenario.fault(fault).is_some()),
+                "{id}"
+            );
+            assert!(
+                twist.fault.is_some() || twist.claim.is_some(),
+                "{id}: {}",
+                twist.says
+            );
+        }
+    }
+}
+
+#[test]
+fn every_scenario_of_the_folder_stands_in_the_program() {
+    let mut known: Vec<&str> = scenario::all()
+        .iter()
+        .map(|known| known.id.as_str())
+        .collect();
+    known.sort_unstable();
+    let found: Vec<&str> = scenarios().iter().map(|found| found.id.as_str()).collect();
+    assert_eq!(known, found);
+}
+
+#[test]
+fn a_drawing_has_the_owners_and_the_way_of_a_write_and_a_read() {
+    for scenario in scenarios()
+        .iter()
+        .filter(|known| is_asked("SCENARIO", &known.id))
+    {
+        let design = read(scenario, &scenario.designs[0]);
+        let text = drawing::text(&design);
+        println!("{text}");
+        let widest = text.lines().map(|line| line.chars().count()).max();
+        assert!(widest <= Some(COLUMNS_MAX), "{}: {widest:?}", scenario.id);
+        assert!(text.contains(" is stored on ") && text.contains("What an interviewer looks for"));
+        let svg = drawing::svg(&design);
+        assert_eq!(svg.matches("<svg").count(), svg.matches("</svg>").count());
+        assert_eq!(
+            svg.matches("<svg").count(),
+            4,
+            "{}: the ring, a write and a read",
+            scenario.id
+        );
+    }
+}
+
+#[test]
+fn for_each_fall_there_is_a_change_that_would_have_held() {
+    let mut without = Vec::new();
+    for scenario in scenarios()
+        .iter()
+        .filter(|known| is_asked("SCENARIO", &known.id))
+    {
+        for sample in scenario
+            .designs
+            .iter()
+            .filter(|known| !known.falls.is_empty())
+        {
+            let trial = trial::run(scenario, &read(scenario, sample), &mut |_| {});
+            for outcome in trial.claims.iter().filter(|outcome| !outcome.held) {
+                let name = format!("{}/{}: {}", scenario.id, sample.id, outcome.claim);
+                match &outcome.would_hold {
+                    Some(change) => println!("{name}: {change}"),
+                    None if TWO_CHANGES.contains(&sample.id.as_str()) => {}
+                    None => without.push(name),
+                }
+            }
+        }
+    }
+    assert!(without.is_empty(), "{}", without.join("\n"));
+}
+
+#[test]
+fn a_mended_design_is_compared_with_the_one_before() {
+    let scenario = scenarios()
+        .iter()
+        .find(|known| known.id == "likes")
+        .unwrap();
+    let sample = |id: &str| {
+        scenario
+            .designs
+            .iter()
+            .find(|sample| sample.id == id)
+            .unwrap()
+    };
+    let run = |design: &Design| {
+        let mut told = 0;
+        let trial = trial::run(scenario, design, &mut |_| told += 1);
+        assert_eq!(told, design.claims.len());
+        trial
+    };
+    let before = run(&read(scenario, sample("retried")));
+    let fallen = before.claims.iter().find(|outcome| !outcome.held).unwrap();
+    let mended = fallen.would_hold.as_deref();
+    assert_eq!(mended, Some("The claim passes with retries = \"token\"."));
+    let after = run(&read(scenario, sample("counter")));
+    let rows = after.compare(&before);
+    println!("{rows:#?}");
+    let row = rows
+        .iter()
+        .find(|row| row.what == "each like counts once")
+        .unwrap();
+    assert_eq!(
+        (row.before.as_str(), row.after.as_str()),
+        ("fails: quiet", "passes")
+    );
+    assert!(rows.iter().any(|row| row.what == "nodes"));
+}
+
+/// Generates a random design file in which each value is valid, although the combination may not be.
+fn drawn(scenario: &Scenario, rng: &mut Rng) -> String {
+    let mut one_of = |choices: &[&str]| choices[rng.index(choices.len())].to_owned();
+    let sentences = sentences(scenario);
+    let sentences: Vec<&str> = sentences.iter().map(String::as_str).collect();
+    let mut text = format!(
+        "claims = [\"{}\", \"{}\"]\n",
+        one_of(&sentences),
+        one_of(&sentences)
+    );
+    for (name, choices) in [
+        ("nodes", &["1", "2", "3", "4", "6", "9"][..]),
+        ("zones", &["1", "2", "3", "5"]),
+        ("replication", &["1", "2", "3", "5"]),
+        ("conflict", fitting(scenario)),
+        ("sloppy", &["on", "off"]),
+        ("purge", &["safe", "grace"]),
+        ("ttl", &["10s", "1h"]),
+        ("placement", &["ring", "allocated", "rendezvous", "slots"]),
+        ("durability", &["synced", "memory"]),
+        ("retries", &["plain", "token"]),
+        ("writers", &["any", "one"]),
+        ("fencing", &["off", "on"]),
+        ("split", &["1", "16"]),
+    ] {
+        text.push_str(&format!("{name} = \"{}\"\n", one_of(choices)));
+    }
+    text.push_str("[levels]\n");
+    for operation in &scenario.operations {
+        let level = one_of(&[
+            "1",
+            "2",
+            "quorum",
+            "all",
+            "local_quorum",
+            "serial",
+            "local_serial",
+        ]);
+        text.push_str(&format!("{} = \"{level}\"\n", operation.name));
+    }
+    text
+}
+
+#[test]
+fn whatever_is_read_can_be_tried() {
+    let number =
+        |name: &str, usual| std::env::var(name).map_or(usual, |text| text.parse().unwrap());
+    let (seed, cases) = (number("SEED", 7), number("CASES", 2));
+    for scenario in scenarios()
+        .iter()
+        .filter(|known| is_asked("SCENARIO", &known.id))
+    {
+        let mut rng = Rng::from_seed(seed);
+        let mut tried = 0;
+        while tried < cases {
+            let text = drawn(scenario, &mut rng);
+            let Ok(design) = Design::read_for(scenario, &text) else {
+                continue;
+            };
+            tried += 1;
+            for claim in &design.claims {
+                let outcome = trial::try_claim(&design, claim);
+                let went_on = !outcome.why.contains("could not continue");
+                assert!(
+                    went_on,
+                    "SEED={seed} {}: {}\n{text}",
+                    scenario.id,
+                    told(&outcome)
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,12 @@
+//! Tests of the exercises, bug hunts and mock interviews, linked as one executable.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+mod exercises_hold;
+mod hangs_end;
+mod hunts_hold;
+mod interview_designs_are_read;
+mod interview_designs_hold;
+mod interviews_are_marked;
+mod learners_tests_run;
+mod objects_meet;
+mod records_go_in;

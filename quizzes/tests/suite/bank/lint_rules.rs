@@ -1,0 +1,224 @@
+//! Each rule of the linter finds what breaks it, in a small bank that keeps all the others.
+
+use kvorum_quiz::lint::{Finding, LintReport, lint, lint_watched};
+use toml::Table;
+
+use super::mistakes;
+use super::small_bank::{
+    ALL, MISCONCEPTIONS, MULTIPLE, NUMBER, POLL, SHORT, SINGLE, TEXT, completed, exists, found,
+    read,
+};
+
+/// The report about the draft with `find` changed to `put` in its questions, misconceptions and polls.
+fn changed(find: &str, put: &str) -> LintReport {
+    // Runs take their time: a prediction is among the questions where it is about one, or about none.
+    let is_prediction = |question: &&str| question.contains("\"predict\"");
+    let is_needed =
+        |question: &&str| !is_prediction(question) || find == put || question.contains(find);
+    let questions: String = ALL.into_iter().filter(is_needed).collect();
+    let texts = [
+        completed(&questions),
+        MISCONCEPTIONS.to_owned(),
+        POLL.to_owned(),
+    ];
+    assert!(texts.concat().contains(find), "{find}");
+    let [questions, misconceptions, polls] = texts.map(|text| text.replacen(find, put, 1));
+    lint(&read(&questions, &misconceptions, &polls), &exists)
+}
+
+/// A change breaks `rule`, with a message that has the expected part, and no other.
+fn breaks(rule: &str, find: &str, put: &str, expected: &str) {
+    let report = changed(find, put);
+    let text = report.render(80);
+    let is_it = |finding: &Finding| finding.message.contains(expected);
+    assert!(report.findings.iter().any(is_it), "{find} > {put}:\n{text}");
+    for finding in &report.findings {
+        assert_eq!(finding.rule, rule, "{find} > {put}:\n{text}");
+    }
+}
+
+#[test]
+fn each_rule_finds_what_breaks_it() {
+    for rule in [
+        "tags",
+        "hint",
+        "options",
+        "items",
+        "keywords",
+        "lengths",
+        "reading",
+        "spelling",
+        "duplicates",
+        "anchors",
+        "numeric",
+    ] {
+        for [find, put, expected] in mistakes("linted", rule) {
+            breaks(rule, &find, &put, &expected);
+        }
+    }
+}
+
+#[test]
+fn predictions_have_many_scripts_that_run_with_keys_that_vary() {
+    for [find, put, expected] in mistakes("linted", "predict") {
+        breaks("predict", &find, &put, &expected);
+    }
+    let long = format!("kill n3 # {}", "x".repeat(64));
+    breaks(
+        "predict",
+        "kill n3",
+        &long,
+        "74 characters, expected at most 72",
+    );
+    let many = format!("kill n3{}", "\nheal".repeat(12));
+    breaks(
+        "predict",
+        "kill n3",
+        &many,
+        "the script has 15 lines, expected at most 14",
+    );
+}
+
+#[test]
+fn texts_and_options_are_not_too_many() {
+    let words = |count: usize| vec!["word"; count].join(" ");
+    let stem = format!("{} Whom does", words(65));
+    breaks(
+        "reading",
+        "Whom does",
+        &stem,
+        "stem: 74 words, expected at most 70",
+    );
+    breaks(
+        "reading",
+        "A faster disk",
+        &["a"; 21].join(" "),
+        "options.text: 21 words",
+    );
+    let long = format!("{} is plain", words(70));
+    breaks(
+        "reading",
+        "The rule is plain",
+        &long,
+        "explanation: 117 words",
+    );
+    breaks(
+        "reading",
+        "Speed is not number.",
+        &"x".repeat(601),
+        "601 characters",
+    );
+
+    let patience = MULTIPLE
+        .lines()
+        .find(|line| line.contains("timeout"))
+        .unwrap();
+    breaks("options", patience, "", "it has 3 options, expected 4 to 6");
+    let more = [1, 2, 3].map(|at| patience.replace("timeout", &format!("wait {at}")));
+    let report = changed(patience, &format!("{patience}{}", more.concat()));
+    assert!(
+        report.findings[0].message.contains("it has 7 options"),
+        "{}",
+        report.render(80)
+    );
+
+    let wrong = "correct = false, misconception = \"even\"";
+    let all_right = completed(&MULTIPLE.replace(wrong, "correct = true"));
+    found(
+        &lint(&read(&all_right, MISCONCEPTIONS, ""), &exists),
+        "options",
+        "no option is wrong",
+    );
+}
+
+#[test]
+fn a_sound_draft_has_no_findings_whatever_its_hints_say() {
+    let report = changed("Look closer.", "Look closer.");
+    assert!(report.is_clean(), "{}", report.render(80));
+    assert!(!report.whole && report.spelling);
+    let mut figures = report.figures.iter();
+    let closest = figures
+        .find(|figure| figure.name.contains("closest"))
+        .unwrap();
+    assert!(closest.holds && closest.against.len() == 2, "{closest:?}");
+    let table: Table = include_str!("../../mistakes.toml").parse().unwrap();
+    for fine in table["fine"]["hints"].as_array().unwrap() {
+        let report = changed("Look closer.", fine.as_str().unwrap());
+        assert!(report.is_clean(), "{}", report.render(80));
+    }
+    // A source keeps the spelling of its title.
+    let report = changed("source = \"Calculation\"", "source = \"Colour theory\"");
+    assert!(report.is_clean(), "{}", report.render(80));
+}
+
+#[test]
+fn a_prediction_with_another_script_asks_something_else() {
+    let same_stem = |questions: &[&str]| {
+        let asked = |question: &&str| {
+            let (before, after) = question.split_once("stem =").unwrap();
+            let (_, after) = after.split_once('\n').unwrap();
+            format!("{before}stem = \"What does the last line print?\"\n{after}")
+        };
+        let questions: String = questions.iter().map(asked).collect();
+        lint(&read(&completed(&questions), MISCONCEPTIONS, ""), &exists)
+    };
+    let report = same_stem(&[TEXT, NUMBER]);
+    assert!(report.is_clean(), "{}", report.render(80));
+    found(
+        &same_stem(&[SINGLE, SHORT]),
+        "duplicates",
+        "100% of its words",
+    );
+}
+
+#[test]
+fn a_print_may_be_wrong_in_one_draw_and_right_in_another_but_not_right_in_all() {
+    let report = changed("answer = \"(nothing)\"", "answer = \"error ambiguous\"");
+    assert!(report.is_clean(), "{}", report.render(80));
+    let text = changed("w = [2, 3]", "w = [2, 1]").render(80);
+    assert!(!text.contains("is correct in every variant"), "{text}");
+    let questions = completed(TEXT)
+        .replace("w = [2, 3]", "w = [2, 1]")
+        .replace("\"(nothing)\"", "\"OK\"");
+    let text = lint(&read(&questions, MISCONCEPTIONS, ""), &exists).render(80);
+    assert!(
+        text.contains("the wrong answer OK is correct in every variant"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_report_fits_its_width_and_is_json() {
+    let report = changed("Look closer.", "Look \u{2013} closer. ");
+    for width in [40, 80] {
+        for line in report.render(width).lines() {
+            assert!(line.chars().count() <= width, "{line}");
+        }
+    }
+    let text = report.render(80);
+    assert!(
+        text.contains("\nreading  7a4e2f0c  Which replica answers first"),
+        "{text}"
+    );
+    assert!(text.ends_with("\n2 findings.\n"), "{text}");
+    let json = serde_json::to_value(&report).unwrap();
+    let id = "7a4e2f0c-3d55-4a0e-9f6b-0d2c8b1e5a11";
+    for (at, value) in [
+        ("/whole", false.into()),
+        ("/findings/0/rule", "reading".into()),
+        ("/findings/0/id", id.into()),
+        ("/figures/0/name", "questions".into()),
+        ("/figures/0/holds", serde_json::Value::from(false)),
+    ] {
+        assert_eq!(json.pointer(at), Some(&value), "{at}");
+    }
+}
+
+#[test]
+fn the_runs_are_counted_to_their_end() {
+    let mut counts = Vec::new();
+    let bank = read(&completed(&format!("{TEXT}{NUMBER}")), MISCONCEPTIONS, "");
+    let report = lint_watched(&bank, &exists, &mut |done, all| counts.push((done, all)));
+    assert!(report.is_clean(), "{}", report.render(80));
+    assert_eq!(counts, Vec::from_iter((0..=200).map(|done| (done, 200))));
+}

@@ -1,0 +1,84 @@
+//! Prompts to answer aloud: what refuses their file, and what the linter finds.
+
+use kvorum_quiz::Prompt;
+use kvorum_quiz::lint::{lint, lint_prompts};
+use tempfile::TempDir;
+
+use super::small_bank::{MISCONCEPTIONS, POLL, SINGLE, completed, exists, read};
+
+const PROMPTS: &str = r#"
+[[prompt]]
+id = "7a4e2f0c-3d55-4a0e-9f6b-0d2c8b1e5b01"
+lesson = 3
+ask = "Why are there three copies?"
+points = ["A disk dies.", "Two are left.", "They still agree."]
+weak = "Three is more than two."
+anchor = "03-replication"
+"#;
+
+/// The prompts of a folder with this file.
+fn written(text: &str) -> Result<Vec<Prompt>, String> {
+    let folder = TempDir::new().unwrap();
+    #[expect(clippy::disallowed_methods, reason = "a test makes a real folder")]
+    std::fs::write(folder.path().join("prompts.toml"), text).unwrap();
+    Prompt::from_folder(folder.path()).map_err(|error| error.to_string())
+}
+
+#[test]
+fn a_mistake_is_named_with_its_field() {
+    let none = TempDir::new().unwrap();
+    assert_eq!(Prompt::from_folder(none.path()), Ok(Vec::new()));
+    assert_eq!(written(PROMPTS).unwrap().len(), 1);
+    for (find, put, expected) in [
+        ("-4a0e-", "-1a0e-", "field 'id': not a random"),
+        (
+            "lesson = 3",
+            "lesson = 11",
+            "field 'lesson': expected 1 to 10",
+        ),
+        (
+            "\"Two are left.\", ",
+            "",
+            "field 'points': expected 3 to 5 points",
+        ),
+        ("Three is more than two.", " ", "field 'weak': it is empty"),
+        ("weak =", "week =", "unknown field `week`"),
+    ] {
+        let refused = written(&PROMPTS.replace(find, put)).unwrap_err();
+        assert!(refused.contains(expected), "{refused}");
+    }
+    let twice = written(&PROMPTS.repeat(2)).unwrap_err();
+    assert!(twice.contains("prompt 2 (7a4e2f0c-"), "{twice}");
+}
+
+#[test]
+fn each_rule_finds_what_breaks_it() {
+    let bank = read(&completed(SINGLE), MISCONCEPTIONS, POLL);
+    let findings = |text: &str| {
+        let mut report = lint(&bank, &exists);
+        lint_prompts(&written(text).unwrap(), &bank, &exists, &mut report);
+        let found = report.findings.into_iter();
+        found.map(|finding| finding.message).collect::<Vec<_>>()
+    };
+    assert_eq!(findings(PROMPTS), Vec::<String>::new());
+    let long = "word ".repeat(26);
+    for (find, put, expected) in [
+        ("copies?", "copies", "expected '.' or '?'"),
+        ("A disk dies.", long.trim(), "points: 26 words"),
+        ("They still", "They  still", "two spaces"),
+        ("They still", "Thier", "'Thier' should be"),
+        (
+            "\"03-replication\"",
+            "\"03-nowhere\"",
+            "unknown anchor '03-nowhere'",
+        ),
+        ("lesson = 3", "lesson = 4", "is not in lesson 4"),
+        ("5b01", "5a01", "a question or a poll already uses this id"),
+    ] {
+        let found = findings(&PROMPTS.replace(find, put));
+        let is_it = |message: &String| message.contains(expected);
+        assert!(found.iter().any(is_it), "{expected}: {found:?}");
+    }
+    let twin = PROMPTS.to_owned() + &PROMPTS.replace("5b01", "5b02");
+    assert!(findings(&twin)[0].starts_with("100% of its words"));
+}

@@ -1,0 +1,81 @@
+//! The bank that ships keeps its authors' rules. Run with `--nocapture` to see its figures.
+
+use kvorum_lessons::has_place;
+use kvorum_quiz::bank::Body;
+use kvorum_quiz::lint::{lint, lint_prompts};
+use kvorum_quiz::{DrawnQuestion, Prompt};
+
+use super::{bank, question};
+
+/// Draws of each single choice that are looked at.
+const DRAWS: u64 = 40;
+
+#[test]
+fn every_draw_of_the_bank_works() {
+    bank().check_draws().unwrap();
+}
+
+#[test]
+fn the_bank_keeps_its_authors_rules() {
+    let mut report = lint(&bank(), &has_place);
+    let prompts = Prompt::embedded().unwrap_or_else(|error| panic!("{error}"));
+    lint_prompts(&prompts, &bank(), &has_place, &mut report);
+    println!("{}", report.render(80));
+    assert!(report.spelling, "the tests have the dictionaries");
+    assert!(report.whole, "every lesson has questions");
+    assert!(report.is_clean(), "{}", report.render(80));
+}
+
+#[test]
+fn the_right_option_s_place_is_even_on_the_screen() {
+    let bank = bank();
+    let mut shown = [0; 4];
+    for question in bank.questions() {
+        let Body::Single(options) = &question.body else {
+            continue;
+        };
+        let right = options.iter().find(|option| option.is_right()).unwrap();
+        for seed in 0..DRAWS {
+            let options = DrawnQuestion::new(question, seed).options();
+            let place = options.iter().position(|option| *option == right.text);
+            // An option with gaps is filled: it is shuffled like the others.
+            if let Some(place) = place {
+                shown[place] += 1;
+            }
+        }
+    }
+    let total: usize = shown.iter().sum();
+    for count in shown {
+        assert!((total / 5..=total * 3 / 10).contains(&count), "{shown:?}");
+    }
+}
+
+/// Overlap must never be sold as linearizability.
+#[test]
+fn the_overlap_question_is_not_keyed_yes() {
+    let bank = bank();
+    let question = question(&bank, "N = 3, W = 2, and R = 2. A colleague");
+    let Body::Single(options) = &question.body else {
+        panic!("{}", question.stem)
+    };
+    let right = &options
+        .iter()
+        .find(|option| option.is_right())
+        .unwrap()
+        .text;
+    assert!(!right.to_lowercase().starts_with("yes"), "{right}");
+    assert!(right.contains("isn't linearizable"), "{right}");
+}
+
+#[test]
+fn a_hint_names_the_heading() {
+    for question in bank().questions() {
+        let hint = DrawnQuestion::new(question, 0).hint();
+        let names_heading = question.anchor.contains('#');
+        assert_eq!(
+            hint.contains("covers this under \""),
+            names_heading,
+            "{hint}"
+        );
+    }
+}

@@ -1,0 +1,101 @@
+//! The table of what people type, `cases.toml`, as the terminal reads and judges it. The book's server has the
+//! same table in its tests.
+
+use jiff::civil::date;
+use kvorum_quiz::{DrawnQuestion, agrees, typed};
+use toml::Value;
+
+fn cases(name: &str) -> Vec<Vec<Value>> {
+    super::cases(&include_str!("../../cases.toml").parse().unwrap(), name)
+}
+
+/// Whether a reading is the number that the table has, or an error whose text it has a part of.
+fn check(told: &str, read: Result<f64, String>, expected: &Value) {
+    let number = expected
+        .as_float()
+        .or_else(|| expected.as_integer().map(|number| number as f64));
+    match (read, number, expected.as_str()) {
+        (Ok(read), Some(number), _) => {
+            assert!(
+                (read - number).abs() <= 1e-6 * number.abs().max(1.0),
+                "{told:?} is {read}"
+            );
+        }
+        (Err(error), _, Some(part)) => assert!(error.contains(part), "{told:?}: {error}"),
+        (read, ..) => panic!("{told:?} is {read:?}, expected {expected}"),
+    }
+}
+
+/// Reads a number from what is typed, or says in words why not.
+type Reader = fn(&str) -> Result<f64, String>;
+
+#[test]
+fn numbers_sizes_shares_and_times_are_read_as_people_write_them() {
+    let readers: [(&str, Reader); 5] = [
+        ("counts", typed::count),
+        ("sizes", |text| typed::size(text).map(|size| size.bytes)),
+        ("rates", |text| typed::rate(text).map(|size| size.bytes)),
+        ("shares", typed::share),
+        ("times", typed::seconds),
+    ];
+    for (name, read) in readers {
+        for case in cases(name) {
+            let told = case[0].as_str().unwrap();
+            check(told, read(told), &case[1]);
+        }
+    }
+    for case in cases("numbers") {
+        let [told, unit] = [0, 1].map(|at| case[at].as_str().unwrap());
+        check(told, typed::in_unit(told, unit), &case[2]);
+    }
+}
+
+#[test]
+fn a_day_is_read_as_people_write_it_and_two_readings_are_both_named() {
+    for case in cases("days") {
+        let [told, expected] = [0, 1].map(|at| case[at].as_str().unwrap());
+        match typed::day(told, date(2026, 12, 21)) {
+            Ok(day) => assert_eq!(day.to_string(), expected, "{told:?}"),
+            Err(error) => assert!(error.contains(expected), "{told:?}: {error}"),
+        }
+    }
+}
+
+#[test]
+fn a_prediction_is_compared_by_its_meaning() {
+    for case in cases("predictions") {
+        let [printed, told] = [0, 1].map(|at| case[at].as_str().unwrap());
+        assert_eq!(
+            agrees(printed, told),
+            case[2].as_bool().unwrap(),
+            "{printed:?}: {told:?}"
+        );
+    }
+}
+
+#[test]
+fn an_answer_is_marked_as_the_table_says() {
+    let bank = super::bank();
+    let mut otherwise = Vec::new();
+    for case in cases("answers") {
+        let [id, told, expected] = [0, 1, 2].map(|at| case[at].as_str().unwrap());
+        let mut questions = bank.questions().iter();
+        let question = questions.find(|question| question.id.to_string().starts_with(id));
+        let asked = DrawnQuestion::new(question.unwrap(), 0);
+        let verdict = asked.parse(told).map(|input| asked.grade(&input).unwrap());
+        let mark = match &verdict {
+            Err(_) => "no answer",
+            Ok(verdict) if verdict.is_proposed => "proposed",
+            Ok(verdict) if verdict.by_magnitude => "magnitude",
+            Ok(verdict) if verdict.right => "right",
+            Ok(_) => "wrong",
+        };
+        if mark != expected {
+            let (stem, options) = (asked.stem(), asked.options());
+            otherwise.push(format!(
+                "{id} {told:?} is {mark}: {stem} {options:#?} {verdict:#?}"
+            ));
+        }
+    }
+    assert!(otherwise.is_empty(), "{}", otherwise.join("\n"));
+}

@@ -1,0 +1,177 @@
+//! A record from every earlier release climbs to today's schema with all its answers.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use kvorum_quiz::{Attempt, AttemptKind, Record};
+use tempfile::TempDir;
+
+use super::{all, exported};
+
+/// Written by the first build that had a record, before misconceptions were kept: three answers.
+const V1: &[u8] = include_bytes!("../../fixtures/record-v1.sqlite");
+
+/// Written by the build before forecasts were kept: five answers to the quiz, one of them right, one showing a
+/// misconception.
+const V2: &[u8] = include_bytes!("../../fixtures/record-v2.sqlite");
+
+/// Written by release 0.1.0: answers of a quiz, an exam and a poll, a plan, and a lesson that began anew.
+const V3: &[u8] = include_bytes!("../../fixtures/record-v3.sqlite");
+
+/// What that release exported of it.
+const V3_LINES: &str = include_str!("../../fixtures/record-v3.jsonl");
+
+/// Written by release 53f1c7c with these commands, where every question was answered with `1`:
+///
+/// ```text
+/// kvorum quiz --lesson 2 --count 4 --seed 3
+/// kvorum quiz --lesson 3 --count 3 --seed 5
+/// kvorum quiz --exam --count 2 --seed 1
+/// kvorum quiz --poll --lesson 4
+/// kvorum plan --interview 2027-03-01 --minutes 40
+/// kvorum progress reset --lesson 3
+/// ```
+const RELEASE_53F1C7C: &[u8] = include_bytes!("../../fixtures/record-53f1c7c.sqlite");
+
+/// The output of that release's `kvorum progress export`.
+const RELEASE_53F1C7C_LINES: &str = include_str!("../../fixtures/record-53f1c7c.jsonl");
+
+fn in_v1(at_ms: i64) -> Attempt {
+    let item = "0c2d8d1e-8f0b-4b3e-9f5e-2f6f0a1b7c11";
+    Attempt {
+        revision: "0".to_owned(),
+        right: true,
+        ..Attempt::new(AttemptKind::Quiz, item, 2, at_ms)
+    }
+}
+
+/// An older record in a folder of its own.
+fn placed(bytes: &[u8], written_by: i64) -> (TempDir, PathBuf) {
+    let folder = TempDir::new().unwrap();
+    let path = folder.path().join("record.sqlite");
+    fs::write(&path, bytes).unwrap();
+    assert_eq!(
+        version(&path),
+        written_by,
+        "the fixture must stay what that build wrote"
+    );
+    (folder, path)
+}
+
+fn version(path: &Path) -> i64 {
+    let other = rusqlite::Connection::open(path).unwrap();
+    other
+        .pragma_query_value(None, "user_version", |row| row.get(0))
+        .unwrap()
+}
+
+#[test]
+fn a_version_1_record_keeps_its_answers_and_takes_new_ones() {
+    let (folder, path) = placed(V1, 1);
+    let newer = Attempt {
+        misconceptions: vec!["perfect-balance".to_owned()],
+        ..in_v1(9)
+    };
+    let record = Record::open(&path).unwrap();
+    record.append(&newer).unwrap();
+    assert_eq!(all(&record), [in_v1(0), in_v1(1), in_v1(2), newer]);
+    drop(record);
+
+    let fresh = folder.path().join("fresh.sqlite");
+    drop(Record::open(&fresh).unwrap());
+    assert_eq!(version(&path), version(&fresh));
+}
+
+#[test]
+fn a_version_2_record_keeps_its_answers_and_everything_follows_from_them() {
+    let (_folder, path) = placed(V2, 2);
+    let record = Record::open(&path).unwrap();
+    let attempts = all(&record);
+    let right: Vec<bool> = attempts.iter().map(|attempt| attempt.right).collect();
+    assert_eq!(right, [false, false, false, false, true]);
+    assert!(attempts.iter().all(|attempt| attempt.forecast.is_none()));
+    assert_eq!(record.items(AttemptKind::Quiz).unwrap().len(), 5);
+    let learner = record.learner().unwrap();
+    let state = learner.item(&attempts[4].item).unwrap();
+    assert_eq!((state.answers, state.last_right), (1, true));
+    assert!(learner.ability(2) < 0.0, "four of five were wrong");
+    let weak = record.weak_misconceptions().unwrap();
+    assert_eq!(weak[0].misconception, "order-decides-load");
+}
+
+#[test]
+fn a_record_and_an_export_of_release_0_1_0_open_whole() {
+    let (folder, path) = placed(V3, 3);
+    let record = Record::open(&path).unwrap();
+    assert_eq!(record.count().unwrap(), 13);
+    assert_eq!(exported(&record), V3_LINES);
+    let imported = Record::open(&folder.path().join("other.sqlite")).unwrap();
+    let taken = imported.import(&mut V3_LINES.as_bytes()).unwrap();
+    assert_eq!((taken.answers, taken.marks), (13, 2));
+    assert_eq!(exported(&imported), V3_LINES);
+    assert_eq!(record.learner().unwrap(), imported.learner().unwrap());
+
+    // From the first answer on the file is whole by itself.
+    assert!(record.lacks_log(), "a log may have been there");
+    record.append(&in_v1(9)).unwrap();
+    drop(record);
+    assert_eq!(fs::read(&path).unwrap()[18..20], [1, 1]);
+    assert!(!Record::open(&path).unwrap().lacks_log());
+}
+
+#[test]
+fn a_progress_database_of_release_53f1c7c_opens_complete_and_accepts_answers() {
+    let (folder, path) = placed(RELEASE_53F1C7C, 3);
+    let record = Record::open(&path).unwrap();
+    assert_eq!(record.count().unwrap(), 10);
+    assert_eq!(exported(&record), RELEASE_53F1C7C_LINES);
+
+    // The scores that the release stored must equal those that are computed from its answers today.
+    let imported = Record::open(&folder.path().join("other.sqlite")).unwrap();
+    let taken = imported
+        .import(&mut RELEASE_53F1C7C_LINES.as_bytes())
+        .unwrap();
+    assert_eq!((taken.answers, taken.marks), (10, 2));
+    assert_eq!(record.learner().unwrap(), imported.learner().unwrap());
+
+    record.append(&in_v1(9)).unwrap();
+    drop(record);
+    assert_eq!(Record::open(&path).unwrap().count().unwrap(), 11);
+}
+
+#[test]
+fn a_climbed_record_has_the_schema_of_a_new_one() {
+    let folder = TempDir::new().unwrap();
+    let climbed = folder.path().join("climbed.sqlite");
+    let fresh = folder.path().join("fresh.sqlite");
+    let schema = |path: &Path| -> Vec<String> {
+        drop(Record::open(path).unwrap());
+        let other = rusqlite::Connection::open(path).unwrap();
+        let mut select = other
+            .prepare("SELECT sql FROM sqlite_schema ORDER BY name")
+            .unwrap();
+        let rows = select.query_map([], |row| row.get(0)).unwrap();
+        rows.collect::<Result<_, _>>().unwrap()
+    };
+    for older in [V1, V2, V3, RELEASE_53F1C7C] {
+        fs::write(&climbed, older).unwrap();
+        assert_eq!(schema(&climbed), schema(&fresh));
+    }
+}
+
+#[test]
+fn a_climb_that_fails_half_way_leaves_the_old_record() {
+    let (_folder, path) = placed(V1, 1);
+    let other = rusqlite::Connection::open(&path).unwrap();
+    // The second rung adds a column first and then this index, whose name is now taken.
+    other
+        .execute_batch("CREATE INDEX attempt_by_item ON attempt (lesson)")
+        .unwrap();
+    drop(other);
+    Record::open(&path).unwrap_err();
+    assert_eq!(version(&path), 1);
+    let other = rusqlite::Connection::open(&path).unwrap();
+    other.execute_batch("DROP INDEX attempt_by_item").unwrap();
+    drop(other);
+    assert_eq!(all(&Record::open(&path).unwrap()).len(), 3);
+}

@@ -1,0 +1,386 @@
+//! A file that is not a sound record of a known version is refused in words that help, and stays as it is.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
+use std::thread;
+use std::time::Duration;
+
+use kvorum_quiz::{Attempt, AttemptFilter, AttemptKind, Record, RecordError};
+use proptest::prelude::*;
+use tempfile::TempDir;
+
+use super::all;
+
+fn attempt(at_ms: i64) -> Attempt {
+    Attempt {
+        answer: "x".repeat(200),
+        ..super::attempt(&format!("item-{at_ms}"), 2, true, at_ms)
+    }
+}
+
+/// A record of `answers` answers, its write-ahead log already folded into the one file.
+fn written(folder: &TempDir, answers: i64) -> PathBuf {
+    let path = folder.path().join("it's a record.sqlite");
+    let record = Record::open(&path).unwrap();
+    for at_ms in 0..answers {
+        record.append(&attempt(at_ms)).unwrap();
+    }
+    drop(record);
+    assert!(!companion(&path, "-wal").exists());
+    path
+}
+
+fn companion(path: &Path, suffix: &str) -> PathBuf {
+    PathBuf::from(format!("{}{suffix}", path.display()))
+}
+
+fn refusal(path: &Path) -> RecordError {
+    let before = fs::read(path).unwrap();
+    let error = Record::open(path).unwrap_err();
+    assert_eq!(
+        fs::read(path).unwrap(),
+        before,
+        "the refused file changed: {error}"
+    );
+    error
+}
+
+#[test]
+fn what_never_was_a_record_is_refused_and_not_moved() {
+    let folder = TempDir::new().unwrap();
+    let path = folder.path().join("notes.txt");
+    let notes = "Ask about the write path. attempt, record, KVOR.\n".repeat(200);
+    let picture = [&b"\x89PNG\r\n\x1a\n"[..], &[0; 9000]].concat();
+    for bytes in [
+        notes.as_bytes(),
+        &picture,
+        b"x",
+        b"buy milk, eggs, bread",
+        &[0; 4096],
+    ] {
+        fs::write(&path, bytes).unwrap();
+        let error = refusal(&path);
+        assert!(matches!(error, RecordError::NotARecord { .. }), "{error}");
+        let message = error.to_string();
+        assert!(message.contains("left unchanged"), "{message}");
+        let aside = Record::set_aside(&path).unwrap_err();
+        assert!(matches!(aside, RecordError::NotARecord { .. }), "{aside}");
+        assert_eq!(fs::read(&path).unwrap(), bytes);
+        assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
+    }
+}
+
+/// A record as release 0.1.0 leaves it when it is killed: the answers stand in the log beside the file.
+fn killed(folder: &TempDir) -> PathBuf {
+    let path = written(folder, 40);
+    let open = rusqlite::Connection::open(&path).unwrap();
+    open.pragma_update(None, "journal_mode", "wal").unwrap();
+    open.execute_batch(
+        "INSERT INTO attempt (at_ms, kind, item, revision, lesson, seed, answer, is_right, elapsed_ms, hints)
+         SELECT at_ms + 1000, kind, 'late-' || item, revision, lesson, seed, answer, 1, 0, 0 FROM attempt",
+    )
+    .unwrap();
+    let copy = folder.path().join("killed.sqlite");
+    for suffix in ["", "-wal"] {
+        fs::copy(companion(&path, suffix), companion(&copy, suffix)).unwrap();
+    }
+    copy
+}
+
+#[test]
+fn a_damaged_record_is_set_aside_whole_with_its_log() {
+    let folder = TempDir::new().unwrap();
+    let path = killed(&folder);
+    let mut bytes = fs::read(&path).unwrap();
+    bytes[3 * 4096..][..64].fill(0xA5);
+    // Also a header that says nothing any more hides no record.
+    for header in [None, Some(0xA5)] {
+        if let Some(header) = header {
+            bytes[..100].fill(header);
+        }
+        let log = companion(&path, "-wal");
+        let latest = fs::read(companion(&folder.path().join("killed.sqlite"), "-wal"));
+        let latest = latest.unwrap_or_else(|_| b"a log".to_vec());
+        fs::write(&path, &bytes).unwrap();
+        fs::write(&log, &latest).unwrap();
+        let error = refusal(&path);
+        assert!(matches!(error, RecordError::Damaged { .. }), "{error}");
+        assert_eq!(fs::read(&log).unwrap(), latest, "the log is as it was");
+
+        // Somebody who had the record open goes on in the next one.
+        let aside = Record::set_aside(&path).unwrap().unwrap();
+        assert!(!path.exists() && !log.exists());
+        Record::open(&path).unwrap().append(&attempt(1)).unwrap();
+        assert!(aside.ends_with("killed.sqlite.damaged-1/killed.sqlite"));
+        assert_eq!(fs::read(&aside).unwrap(), bytes);
+        assert_eq!(fs::read(companion(&aside, "-wal")).unwrap(), latest);
+        // Whoever comes second finds a sound record, and leaves it.
+        assert_eq!(Record::set_aside(&path).unwrap(), None);
+        assert_eq!(Record::open(&path).unwrap().count().unwrap(), 1);
+        fs::remove_file(&path).unwrap();
+        fs::remove_dir_all(aside.parent().unwrap()).unwrap();
+    }
+}
+
+#[test]
+fn a_record_that_lacks_its_end_gives_back_the_rest() {
+    let folder = TempDir::new().unwrap();
+    let path = written(&folder, 200);
+    let sound = fs::read(&path).unwrap();
+    fs::write(&path, &sound[..sound.len() * 3 / 4]).unwrap();
+    let aside = Record::set_aside(&path).unwrap().unwrap();
+    let saved = Record::open(&path).unwrap().salvage(&aside).unwrap();
+    assert!(saved > 100, "{saved}");
+}
+
+#[test]
+fn what_can_be_read_of_a_damaged_record_goes_into_the_next_one() {
+    let folder = TempDir::new().unwrap();
+    let path = written(&folder, 200);
+    let sound = fs::read(&path).unwrap();
+    let pages = sound.len() / 4096;
+    for page in [0, 3, pages / 2, pages - 1] {
+        let mut bytes = sound.clone();
+        // The first page begins with the file's header.
+        let begin = if page == 0 { 100 } else { page * 4096 };
+        bytes[begin..][..64].fill(0xA5);
+        fs::write(&path, &bytes).unwrap();
+        let aside = Record::set_aside(&path).unwrap().unwrap();
+        let next = Record::open(&path).unwrap();
+        let saved = next.salvage(&aside).unwrap();
+        assert_eq!(saved, next.count().unwrap());
+        println!("page {page}: {saved} of 200 answers");
+        assert!(page == 0 || saved > 150, "page {page}: {saved}");
+        next.check().unwrap();
+        assert_eq!(next.salvage(&aside).unwrap(), 0, "nothing comes twice");
+        assert_eq!(fs::read(&aside).unwrap(), bytes);
+        fs::remove_file(&path).unwrap();
+    }
+}
+
+#[test]
+fn an_answer_given_while_the_record_is_set_aside_goes_into_the_next_one() {
+    let folder = TempDir::new().unwrap();
+    let path = written(&folder, 40);
+    let open = Record::open(&path).unwrap();
+    open.append(&attempt(100)).unwrap();
+    let mut bytes = fs::read(&path).unwrap();
+    bytes[5 * 4096..][..64].fill(0xA5);
+    fs::write(&path, &bytes).unwrap();
+    Record::set_aside(&path).unwrap().unwrap();
+    open.append(&attempt(101)).unwrap();
+    let next = Record::open(&path).unwrap();
+    next.append(&attempt(102)).unwrap();
+    open.append(&attempt(103)).unwrap();
+    let times = |record| -> Vec<i64> { all(record).iter().map(|one| one.at_ms).collect() };
+    assert_eq!(times(&next), [101, 102, 103]);
+    assert_eq!(times(&open), [101, 102, 103]);
+}
+
+/// SQLite finds a journal by its name, and would take that of the next record for a leftover of the one that it has open.
+#[test]
+fn who_reads_a_record_that_was_set_aside_leaves_the_next_one_s_journal_alone() {
+    let folder = TempDir::new().unwrap();
+    let path = written(&folder, 3);
+    let open = Record::open(&path).unwrap();
+    fs::rename(&path, folder.path().join("aside")).unwrap();
+    Record::open(&path).unwrap().append(&attempt(7)).unwrap();
+    let writer = rusqlite::Connection::open(&path).unwrap();
+    // Without syncs a journal is whole from its first byte on, as it is otherwise during a commit.
+    let begun = "PRAGMA synchronous = off; BEGIN; CREATE TABLE other (one)";
+    writer.execute_batch(begun).unwrap();
+    let count = open.count();
+    writer.execute_batch("COMMIT").unwrap();
+    assert_eq!(count.unwrap(), 1);
+}
+
+/// The read begins while no file is at the path, and looks for a journal when the next record may be there.
+#[cfg(unix)]
+#[test]
+fn a_record_made_while_the_one_set_aside_is_read_keeps_its_journal() {
+    let folder = TempDir::new().unwrap();
+    let path = written(&folder, 3);
+    let open = Record::open(&path).unwrap();
+    // With it, the reader waits inside SQLite, just before it looks for a journal.
+    let obstacle = rusqlite::Connection::open(&path).unwrap();
+    obstacle.execute_batch("BEGIN EXCLUSIVE").unwrap();
+    fs::rename(&path, folder.path().join("aside")).unwrap();
+    let head_start = Duration::from_millis(300);
+    thread::scope(|scope| {
+        let reader = scope.spawn(move || open.count());
+        thread::sleep(head_start);
+        let writer = scope.spawn(|| {
+            Record::open(&path).unwrap();
+            let writer = rusqlite::Connection::open(&path).unwrap();
+            let begun = "PRAGMA synchronous = off; BEGIN; CREATE TABLE other (one)";
+            writer.execute_batch(begun).unwrap();
+            writer
+        });
+        thread::sleep(head_start * 3);
+        drop(obstacle);
+        let (count, writer) = (reader.join().unwrap(), writer.join().unwrap());
+        writer.execute_batch("COMMIT").unwrap();
+        // On a busy machine the reader may come second, and then reads the next record.
+        assert!(matches!(count, Ok(3 | 0)), "{count:?}");
+    });
+}
+
+#[test]
+fn no_record_is_opened_while_it_is_being_set_aside() {
+    let folder = TempDir::new().unwrap();
+    let path = written(&folder, 3);
+    let mover = fs::OpenOptions::new()
+        .read(true)
+        .open(folder.path())
+        .unwrap();
+    mover.lock().unwrap();
+    for opened in [Record::open(&path), Record::open_to_read(&path)] {
+        assert!(matches!(opened, Err(RecordError::Locked { .. })));
+    }
+}
+
+#[test]
+fn an_emptied_record_does_not_take_its_log_along() {
+    let folder = TempDir::new().unwrap();
+    let path = killed(&folder);
+    fs::write(&path, "").unwrap();
+    let log = fs::read(companion(&path, "-wal")).unwrap();
+    let error = refusal(&path);
+    assert!(matches!(error, RecordError::Damaged { .. }), "{error}");
+    assert_eq!(fs::read(companion(&path, "-wal")).unwrap(), log);
+}
+
+/// A long record is not read whole at every start, so that a start stays quick; a check finds what is wrong.
+#[test]
+fn damage_in_the_depths_of_a_long_record_is_found_by_a_check() {
+    let folder = TempDir::new().unwrap();
+    let path = folder.path().join("record.sqlite");
+    let record = Record::open(&path).unwrap();
+    let lines: Vec<String> = (0..30_000)
+        .map(|at_ms| serde_json::json!({ "attempt": attempt(at_ms) }).to_string())
+        .collect();
+    record.import(&mut lines.join("\n").as_bytes()).unwrap();
+    record.check().unwrap();
+    drop(record);
+    let sound = fs::read(&path).unwrap();
+    assert!(sound.len() > 4 * 1024 * 1024, "{}", sound.len());
+    let mut scribbled = sound.clone();
+    let depth = 100 * 4096;
+    scribbled[depth..depth + 64].fill(0xA5);
+    fs::write(&path, &scribbled).unwrap();
+    let checked = Record::open(&path).and_then(|record| record.check());
+    assert!(
+        matches!(checked, Err(RecordError::Damaged { .. })),
+        "{checked:?}"
+    );
+    // What a session reads at once is checked at every start.
+    let mut first_page = sound;
+    first_page[100..160].fill(0xA5);
+    fs::write(&path, &first_page).unwrap();
+    let opened = Record::open(&path);
+    assert!(
+        matches!(opened, Err(RecordError::Damaged { .. })),
+        "{opened:?}"
+    );
+}
+
+#[test]
+fn a_record_cut_short_or_scribbled_over_is_called_damaged() {
+    let folder = TempDir::new().unwrap();
+    let path = written(&folder, 200);
+    let sound = fs::read(&path).unwrap();
+    for keep in [100, 3000, 4096, sound.len() / 2, sound.len() - 4096] {
+        fs::write(&path, &sound[..keep]).unwrap();
+        let error = refusal(&path);
+        assert!(
+            matches!(error, RecordError::Damaged { .. }),
+            "{keep} of {} bytes: {error}",
+            sound.len()
+        );
+    }
+    for page in 1..sound.len() / 4096 {
+        let mut scribbled = sound.clone();
+        scribbled[page * 4096..][..64].fill(0xA5);
+        fs::write(&path, &scribbled).unwrap();
+        let error = refusal(&path);
+        assert!(
+            matches!(error, RecordError::Damaged { .. }),
+            "page {page}: {error}"
+        );
+    }
+}
+
+/// The bytes of a sound record.
+static SOUND: LazyLock<Vec<u8>> = LazyLock::new(|| {
+    let folder = TempDir::new().unwrap();
+    fs::read(written(&folder, 60)).unwrap()
+});
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 64, ..ProptestConfig::default() })]
+    /// Whatever bytes flip, opening and reading end in a record or an error, never in a panic.
+    #[test]
+    fn flipped_bytes_never_panic(flips in prop::collection::vec((0_usize..40_000, any::<u8>()), 1..20)) {
+        let folder = TempDir::new().unwrap();
+        let path = folder.path().join("record.sqlite");
+        let mut bytes = SOUND.clone();
+        for (at, value) in flips {
+            let at = at % bytes.len();
+            bytes[at] = value;
+        }
+        fs::write(&path, &bytes).unwrap();
+        if let Ok(record) = Record::open(&path) {
+            let _ = record.attempts(&AttemptFilter::default());
+            let _ = record.lesson_counts(AttemptKind::Quiz);
+        }
+    }
+}
+
+#[test]
+fn a_later_release_s_record_is_refused_by_version() {
+    let folder = TempDir::new().unwrap();
+    let path = written(&folder, 3);
+    let other = rusqlite::Connection::open(&path).unwrap();
+    other.pragma_update(None, "user_version", 99).unwrap();
+    drop(other);
+    let error = refusal(&path);
+    assert!(
+        matches!(error, RecordError::Newer { found: 99, .. }),
+        "{error}"
+    );
+    assert!(error.to_string().contains("version 99"), "{error}");
+}
+
+#[test]
+fn another_program_s_database_is_refused_unchanged() {
+    let folder = TempDir::new().unwrap();
+    let path = folder.path().join("bookmarks.sqlite");
+    let other = rusqlite::Connection::open(&path).unwrap();
+    other
+        .execute_batch("CREATE TABLE bookmark (url TEXT)")
+        .unwrap();
+    drop(other);
+    let error = refusal(&path);
+    assert!(matches!(error, RecordError::Foreign { .. }), "{error}");
+}
+
+#[test]
+fn a_place_that_cannot_hold_a_file_is_named() {
+    let folder = TempDir::new().unwrap();
+    let error = Record::open(folder.path()).unwrap_err();
+    assert!(matches!(error, RecordError::NotAFile { .. }), "{error}");
+    let file = folder.path().join("plain");
+    fs::write(&file, "").unwrap();
+    let error = Record::open(&file.join("record.sqlite")).unwrap_err();
+    assert!(matches!(error, RecordError::Folder { .. }), "{error}");
+    assert!(error.to_string().contains("--db"), "{error}");
+}
+
+#[test]
+fn an_empty_file_becomes_a_record() {
+    let folder = TempDir::new().unwrap();
+    let path = folder.path().join("record.sqlite");
+    fs::write(&path, "").unwrap();
+    Record::open(&path).unwrap().append(&attempt(1)).unwrap();
+}

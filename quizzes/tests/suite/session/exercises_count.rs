@@ -1,0 +1,95 @@
+//! What checks of exercises change in the quiz: how ready the learner is, and what is asked.
+
+use kvorum_quiz::choose::{Chooser, ExerciseCall, QuestionPool};
+use kvorum_quiz::learner::Learner;
+use kvorum_quiz::learner::ability::Challenge;
+use kvorum_quiz::learner::memory::DAY_MS;
+use kvorum_quiz::{Attempt, AttemptKind, Bank, Progress};
+
+use super::desk::Desk;
+
+#[test]
+fn a_passed_exercise_makes_ready_for_its_lesson() {
+    let ready = |checks: &[(bool, u8, u32, bool)]| {
+        let Desk { bank, record, .. } = Desk::new();
+        for (at, &(right, difficulty, hints, exam)) in (1..).zip(checks) {
+            let check = Attempt {
+                right,
+                hints,
+                exam,
+                challenge: Some(Challenge {
+                    difficulty,
+                    guess: 0.0,
+                }),
+                ..Attempt::new(AttemptKind::Exercise, "ring", 2, at * DAY_MS)
+            };
+            record.append(&check).unwrap();
+        }
+        let progress = Progress::gather(&record, &bank, 9 * DAY_MS).unwrap();
+        assert!(
+            progress.calibration.is_empty(),
+            "nothing is foretold of exercises"
+        );
+        let share = |lesson: usize| progress.lessons[lesson - 1].readiness.share;
+        (share(2), share(3))
+    };
+    let (before, other) = ready(&[]);
+    assert_eq!(ready(&[(false, 4, 0, false)]), (before, other));
+    let (easy, hard) = (ready(&[(true, 2, 0, false)]), ready(&[(true, 4, 0, false)]));
+    assert!(
+        before < easy.0 && easy.0 < hard.0,
+        "{before} {easy:?} {hard:?}"
+    );
+    assert_eq!(hard.1, other, "it says nothing of other lessons");
+    assert!(ready(&[(true, 4, 2, false)]).0 < hard.0, "hints were taken");
+    let again = [
+        (true, 4, 0, false),
+        (false, 4, 0, false),
+        (true, 4, 0, false),
+    ];
+    assert_eq!(ready(&again), hard, "the first pass counts");
+    assert!(
+        ready(&[(true, 4, 0, true)]).0 > 0.6,
+        "the lesson is tested out"
+    );
+}
+
+/// Sessions of eight questions that are looked at.
+const SESSIONS: u64 = 20;
+
+#[test]
+fn an_exercise_that_failed_brings_questions_of_its_own() {
+    let bank = Bank::embedded().unwrap();
+    let call = ExerciseCall {
+        lesson: 2,
+        concepts: vec!["Virtual nodes".to_owned(), "preference list".to_owned()],
+        why: "exercise 2.1 calls for it".to_owned(),
+    };
+    let asked = |calls: &[ExerciseCall], seed: u64| {
+        let questions = bank.questions().iter().filter(|question| !question.is_exam);
+        let learner = Learner::default();
+        let chooser = Chooser::for_learner(
+            questions.collect(),
+            learner,
+            QuestionPool::Practice,
+            30 * DAY_MS,
+            seed,
+        );
+        let mut chooser = chooser.calling_for(calls);
+        let mut reasons = Vec::new();
+        for at_ms in 0..8 {
+            let pick = chooser.next(at_ms).unwrap();
+            chooser.answered(pick.question, true, 0, at_ms);
+            reasons.push((call.is_for(pick.question), pick.reason));
+        }
+        reasons
+    };
+    let count = |calls: &[ExerciseCall]| {
+        let all = (0..SESSIONS).flat_map(|seed| asked(calls, seed));
+        all.filter(|(is_called, _)| *is_called).count() as u64
+    };
+    let (usual, called) = (count(&[]), count(std::slice::from_ref(&call)));
+    assert!(called >= usual + SESSIONS, "{usual} {called}");
+    let first = &asked(std::slice::from_ref(&call), 7)[0];
+    assert!(first.1.contains("exercise 2.1"), "{first:?}");
+}

@@ -1,0 +1,207 @@
+//! A plan fits into its minutes, has every kind of work, begins where the learner stands, and ends with review.
+
+use kvorum_quiz::choose::{Depth, placing};
+use kvorum_quiz::learner::ability::Challenge;
+use kvorum_quiz::learner::memory::DAY_MS;
+use kvorum_quiz::plan::{Offer, StudyKind, StudyPlan};
+use kvorum_quiz::{Attempt, AttemptKind, Question};
+
+use super::desk::Desk;
+
+/// 2026-11-28, 10:00 in UTC.
+const NOW_MS: i64 = 1_795_860_000_000;
+
+impl Desk {
+    fn answers(&self, question: &Question, right: bool, at_ms: i64) {
+        let item = question.id.to_string();
+        let attempt = Attempt {
+            right,
+            challenge: Some(Challenge::of(question)),
+            ..Attempt::new(AttemptKind::Quiz, item, question.lesson, at_ms)
+        };
+        self.record.append(&attempt).unwrap();
+    }
+
+    /// Answers so many practice questions of a lesson.
+    fn practises(&self, lesson: u8, count: usize, at_ms: i64) {
+        let questions = self.bank.lesson_questions(lesson);
+        let practice = questions.iter().filter(|question| !question.is_exam);
+        for (at, question) in practice.take(count).enumerate() {
+            self.answers(question, at % 2 == 0, at_ms + at as i64 * 1000);
+        }
+    }
+
+    fn plans(&self, days: i64, minutes: u32, now_ms: i64) -> StudyPlan {
+        let offers: Vec<Offer> = (1..=10)
+            .map(|lesson| Offer {
+                item: format!("exercise-{lesson}"),
+                lesson,
+                name: format!("{lesson}.1, A part"),
+                minutes: 25,
+                is_begun: false,
+                command: format!("kvorum exercise watch {lesson}.1"),
+            })
+            .collect();
+        let interview_ms = Some(now_ms + days * DAY_MS + 1);
+        StudyPlan::gather(
+            &self.record,
+            &self.bank,
+            interview_ms,
+            minutes,
+            now_ms,
+            &offers,
+        )
+        .unwrap()
+    }
+}
+
+fn kinds(outlook: &StudyPlan) -> Vec<StudyKind> {
+    outlook.today.iter().map(|block| block.work).collect()
+}
+
+fn reads(outlook: &StudyPlan) -> Option<u8> {
+    let mut blocks = outlook.today.iter();
+    blocks
+        .find(|block| block.work == StudyKind::Reading)?
+        .lesson
+}
+
+#[test]
+fn every_day_fits_into_its_minutes() {
+    let (new, begun) = (Desk::new(), Desk::new());
+    for lesson in 1..=4 {
+        begun.practises(lesson, 9, NOW_MS - 6 * DAY_MS);
+    }
+    for desk in [&new, &begun] {
+        for minutes in [1, 7, 10, 15, 20, 30, 45, 90, 480] {
+            for days in [0, 1, 2, 3, 5, 10, 21, 400] {
+                let outlook = desk.plans(days, minutes, NOW_MS);
+                let taken: u32 = outlook.today.iter().map(|block| block.minutes).sum();
+                assert!(taken <= minutes, "{outlook:#?}");
+                assert!(
+                    !(20..=45).contains(&minutes) || 2 * taken >= minutes || days == 0,
+                    "{outlook:#?}"
+                );
+                for block in &outlook.today {
+                    assert!(
+                        block.minutes > 0 && block.command.starts_with("kvorum "),
+                        "{block:?}"
+                    );
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn three_weeks_have_all_lessons_and_some_exercises() {
+    let outlook = Desk::new().plans(21, 30, NOW_MS);
+    assert_eq!(
+        kinds(&outlook),
+        [
+            StudyKind::Placement,
+            StudyKind::Reading,
+            StudyKind::Questions
+        ]
+    );
+    assert_eq!(reads(&outlook), Some(1));
+    assert_eq!(
+        outlook.lessons,
+        (1..=10).collect::<Vec<u8>>(),
+        "{outlook:#?}"
+    );
+    assert!(outlook.exercises > 0, "{outlook:#?}");
+    assert!(outlook.on_the_day_with > outlook.on_the_day_without + 0.05);
+}
+
+#[test]
+fn where_time_is_short_the_most_asked_comes_first() {
+    let outlook = Desk::new().plans(4, 30, NOW_MS);
+    assert_eq!(reads(&outlook), Some(2), "{outlook:#?}");
+    assert!(outlook.lessons.len() < 10, "{outlook:#?}");
+}
+
+#[test]
+fn the_last_days_are_review_and_speaking() {
+    let desk = Desk::new();
+    for lesson in 1..=6 {
+        desk.practises(lesson, 12, NOW_MS - 9 * DAY_MS);
+    }
+    assert!(kinds(&desk.plans(2, 30, NOW_MS)).contains(&StudyKind::Exam));
+    for days in 0..=3 {
+        let kinds = kinds(&desk.plans(days, 30, NOW_MS));
+        assert!(kinds.contains(&StudyKind::Speaking), "{days}: {kinds:?}");
+        let new = [
+            StudyKind::Reading,
+            StudyKind::Exercise,
+            StudyKind::Questions,
+            StudyKind::Placement,
+        ];
+        assert!(
+            !kinds.iter().any(|kind| new.contains(kind)),
+            "{days}: {kinds:?}"
+        );
+    }
+}
+
+#[test]
+fn who_knows_much_starts_further_on() {
+    let desk = Desk::new();
+    for lesson in 1..=10 {
+        let knows = lesson <= 3;
+        desk.answers(
+            placing(&desk.bank, lesson, Depth::Easy).unwrap(),
+            knows,
+            NOW_MS,
+        );
+    }
+    for lesson in 1..=3 {
+        desk.answers(
+            placing(&desk.bank, lesson, Depth::Hard).unwrap(),
+            true,
+            NOW_MS,
+        );
+    }
+    let outlook = desk.plans(30, 30, NOW_MS + 60_000);
+    assert!(outlook.today[0].work == StudyKind::Placement && outlook.today[0].is_done);
+    assert_eq!(reads(&outlook), Some(4), "{outlook:#?}");
+}
+
+/// Whoever answers in the middle of the day finds the same plan, with less to do.
+#[test]
+fn a_day_s_plan_stays_and_is_worked_off() {
+    let desk = Desk::new();
+    desk.practises(1, 3, NOW_MS - DAY_MS);
+    let before = desk.plans(21, 30, NOW_MS);
+    let lesson = reads(&before).unwrap();
+    assert!(before.today.iter().all(|block| !block.is_done));
+    desk.practises(lesson, 1, NOW_MS);
+    let after = desk.plans(21, 30, NOW_MS + 60_000);
+    assert_eq!(kinds(&after), kinds(&before));
+    assert!(
+        after
+            .today
+            .iter()
+            .any(|block| block.work == StudyKind::Reading && block.is_done)
+    );
+    let questions = |outlook: &StudyPlan| -> u32 {
+        let blocks = outlook
+            .today
+            .iter()
+            .filter(|block| block.lesson == Some(lesson));
+        blocks.map(|block| block.count).sum()
+    };
+    assert_eq!(questions(&after) + 1, questions(&before));
+    desk.practises(lesson, 20, NOW_MS + 1000);
+    let done = desk.plans(21, 30, NOW_MS + 120_000);
+    let of_lesson = done
+        .today
+        .iter()
+        .filter(|block| block.lesson == Some(lesson));
+    assert!(of_lesson.clone().count() > 1);
+    assert!(
+        of_lesson
+            .filter(|block| block.work != StudyKind::Speaking)
+            .all(|block| block.is_done)
+    );
+}

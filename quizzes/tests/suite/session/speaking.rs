@@ -1,0 +1,281 @@
+//! Answering aloud: which prompts come, how a speech ends, and what the record keeps of it.
+
+use std::cell::Cell;
+use std::collections::VecDeque;
+use std::io;
+use std::rc::Rc;
+use std::time::Duration;
+
+use kvorum_quiz::learner::memory::DAY_MS;
+use kvorum_quiz::speak::{SpokenMark, choose, keep};
+use kvorum_quiz::{
+    AttemptFilter, AttemptKind, Circumstances, Clock, Ending, Line, Lines, Prompt, SessionOptions,
+    Terminal, run_speaking, speaking_sheet,
+};
+
+use super::desk::Desk;
+
+const START_MS: i64 = 1_000_000;
+const MINUTE: Duration = Duration::from_secs(60);
+
+/// A desk with the prompts that ship.
+struct Lectern {
+    desk: Desk,
+    prompts: Vec<Prompt>,
+}
+
+impl Lectern {
+    fn new() -> Self {
+        let prompts = Prompt::embedded().unwrap_or_else(|error| panic!("{error}"));
+        let desk = Desk::new();
+        Self { desk, prompts }
+    }
+
+    fn chosen(&self, lesson: Option<u8>, count: usize, now_ms: i64) -> Vec<&Prompt> {
+        let picks = choose(&self.prompts, &self.desk.record, lesson, count, now_ms).unwrap();
+        picks.into_iter().map(|pick| pick.prompt).collect()
+    }
+
+    fn says(&self, prompt: &Prompt, said: SpokenMark, at_ms: i64) -> f32 {
+        let circumstances = Circumstances {
+            at_ms,
+            ..Circumstances::default()
+        };
+        keep(&self.desk.record, prompt, said, &circumstances).unwrap()
+    }
+}
+
+/// A clock that stands still unless somebody waits.
+#[derive(Clone, Default)]
+struct Waited(Rc<Cell<i64>>);
+
+impl Clock for Waited {
+    fn now_ms(&self) -> i64 {
+        START_MS + self.0.get()
+    }
+}
+
+/// Somebody at a keyboard: each key comes after so many seconds.
+struct Speaker {
+    clock: Waited,
+    keys: VecDeque<(i64, Line)>,
+    screen: String,
+    bars: Vec<String>,
+}
+
+impl Speaker {
+    fn new(keys: &[(i64, &str)]) -> Self {
+        let line = |key: &str| match key {
+            "^C" => Line::Interrupted,
+            key => Line::Text(key.to_owned()),
+        };
+        Self {
+            clock: Waited::default(),
+            keys: keys
+                .iter()
+                .map(|(after, key)| (*after, line(key)))
+                .collect(),
+            screen: String::new(),
+            bars: Vec::new(),
+        }
+    }
+
+    fn speaks(&mut self, lectern: &Lectern, options: &SessionOptions<'_>) -> Ending {
+        let clock = self.clock.clone();
+        run_speaking(
+            self,
+            &clock,
+            &lectern.prompts,
+            &lectern.desk.record,
+            MINUTE,
+            options,
+        )
+        .unwrap()
+    }
+}
+
+impl Terminal for Speaker {
+    fn read_line(&mut self) -> io::Result<Line> {
+        let next = self.keys.pop_front();
+        Ok(next.map_or(Line::End, |(after, line)| {
+            self.clock.0.set(self.clock.0.get() + after * 1000);
+            line
+        }))
+    }
+
+    fn read_key_within(&mut self, timeout: Duration) -> io::Result<Option<Line>> {
+        let timeout = i64::try_from(timeout.as_millis()).unwrap();
+        match self.keys.front_mut() {
+            Some((after, _)) if *after * 1000 > timeout => {
+                *after -= 1;
+                self.clock.0.set(self.clock.0.get() + timeout);
+                Ok(None)
+            }
+            _ => self.read_line().map(Some),
+        }
+    }
+
+    fn write(&mut self, text: &str) -> io::Result<()> {
+        self.screen.push_str(text);
+        Ok(())
+    }
+
+    fn write_footer(&mut self, line: &str) -> io::Result<()> {
+        self.bars.push(line.to_owned());
+        Ok(())
+    }
+
+    fn has_keys(&self) -> bool {
+        true
+    }
+
+    fn is_typed_into(&self) -> bool {
+        true
+    }
+}
+
+fn options(count: usize) -> SessionOptions<'static> {
+    SessionOptions {
+        lesson: Some(3),
+        count,
+        ..SessionOptions::default()
+    }
+}
+
+#[test]
+fn a_speech_ends_with_enter_or_with_the_time_and_its_mark_is_kept() {
+    let lectern = Lectern::new();
+    let mut speaker = Speaker::new(&[(40, ""), (5, "g"), (90, "x"), (1, "h"), (2, "q")]);
+    assert_eq!(speaker.speaks(&lectern, &options(3)), Ending::Stopped);
+    let screen = &speaker.screen;
+    for part in [
+        "Kvorum speak: lesson 3, Replication, 3 questions",
+        "Question 1 of 3  (lesson 3)",
+        "You took 40 s.",
+        "A strong answer:",
+        "A weak answer: \"",
+        "Read more: lesson 3, Replication: \"",
+        "Press g for good, h for hard, a for again.",
+        "Saved. This question is due again in 2 days.",
+        "Time is up.",
+        "2 answered aloud: 1 good, 1 hard, 0 again.",
+    ] {
+        assert!(screen.contains(part), "no '{part}' in {screen}");
+    }
+    let mut lines = screen.lines().map(|line| line.trim_start_matches("> "));
+    assert!(lines.all(|line| line.chars().count() <= 80), "{screen}");
+    assert!(speaker.bars.iter().any(|bar| bar.ends_with(" 20 s left")));
+    assert!(speaker.bars.iter().all(|bar| bar.chars().count() < 80));
+    let kept = lectern
+        .desk
+        .record
+        .attempts(&AttemptFilter::default())
+        .unwrap();
+    let marks: Vec<_> = kept
+        .iter()
+        .map(|kept| &kept.attempt)
+        .map(|one| (one.kind, one.answer.as_str(), one.right, one.hints))
+        .collect();
+    let mock = AttemptKind::Mock;
+    assert_eq!(marks, [(mock, "good", true, 0), (mock, "hard", true, 1)]);
+    assert_eq!(kept[0].attempt.elapsed_ms, 40_000);
+}
+
+#[test]
+fn ctrl_c_ends_a_speech_and_keeps_nothing_of_it() {
+    let lectern = Lectern::new();
+    let mut speaker = Speaker::new(&[(3, "^C")]);
+    assert_eq!(speaker.speaks(&lectern, &options(2)), Ending::Interrupted);
+    assert!(speaker.screen.contains("No answers scored."));
+    assert_eq!(lectern.desk.record.count().unwrap(), 0);
+}
+
+#[test]
+fn a_screen_reader_hears_the_time() {
+    let lectern = Lectern::new();
+    // The key comes after the time, so it is a mark.
+    let mut speaker = Speaker::new(&[(90, "a")]);
+    let plain = SessionOptions {
+        plain: true,
+        ..options(1)
+    };
+    assert_eq!(speaker.speaks(&lectern, &plain), Ending::Done);
+    assert!(speaker.screen.contains("30 seconds left.\n"));
+    assert!(speaker.screen.contains("Time is up.\n"));
+    assert!(speaker.screen.contains("Point 1: "));
+    assert!(speaker.screen.contains("Again 1: "));
+    assert!(speaker.bars.iter().all(String::is_empty));
+}
+
+#[test]
+fn without_keys_a_line_ends_the_speech() {
+    let lectern = Lectern::new();
+    let mut screen = Vec::new();
+    let mut lines = Lines::new(&b"\nhard\n"[..], &mut screen).typed();
+    let clock = Waited::default();
+    let ending = run_speaking(
+        &mut lines,
+        &clock,
+        &lectern.prompts,
+        &lectern.desk.record,
+        MINUTE,
+        &options(1),
+    );
+    assert_eq!(ending.unwrap(), Ending::Done);
+    let screen = String::from_utf8(screen).unwrap();
+    assert!(screen.contains("then press Enter"), "{screen}");
+    assert_eq!(lectern.desk.record.count().unwrap(), 1);
+}
+
+#[test]
+fn what_fades_comes_before_what_is_new() {
+    let lectern = Lectern::new();
+    let first = lectern.chosen(None, 3, START_MS);
+    assert!(first.iter().all(|prompt| prompt.lesson == 1), "{first:?}");
+    let [good, missed, hard] = first[..] else {
+        panic!("three were asked for");
+    };
+    assert!(
+        lectern.says(good, SpokenMark::Good, START_MS)
+            > lectern.says(hard, SpokenMark::Hard, START_MS)
+    );
+    lectern.says(missed, SpokenMark::Again, START_MS);
+    let soon = lectern.chosen(None, 99, START_MS + 1000);
+    assert!(!soon[..9].contains(&good), "it is fresh, and comes last");
+    assert_eq!(soon.len(), lectern.prompts.len());
+    let later = lectern.chosen(None, 4, START_MS + 10 * DAY_MS);
+    assert_eq!(later[..3], [missed, hard, good]);
+    assert!(!first.contains(&later[3]));
+}
+
+#[test]
+fn lessons_that_were_begun_take_turns() {
+    let lectern = Lectern::new();
+    for lesson in [2, 5] {
+        let prompt = lectern.chosen(Some(lesson), 1, START_MS)[0];
+        lectern.says(prompt, SpokenMark::Good, START_MS);
+    }
+    let lessons: Vec<u8> = lectern
+        .chosen(None, 4, START_MS)
+        .iter()
+        .map(|prompt| prompt.lesson)
+        .collect();
+    assert_eq!(lessons, [2, 5, 2, 5]);
+}
+
+#[test]
+fn a_pipe_gets_questions_and_points() {
+    let lectern = Lectern::new();
+    let sheet = speaking_sheet(
+        &lectern.prompts,
+        &lectern.desk.record,
+        &options(99),
+        START_MS,
+    )
+    .unwrap();
+    let of_it = lectern.prompts.iter().filter(|prompt| prompt.lesson == 3);
+    assert_eq!(sheet.matches("A strong answer:").count(), of_it.count());
+    assert!(sheet.starts_with("Question 1 of "));
+    assert!(!sheet.contains("Why now"));
+    assert_eq!(lectern.desk.record.count().unwrap(), 0);
+}
