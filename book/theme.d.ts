@@ -43,7 +43,7 @@ interface Parts {
   below: HTMLElement[];
 }
 
-/** What `book/stage/src/run.rs` and `scene.rs` answer. Times are nanoseconds. */
+/** What `book/wasm/src/run.rs` and `scene.rs` answer. Times are nanoseconds. */
 interface Ran {
   passed: boolean;
   trace_hash: string;

@@ -7,8 +7,8 @@ use kvorum_stage::html::escape;
 use crate::BookError;
 use crate::source::theme_file;
 
-/// The engine as gzipped WebAssembly, produced by `book/stage/build`.
-const ENGINE: &[u8] = include_bytes!("../stage/engine.wasm.gz");
+/// The engine as gzipped WebAssembly, produced by `book/wasm/build`.
+const ENGINE: &[u8] = include_bytes!("../wasm/engine.wasm.gz");
 
 const STYLES: [&str; 3] = ["site/alone.css", "kvorum.css", "player/player.css"];
 

@@ -4,8 +4,9 @@ use crate::args::{Args, Command, QuizCommand};
 use crate::exit::{Exit, Stop};
 use crate::terminal::Terminal;
 use crate::{
-    cheatsheet, completions, estimate, exercise, hunt, interview, learn, live, man, plan, progress,
-    quiz, read, record, repl, ring, run, speak, store, topology, torture, tour, upkeep, welcome,
+    cheatsheet, completions, estimate, exercise, hunt, interview, learn, live, maintenance, man,
+    plan, progress, quiz, read, record, repl, ring, run, speak, store, topology, torture, tour,
+    welcome,
 };
 
 /// Runs the requested subcommand. Without a subcommand, shows the welcome screen with the learner's progress.
@@ -40,7 +41,7 @@ pub fn dispatch(args: &Args, terminal: &mut Terminal) -> Result<Exit, Stop> {
         Some(Command::Progress(progress)) => progress::progress(progress, db, terminal),
         Some(Command::Read(read)) => read::read(read, terminal),
         Some(Command::Plan(plan)) => plan::plan(plan, db, terminal),
-        Some(Command::Record(action)) => upkeep::record(action, db, terminal),
+        Some(Command::Record(action)) => maintenance::record(action, db, terminal),
         Some(Command::Cheatsheet(sheet)) => cheatsheet::print(sheet, terminal),
         Some(Command::Estimate(inputs)) => estimate::estimate(inputs, terminal),
         Some(Command::Book(book)) => learn::book(book, terminal),

@@ -29,6 +29,7 @@ pub mod interview;
 pub mod keyboard;
 pub mod learn;
 pub mod live;
+pub mod maintenance;
 pub mod man;
 pub mod markdown;
 pub mod name;
@@ -50,7 +51,6 @@ pub mod terminal;
 pub mod topology;
 pub mod torture;
 pub mod tour;
-pub mod upkeep;
 pub mod welcome;
 
 use std::ffi::OsString;
@@ -109,3 +109,7 @@ fn refuse(refusal: &clap::Error) -> u8 {
         Exit::Done.code()
     }
 }
+
+/// The old name of [`maintenance`].
+#[deprecated(since = "0.2.0", note = "renamed to `maintenance`")]
+pub use maintenance as upkeep;

@@ -18,7 +18,7 @@ const ROWS_BESIDE: usize = 2;
 const ROWS_USUAL: usize = 24;
 
 /// The timeout for one wait for a key. The pager waits again when it expires.
-const PATIENCE: std::time::Duration = std::time::Duration::from_secs(3600);
+const TIMEOUT: std::time::Duration = std::time::Duration::from_secs(3600);
 
 /// The destination for a long text, which is written in parts.
 pub enum Pager<'t> {
@@ -147,7 +147,7 @@ fn by_key(keyboard: &mut Keyboard<'_>, left: &mut usize, text: &str) -> Result<b
         if *left == 0 {
             keyboard.write_footer("Press Enter for more, q to quit")?;
             let key = loop {
-                if let Some(key) = keyboard.read_key_within(PATIENCE)? {
+                if let Some(key) = keyboard.read_key_within(TIMEOUT)? {
                     break key;
                 }
             };

@@ -3,8 +3,8 @@
 mod dump;
 mod fill;
 mod input;
+mod maintenance;
 mod stats;
-mod upkeep;
 
 use std::path::Path;
 use std::sync::Arc;
@@ -27,7 +27,7 @@ use crate::terminal::Terminal;
 pub fn store(args: &StoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     match &args.action {
         StoreAction::Stats(folder) => stats::stats(&folder.path, terminal),
-        StoreAction::Verify(folder) => upkeep::verify(&folder.path, terminal),
+        StoreAction::Verify(folder) => maintenance::verify(&folder.path, terminal),
         StoreAction::Dump {
             folder,
             prefix,
@@ -40,8 +40,8 @@ pub fn store(args: &StoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
             file,
             options,
         } => fill::load(&folder.path, file, *options, terminal),
-        StoreAction::Compact(folder) => upkeep::compact(&folder.path, terminal),
-        StoreAction::Repair(folder) => upkeep::repair(&folder.path, terminal),
+        StoreAction::Compact(folder) => maintenance::compact(&folder.path, terminal),
+        StoreAction::Repair(folder) => maintenance::repair(&folder.path, terminal),
     }
 }
 

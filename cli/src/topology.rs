@@ -8,7 +8,7 @@ use std::sync::Arc;
 use kvorum::blocking::{ClusterConfig, sample_keys};
 use kvorum::ring::topology::placed;
 use kvorum::ring::{
-    Member, Placement, RangeMove, Reshape, Ring, Topology, movement, plan as ranges_of,
+    Member, Placement, RangeMove, Ring, Topology, TopologyChange, movement, plan as ranges_of,
 };
 use kvorum::{NodeId, Zone};
 
@@ -82,17 +82,17 @@ impl Outlook {
             ..ClusterConfig::default()
         };
         let before = config.place(args.placement.into(), members(args.nodes, args.zones))?;
-        let (reshape, what) = wish(args, before.members())?;
+        let (change, what) = wish(args, before.members())?;
         // Use the engine's own membership rules to validate the change.
-        let moving = Topology::founding(before.members()).reshaped(&reshape, copies)?;
-        let coming = moving.coming.map(|coming| coming.members);
-        let coming = coming.unwrap_or(moving.members);
-        let after = match placed(&*before, &coming)? {
+        let moving = Topology::founding(before.members()).with_change(&change, copies)?;
+        let pending = moving.coming.map(|pending| pending.members);
+        let pending = pending.unwrap_or(moving.members);
+        let after = match placed(&*before, &pending)? {
             Some(after) => Arc::from(after),
             None => Arc::clone(&before),
         };
-        let dead = match reshape {
-            Reshape::Remove(node) | Reshape::Replace(node, _) => Some(node),
+        let dead = match change {
+            TopologyChange::Remove(node) | TopologyChange::Replace(node, _) => Some(node),
             _ => None,
         };
         let (sends, ranges) = match (before.as_ring(), after.as_ring()) {
@@ -126,27 +126,27 @@ impl Outlook {
 }
 
 /// Returns the topology change that the arguments request, and a description of it.
-fn wish(args: &PlanTopologyArgs, members: &[Member]) -> Result<(Reshape, String), Stop> {
+fn wish(args: &PlanTopologyArgs, members: &[Member]) -> Result<(TopologyChange, String), Stop> {
     if let Some(joiner) = args.join {
         let member = newcomer(joiner, members);
         let what = format!(
             "{} joins in {}, with weight {}",
             member.node, member.zone, member.weight
         );
-        return Ok((Reshape::Join(member), what));
+        return Ok((TopologyChange::Join(member), what));
     }
     if let Some(node) = args.leave {
         return Ok(match args.dead {
             true => (
-                Reshape::Remove(node),
+                TopologyChange::Remove(node),
                 format!("{node} is dead and is removed"),
             ),
-            false => (Reshape::Leave(node), format!("{node} leaves")),
+            false => (TopologyChange::Leave(node), format!("{node} leaves")),
         });
     }
     if let Some([old, new]) = args.replace.as_deref() {
         let what = format!("{new} replaces {old}, which is dead");
-        return Ok((Reshape::Replace(*old, *new), what));
+        return Ok((TopologyChange::Replace(*old, *new), what));
     }
     let Some([who, value]) = args.change.as_deref() else {
         return Err(Stop::Usage(
@@ -168,7 +168,7 @@ fn wish(args: &PlanTopologyArgs, members: &[Member]) -> Result<(Reshape, String)
             format!("{node} changes to weight {}", member.weight)
         }
     };
-    Ok((Reshape::Change(member), what))
+    Ok((TopologyChange::Change(member), what))
 }
 
 /// Converts a `--join` value to a member. The default zone is the one with the fewest members.

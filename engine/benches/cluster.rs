@@ -28,9 +28,9 @@ fn key(number: u64) -> Vec<u8> {
     format!("key-{:012}", number * 7_919 % KEYS).into_bytes()
 }
 
-/// Creates a cluster with N=3 and R=W=2, capped at the node count. `upkeep` enables anti-entropy repair and failure
-/// detection.
-fn cluster(nodes: u32, upkeep: bool) -> Cluster {
+/// Creates a cluster with N=3 and R=W=2, capped at the node count. `maintenance` enables anti-entropy repair and
+/// failure detection.
+fn cluster(nodes: u32, maintenance: bool) -> Cluster {
     let copies = nodes.min(3) as usize;
     let mut config = ClusterConfig {
         nodes,
@@ -42,7 +42,7 @@ fn cluster(nodes: u32, upkeep: bool) -> Cluster {
         seed: 7,
         ..ClusterConfig::default()
     };
-    if !upkeep {
+    if !maintenance {
         config.repair = Duration::ZERO;
         config.detector = DetectorKind::Off;
     }

@@ -35,7 +35,7 @@
 //! | consistency level | The replies that a request waits for: R for a read, W for a write | [`node::Level`] |
 //! | hint | A write that a node keeps for a replica that is down | [`node::Hint`] |
 //! | read repair | Updating the stale replicas that a read finds | [`node::ReadRepair`] |
-//! | Merkle tree | A tree of hashes with which two replicas find the keys that differ | [`node::Forest`] |
+//! | Merkle tree | A tree of hashes with which two replicas find the keys that differ | [`node::MerkleTrees`] |
 //! | repair epoch | A counter that each purge of tombstones raises, so that older messages are rejected | [`node::purge`] |
 //! | table | A set of keys with its own settings, such as the replication factor | [`node::Table`] |
 //! | cell | Everything that a replica stores for one key | [`causal::Cell`] |

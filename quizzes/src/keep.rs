@@ -4,12 +4,12 @@
 use serde::Serialize;
 
 use crate::answer::AnswerInput;
+use crate::answer_store::AnswerStore;
 use crate::attempt::{Attempt, AttemptKind};
 use crate::challenge::Challenge;
 use crate::drawn::DrawnQuestion;
 use crate::error::QuizError;
 use crate::grade::AnswerVerdict;
-use crate::ledger::Ledger;
 
 /// The context of an answer, such as its timing and the hints used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -56,7 +56,7 @@ pub struct RecordedVerdict {
 /// Returns [`QuizError::Grade`] if the answer can't be graded, and [`QuizError::Record`] if it can't be saved. In both
 /// cases, nothing is saved.
 pub fn answer(
-    record: &dyn Ledger,
+    record: &dyn AnswerStore,
     asked: &DrawnQuestion<'_>,
     input: &AnswerInput,
     circumstances: &Circumstances,
@@ -82,7 +82,7 @@ pub fn answer(
 /// Returns [`QuizError::Grade`] if a number is out of range, and [`QuizError::NoAnswer`] if `attempt` isn't a saved
 /// answer to this question. Also fails if the new grade can't be saved.
 pub fn mark(
-    record: &dyn Ledger,
+    record: &dyn AnswerStore,
     asked: &DrawnQuestion<'_>,
     attempt: i64,
     had: &[usize],
@@ -104,7 +104,7 @@ pub fn mark(
 ///
 /// # Errors
 /// Returns [`QuizError::NoAnswer`] if `attempt` isn't a saved answer. Also fails if the new grade can't be saved.
-pub fn had_that(record: &dyn Ledger, attempt: i64) -> Result<(), QuizError> {
+pub fn had_that(record: &dyn AnswerStore, attempt: i64) -> Result<(), QuizError> {
     let kept = record.kept(attempt)?.ok_or(QuizError::NoAnswer)?;
     if !kept.right {
         record.keep(&Attempt {

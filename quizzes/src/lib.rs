@@ -87,16 +87,17 @@ pub mod speak;
 pub mod typed;
 
 mod answer;
+mod answer_store;
 mod attempt;
 mod challenge;
 #[cfg(feature = "record")]
 mod clock;
+mod deprecated;
 mod drawn;
 mod error;
 mod formula;
 mod grade;
 mod keep;
-mod ledger;
 mod lesson;
 #[cfg(feature = "record")]
 mod progress;
@@ -109,12 +110,15 @@ mod view;
 mod vote;
 
 pub use answer::AnswerInput;
+pub use answer_store::{AnswerStore, MemoryAnswerStore};
 pub use attempt::{Attempt, AttemptKind};
 #[cfg(feature = "record")]
 pub use bank::Prompt;
 pub use bank::{Bank, BankError, BankFile, Misconception, Poll, Question};
 #[cfg(feature = "record")]
 pub use clock::Clock;
+#[allow(deprecated)]
+pub use deprecated::{Ledger, ListLedger};
 pub use drawn::DrawnQuestion;
 pub use error::QuizError;
 pub use formula::FormulaError;
@@ -123,7 +127,6 @@ pub use grade::{AnswerVerdict, GradeError, Note, Partial, TOLERANCE, agrees, num
 pub use keep::{Circumstances, RecordedVerdict, answer, had_that, mark};
 #[cfg(feature = "record")]
 pub use kvorum::live::SystemClock;
-pub use ledger::{Ledger, ListLedger};
 pub use lesson::{LESSON_COUNT, LESSON_TITLES, anchor_heading, lesson_title};
 #[cfg(feature = "record")]
 pub use progress::{

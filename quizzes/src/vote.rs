@@ -1,27 +1,27 @@
-//! The one way from a vote in a lesson's poll, or a prediction in its lab, to the record.
+//! Saves poll votes and lab predictions in the answer store.
 
 use serde::Serialize;
 
+use crate::answer_store::AnswerStore;
 use crate::attempt::{Attempt, AttemptKind, StoredAttempt};
 use crate::bank::revision::of_text;
 use crate::bank::{Poll, PollSide, Vote};
 use crate::error::QuizError;
 use crate::grade::agrees;
 use crate::keep::Circumstances;
-use crate::ledger::Ledger;
 
-/// Which of a poll's two votes.
+/// Identifies the opening or the closing question of a lesson's poll.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PollRound {
-    /// Before the lesson.
+    /// The question asked before the lesson.
     Opening,
-    /// After it.
+    /// The question asked after the lesson.
     Closing,
 }
 
 impl PollRound {
-    /// Its name in a page and in the record.
+    /// Returns the round's name, as used in web pages and in item ids.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -30,7 +30,7 @@ impl PollRound {
         }
     }
 
-    /// The vote of this name.
+    /// Parses a round from its name.
     #[must_use]
     pub fn of(name: &str) -> Option<Self> {
         [Self::Opening, Self::Closing]
@@ -38,7 +38,7 @@ impl PollRound {
             .find(|when| when.name() == name)
     }
 
-    /// What is asked then.
+    /// Returns the question that `poll` asks in this round.
     #[must_use]
     pub fn vote(self, poll: &Poll) -> &Vote {
         match self {
@@ -48,12 +48,12 @@ impl PollRound {
     }
 }
 
-/// The latest choice in one of a poll's votes.
+/// Returns the option that the learner most recently chose in one round of a poll, if any.
 ///
 /// # Errors
-/// [`QuizError::Record`] when the record cannot be read.
+/// Returns [`QuizError::Record`] if the progress database can't be read.
 pub fn voted(
-    record: &dyn Ledger,
+    record: &dyn AnswerStore,
     poll: &Poll,
     when: PollRound,
 ) -> Result<Option<PollSide>, QuizError> {
@@ -64,12 +64,12 @@ pub fn voted(
     }))
 }
 
-/// Keeps the side at `chosen`, 0 or 1.
+/// Saves a vote for the option at index `chosen`, which is 0 or 1, and returns that option.
 ///
 /// # Errors
-/// [`QuizError::Record`] when it cannot be kept; [`QuizError::NoSide`] for a third side.
+/// Returns [`QuizError::Record`] if the vote can't be saved, and [`QuizError::NoSide`] if the index is out of range.
 pub fn vote(
-    record: &dyn Ledger,
+    record: &dyn AnswerStore,
     poll: &Poll,
     when: PollRound,
     chosen: usize,
@@ -88,21 +88,21 @@ pub fn vote(
     Ok(side.clone())
 }
 
-/// A prediction that is in the record.
+/// The result of a saved lab prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Predicted {
-    /// Its number there, by which [`crate::had_that()`] knows it.
+    /// The id of the saved attempt, to pass to [`crate::had_that()`].
     pub attempt: i64,
-    /// Whether it agrees with what the run printed.
+    /// Whether the prediction matches the lab's actual output.
     pub right: bool,
 }
 
-/// Keeps what somebody predicted of a line of a lab, and says whether it agrees with what the run printed.
+/// Compares the learner's prediction for one line of a lab with the actual output `printed`, and saves the result.
 ///
 /// # Errors
-/// [`QuizError::Record`] when it cannot be kept.
+/// Returns [`QuizError::Record`] if the prediction can't be saved.
 pub fn predict(
-    record: &dyn Ledger,
+    record: &dyn AnswerStore,
     lesson: u8,
     lab: &str,
     step: &str,
@@ -119,27 +119,27 @@ pub fn predict(
     .predict(record, prediction, None, circumstances)
 }
 
-/// A line of a lab that is predicted.
+/// A line of a lab script whose output the learner is asked to predict.
 #[derive(Clone, Copy, Debug)]
 pub struct LabLine<'a> {
-    /// The lesson, from 1.
+    /// The lesson number, starting at 1.
     pub lesson: u8,
-    /// The lab's path.
+    /// The path of the lab's script.
     pub lab: &'a str,
-    /// The line's label.
+    /// The label of the script line.
     pub step: &'a str,
-    /// What it prints.
+    /// The line's actual output.
     pub printed: &'a str,
 }
 
 impl LabLine<'_> {
-    /// As [`predict()`], with the misconception that the prediction shows where it is wrong.
+    /// Like [`predict()`], but also saves `misconception` if the prediction is wrong.
     ///
     /// # Errors
-    /// As [`predict()`].
+    /// Returns the same errors as [`predict()`].
     pub fn predict(
         &self,
-        record: &dyn Ledger,
+        record: &dyn AnswerStore,
         prediction: &str,
         misconception: Option<&str>,
         circumstances: &Circumstances,
@@ -156,11 +156,11 @@ impl LabLine<'_> {
         Ok(Predicted { attempt, right })
     }
 
-    /// The last prediction, unless the line printed something else then.
+    /// Returns the latest saved prediction for this line, unless the line's output has changed since then.
     ///
     /// # Errors
-    /// [`QuizError::Record`] when the record cannot be read.
-    pub fn predicted(&self, record: &dyn Ledger) -> Result<Option<StoredAttempt>, QuizError> {
+    /// Returns [`QuizError::Record`] if the progress database can't be read.
+    pub fn predicted(&self, record: &dyn AnswerStore) -> Result<Option<StoredAttempt>, QuizError> {
         let kept = record.latest(AttemptKind::Poll, &self.item())?;
         Ok(kept.filter(|kept| kept.attempt.revision == of_text(self.printed)))
     }

@@ -11,7 +11,7 @@ import { folder, open, served, violations } from "./served.js";
 
 const site = join(folder, "site");
 const built = kvorum("book", "build", "--out", site);
-const STALE = "differs from the native engine; after a change of that, run book/stage/build";
+const STALE = "differs from the native engine; after a change of that, run book/wasm/build";
 const LESSON = "03-replication.html";
 const address = (name) => new URL(name, pathToFileURL(`${site}/`)).href;
 

@@ -23,7 +23,7 @@ try {
   const script = (await lab.getAttribute("data-script")) ?? "";
   const inPage = await page.evaluate((script) => window.kvorum.ask("run", { script, still: false }), script);
   const native = JSON.parse(execFileSync(KVORUM, ["run", "-", "--json"], { input: script, encoding: "utf8" }));
-  assert.equal(inPage.trace_hash, native.trace_hash, "the site's engine is out of date; run book/stage/build");
+  assert.equal(inPage.trace_hash, native.trace_hash, "the site's engine is out of date; run book/wasm/build");
   assert.deepEqual(errors, []);
   console.log(`The lab ran in the browser with trace hash ${inPage.trace_hash}.`);
 } finally {

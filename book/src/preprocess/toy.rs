@@ -25,8 +25,8 @@ pub(super) fn toy(place: Place<'_>, words: &[String]) -> Result<String, BookErro
             ))
         }
         "tree" => {
-            let deeds = vec![json!({ "pour": [10, 0] }); TREE_STEPS];
-            let asked = json!({ "policy": "leveled", "bits": 10, "deeds": deeds });
+            let actions = vec![json!({ "pour": [10, 0] }); TREE_STEPS];
+            let asked = json!({ "policy": "leveled", "bits": 10, "deeds": actions });
             let data = format!(" data-asked=\"{}\"", escape(&asked.to_string()));
             let title =
                 "<span>Explore</span> LSM tree: each bar is an SSTable, drawn across its key range";

@@ -33,9 +33,9 @@ impl Answers {
         })
     }
 
-    /// Runs `deed` while holding the lock on the progress database.
-    pub(crate) fn in_record<T>(&self, deed: impl FnOnce(&Record) -> T) -> T {
-        deed(&self.record.lock().unwrap_or_else(PoisonError::into_inner))
+    /// Runs `handler` while holding the lock on the progress database.
+    pub(crate) fn in_record<T>(&self, handler: impl FnOnce(&Record) -> T) -> T {
+        handler(&self.record.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     fn examine(&self, call: &str, sent: &Value) -> Result<Value, Refusal> {

@@ -132,13 +132,13 @@ impl Exercises {
         Workshop::around(&self.from, SystemClock.now_ms().unsigned_abs()).map_err(unusable)
     }
 
-    /// Runs `deed` while holding the lock on the exercise folder.
+    /// Runs `handler` while holding the lock on the exercise folder.
     fn in_folder<T>(
         &self,
-        deed: impl FnOnce(&mut Workshop) -> Result<T, Refusal>,
+        handler: impl FnOnce(&mut Workshop) -> Result<T, Refusal>,
     ) -> Result<T, Refusal> {
         let _held = self.folder.lock().unwrap_or_else(PoisonError::into_inner);
-        deed(&mut self.workshop()?)
+        handler(&mut self.workshop()?)
     }
 
     fn open(&self, sent: &Value) -> Result<Value, Refusal> {
@@ -234,14 +234,14 @@ fn unusable(error: ExerciseError) -> Refusal {
 }
 
 /// Creates a POST route that runs a file-accessing handler on a blocking thread.
-fn deed<S: Clone + Send + Sync + 'static>(
+fn post_route<S: Clone + Send + Sync + 'static>(
     exercises: &Arc<Exercises>,
-    deed: fn(&Exercises, &Value) -> Result<Value, Refusal>,
+    handler: fn(&Exercises, &Value) -> Result<Value, Refusal>,
 ) -> MethodRouter<S> {
     let answer = move |State(exercises): State<Arc<Exercises>>,
                        headers: HeaderMap,
                        bytes: Bytes| async move {
-        let told = off_thread(exercises, headers, bytes, deed).await?;
+        let told = off_thread(exercises, headers, bytes, handler).await?;
         Ok::<Response, Refusal>(reply(StatusCode::OK, &told))
     };
     post(answer).with_state(Arc::clone(exercises))
@@ -250,12 +250,18 @@ fn deed<S: Clone + Send + Sync + 'static>(
 /// Returns the routes of the exercise API.
 pub(crate) fn routes<S: Clone + Send + Sync + 'static>(exercises: &Arc<Exercises>) -> Router<S> {
     Router::new()
-        .route("/api/exercise/open", deed(exercises, Exercises::open))
-        .route("/api/exercise/look", deed(exercises, Exercises::look))
-        .route("/api/exercise/save", deed(exercises, Exercises::save))
-        .route("/api/exercise/hint", deed(exercises, Exercises::hint))
-        .route("/api/exercise/passed", deed(exercises, Exercises::passed))
-        .route("/api/exercise/doing", deed(exercises, Exercises::doing))
+        .route("/api/exercise/open", post_route(exercises, Exercises::open))
+        .route("/api/exercise/look", post_route(exercises, Exercises::look))
+        .route("/api/exercise/save", post_route(exercises, Exercises::save))
+        .route("/api/exercise/hint", post_route(exercises, Exercises::hint))
+        .route(
+            "/api/exercise/passed",
+            post_route(exercises, Exercises::passed),
+        )
+        .route(
+            "/api/exercise/doing",
+            post_route(exercises, Exercises::doing),
+        )
         .route(
             "/api/exercise/check",
             check::post(exercises, Exercises::check),

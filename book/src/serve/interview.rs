@@ -127,16 +127,16 @@ impl Interviews {
         self.turn.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Applies `deed` to the interview in progress and returns the updated state as JSON.
+    /// Applies `handler` to the interview in progress and returns the updated state as JSON.
     fn within(
         &self,
-        deed: impl FnOnce(&mut OpenInterview) -> Result<(), Refusal>,
+        handler: impl FnOnce(&mut OpenInterview) -> Result<(), Refusal>,
     ) -> Result<Value, Refusal> {
         let _turn = self.turn();
         let (journal, session) = Journal::open(&self.root)
             .ok_or_else(|| refuse(StatusCode::NOT_FOUND, "no interview is in progress"))?;
         let mut room = OpenInterview { journal, session };
-        deed(&mut room)?;
+        handler(&mut room)?;
         room.go_on()?;
         self.told(&mut room)
     }
@@ -427,16 +427,16 @@ fn marked(proposal: &Proposal) -> Value {
 }
 
 /// A request handler that takes the JSON request body.
-type Deed = fn(&Interviews, &Value) -> Result<Value, Refusal>;
+type Handler = fn(&Interviews, &Value) -> Result<Value, Refusal>;
 
-fn deed<S: Clone + Send + Sync + 'static>(
+fn post_route<S: Clone + Send + Sync + 'static>(
     interviews: &Arc<Interviews>,
-    deed: Deed,
+    handler: Handler,
 ) -> MethodRouter<S> {
     let answer = move |State(interviews): State<Arc<Interviews>>,
                        headers: HeaderMap,
                        bytes: Bytes| async move {
-        let told = off_thread(interviews, headers, bytes, deed).await?;
+        let told = off_thread(interviews, headers, bytes, handler).await?;
         Ok::<Response, Refusal>(reply(StatusCode::OK, &told))
     };
     post(answer).with_state(Arc::clone(interviews))
@@ -444,7 +444,7 @@ fn deed<S: Clone + Send + Sync + 'static>(
 
 /// Returns the routes of the interview API.
 pub(crate) fn routes<S: Clone + Send + Sync + 'static>(interviews: &Arc<Interviews>) -> Router<S> {
-    let deeds: [(&str, Deed); 11] = [
+    let handlers: [(&str, Handler); 11] = [
         ("look", Interviews::look),
         ("begin", Interviews::begin),
         ("say", Interviews::say),
@@ -457,9 +457,12 @@ pub(crate) fn routes<S: Clone + Send + Sync + 'static>(interviews: &Arc<Intervie
         ("mark", Interviews::mark),
         ("limit", Interviews::limit),
     ];
-    deeds
+    handlers
         .into_iter()
         .fold(Router::new(), |router, (name, does)| {
-            router.route(&format!("/api/interview/{name}"), deed(interviews, does))
+            router.route(
+                &format!("/api/interview/{name}"),
+                post_route(interviews, does),
+            )
         })
 }

@@ -93,15 +93,15 @@ pub(crate) fn text<'v>(sent: &'v Value, name: &str) -> Option<&'v str> {
     sent.get(name).and_then(Value::as_str)
 }
 
-/// Parses the request body and runs `deed` on a blocking thread, because handlers wait for disk I/O.
+/// Parses the request body and runs `handler` on a blocking thread, because handlers wait for disk I/O.
 pub(crate) async fn off_thread<S: Send + Sync + 'static, T: Send + 'static>(
     state: Arc<S>,
     headers: HeaderMap,
     bytes: Bytes,
-    deed: impl FnOnce(&S, &Value) -> Result<T, Refusal> + Send + 'static,
+    handler: impl FnOnce(&S, &Value) -> Result<T, Refusal> + Send + 'static,
 ) -> Result<T, Refusal> {
     let sent = body(&headers, &bytes)?;
-    let done = tokio::task::spawn_blocking(move || deed(&state, &sent));
+    let done = tokio::task::spawn_blocking(move || handler(&state, &sent));
     done.await.unwrap_or_else(|_| {
         Err(refuse(
             StatusCode::INTERNAL_SERVER_ERROR,

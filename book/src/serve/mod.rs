@@ -167,13 +167,13 @@ impl Server {
                 drop(stopping);
             });
             // A browser may keep a connection open for a long time, so limit how long shutdown waits.
-            let patience = async move {
+            let timeout = async move {
                 let _ = stopped.changed().await;
                 tokio::time::sleep(STOP_WAIT).await;
             };
             tokio::select! {
                 served = serving.into_future() => served,
-                () = patience => Ok(()),
+                () = timeout => Ok(()),
             }
         });
         // Don't wait for labs that are still running, because their connections are closed.

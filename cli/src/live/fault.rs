@@ -14,9 +14,9 @@ use crate::exit::{Exit, Stop};
 use crate::terminal::Terminal;
 
 /// The timeout for a node's response.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 /// The timeout for a node's process to stop or start.
-const PROCESS_PATIENCE: Duration = Duration::from_secs(60);
+const PROCESS_TIMEOUT: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(10);
 
 /// Injects the requested fault, if any, and prints the active faults.
@@ -42,7 +42,7 @@ pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         }
         for node in plan.nodes() {
             // A node that is down can be skipped, because it reads the faults file when it starts.
-            if let Ok(mut client) = RespClient::connect(plan.address(node), PATIENCE)
+            if let Ok(mut client) = RespClient::connect(plan.address(node), TIMEOUT)
                 && client.call(&["kvorum", "faults"]).ok() != Some(Resp::OK)
             {
                 terminal.note(&format!(
@@ -62,7 +62,7 @@ pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
 }
 
 fn await_supervisor(folder: &ClusterFolder, faults: &LiveFaults, node: NodeId) -> Result<(), Stop> {
-    let until = Instant::now() + PROCESS_PATIENCE;
+    let until = Instant::now() + PROCESS_TIMEOUT;
     while folder.pid(node).is_some() == faults.down.contains(&node) {
         if Instant::now() > until || !folder.is_served() {
             return Err(Stop::Environment(format!(

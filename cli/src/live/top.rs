@@ -15,7 +15,7 @@ use crate::exit::{Exit, Stop};
 use crate::terminal::Terminal;
 
 const EVERY: Duration = Duration::from_secs(1);
-const PATIENCE: Duration = Duration::from_secs(1);
+const TIMEOUT: Duration = Duration::from_secs(1);
 /// The title and width of each table column after `node` and `state`.
 const COLUMNS: [(&str, usize); 9] = [
     ("process", 8),
@@ -64,11 +64,11 @@ impl NodeReading {
                 format!("<{}", Pretty(Duration::from_micros(us)))
             })
         };
-        let [process, life, sees, hints] =
+        let [process, incarnation, sees, hints] =
             ["process_id", "life", "members_up", "hints"].map(|name| self.figure(name).to_string());
         [
             process,
-            life,
+            incarnation,
             sees,
             rate(commands),
             rate(more("errors")),
@@ -126,7 +126,7 @@ pub fn top(args: &TopArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
 
 fn read(plan: &LivePlan) -> Vec<io::Result<NodeReading>> {
     let read = |node| {
-        let fields = RespClient::connect(plan.address(node), PATIENCE)?.info()?;
+        let fields = RespClient::connect(plan.address(node), TIMEOUT)?.info()?;
         Ok(NodeReading {
             at: Instant::now(),
             fields,

@@ -44,7 +44,7 @@ pub fn run_node(folder: &ClusterFolder, id: NodeId) -> Result<()> {
         })?;
         let front = Rc::new(FrontEnd::new(LiveNode::boot(folder, plan, id)?));
         folder.set_pid(id)?;
-        log(format_args!("{id} serves on {address}, incarnation {}", front.node.life));
+        log(format_args!("{id} serves on {address}, incarnation {}", front.node.incarnation));
         let clients = front.node.files.clients;
         if clients < CLIENTS_MAX {
             log(format_args!(

@@ -11,7 +11,7 @@ use super::cluster::{Front, Part, Play};
 use super::error::ExerciseError;
 use super::form::Checks;
 use super::language::Language;
-use super::whole::Ordeal;
+use super::whole::NodeFaultProfile;
 
 /// An exercise's checks and embedded files.
 struct Folder {
@@ -19,7 +19,7 @@ struct Folder {
     checks: Checks,
     part: Option<Part>,
     front: Option<Front>,
-    ordeal: Option<Ordeal>,
+    ordeal: Option<NodeFaultProfile>,
     texts: [&'static str; TEXTS.len()],
 }
 
@@ -50,7 +50,7 @@ macro_rules! folder {
     };
     ($path:literal, $module:ident, whole) => {
         Folder {
-            ordeal: Some($module::ORDEAL),
+            ordeal: Some($module::FAULT_PROFILE),
             ..folder!($path, $module)
         }
     };
@@ -122,7 +122,7 @@ pub struct Exercise {
     /// The cluster test, if the learner's code runs in front of a cluster.
     pub front: Option<Front>,
     /// The fault scenarios, if the learner implements a whole node.
-    pub ordeal: Option<Ordeal>,
+    pub ordeal: Option<NodeFaultProfile>,
     task: Cow<'static, str>,
     starters: [Cow<'static, str>; 2],
     solutions: [Cow<'static, str>; 2],

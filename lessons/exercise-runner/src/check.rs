@@ -176,8 +176,8 @@ impl<'a> Trial<'a> {
 
     fn run(&mut self, first: Layer, seed: u64) -> Result<Option<Failure>, ExerciseError> {
         let checks = &self.exercise.checks;
-        if let Some(ordeal) = &self.exercise.ordeal {
-            return self.ordeal(ordeal, seed);
+        if let Some(profile) = &self.exercise.ordeal {
+            return self.run_fault_profile(profile, seed);
         }
         let examples = (checks.examples)();
         for example in examples.iter().filter(|_| first == Layer::Examples) {
@@ -202,7 +202,7 @@ impl<'a> Trial<'a> {
         let exercise = self.exercise;
         let span = match (self.reader, &exercise.ordeal) {
             (Reader::Author | Reader::Nobody, _) => PATIENT_DRAWING,
-            (Reader::Learner, Some(ordeal)) => WHOLE_DRAWING / ordeal.stages.len().max(1) as u32,
+            (Reader::Learner, Some(profile)) => WHOLE_DRAWING / profile.stages.len().max(1) as u32,
             (Reader::Learner, None) => {
                 let clusters = usize::from(exercise.play().is_some());
                 let tests = exercise.checks.properties.len() + clusters;

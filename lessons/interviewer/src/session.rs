@@ -112,9 +112,9 @@ impl Session {
         // Run the design even if the candidate skips ahead, so that they still see the results for their claims.
         let owes_run = phase == Phase::Failures && self.transcript.trials().is_empty();
         if (!is_passed || owes_run)
-            && let Some(deed) = self.deed(phase)
+            && let Some(action) = self.action(phase)
         {
-            return deed;
+            return action;
         }
         if !is_passed {
             let ask = || probe::next(self.talk, &self.transcript, phase, self.level);
@@ -157,7 +157,7 @@ impl Session {
 
     /// Returns the design or simulation step that is due in `phase`, if any. The design is written after the first
     /// high-level answer, and it is simulated after the candidate has predicted what will fail.
-    fn deed(&self, phase: Phase) -> Option<Step> {
+    fn action(&self, phase: Phase) -> Option<Step> {
         let since = self.transcript.of_phase();
         let has_answered = since
             .iter()
@@ -172,14 +172,14 @@ impl Session {
     }
 
     fn run(&self, since: &[Entry]) -> Option<Step> {
-        let is_deed = |entry: &&Entry| {
+        let is_action = |entry: &&Entry| {
             matches!(
                 entry.event,
                 Event::Designed { .. } | Event::Kept | Event::Tried { .. }
             )
         };
         let runs = self.transcript.trials().len();
-        let last = since.iter().rfind(is_deed).map(|entry| &entry.event);
+        let last = since.iter().rfind(is_action).map(|entry| &entry.event);
         let Some(Event::Tried { claims, .. }) = last else {
             let is_kept = last == Some(&Event::Kept);
             return (!is_kept && runs < RUNS_MAX).then_some(Step::Run);

@@ -1,11 +1,11 @@
-//! Connects attempts to the progress database: SQL conversion, query filters and the `Ledger` implementation.
+//! Connects attempts to the progress database: SQL conversion, query filters and the `AnswerStore` implementation.
 
 use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ValueRef};
 
 use super::Record;
+use crate::answer_store::AnswerStore;
 pub use crate::attempt::{ANSWER_CHARS_MAX, Attempt, AttemptKind, StoredAttempt};
 use crate::error::QuizError;
-use crate::ledger::Ledger;
 
 /// The latest timestamp that an import accepts, in milliseconds since the Unix epoch. This is the end of the year 9999,
 /// after which dates can't be represented.
@@ -43,7 +43,7 @@ pub struct AttemptFilter {
     pub item_prefix: Option<String>,
 }
 
-impl Ledger for Record {
+impl AnswerStore for Record {
     fn keep(&self, attempt: &Attempt) -> Result<i64, QuizError> {
         Ok(self.append(attempt)?)
     }

@@ -1,11 +1,12 @@
-//! The learner's record: one SQLite file, whose answers are only ever added to.
+//! The learner's progress database, a single SQLite file with an append-only table of answers.
 //!
-//! In go answers, one at a time, each committed and synced before [`Record::append`] returns; out come the
-//! answers again, and everything that follows from them: how well each item is remembered, the ability in
-//! each lesson, what is due. Those tables are folded from the answers in the same transaction and can be
-//! folded again at any time ([`Record::rebuild`]). Between two answers the file is whole by itself, so any copy
-//! of it is a record too. A file that cannot be understood is never written to: the error says what it is, and
-//! [`Record::set_aside`] moves a damaged record out of the way.
+//! Each answer is committed and fsynced before [`Record::append`] returns. The same transaction updates the derived
+//! tables, which track how well each item is remembered, the ability in each lesson, and what is due for review.
+//! [`Record::rebuild`] can recompute those tables from the answers at any time.
+//!
+//! Between transactions the file is self-contained, so a plain copy is a valid backup. A file that can't be understood
+//! is never written to. The error explains the problem, and [`Record::set_aside`] moves a corrupt database out of the
+//! way.
 
 mod attempt;
 mod damaged;
@@ -38,29 +39,30 @@ pub use transfer::{IMPORT_LINES_MAX, Imported};
 
 use home::{Home, LockPurpose};
 
-/// How long a write waits for another process's write. One answer is one short transaction, so a wait
-/// this long means that something is stuck.
+/// The timeout for acquiring a lock that another process holds. Saving an answer is one short transaction, so reaching
+/// this timeout means that something is stuck.
 const LOCK_WAIT: Duration = Duration::from_secs(5);
 
-/// The pause between two tries where SQLite itself does not wait.
+/// The retry interval for the folder lock, which SQLite's busy timeout doesn't cover.
 const LOCK_PAUSE: Duration = Duration::from_millis(10);
 
-/// The learner's record, open.
+/// An open connection to the learner's progress database.
 #[derive(Debug)]
 pub struct Record {
     connection: RefCell<Connection>,
     path: PathBuf,
     home: Home,
     lacks_log: bool,
-    /// What is open instead of a file that may not be written; it goes with this value.
+    /// The folder of the temporary copy that is open in place of a read-only original. The copy is deleted on drop.
     copy: Option<TempDir>,
 }
 
 impl Record {
-    /// Opens the record at `path`, makes it when there is none, and brings an older one up to date.
+    /// Opens the database at `path` for writing, creating or migrating it if necessary.
     ///
     /// # Errors
-    /// Any [`RecordError`]. A file that is damaged, foreign or from a later release is left as it is.
+    /// Returns [`RecordError`] if the file can't be used. A file that is corrupt, belongs to another program or comes
+    /// from a newer release is left unchanged.
     pub fn open(path: &Path) -> Result<Self, RecordError> {
         let path = home::resolved(path);
         let home = Home::of(&path);
@@ -70,7 +72,8 @@ impl Record {
         Ok(record)
     }
 
-    /// Opens the record at `path`, and writes only what brings an older one up to date.
+    /// Opens the database at `path` without checking for write access. It writes only if the schema or the derived
+    /// tables are out of date.
     fn look(path: &Path) -> Result<Self, RecordError> {
         make_folder(path)?;
         let has_log = inspect::has_log(path);
@@ -91,35 +94,37 @@ impl Record {
         }
     }
 
-    /// The file.
+    /// Returns the path of the database file.
     #[must_use]
     pub fn path(&self) -> &Path {
         &self.path
     }
 
-    /// Whether this may be a copy without its latest answers. Releases up to 0.1.0 kept those in a log beside the
-    /// record while a quiz was open; this record was last written by one of them, and no log is there.
+    /// Returns whether this file may be a copy that is missing its latest answers. Releases up to 0.1.0 kept those
+    /// answers in a separate WAL file while a quiz was open. This returns true if such a release last wrote the
+    /// database and no WAL is present.
     #[must_use]
     pub fn lacks_log(&self) -> bool {
         self.lacks_log
     }
 
-    /// Reads every page and every index of the file.
+    /// Runs a full integrity check of every page and index.
     ///
     /// # Errors
-    /// [`RecordError::Damaged`] for the first thing that is not as it must be.
+    /// Returns [`RecordError::Damaged`] with the first problem found.
     pub fn check(&self) -> Result<(), RecordError> {
         let check = "PRAGMA integrity_check(1)";
         self.read(|connection| inspect::check_pages(connection, &self.path, check))
     }
 
-    /// Keeps one answer. When this returns, the answer is on the disk: neither a kill nor a power cut
-    /// takes it back. An answer that an earlier reset of its lesson would cover is dated just after it. One
-    /// with the time, item and seed of an earlier one is that answer, marked again: both stay, and the later
-    /// mark counts.
+    /// Saves an answer durably and returns its id. Once this returns, the answer survives a crash or a power failure.
+    ///
+    /// If the answer's timestamp isn't after its lesson's latest reset, it is moved to just after the reset. An attempt
+    /// with the same timestamp, item and seed as an earlier one is a regrade. Both rows are kept, and the later one
+    /// counts.
     ///
     /// # Errors
-    /// Any [`RecordError`]: then this answer is not kept, and the earlier ones still are.
+    /// Returns [`RecordError`] if the write fails. This answer then isn't saved, but earlier answers are unaffected.
     pub fn append(&self, attempt: &Attempt) -> Result<i64, RecordError> {
         self.write(|transaction| keep(transaction, attempt).map_err(|source| self.failed(source)))
     }
@@ -128,11 +133,11 @@ impl Record {
         RecordError::from_sqlite(&self.path, source)
     }
 
-    /// Writes in one transaction, whole or not at all, into the file that is at the record's path: where it was
-    /// moved away since it was opened, that is another one.
+    /// Runs `action` in one write transaction. If the database file was moved away after it was opened, this first
+    /// reconnects to the file that is now at the path.
     fn write<T>(
         &self,
-        deed: impl FnOnce(&Connection) -> Result<T, RecordError>,
+        action: impl FnOnce(&Connection) -> Result<T, RecordError>,
     ) -> Result<T, RecordError> {
         let _held = self.home.hold(LockPurpose::Use)?;
         if self.home.is_left() {
@@ -142,17 +147,18 @@ impl Record {
         join_log(&connection).map_err(|source| self.failed(source))?;
         let transaction = Transaction::new_unchecked(&connection, TransactionBehavior::Immediate)
             .map_err(|source| self.failed(source))?;
-        let done = deed(&transaction)?;
+        let done = action(&transaction)?;
         transaction.commit().map_err(|source| self.failed(source))?;
         Ok(done)
     }
 
-    /// Reads the file that is at the record's path or, while there is none, the one that was.
+    /// Runs `look` on the database that is now at the path. If the file was moved away and hasn't been replaced, reads
+    /// the moved file instead.
     fn read<T>(
         &self,
         look: impl FnOnce(&Connection) -> Result<T, RecordError>,
     ) -> Result<T, RecordError> {
-        // Nobody moves a copy, and a write holds the folder already.
+        // No lock is needed for a private copy, or inside a write transaction, which already holds the folder lock.
         if self.copy.is_some() || !self.connection.borrow().is_autocommit() {
             return look(&self.connection.borrow());
         }
@@ -167,17 +173,17 @@ impl Record {
         look(&self.connection.borrow())
     }
 
-    /// Opens what is at the record's path now.
+    /// Replaces the connection with one to the file that is now at the database's path.
     fn follow(&self) -> Result<(), RecordError> {
         let next = Self::look(&self.path)?;
-        // A log of the same name is no longer that of the file that is closed here.
+        // Stop the old connection from checkpointing on close, because the WAL at its path now belongs to the new file.
         inspect::keep_log(&self.connection.borrow(), true).map_err(|source| self.failed(source))?;
         self.connection.swap(&next.connection);
         self.home.settle();
         Ok(())
     }
 
-    /// Begins to write, and leaves it: so that who may not write learns it before the first answer.
+    /// Starts a write and rolls it back, so that missing write permission is reported before the first answer.
     fn try_to_write(&self) -> Result<(), RecordError> {
         let connection = self.connection.borrow();
         let tried = Transaction::new_unchecked(&connection, TransactionBehavior::Immediate)
@@ -216,7 +222,7 @@ fn keep(transaction: &Connection, attempt: &Attempt) -> rusqlite::Result<i64> {
     Ok(id)
 }
 
-/// Adds a row; the tables that follow from it are the caller's to fold.
+/// Inserts a row into `attempt` and returns its id. The caller must update the derived tables.
 fn insert(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<i64> {
     let answer: String = attempt.answer.chars().take(ANSWER_CHARS_MAX).collect();
     let misconceptions = serde_json::Value::from(attempt.misconceptions.clone()).to_string();
@@ -264,14 +270,15 @@ fn make_folder(path: &Path) -> Result<(), RecordError> {
     }
 }
 
-/// Sets how the file is written, then climbs to this build's schema.
+/// Sets the connection's durability options, migrates the schema, and brings the derived tables up to date.
 fn settle(connection: &mut Connection) -> rusqlite::Result<()> {
-    // With less, a power cut may bring the journal of the last answer back, which takes the answer away.
+    // `EXTRA` also fsyncs the folder after deleting the journal. Otherwise, a power failure could restore the journal
+    // and roll back the last answer.
     connection.pragma_update(None, "synchronous", "extra")?;
-    // On macOS a plain fsync stops at the drive's cache. Elsewhere this changes nothing.
+    // On macOS, a plain fsync doesn't flush the drive's cache. This pragma has no effect on other systems.
     connection.pragma_update(None, "fullfsync", true)?;
     connection.pragma_update(None, "foreign_keys", true)?;
-    // With it, the delete that INSERT OR REPLACE does also meets the trigger that forbids deletes.
+    // This makes the implicit delete in `INSERT OR REPLACE` fire the triggers that forbid deletes.
     connection.pragma_update(None, "recursive_triggers", true)?;
     migrate::climb(connection)?;
     derive::catch_up(connection)
@@ -282,9 +289,11 @@ fn expects_log(connection: &Connection) -> rusqlite::Result<bool> {
     Ok(mode == "wal")
 }
 
-/// Earlier releases kept the latest answers in a log beside the record, which copies of it forget. Here log and
-/// record become one file. While another process has the record open that cannot be; then every write goes on
-/// from the log into the record at once.
+/// Switches a database from WAL mode to a rollback journal. Earlier releases used WAL mode, in which a copy of the main
+/// file misses the latest answers.
+///
+/// The switch is impossible while another process has the database open. In that case, every commit is checkpointed
+/// immediately instead.
 fn join_log(connection: &Connection) -> rusqlite::Result<()> {
     if !expects_log(connection)? {
         return Ok(());

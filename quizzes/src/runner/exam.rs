@@ -1,8 +1,8 @@
-//! The exam: questions that practice never asks, no hints, and no word about an answer until the end. Each
-//! answer is in the record at once, so leaving early costs nothing that was answered.
+//! The exam, which asks questions that never appear in practice, with no hints and no feedback until the end. Each
+//! answer is saved immediately, so leaving early loses nothing.
 
 use super::page::{self, Heading, topic};
-use super::sitting::{Answered, Interruption, ScoreSheet, Sitting, ending};
+use super::session::{Answered, Interruption, QuizSession, ScoreSheet, ending};
 use super::{Ending, LessonResult, Summary};
 use crate::bank::Bank;
 use crate::choose::{Chooser, QuestionPool};
@@ -12,37 +12,37 @@ use crate::progress::Progress;
 use crate::screen_text::{ScreenText, Tone, counted};
 
 const BAR_COLUMNS: usize = 12;
-/// Columns beside the title and the bar: the lesson's number, spaces, the counts.
+/// The columns that a result row needs besides the title and the bar, for the lesson number, spacing and counts.
 const COUNT_COLUMNS: usize = 21;
 const TITLE_MIN: usize = 6;
 
-pub(super) fn run(mut sitting: Sitting<'_>, bank: &Bank) -> Result<Summary, QuizError> {
-    let options = sitting.options;
+pub(super) fn run(mut session: QuizSession<'_>, bank: &Bank) -> Result<Summary, QuizError> {
+    let options = session.options;
     let mut chooser = Chooser::new(
         bank,
-        sitting.record,
+        session.record,
         QuestionPool::Exam,
         options.lesson,
         options.seed,
-        sitting.clock.now_ms(),
+        session.clock.now_ms(),
     )?;
     let chosen = chooser.candidates().min(options.count);
     if chosen > 0 {
-        welcome(&mut sitting, chosen)?;
+        welcome(&mut session, chosen)?;
     }
     let mut all = Vec::new();
-    let mut ending = ending(ask_all(&mut sitting, &mut chooser, chosen, &mut all))?;
+    let mut ending = ending(ask_all(&mut session, &mut chooser, chosen, &mut all))?;
     let mut score = ScoreSheet::default();
     for answered in &mut all {
-        // Once everything is answered, nothing is given away.
+        // Short answers are self-assessed only now, when the model answers can no longer give anything away.
         if ending == Ending::Done {
-            ending = super::sitting::ending(sitting.mark(answered))?;
+            ending = super::session::ending(session.mark(answered))?;
         }
         score.count(answered);
     }
-    let next = Progress::gather(sitting.record, bank, sitting.clock.now_ms())?.next;
+    let next = Progress::gather(session.record, bank, session.clock.now_ms())?.next;
     let summary = score.summary(chosen, ending, next);
-    let mut text = sitting.text();
+    let mut text = session.text();
     report(&mut text, &summary);
     for (number, missed) in (1..).zip(all.iter().filter(|answered| !answered.verdict.right)) {
         explained(&mut text, number, missed)?;
@@ -51,13 +51,13 @@ pub(super) fn run(mut sitting: Sitting<'_>, bank: &Bank) -> Result<Summary, Quiz
         text.raw("\n");
     }
     page::next(&mut text, &summary.next);
-    sitting.write(text)?;
+    session.write(text)?;
     Ok(summary)
 }
 
-fn welcome(sitting: &mut Sitting<'_>, chosen: usize) -> Result<(), QuizError> {
-    let topic = topic(sitting.options.lesson);
-    let mut text = sitting.text();
+fn welcome(session: &mut QuizSession<'_>, chosen: usize) -> Result<(), QuizError> {
+    let topic = topic(session.options.lesson);
+    let mut text = session.text();
     text.heading(&format!(
         "Kvorum exam: {topic}, {}",
         counted(chosen, "question")
@@ -65,19 +65,19 @@ fn welcome(sitting: &mut Sitting<'_>, chosen: usize) -> Result<(), QuizError> {
     text.say(&format!(
         "There are no hints, and you see your results at the end. Use q to finish early. Each answer is saved \
          immediately in {}.",
-        sitting.record.path().display()
+        session.record.path().display()
     ));
-    sitting.write(text)
+    session.write(text)
 }
 
 fn ask_all<'b>(
-    sitting: &mut Sitting<'_>,
+    session: &mut QuizSession<'_>,
     chooser: &mut Chooser<'b>,
     chosen: usize,
     all: &mut Vec<Answered<'b>>,
 ) -> Result<(), Interruption> {
     for number in 1..=chosen {
-        let Some(pick) = chooser.next(sitting.clock.now_ms()) else {
+        let Some(pick) = chooser.next(session.clock.now_ms()) else {
             break;
         };
         let heading = Heading {
@@ -85,17 +85,17 @@ fn ask_all<'b>(
             of: chosen,
             reason: None,
         };
-        if let Some(answered) = sitting.ask(pick.question, &heading, false)? {
-            let now_ms = sitting.clock.now_ms();
+        if let Some(answered) = session.ask(pick.question, &heading, false)? {
+            let now_ms = session.clock.now_ms();
             chooser.answered(pick.question, answered.verdict.right, 0, now_ms);
-            sitting.say("Saved.")?;
+            session.say("Saved.")?;
             all.push(answered);
         }
     }
     Ok(())
 }
 
-/// How the exam went, lesson by lesson.
+/// Renders the exam's overall score and the score for each lesson.
 fn report(text: &mut ScreenText, summary: &Summary) {
     let (chosen, answered, right) = (summary.chosen, summary.answered, summary.right);
     if chosen == 0 {
@@ -127,7 +127,7 @@ fn report(text: &mut ScreenText, summary: &Summary) {
     }
 }
 
-/// ` 2 Consistent Hashing  #########...   3 of  4   75%`
+/// Renders one lesson's result, such as ` 2 Consistent Hashing  #########...   3 of  4   75%`.
 fn row(text: &mut ScreenText, name: &str, result: &LessonResult) {
     let LessonResult {
         lesson,
@@ -156,7 +156,7 @@ fn row(text: &mut ScreenText, name: &str, result: &LessonResult) {
     text.raw(&row);
 }
 
-/// A missed question with all that a verdict would have said.
+/// Renders a missed question with the feedback that was withheld during the exam.
 fn explained(text: &mut ScreenText, number: usize, missed: &Answered<'_>) -> Result<(), QuizError> {
     let verdict = &missed.verdict;
     text.raw("\n");

@@ -1,8 +1,8 @@
-//! A sitting: questions out, keys or lines in, each answer kept before its feedback is shown.
+//! Runs an interactive quiz session. Each answer is saved before its feedback is shown.
 //!
-//! It reads from anything that is a [`Terminal`], so a pipe works like a keyboard, and the end of the input
-//! ends the sitting as `q` does. [`Mode`] says what is asked and when the verdict comes; the question, its
-//! prompt and its answer are the same in all of them.
+//! A session works with any [`Terminal`], so piped input behaves like a keyboard, and the end of the input has the same
+//! effect as `q`. The [`Mode`] determines which questions are asked and when feedback is shown. All modes display
+//! questions and read answers in the same way.
 
 mod diagram;
 mod exam;
@@ -10,7 +10,7 @@ mod page;
 mod placement;
 mod poll;
 mod practice;
-mod sitting;
+mod session;
 mod speech;
 mod terminal;
 
@@ -26,44 +26,44 @@ use crate::error::QuizError;
 use crate::progress::NextStep;
 use crate::record::Record;
 use crate::screen_text::ScreenText;
-use sitting::Sitting;
+use session::QuizSession;
 
-/// What a sitting is for.
+/// The kind of quiz session.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Mode {
-    /// What is worth asking most, each answer explained at once.
+    /// Asks the most valuable questions, with feedback after each answer.
     #[default]
     Practice,
-    /// Only what is due.
+    /// Asks only the questions that are due for review.
     Review,
-    /// Questions that practice never asks, explained at the end.
+    /// Asks the questions reserved for the exam, with feedback at the end.
     Exam,
-    /// The poll of one lesson: before it, and after it.
+    /// Asks the opening or closing poll question of this lesson.
     Poll(u8),
-    /// An easy question from each lesson, to find where to begin.
+    /// Asks an easy question from each lesson, to find where the learner should start.
     Placement,
 }
 
-/// What to ask, and how to show it.
+/// The question selection and display options for a quiz session.
 #[derive(Clone, Copy)]
 pub struct SessionOptions<'a> {
-    /// What the sitting is for.
+    /// The kind of session.
     pub mode: Mode,
-    /// One lesson only.
+    /// Restricts the questions to this lesson, if set.
     pub lesson: Option<u8>,
-    /// At most this many questions.
+    /// The maximum number of questions to ask.
     pub count: usize,
-    /// What the choice, the parameters and the order of options are drawn from.
+    /// The seed for choosing the questions, their parameters and the order of their options.
     pub seed: u64,
-    /// Whether the terminal shows colours.
+    /// Whether to use colors.
     pub colour: bool,
-    /// Columns of the terminal; text is at most 80 wide.
+    /// The terminal's width in columns. Text is wrapped at 80 columns even in a wider terminal.
     pub width: usize,
-    /// For a screen reader: no colours, bars or boxes, each thing said in words.
+    /// Whether to format the output for a screen reader, with words instead of colors, bars and boxes.
     pub plain: bool,
-    /// What failed or hinted exercises call for.
+    /// The topics to prioritize because the learner failed a related exercise or needed hints for it.
     pub calls: &'a [ExerciseCall],
-    /// What a lesson says at an anchor, as plain text: a hint. Nothing where the lesson has no text.
+    /// Returns the lesson's plain text at an anchor, to show as a hint. Returns `None` if there is no text there.
     pub paragraph: &'a dyn Fn(&str) -> Option<String>,
 }
 
@@ -84,7 +84,7 @@ impl Default for SessionOptions<'_> {
 }
 
 impl SessionOptions<'_> {
-    /// An empty text, laid out as wanted, for a screen of so many columns.
+    /// Returns an empty output buffer with this session's display options, for a screen that is `columns` wide.
     fn screen_text(&self, columns: usize) -> ScreenText {
         match self.plain {
             true => ScreenText::plain(columns),
@@ -93,52 +93,52 @@ impl SessionOptions<'_> {
     }
 }
 
-/// How a sitting came to its end.
+/// The reason that a quiz session ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ending {
-    /// Everything was asked.
+    /// All the questions were asked.
     Done,
     /// The learner stopped, or the input ended.
     Stopped,
-    /// Ctrl-C, or a signal.
+    /// The learner pressed Ctrl-C, or the process received a signal.
     Interrupted,
 }
 
-/// The answers of one lesson.
+/// A session's results for one lesson.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct LessonResult {
-    /// The lesson, from 1.
+    /// The lesson number, starting at 1.
     pub lesson: u8,
-    /// Questions answered.
+    /// The number of questions answered.
     pub answered: usize,
-    /// Of them right.
+    /// The number of correct answers.
     pub right: usize,
 }
 
-/// How a sitting went.
+/// The results of a quiz session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Summary {
-    /// Questions that were to be asked.
+    /// The number of questions that the session planned to ask.
     pub chosen: usize,
-    /// Questions answered.
+    /// The number of questions answered.
     pub answered: usize,
-    /// Of them right; in a poll, answers that hold.
+    /// The number of correct answers or poll votes.
     pub right: usize,
-    /// The stems of the missed ones.
+    /// The text of each missed question.
     pub missed: Vec<String>,
-    /// The same by lesson, ascending, those with an answer.
+    /// The results for each lesson that had an answer, in lesson order.
     pub lessons: Vec<LessonResult>,
-    /// How it ended.
+    /// The reason that the session ended.
     pub ending: Ending,
-    /// What to do next.
+    /// The recommended next step.
     pub next: NextStep,
 }
 
-/// Asks questions until they are done, the learner stops, or the input ends.
+/// Runs a quiz session until the questions run out, the learner stops, or the input ends.
 ///
 /// # Errors
-/// [`QuizError`]; every answer given before is in the record.
+/// Returns [`QuizError`] if the session can't continue. All answers given before the error have been saved.
 pub fn run_session(
     terminal: &mut dyn Terminal,
     clock: &dyn Clock,
@@ -154,17 +154,17 @@ pub fn run_session(
         let having = listed(lessons);
         return Err(QuizError::NoQuestions { lesson, having });
     }
-    let sitting = Sitting::new(terminal, clock, record, options);
+    let session = QuizSession::new(terminal, clock, record, options);
     match options.mode {
-        Mode::Practice => practice::run(sitting, bank, QuestionPool::Practice),
-        Mode::Review => practice::run(sitting, bank, QuestionPool::Review),
-        Mode::Exam => exam::run(sitting, bank),
-        Mode::Poll(lesson) => poll::run(sitting, bank, lesson),
-        Mode::Placement => placement::run(sitting, bank),
+        Mode::Practice => practice::run(session, bank, QuestionPool::Practice),
+        Mode::Review => practice::run(session, bank, QuestionPool::Review),
+        Mode::Exam => exam::run(session, bank),
+        Mode::Poll(lesson) => poll::run(session, bank, lesson),
+        Mode::Placement => placement::run(session, bank),
     }
 }
 
-/// `2, 3, 4`.
+/// Formats lesson numbers as a list, such as `2, 3, 4`.
 fn listed(lessons: impl IntoIterator<Item = u8>) -> String {
     let lessons: Vec<String> = lessons.into_iter().map(|one| one.to_string()).collect();
     lessons.join(", ")

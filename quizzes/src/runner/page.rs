@@ -1,6 +1,6 @@
-//! How a question, a prompt and a verdict look in a terminal, and how they read where a screen reader reads.
+//! Renders questions, input prompts and feedback, both for a terminal and for a screen reader.
 
-use super::sitting::{AnswerRequest, Answered};
+use super::session::{AnswerRequest, Answered};
 use crate::bank::{Body, Misconception};
 use crate::drawn::DrawnQuestion;
 use crate::error::QuizError;
@@ -9,20 +9,20 @@ use crate::lesson::{lesson_title, reading};
 use crate::progress::NextStep;
 use crate::screen_text::{ScreenText, Tone, counted};
 
-/// Rows that a prompt and the cursor take below a text.
+/// The number of rows reserved below a page of text for the prompt and the cursor.
 const ROWS_BESIDE: usize = 4;
-/// Rows of text at least, however low the screen.
+/// The minimum number of text rows per page, even on a very short screen.
 const ROWS_MIN: usize = 8;
 
-/// What stands above a question.
+/// The contents of the heading above a question, such as "Question 2 of 10".
 pub(super) struct Heading<'h> {
     pub number: usize,
     pub of: usize,
-    /// Why this question comes now.
+    /// The reason that this question was chosen, if it should be shown.
     pub reason: Option<&'h str>,
 }
 
-/// `lesson 2, Consistent Hashing`, or all of them.
+/// Describes a session's scope, such as `lesson 2, Consistent Hashing` or `all lessons`.
 pub(super) fn topic(lesson: Option<u8>) -> String {
     match lesson {
         Some(lesson) => {
@@ -33,7 +33,7 @@ pub(super) fn topic(lesson: Option<u8>) -> String {
     }
 }
 
-/// What stands where an answer is wanted.
+/// Renders the input prompt, with the expected answer format. `is_pressed` means that the answer is a single key press.
 pub(super) fn prompt<T>(text: &mut ScreenText, request: &AnswerRequest<'_, T>, is_pressed: bool) {
     let accepts = &request.accepts;
     let others = match request.hint {
@@ -52,7 +52,7 @@ pub(super) fn prompt<T>(text: &mut ScreenText, request: &AnswerRequest<'_, T>, i
     });
 }
 
-/// What is said to a line that is no answer.
+/// Returns the error message for input that isn't a valid answer.
 pub(super) fn refusal<T>(
     request: &AnswerRequest<'_, T>,
     is_pressed: bool,
@@ -96,7 +96,7 @@ pub(super) fn question(text: &mut ScreenText, asked: &DrawnQuestion<'_>, heading
     text.listed(noun, "  #  ", &options);
 }
 
-/// The script of a prediction.
+/// Renders a prediction question's script.
 fn script(text: &mut ScreenText, code: &str) {
     let lines: Vec<&str> = code.lines().collect();
     if text.is_plain() {
@@ -113,7 +113,8 @@ fn script(text: &mut ScreenText, code: &str) {
     }
 }
 
-/// The hint after `taken` others: what the lesson says, then the question's own.
+/// Renders the next hint, given the number of hints already `taken`. Hints alternate between the lesson's paragraph and
+/// the question's own hint.
 pub(super) fn hint(
     text: &mut ScreenText,
     asked: &DrawnQuestion<'_>,
@@ -133,14 +134,14 @@ pub(super) fn hint(
     }
 }
 
-/// The answer that a short question looks for, as one would say it.
+/// Renders the model answer to a short-answer question, and asks the learner to assess their own answer.
 pub(super) fn model(text: &mut ScreenText, interview: &str) {
     text.raw("\n")
         .labelled("A model answer", &format!("\"{interview}\""));
     text.say("Which of these points did your answer make? The suggested scores below are based on keyword matching.");
 }
 
-/// A point of it, and whether the learner had it.
+/// Renders one key point as a checkbox, which is checked if the learner `had` the point.
 pub(super) fn point(text: &mut ScreenText, place: usize, point: &str, had: bool) {
     if text.is_plain() {
         let mark = if had { "covered" } else { "missing" };
@@ -151,8 +152,8 @@ pub(super) fn point(text: &mut ScreenText, place: usize, point: &str, had: bool)
     }
 }
 
-/// What fits on a screen of so many rows, and the rest; nothing where all of it fits. A part ends before a
-/// paragraph, if there is one to end before.
+/// Splits `text` into a first page that fits in `rows` rows and the remainder. Returns `None` if it all fits. The split
+/// falls at the start of a paragraph if possible.
 pub(super) fn part(text: &str, rows: usize) -> Option<(&str, &str)> {
     let room = rows.saturating_sub(ROWS_BESIDE).max(ROWS_MIN);
     let ends = text.match_indices('\n').map(|(at, _)| at + 1);
@@ -170,11 +171,11 @@ pub(super) fn part(text: &str, rows: usize) -> Option<(&str, &str)> {
     Some(text.split_at(end.unwrap_or(starts[room])))
 }
 
-/// Right or not, and all that there is to say about it.
+/// Renders whether the answer was correct, followed by the full feedback.
 pub(super) fn verdict(text: &mut ScreenText, answered: &Answered<'_>) -> Result<(), QuizError> {
     let verdict = &answered.verdict;
     let is_short = matches!(answered.asked.question().body, Body::Short { .. });
-    // Who has marked the points has seen them, and the model answer too.
+    // After self-assessment, the learner has already seen the key points and the model answer, so don't repeat them.
     let is_marked = is_short && !verdict.is_proposed;
     text.raw("\n");
     match verdict.partial.filter(|partial| partial.hit > 0) {
@@ -210,7 +211,7 @@ pub(super) fn verdict(text: &mut ScreenText, answered: &Answered<'_>) -> Result<
     Ok(())
 }
 
-/// The remarks on the parts of an answer; only on those that it lacks where the others were seen already.
+/// Renders the feedback on each part of an answer. With `only_missing`, skips the parts that were correct.
 fn notes(text: &mut ScreenText, verdict: &AnswerVerdict, only_missing: bool) {
     if let [note] = verdict.notes.as_slice() {
         text.say(&note.text);
@@ -229,7 +230,7 @@ fn notes(text: &mut ScreenText, verdict: &AnswerVerdict, only_missing: bool) {
     }
 }
 
-/// The right answer; for a prediction what the engine printed.
+/// Renders the correct answer. For a prediction, this includes the engine's actual output.
 pub(super) fn truth(text: &mut ScreenText, answered: &Answered<'_>) -> Result<(), QuizError> {
     let Answered { asked, verdict, .. } = answered;
     if let Body::Ordering { items, .. } = &asked.question().body {
@@ -251,7 +252,7 @@ pub(super) fn truth(text: &mut ScreenText, answered: &Answered<'_>) -> Result<()
     Ok(())
 }
 
-/// Several options or items in the record's words, as a person would say them.
+/// Replaces the separators in the saved text of a multiple-select or ordering answer with readable ones.
 pub(super) fn apart(asked: &DrawnQuestion<'_>, words: &str) -> String {
     match asked.question().body {
         Body::Multiple(_) => words.replace(SEVERAL, "; "),
@@ -260,7 +261,7 @@ pub(super) fn apart(asked: &DrawnQuestion<'_>, words: &str) -> String {
     }
 }
 
-/// Misconceptions by their names, why each tempts, and what is true.
+/// Renders each misconception, with the reason that it is tempting and its correction.
 pub(super) fn misconceptions(text: &mut ScreenText, shown: &[Misconception]) {
     for misconception in shown {
         text.labelled("Misconception", &format!("\"{}\"", misconception.name));
@@ -269,7 +270,7 @@ pub(super) fn misconceptions(text: &mut ScreenText, shown: &[Misconception]) {
     }
 }
 
-/// What to do next, and its command.
+/// Renders the recommended next step and its command.
 pub(super) fn next(text: &mut ScreenText, next: &NextStep) {
     text.labelled("Next", &next.text).command(&next.command);
 }

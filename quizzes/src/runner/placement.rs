@@ -1,9 +1,10 @@
-//! Where to begin: an easy question from each lesson that has no answer yet, then a harder one from those that were
-//! right, until two are missed. Each answer is told in a line; the lessons explain.
+//! The placement test. It asks an easy question from each lesson that has no answers yet, then a harder one for each
+//! correct answer, until the learner misses two of those. Feedback is brief, because the lessons provide the
+//! explanations.
 
 use super::Summary;
 use super::page::{self, Heading};
-use super::sitting::{Interruption, ScoreSheet, Sitting, ending};
+use super::session::{Interruption, QuizSession, ScoreSheet, ending};
 use crate::bank::{Bank, Question};
 use crate::choose::{Depth, is_known, placing};
 use crate::error::QuizError;
@@ -11,11 +12,11 @@ use crate::lesson::lesson_title;
 use crate::progress::NextStep;
 use crate::screen_text::counted;
 
-/// Misses of harder questions that say enough.
+/// The placement test stops after this many of the harder questions are missed.
 const MISSES_MAX: u32 = 2;
 
-pub(super) fn run(mut sitting: Sitting<'_>, bank: &Bank) -> Result<Summary, QuizError> {
-    let learner = sitting.record.learner()?;
+pub(super) fn run(mut session: QuizSession<'_>, bank: &Bank) -> Result<Summary, QuizError> {
+    let learner = session.record.learner()?;
     let has_answer = |lesson: &u8| {
         let mut questions = bank.lesson_questions(*lesson).into_iter();
         questions.any(|question| learner.state(question).is_some())
@@ -28,7 +29,7 @@ pub(super) fn run(mut sitting: Sitting<'_>, bank: &Bank) -> Result<Summary, Quiz
         .filter_map(|lesson| placing(bank, lesson, Depth::Easy))
         .collect();
     if !easy.is_empty() {
-        let mut text = sitting.text();
+        let mut text = session.text();
         text.heading(&format!(
             "Placement test: {}",
             counted(easy.len(), "easy question")
@@ -37,15 +38,15 @@ pub(super) fn run(mut sitting: Sitting<'_>, bank: &Bank) -> Result<Summary, Quiz
             "You get one question from each lesson. It's fine to guess. If you do well, a few harder questions \
              follow.",
         );
-        sitting.write(text)?;
+        session.write(text)?;
     }
     let mut placement = PlacementRound {
         score: ScoreSheet::default(),
         asked: 0,
         of: easy.len(),
     };
-    let ending = ending(placement.ask_all(&mut sitting, bank, &easy))?;
-    let learner = sitting.record.learner()?;
+    let ending = ending(placement.ask_all(&mut session, bank, &easy))?;
+    let learner = session.record.learner()?;
     let mut lessons = bank.lessons().into_iter();
     let begins = match lessons.find(|lesson| !is_known(&learner, bank, *lesson)) {
         Some(lesson) => {
@@ -59,7 +60,7 @@ pub(super) fn run(mut sitting: Sitting<'_>, bank: &Bank) -> Result<Summary, Quiz
         command: "kvorum plan".to_owned(),
     };
     let summary = placement.score.summary(placement.asked, ending, next);
-    let mut text = sitting.text();
+    let mut text = session.text();
     text.raw("\n").heading(&match summary.answered {
         0 if summary.chosen == 0 => {
             "You have already answered questions from every lesson.".to_owned()
@@ -68,7 +69,7 @@ pub(super) fn run(mut sitting: Sitting<'_>, bank: &Bank) -> Result<Summary, Quiz
         answered => format!("{} of {answered} correct. All saved.", summary.right),
     });
     page::next(&mut text, &summary.next);
-    sitting.write(text)?;
+    session.write(text)?;
     Ok(summary)
 }
 
@@ -81,13 +82,13 @@ struct PlacementRound {
 impl PlacementRound {
     fn ask_all(
         &mut self,
-        sitting: &mut Sitting<'_>,
+        session: &mut QuizSession<'_>,
         bank: &Bank,
         easy: &[&Question],
     ) -> Result<(), Interruption> {
         let mut known = Vec::new();
         for question in easy {
-            if self.ask(sitting, question)? == Some(true) {
+            if self.ask(session, question)? == Some(true) {
                 known.push(question.lesson);
             }
         }
@@ -97,16 +98,17 @@ impl PlacementRound {
                 && misses < MISSES_MAX
             {
                 self.of = self.asked + 1;
-                misses += u32::from(self.ask(sitting, question)? == Some(false));
+                misses += u32::from(self.ask(session, question)? == Some(false));
             }
         }
         Ok(())
     }
 
-    /// Puts one question, tells in a line how it went, and returns whether it was right.
+    /// Asks one question and shows brief feedback. Returns whether the answer was correct, or `None` if the question
+    /// was skipped.
     fn ask(
         &mut self,
-        sitting: &mut Sitting<'_>,
+        session: &mut QuizSession<'_>,
         question: &Question,
     ) -> Result<Option<bool>, Interruption> {
         self.asked += 1;
@@ -115,17 +117,17 @@ impl PlacementRound {
             of: self.of.max(self.asked),
             reason: None,
         };
-        let Some(answered) = sitting.ask(question, &heading, false)? else {
+        let Some(answered) = session.ask(question, &heading, false)? else {
             return Ok(None);
         };
         self.score.count(&answered);
-        let mut text = sitting.text();
+        let mut text = session.text();
         if answered.verdict.right {
             text.say("Right.");
         } else {
             page::truth(&mut text, &answered)?;
         }
-        sitting.write(text)?;
+        session.write(text)?;
         Ok(Some(answered.verdict.right))
     }
 }

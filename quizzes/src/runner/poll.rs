@@ -1,7 +1,8 @@
-//! A lesson's poll: one answer before the lesson, with no verdict; one after it, and then how the idea moved.
+//! Runs a lesson's poll. The opening vote gets no feedback. After the closing vote, both votes are shown with the
+//! explanation.
 
 use super::page::{self, topic};
-use super::sitting::{AnswerRequest, Interruption, Sitting, ending};
+use super::session::{AnswerRequest, Interruption, QuizSession, ending};
 use super::{LessonResult, Summary, listed};
 use crate::bank::{Bank, Poll, PollSide};
 use crate::error::QuizError;
@@ -10,32 +11,36 @@ use crate::progress::NextStep;
 use crate::screen_text::ScreenText;
 use crate::vote::{PollRound, vote, voted};
 
-pub(super) fn run(mut sitting: Sitting<'_>, bank: &Bank, lesson: u8) -> Result<Summary, QuizError> {
+pub(super) fn run(
+    mut session: QuizSession<'_>,
+    bank: &Bank,
+    lesson: u8,
+) -> Result<Summary, QuizError> {
     let Some(poll) = bank.poll(lesson) else {
         let having = (1..=LESSON_COUNT).filter(|lesson| bank.poll(*lesson).is_some());
         let having = listed(having);
         return Err(QuizError::NoPoll { lesson, having });
     };
-    let opening = voted(sitting.record, poll, PollRound::Opening)?;
-    let closing = voted(sitting.record, poll, PollRound::Closing)?;
+    let opening = voted(session.record, poll, PollRound::Opening)?;
+    let closing = voted(session.record, poll, PollRound::Closing)?;
     let (round, when) = match &opening {
         None => (PollRound::Opening, "before the lesson"),
         Some(_) => (PollRound::Closing, "after the lesson"),
     };
-    let mut text = sitting.text();
+    let mut text = session.text();
     text.heading(&format!("Kvorum poll: {}, {when}", topic(Some(lesson))));
     if let (Some(before), Some(after)) = (&opening, &closing) {
         moved(&mut text, poll, before, after);
         text.say("\nHere is the closing poll again. Use q to keep your previous answer.");
     }
-    sitting.write(text)?;
+    session.write(text)?;
 
     let mut answer = None;
-    let ending = ending(ask(&mut sitting, poll, round, &mut answer))?;
-    let mut text = sitting.text();
+    let ending = ending(ask(&mut session, poll, round, &mut answer))?;
+    let mut text = session.text();
     match (&opening, &answer) {
         (None, Some(answer)) => {
-            // The opening answer is taken down, and nothing more.
+            // Only confirm the opening vote, without revealing whether it was correct.
             let stop = match answer.text.ends_with(['.', '!', '?']) {
                 true => "",
                 false => ".",
@@ -56,7 +61,7 @@ pub(super) fn run(mut sitting: Sitting<'_>, bank: &Bank, lesson: u8) -> Result<S
     let is_closed = closing.is_some() || opening.is_some() && answer.is_some();
     let next = next(lesson, is_opened, is_closed);
     page::next(&mut text, &next);
-    sitting.write(text)?;
+    session.write(text)?;
 
     let result = answer.map(|side| LessonResult {
         lesson,
@@ -75,18 +80,18 @@ pub(super) fn run(mut sitting: Sitting<'_>, bank: &Bank, lesson: u8) -> Result<S
 }
 
 fn ask(
-    sitting: &mut Sitting<'_>,
+    session: &mut QuizSession<'_>,
     poll: &Poll,
     round: PollRound,
     answer: &mut Option<PollSide>,
 ) -> Result<(), Interruption> {
     let shown = round.vote(poll);
-    let mut text = sitting.text();
+    let mut text = session.text();
     text.raw("\n").say(&shown.stem).gap();
     let sides = shown.options.each_ref().map(|side| &side.text);
     text.listed("Option", "  #  ", &sides);
-    sitting.write(text)?;
-    let shown_ms = sitting.clock.now_ms();
+    session.write(text)?;
+    let shown_ms = session.clock.now_ms();
     let request = AnswerRequest {
         by_key: true,
         accepts: "1 or 2".to_owned(),
@@ -97,14 +102,14 @@ fn ask(
         },
         hint: None,
     };
-    if let Some((chosen, _)) = sitting.reply(&request)? {
-        let circumstances = sitting.since(shown_ms);
-        *answer = Some(vote(sitting.record, poll, round, chosen, &circumstances)?);
+    if let Some((chosen, _)) = session.reply(&request)? {
+        let circumstances = session.since(shown_ms);
+        *answer = Some(vote(session.record, poll, round, chosen, &circumstances)?);
     }
     Ok(())
 }
 
-/// From the first answer to the second, and why.
+/// Renders the opening and closing votes, followed by the explanation.
 fn moved(text: &mut ScreenText, poll: &Poll, before: &PollSide, after: &PollSide) {
     text.raw("\n");
     for (label, side) in [("Opening", before), ("Closing", after)] {

@@ -1,7 +1,7 @@
-//! Practice and review: each answer is explained at once.
+//! Practice and review sessions, which show feedback after each answer.
 
 use super::page::{self, Heading, topic};
-use super::sitting::{Interruption, ScoreSheet, Sitting, ending};
+use super::session::{Interruption, QuizSession, ScoreSheet, ending};
 use super::{Ending, Summary};
 use crate::bank::Bank;
 use crate::choose::{Chooser, QuestionPool};
@@ -10,15 +10,15 @@ use crate::progress::Progress;
 use crate::screen_text::{ScreenText, counted};
 
 pub(super) fn run(
-    mut sitting: Sitting<'_>,
+    mut session: QuizSession<'_>,
     bank: &Bank,
     pool: QuestionPool,
 ) -> Result<Summary, QuizError> {
-    let options = sitting.options;
-    let now_ms = sitting.clock.now_ms();
+    let options = session.options;
+    let now_ms = session.clock.now_ms();
     let chooser = Chooser::new(
         bank,
-        sitting.record,
+        session.record,
         pool,
         options.lesson,
         options.seed,
@@ -26,7 +26,7 @@ pub(super) fn run(
     )?
     .calling_for(options.calls);
     let all = match pool {
-        QuestionPool::Review => chooser.due(sitting.clock.now_ms()),
+        QuestionPool::Review => chooser.due(session.clock.now_ms()),
         QuestionPool::Practice | QuestionPool::Exam => chooser.candidates(),
     };
     let mut practice = Practice {
@@ -36,13 +36,13 @@ pub(super) fn run(
         score: ScoreSheet::default(),
     };
     if practice.chosen > 0 {
-        practice.welcome(&mut sitting)?;
+        practice.welcome(&mut session)?;
     }
-    let ending = ending(practice.ask_all(&mut sitting))?;
-    let next = Progress::gather(sitting.record, bank, sitting.clock.now_ms())?.next;
+    let ending = ending(practice.ask_all(&mut session))?;
+    let next = Progress::gather(session.record, bank, session.clock.now_ms())?.next;
     let Practice { chosen, score, .. } = practice;
     let summary = score.summary(chosen, ending, next);
-    let mut text = sitting.text();
+    let mut text = session.text();
     match (pool, chosen) {
         (QuestionPool::Review, 0) => {
             text.heading(&format!("Nothing is due: {}.", topic(options.lesson)));
@@ -51,43 +51,43 @@ pub(super) fn run(
         _ => score_text(&mut text, &summary),
     }
     page::next(&mut text, &summary.next);
-    sitting.write(text)?;
+    session.write(text)?;
     Ok(summary)
 }
 
 struct Practice<'b> {
     chooser: Chooser<'b>,
     pool: QuestionPool,
-    /// Questions that are to be asked, as far as is known by now.
+    /// The current estimate of the total number of questions in this session.
     chosen: usize,
     score: ScoreSheet,
 }
 
 impl Practice<'_> {
-    fn welcome(&self, sitting: &mut Sitting<'_>) -> Result<(), QuizError> {
-        let topic = topic(sitting.options.lesson);
-        let how = match sitting.terminal.has_keys() {
+    fn welcome(&self, session: &mut QuizSession<'_>) -> Result<(), QuizError> {
+        let topic = topic(session.options.lesson);
+        let how = match session.terminal.has_keys() {
             true => "Press a key to choose, or type an answer and press Enter",
             false => "Type an answer and press Enter",
         };
-        let path = sitting.record.path().display();
+        let path = session.record.path().display();
         let how = format!(
             "{how}. Use ? for a hint and q to stop. Each answer is saved immediately in {path}."
         );
-        let mut text = sitting.text();
+        let mut text = session.text();
         text.heading(&format!(
             "Kvorum quiz: {topic}, {}",
             counted(self.chosen, "question")
         ));
         text.say(&how);
-        sitting.write(text)
+        session.write(text)
     }
 
-    fn ask_all(&mut self, sitting: &mut Sitting<'_>) -> Result<(), Interruption> {
-        let count = sitting.options.count;
+    fn ask_all(&mut self, session: &mut QuizSession<'_>) -> Result<(), Interruption> {
+        let count = session.options.count;
         let mut number = 0;
         while number < count {
-            let now_ms = sitting.clock.now_ms();
+            let now_ms = session.clock.now_ms();
             if self.pool == QuestionPool::Review {
                 self.chosen = (number + self.chooser.due(now_ms)).min(count);
             }
@@ -95,38 +95,39 @@ impl Practice<'_> {
                 break;
             };
             number += 1;
-            // What was missed may come back within one sitting.
+            // Repeating missed questions can push the count above the estimate.
             self.chosen = self.chosen.max(number);
             let heading = Heading {
                 number,
                 of: self.chosen,
                 reason: Some(&pick.reason),
             };
-            let Some(mut answered) = sitting.ask(pick.question, &heading, true)? else {
+            let Some(mut answered) = session.ask(pick.question, &heading, true)? else {
                 continue;
             };
-            let mut read = sitting.mark(&mut answered);
-            let now_ms = sitting.clock.now_ms();
+            let mut read = session.mark(&mut answered);
+            let now_ms = session.clock.now_ms();
             if read.is_ok() {
-                let mut verdict = sitting.text();
+                let mut verdict = session.text();
                 page::verdict(&mut verdict, &answered)?;
-                read = sitting.show(verdict);
+                read = session.show(verdict);
             }
-            sitting.remember_run(&answered.asked);
-            // What was missed may come back: only the choice itself knows.
+            session.remember_run(&answered.asked);
+            // Look ahead on a copy of the chooser to see whether this is the last question, because a missed one may be
+            // repeated.
             let mut ahead = self.chooser.clone();
             let right = answered.verdict.right;
             ahead.answered(pick.question, right, answered.hints, now_ms);
             let is_last = number == count || ahead.next(now_ms).is_none();
             if read.is_ok() {
-                read = sitting.pause(is_last, &mut answered);
+                read = session.pause(is_last, &mut answered);
             }
             self.score.count(&answered);
             let right = answered.verdict.right;
             self.chooser
                 .answered(pick.question, right, answered.hints, now_ms);
             match read {
-                // Nothing was left to stop.
+                // Quitting after the last question still counts as completing the session.
                 Err(Interruption::Learner(Ending::Stopped)) if is_last => break,
                 read => read?,
             }

@@ -1,9 +1,10 @@
-//! Answering aloud: a prompt, a clock, the points of a strong answer, and the learner's own mark.
+//! Runs a speaking session. Each prompt is followed by a timer, the key points of a strong answer, and the learner's
+//! self-assessment.
 
 use std::time::Duration;
 
 use super::page::topic;
-use super::sitting::{AnswerRequest, Interruption, Sitting, ending};
+use super::session::{AnswerRequest, Interruption, QuizSession, ending};
 use super::{Ending, SessionOptions, Terminal};
 use crate::bank::Prompt;
 use crate::clock::Clock;
@@ -13,15 +14,16 @@ use crate::record::Record;
 use crate::screen_text::{ScreenText, counted};
 use crate::speak::{SpokenMark, choose, keep};
 
-/// The marks, to complete "press ...".
+/// The self-assessment keys, as a phrase that can follow the word "press".
 const MARKS: &str = "g for good, h for hard, a for again";
-/// Columns beside the bar of the clock.
+/// The columns that the timer line needs besides its bar.
 const CLOCK_COLUMNS: usize = 14;
 
-/// Puts prompts, lets the learner speak for as long as `span` at most, shows the points, and keeps each mark.
+/// Runs a speaking session. For each prompt, the learner speaks for at most `span`, then sees the key points and gives
+/// a score, which is saved.
 ///
 /// # Errors
-/// [`QuizError`]; every mark given before is in the record.
+/// Returns [`QuizError`] if the session can't continue. All scores given before the error have been saved.
 pub fn run_speaking(
     terminal: &mut dyn Terminal,
     clock: &dyn Clock,
@@ -32,8 +34,8 @@ pub fn run_speaking(
 ) -> Result<Ending, QuizError> {
     let now_ms = clock.now_ms();
     let picks = choose(prompts, record, options.lesson, options.count, now_ms)?;
-    let mut sitting = Sitting::new(terminal, clock, record, options);
-    let mut text = sitting.text();
+    let mut session = QuizSession::new(terminal, clock, record, options);
+    let mut text = session.text();
     let topic = topic(options.lesson);
     let count = counted(picks.len(), "question");
     text.heading(&format!("Kvorum speak: {topic}, {count}"));
@@ -43,11 +45,11 @@ pub fn run_speaking(
         span.as_secs(),
         record.path().display()
     ));
-    sitting.write(text)?;
+    session.write(text)?;
     let mut marks = Vec::new();
     let mut speak_all = || {
         for (number, pick) in (1..).zip(&picks) {
-            let mut text = sitting.text();
+            let mut text = session.text();
             question(
                 &mut text,
                 pick.prompt,
@@ -55,23 +57,23 @@ pub fn run_speaking(
                 picks.len(),
                 Some(&pick.reason),
             );
-            sitting.write(text)?;
-            let mark = speak(&mut sitting, pick.prompt, span)?;
+            session.write(text)?;
+            let mark = speak(&mut session, pick.prompt, span)?;
             marks.extend(mark.map(|mark| (pick.prompt, mark)));
         }
         Ok(())
     };
     let ending = ending(speak_all())?;
-    let mut text = sitting.text();
+    let mut text = session.text();
     summary(&mut text, &marks);
-    sitting.write(text)?;
+    session.write(text)?;
     Ok(ending)
 }
 
-/// Prompts with their points, as a pipe gets them: nobody speaks, and nothing is kept.
+/// Renders the prompts with their key points, for piped output. Nothing is saved.
 ///
 /// # Errors
-/// [`QuizError::Record`] when the record cannot be read.
+/// Returns [`QuizError::Record`] if the progress database can't be read.
 pub fn speaking_sheet(
     prompts: &[Prompt],
     record: &Record,
@@ -87,89 +89,89 @@ pub fn speaking_sheet(
     Ok(text.into_text().trim_start().to_owned())
 }
 
-/// Lets the learner answer one prompt, and keeps the mark; nothing comes back where none was given.
+/// Times the learner's answer to one prompt, then saves and returns their score. Returns `None` if they gave no score.
 fn speak(
-    sitting: &mut Sitting<'_>,
+    session: &mut QuizSession<'_>,
     prompt: &Prompt,
     span: Duration,
 ) -> Result<Option<SpokenMark>, Interruption> {
-    let begin_ms = sitting.clock.now_ms();
-    let is_time_up = listen(sitting, span)?;
-    let circumstances = sitting.since(begin_ms);
+    let begin_ms = session.clock.now_ms();
+    let is_time_up = listen(session, span)?;
+    let circumstances = session.since(begin_ms);
     match is_time_up {
-        true => sitting.say("Time is up.")?,
+        true => session.say("Time is up.")?,
         false => {
             let seconds = (circumstances.elapsed_ms + 500) / 1000;
-            sitting.say(&format!("You took {seconds} s."))?;
+            session.say(&format!("You took {seconds} s."))?;
         }
     }
-    let mut text = sitting.text();
+    let mut text = session.text();
     points(&mut text, prompt);
-    sitting.show(text)?;
-    // What was typed while speaking is no mark.
-    sitting.forget_typed()?;
+    session.show(text)?;
+    // Discard the keys pressed while speaking, so that they aren't read as the score.
+    session.forget_typed()?;
     let request = AnswerRequest {
         by_key: true,
         accepts: MARKS.to_owned(),
         parse: &|line: &str| SpokenMark::of(line).ok_or_else(|| format!("type {MARKS}")),
         hint: None,
     };
-    let Some((mark, _)) = sitting.reply(&request)? else {
+    let Some((mark, _)) = session.reply(&request)? else {
         return Ok(None);
     };
-    let days = keep(sitting.record, prompt, mark, &circumstances)?;
+    let days = keep(session.record, prompt, mark, &circumstances)?;
     let when = match days.round() as u32 {
         0 => "later today".to_owned(),
         1 => "tomorrow".to_owned(),
         days => format!("in {days} days"),
     };
-    sitting.say(&format!("Saved. This question is due again {when}."))?;
+    session.say(&format!("Saved. This question is due again {when}."))?;
     Ok(Some(mark))
 }
 
-/// Runs the clock until the time is up, which it returns, or the learner has said it all.
-fn listen(sitting: &mut Sitting<'_>, span: Duration) -> Result<bool, Interruption> {
-    let has_keys = sitting.terminal.has_keys();
+/// Shows a countdown until the learner finishes or the time runs out. Returns `true` if the time ran out.
+fn listen(session: &mut QuizSession<'_>, span: Duration) -> Result<bool, Interruption> {
+    let has_keys = session.terminal.has_keys();
     let seconds = span.as_secs();
-    sitting.say(&match has_keys {
+    session.say(&match has_keys {
         true => format!("\nSpeak now. You have {seconds} seconds. Press Enter to finish early."),
         false => format!("\nSpeak for {seconds} seconds, then press Enter. Or type q to stop."),
     })?;
-    let end_ms = sitting.clock.now_ms() + i64::try_from(span.as_millis()).unwrap_or(i64::MAX);
+    let end_ms = session.clock.now_ms() + i64::try_from(span.as_millis()).unwrap_or(i64::MAX);
     let mut is_half_told = false;
     let heard = loop {
-        let left_ms = u64::try_from(end_ms - sitting.clock.now_ms()).unwrap_or(0);
+        let left_ms = u64::try_from(end_ms - session.clock.now_ms()).unwrap_or(0);
         if left_ms == 0 {
             break Ok(true);
         }
         let left = left_ms.div_ceil(1000);
-        if !sitting.options.plain {
-            let bar = bar(sitting.text().width(), seconds, left);
-            sitting
+        if !session.options.plain {
+            let bar = bar(session.text().width(), seconds, left);
+            session
                 .terminal
                 .write_footer(&bar)
                 .map_err(QuizError::from)?;
         } else if has_keys && !is_half_told && left * 2 <= seconds {
             is_half_told = true;
-            sitting.say(&format!("{left} seconds left."))?;
+            session.say(&format!("{left} seconds left."))?;
         }
-        // Up to the next whole second.
-        let patience = Duration::from_millis((left_ms - 1) % 1000 + 1);
-        let input = sitting.terminal.read_key_within(patience);
+        // Wait only until the next whole second, when the countdown has to be redrawn.
+        let timeout = Duration::from_millis((left_ms - 1) % 1000 + 1);
+        let input = session.terminal.read_key_within(timeout);
         let Some(input) = input.map_err(QuizError::from)? else {
             continue;
         };
-        match Sitting::heard(input) {
+        match QuizSession::heard(input) {
             Ok(Some(line)) if line.trim().is_empty() || !has_keys => break Ok(false),
             Ok(_) => {}
             Err(interruption) => break Err(interruption),
         }
     };
-    sitting.terminal.write_footer("").map_err(QuizError::from)?;
+    session.terminal.write_footer("").map_err(QuizError::from)?;
     heard
 }
 
-/// `[######......]  42 s left`
+/// Formats the countdown bar, such as `[######......]  42 s left`.
 fn bar(width: usize, seconds: u64, left: u64) -> String {
     let columns = width - CLOCK_COLUMNS;
     let share = (seconds - left.min(seconds)) as f64 / seconds.max(1) as f64;
@@ -191,7 +193,7 @@ fn question(text: &mut ScreenText, prompt: &Prompt, number: usize, of: usize, wh
     text.gap().say(&prompt.ask);
 }
 
-/// What a strong answer says, what a weak one says, and where to read on.
+/// Renders the key points of a strong answer, an example of a weak answer, and a reading reference.
 fn points(text: &mut ScreenText, prompt: &Prompt) {
     text.raw("\n").heading("A strong answer:");
     text.listed("Point", "  #  ", &prompt.points);

@@ -1,107 +1,109 @@
-//! Where a session reads and writes: a keyboard, a pipe, or a test.
+//! The input and output interface of a quiz session, which can be a keyboard, a pipe or a test.
 
 use std::io::{self, BufRead, Write};
 use std::time::Duration;
 
 use kvorum::live::text::{TextError, TextLines};
 
-/// Bytes of one line that are taken in; a longer one is no answer.
+/// The maximum length of an input line, in bytes. A longer line is discarded.
 const LINE_BYTES_MAX: usize = 16 * 1024;
 
-/// What was read: a line, a key, or why neither comes.
+/// The result of reading a line or a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Line {
-    /// Its text, without the line's end.
+    /// The text that was read, without the line terminator.
     Text(String),
-    /// Longer than any answer, or no text; it was passed over.
+    /// The line was discarded because it was too long or wasn't valid text.
     TooLong,
-    /// No more lines come.
+    /// The input has ended.
     End,
-    /// Ctrl-C, or a signal that asks the program to end.
+    /// The user pressed Ctrl-C, or a signal asked the program to exit.
     Interrupted,
 }
 
-/// Reads lines and keys, and writes text.
+/// A terminal from which a quiz session reads lines and keys, and to which it writes text.
 pub trait Terminal {
-    /// The next line.
+    /// Reads the next line.
     ///
     /// # Errors
-    /// Whatever the source reports.
+    /// Fails if the input can't be read.
     fn read_line(&mut self) -> io::Result<Line>;
 
-    /// Shows text at once.
+    /// Writes `text` and flushes it.
     ///
     /// # Errors
-    /// Whatever the target reports.
+    /// Fails if the output can't be written.
     fn write(&mut self, text: &str) -> io::Result<()>;
 
-    /// One key, as a line of that one character; Enter is an empty one. Where keys do not come one by one,
-    /// the next line.
+    /// Reads one key and returns it as a one-character line, or as an empty line for Enter. A terminal without
+    /// single-key input reads a whole line instead.
     ///
     /// # Errors
-    /// Whatever the source reports.
+    /// Fails if the input can't be read.
     fn read_key(&mut self) -> io::Result<Line> {
         self.read_line()
     }
 
-    /// As [`Terminal::read_key`], without showing the key, and nothing where none comes within `patience`. Where
-    /// keys do not come one by one, there is no limit.
+    /// Like [`Terminal::read_key`], but doesn't echo the key, and returns `None` after the timeout `timeout`. A
+    /// terminal without single-key input ignores the timeout.
     ///
     /// # Errors
-    /// Whatever the source reports.
-    fn read_key_within(&mut self, patience: Duration) -> io::Result<Option<Line>> {
-        let _ = patience;
+    /// Fails if the input can't be read.
+    fn read_key_within(&mut self, timeout: Duration) -> io::Result<Option<Line>> {
+        let _ = timeout;
         self.read_key().map(Some)
     }
 
-    /// Shows a line below all that was written, in place of the one before; an empty one takes it away. Only where
-    /// keys come one by one.
+    /// Shows a status line below the output, replacing the previous one. An empty line removes it. A terminal without
+    /// single-key input ignores this.
     ///
     /// # Errors
-    /// Whatever the target reports.
+    /// Fails if the output can't be written.
     fn write_footer(&mut self, line: &str) -> io::Result<()> {
         let _ = line;
         Ok(())
     }
 
-    /// Whether keys come one by one, without Enter: a session then says "press" and not "type".
+    /// Returns whether the terminal delivers single keys without Enter. If so, prompts say "press" instead of "type".
     fn has_keys(&self) -> bool {
         false
     }
 
-    /// Whether a person types: a session then waits between two questions, and asks as often as it takes.
+    /// Returns whether the input is interactive. If so, a session pauses between questions and allows any number of
+    /// invalid answers.
     fn is_typed_into(&self) -> bool {
         false
     }
 
-    /// Forgets what was typed so far, an Enter right behind a key included: what was just shown is to be read.
+    /// Discards type-ahead, including an Enter that directly follows a single-key answer, so that the learner can read
+    /// the text just shown.
     ///
     /// # Errors
-    /// Whatever the source reports.
+    /// Fails if the input can't be read.
     fn forget_typed(&mut self) -> io::Result<()> {
         Ok(())
     }
 
-    /// Gives the keyboard and the screen to another program for as long as `deed` takes.
+    /// Releases the keyboard and screen while `action` runs, so that it can start another program such as an editor.
     ///
     /// # Errors
-    /// Those of `deed`.
-    fn lend(&mut self, deed: &mut dyn FnMut() -> io::Result<()>) -> io::Result<()> {
-        deed()
+    /// Returns the error from `action`.
+    fn lend(&mut self, action: &mut dyn FnMut() -> io::Result<()>) -> io::Result<()> {
+        action()
     }
 
-    /// Its columns by now, where they can change.
+    /// Returns the terminal's current width in columns, if it is known.
     fn columns(&self) -> Option<usize> {
         None
     }
 
-    /// Its rows by now, where a longer text must be shown part by part.
+    /// Returns the terminal's current height in rows, or `None` if long text doesn't need paging.
     fn rows(&self) -> Option<usize> {
         None
     }
 }
 
-/// A terminal over any reader and writer: standard input and output, or two buffers.
+/// A line-based `Terminal` over any reader and writer, such as standard input and output or two buffers.
 #[derive(Debug)]
 pub struct Lines<R, W> {
     input: TextLines<R>,
@@ -111,7 +113,7 @@ pub struct Lines<R, W> {
 }
 
 impl<R: BufRead, W: Write> Lines<R, W> {
-    /// Reads from `input`, writes to `output`.
+    /// Creates a terminal that reads from `input` and writes to `output`.
     pub fn new(input: R, output: W) -> Self {
         Self {
             input: TextLines::new(input),
@@ -121,7 +123,7 @@ impl<R: BufRead, W: Write> Lines<R, W> {
         }
     }
 
-    /// Writes each line that it reads: for a pipe, where no keyboard has put it on the screen.
+    /// Echoes each input line to the output. Use this for piped input, which wouldn't otherwise appear on the screen.
     #[must_use]
     pub fn echoing(self) -> Self {
         Self {
@@ -130,7 +132,7 @@ impl<R: BufRead, W: Write> Lines<R, W> {
         }
     }
 
-    /// Takes its input for a person's.
+    /// Treats the input as coming from an interactive user.
     #[must_use]
     pub fn typed(self) -> Self {
         Self {

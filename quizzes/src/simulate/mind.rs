@@ -1,7 +1,7 @@
-//! Simulated learners: what they know, how they learn, and how they forget.
+//! Simulated learners, with their prior knowledge, learning and forgetting.
 //!
-//! A mind answers questions and nobody sees into it. Three laws of forgetting stand side by side, so that
-//! no schedule is judged only by the model that it was built on.
+//! A schedule sees only a learner's answers, not their internal state. There are three forgetting models, so that no
+//! schedule is evaluated only by the model that it was designed for.
 
 use kvorum::base::rng::Rng;
 
@@ -9,23 +9,24 @@ use crate::bank::Question;
 use crate::learner::ability::Challenge;
 use crate::learner::memory::{DAY_MS, Grade, Memory};
 
-/// A law of forgetting.
+/// A model of how a simulated learner forgets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Law {
-    /// FSRS's own, the one that the adaptive schedule reckons with.
+    /// The FSRS model, which the adaptive schedule also assumes.
     Fsrs,
-    /// Each item has a half-life of its own; how much an answer lengthens it is drawn for each item.
+    /// Exponential decay with a separate half-life for each item. The half-life depends on the item's random hardness,
+    /// and grows with correct answers.
     Exponential,
-    /// ACT-R's declarative memory, after Pavlik and Anderson 2005: each practice decays by a power law whose
-    /// exponent is the larger, the better the item was known when it was practised.
+    /// ACT-R's declarative memory, following Pavlik and Anderson 2005. Each practice decays by a power law, and decays
+    /// faster if the item was already well known at the time.
     ActR,
 }
 
 impl Law {
-    /// All of them.
+    /// All the forgetting models.
     pub const ALL: [Self; 3] = [Self::Fsrs, Self::Exponential, Self::ActR];
 
-    /// Its name in reports.
+    /// Returns the model's name for reports.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -40,71 +41,72 @@ impl Law {
 #[derive(Clone, Debug)]
 pub struct Mind {
     law: Law,
-    /// How fast this learner forgets: 1 is usual, more is faster.
+    /// This learner's forgetting rate relative to a typical learner. Values above 1 mean faster forgetting.
     haste: f64,
-    /// The chance to work out a question of middling difficulty from a lesson that is known whole, 0 to 1.
+    /// The probability of solving an unseen question of medium difficulty when the rest of its lesson is fully known.
     reach: f64,
     items: Vec<MemoryTrace>,
 }
 
-/// What a mind holds of one item.
+/// A simulated learner's memory of one item.
 #[derive(Clone, Debug)]
 struct MemoryTrace {
-    /// The chance of a right answer by guessing.
+    /// The probability of guessing the correct answer.
     guess: f64,
-    /// How hard it is to keep: 1 is usual, more is harder.
+    /// How hard the item is to remember, relative to a typical item. Values above 1 mean harder.
     hardness: f64,
     lesson: u8,
     difficulty: u8,
-    /// Whether it was asked here.
+    /// Whether the item has been asked during the simulation.
     is_met: bool,
     state: Recollection,
 }
 
 #[derive(Clone, Debug)]
 enum Recollection {
-    /// Never met, and not known.
+    /// The learner has never seen the item and doesn't know it.
     Blank,
     Fsrs(Memory),
     Exponential {
         half_life_days: f64,
         last_ms: i64,
     },
-    /// When it was practised, and with which exponent each practice decays.
+    /// The timestamp and decay exponent of each practice.
     ActR(Vec<(i64, f64)>),
 }
 
-/// How far the logarithms of haste and hardness scatter.
+/// The standard deviations of the logarithms of `haste` and `hardness`, which are log-normally distributed.
 const HASTE_SPREAD: f64 = 0.35;
 const HARDNESS_SPREAD: f64 = 0.5;
-/// How far abilities scatter, in logits, and where their mean lies.
+/// The standard deviation and mean of the learners' initial abilities, in logits.
 const ABILITY_SPREAD: f64 = 1.0;
 const ABILITY_MEAN: f64 = -0.5;
-/// Between which ends the reach of those lies who carry over what they learn.
+/// The range from which `reach` is drawn for learners who can transfer their knowledge to new questions.
 const REACH: (f64, f64) = (0.3, 0.9);
-/// The difficulty that a reach is told of.
+/// The question difficulty at which the probability of transfer equals `reach`.
 const DIFFICULTY_MIDDLING: f64 = 3.0;
 
-/// Days of the first half-life after a miss that was explained, and after a right answer.
+/// The initial half-life in days, after a missed question with feedback and after a correct answer.
 const HALF_LIFE_MISSED: f64 = 2.0;
 const HALF_LIFE_RIGHT: f64 = 7.0;
-/// What a right answer multiplies a half-life by when the item was almost forgotten; less when it was fresh.
+/// The maximum factor by which a correct answer extends the half-life. The factor is smaller if the item was still
+/// fresh.
 const HALF_LIFE_GROWTH: f64 = 2.6;
-/// What a miss leaves of a half-life.
+/// The fraction of the half-life that remains after a wrong answer.
 const HALF_LIFE_KEPT: f64 = 0.5;
 
-/// Pavlik and Anderson's parameters: scale and intercept of the decay, threshold and noise of recall, and how
-/// much of the time between sessions counts.
+/// Pavlik and Anderson's parameters: the scale and intercept of the decay, the threshold and noise of recall, and the
+/// weight of the time between sessions.
 const ACTR_DECAY_SCALE: f64 = 0.217;
 const ACTR_DECAY_INTERCEPT: f64 = 0.177;
 const ACTR_THRESHOLD: f64 = -1.97;
 const ACTR_NOISE: f64 = 0.255;
 const ACTR_BETWEEN: f64 = 0.025;
-/// Seconds of which the time counts in full: one sitting.
-const ACTR_SITTING_S: f64 = 3600.0;
+/// The length of one study session in seconds. Time beyond this after a practice is scaled by `ACTR_BETWEEN`.
+const ACTR_SESSION_S: f64 = 3600.0;
 
 impl Mind {
-    /// A learner drawn from `rng`, who may know some of the questions already.
+    /// Creates a random learner, who may already know some of the questions.
     #[must_use]
     pub fn new(law: Law, questions: &[&Question], start_ms: i64, rng: &mut Rng) -> Self {
         let ability = ABILITY_MEAN + ABILITY_SPREAD * normal(rng);
@@ -120,7 +122,7 @@ impl Mind {
                 state: Recollection::Blank,
             };
             if rng.chance(challenge.known(ability)) {
-                // Learnt some weeks before.
+                // Model prior knowledge as two successful practices a few weeks before the start.
                 let then = start_ms - (7 + rng.below(50) as i64) * DAY_MS;
                 trace.practise(law, haste, true, then);
                 trace.practise(law, haste, true, then + 2 * DAY_MS);
@@ -136,7 +138,7 @@ impl Mind {
         }
     }
 
-    /// The same learner, who also works out questions that are new from what was learnt beside them.
+    /// Lets this learner solve some unseen questions by transferring knowledge from the same lesson.
     #[must_use]
     pub fn carrying_over(self, rng: &mut Rng) -> Self {
         let (least, most) = REACH;
@@ -146,20 +148,20 @@ impl Mind {
         }
     }
 
-    /// The chance that the item at `index` is recalled.
+    /// Returns the probability of recalling the item at `index`.
     #[must_use]
     pub fn recall(&self, index: usize, at_ms: i64) -> f64 {
         self.items[index].recall(self.haste, at_ms)
     }
 
-    /// The chance of a right answer to the item at `index`, guesses included.
+    /// Returns the probability of answering the item at `index` correctly, including lucky guesses.
     #[must_use]
     pub fn right(&self, index: usize, at_ms: i64) -> f64 {
         let guess = self.items[index].guess;
         guess + (1.0 - guess) * self.known(index, at_ms)
     }
 
-    /// The chance that the item at `index` is recalled, or worked out.
+    /// Returns the probability that the learner recalls the item at `index` or solves it by transfer.
     fn known(&self, index: usize, at_ms: i64) -> f64 {
         let item = &self.items[index];
         let recalled = self.recall(index, at_ms);
@@ -179,7 +181,8 @@ impl Mind {
         1.0 - (1.0 - recalled) * (1.0 - reach * learnt / lesson().count() as f64)
     }
 
-    /// Answers the question at `index`, reads what is said to it, and tells whether the answer was right.
+    /// Simulates answering the question at `index` and learning from its feedback. Returns whether the answer was
+    /// correct.
     pub fn ask(&mut self, index: usize, at_ms: i64, rng: &mut Rng) -> bool {
         let known = self.known(index, at_ms);
         let trace = &mut self.items[index];
@@ -190,7 +193,7 @@ impl Mind {
         recalled || guessed
     }
 
-    /// The mean chance of recall over all items.
+    /// Returns the probability of recall, averaged over all items.
     #[must_use]
     pub fn mean_recall(&self, at_ms: i64) -> f64 {
         let sum: f64 = (0..self.items.len())
@@ -205,7 +208,7 @@ impl MemoryTrace {
         match &self.state {
             Recollection::Blank => 0.0,
             Recollection::Fsrs(memory) => {
-                // A hasty learner's days are longer.
+                // Model faster forgetting by scaling up the elapsed time.
                 let passed = (at_ms - memory.last_ms).max(0) as f64 * haste * self.hardness;
                 memory.recall(memory.last_ms + passed as i64)
             }
@@ -268,18 +271,18 @@ impl MemoryTrace {
     }
 }
 
-/// ACT-R's activation: the logarithm of what is left of every practice.
+/// Returns the ACT-R activation, which is the logarithm of the summed remaining strength of all practices.
 fn activation(practices: &[(i64, f64)], at_ms: i64) -> f64 {
     let left = practices.iter().map(|&(then_ms, decay)| {
         let seconds = (at_ms - then_ms).max(1000) as f64 / 1000.0;
         let counted =
-            seconds.min(ACTR_SITTING_S) + (seconds - ACTR_SITTING_S).max(0.0) * ACTR_BETWEEN;
+            seconds.min(ACTR_SESSION_S) + (seconds - ACTR_SESSION_S).max(0.0) * ACTR_BETWEEN;
         counted.powf(-decay)
     });
     left.sum::<f64>().max(f64::MIN_POSITIVE).ln()
 }
 
-/// A standard normal number, by Box and Muller's method.
+/// Samples a standard normal value with the Box-Muller transform.
 fn normal(rng: &mut Rng) -> f64 {
     let (radius, angle) = (1.0 - rng.unit(), rng.unit());
     (-2.0 * radius.ln()).sqrt() * (std::f64::consts::TAU * angle).cos()

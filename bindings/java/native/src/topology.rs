@@ -1,7 +1,7 @@
 //! Implements the operations that query or change a cluster's membership.
 
 use kvorum::blocking::{Cluster, FailedCheck};
-use kvorum::ring::{Member, Reshape};
+use kvorum::ring::{Member, TopologyChange};
 
 use crate::failure::Failure;
 use crate::op::Op;
@@ -15,7 +15,7 @@ pub(crate) fn perform(
     cluster: &mut Cluster,
     request: &mut Request<'_>,
 ) -> Result<Response, Failure> {
-    let reshape = match op {
+    let change = match op {
         Op::RunUntilMoved => {
             let within = request.span("the time to wait")?;
             let moved = cluster.run_until_moved(within)?;
@@ -24,9 +24,9 @@ pub(crate) fn perform(
         }
         Op::Topology => {
             let topology = cluster.topology();
-            let coming = topology.coming.as_ref().map(|coming| &coming.members[..]);
+            let pending = topology.coming.as_ref().map(|pending| &pending.members[..]);
             let response = Response::new().number(topology.epoch);
-            return Ok(write_members(response, &topology.members).option(coming, write_members));
+            return Ok(write_members(response, &topology.members).option(pending, write_members));
         }
         Op::Join => {
             let node = request.node()?;
@@ -37,8 +37,8 @@ pub(crate) fn perform(
         Op::Leave => {
             let node = request.node()?;
             match request.flag()? {
-                true => Reshape::Remove(node),
-                false => Reshape::Leave(node),
+                true => TopologyChange::Remove(node),
+                false => TopologyChange::Leave(node),
             }
         }
         Op::Replace => cluster.replacing(request.node()?, request.node()?)?,
@@ -49,9 +49,9 @@ pub(crate) fn perform(
         Op::SetCopies => {
             let copies = request.number("the replication factor")?;
             let table = request.option(|request| request.name("table"))?;
-            Reshape::Copies(cluster.table(table.as_deref())?, copies)
+            TopologyChange::Copies(cluster.table(table.as_deref())?, copies)
         }
-        _ => Reshape::Cancel,
+        _ => TopologyChange::Cancel,
     };
-    Ok(Response::new().number(cluster.reshape(&reshape, None)?))
+    Ok(Response::new().number(cluster.change_topology(&change, None)?))
 }

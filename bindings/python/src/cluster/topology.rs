@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use kvorum::blocking::{self, FailedCheck};
-use kvorum::ring::{Member, Reshape};
+use kvorum::ring::{Member, TopologyChange};
 use pyo3::prelude::*;
 use pyo3::types::PyDict;
 
@@ -42,16 +42,16 @@ fn as_dicts<'py>(
 
 impl Cluster {
     /// Commits a topology change through consensus, and returns the epoch in which its token ranges start to move.
-    fn reshape(
+    fn change_topology(
         &self,
         py: Python<'_>,
         via: Option<&Bound<'_, PyAny>>,
-        change: impl FnOnce(&mut blocking::Cluster) -> kvorum::Result<Reshape> + Send,
+        change: impl FnOnce(&mut blocking::Cluster) -> kvorum::Result<TopologyChange> + Send,
     ) -> PyResult<u64> {
         let via = via.map(|via| named("via", via)).transpose()?;
         self.with(py, |cluster| {
-            let reshape = change(cluster)?;
-            Ok(cluster.reshape(&reshape, via)?)
+            let change = change(cluster)?;
+            Ok(cluster.change_topology(&change, via)?)
         })
     }
 }
@@ -77,7 +77,7 @@ impl Cluster {
         let node = named("node", node)?;
         let zone = zone.map(|zone| named("zone", zone)).transpose()?;
         let weight = weight.map(|weight| whole("weight", weight)).transpose()?;
-        self.reshape(py, via, |cluster| cluster.joining(node, zone, weight))
+        self.change_topology(py, via, |cluster| cluster.joining(node, zone, weight))
     }
 
     /// Decommissions a node, which hands off its ranges and then leaves. With ``dead=True``, the cluster does not wait
@@ -92,10 +92,10 @@ impl Cluster {
     ) -> PyResult<u64> {
         let node = named("node", node)?;
         let dead = dead.map_or(Ok(false), |dead| truth("dead", dead))?;
-        self.reshape(py, via, |_| {
+        self.change_topology(py, via, |_| {
             Ok(match dead {
-                true => Reshape::Remove(node),
-                false => Reshape::Leave(node),
+                true => TopologyChange::Remove(node),
+                false => TopologyChange::Leave(node),
             })
         })
     }
@@ -111,7 +111,7 @@ impl Cluster {
         via: Option<&Bound<'_, PyAny>>,
     ) -> PyResult<u64> {
         let (old, new) = (named("old", old)?, named("new", new)?);
-        self.reshape(py, via, |cluster| cluster.replacing(old, new))
+        self.change_topology(py, via, |cluster| cluster.replacing(old, new))
     }
 
     /// Changes a member's zone or weight. An omitted setting keeps its value. Returns the epoch, as join() does.
@@ -127,7 +127,7 @@ impl Cluster {
         let node = named("node", node)?;
         let zone = zone.map(|zone| named("zone", zone)).transpose()?;
         let weight = weight.map(|weight| whole("weight", weight)).transpose()?;
-        self.reshape(py, via, |cluster| cluster.changing(node, zone, weight))
+        self.change_topology(py, via, |cluster| cluster.changing(node, zone, weight))
     }
 
     /// Changes the replication factor of a table, by default the cluster's first table. Returns the epoch, as join()
@@ -141,8 +141,8 @@ impl Cluster {
         via: Option<&Bound<'_, PyAny>>,
     ) -> PyResult<u64> {
         let copies = whole("copies", copies)?;
-        self.reshape(py, via, |cluster| {
-            Ok(Reshape::Copies(cluster.table(table)?, copies))
+        self.change_topology(py, via, |cluster| {
+            Ok(TopologyChange::Copies(cluster.table(table)?, copies))
         })
     }
 
@@ -150,7 +150,7 @@ impl Cluster {
     /// no change is in progress.
     #[pyo3(signature = (*, via=None))]
     fn cancel_move(&self, py: Python<'_>, via: Option<&Bound<'_, PyAny>>) -> PyResult<u64> {
-        self.reshape(py, via, |_| Ok(Reshape::Cancel))
+        self.change_topology(py, via, |_| Ok(TopologyChange::Cancel))
     }
 
     /// Advances virtual time until all ranges have moved and every running member knows that. Raises CheckFailed if
@@ -169,18 +169,18 @@ impl Cluster {
     /// ranges are moving, ``coming`` lists the members of the pending topology; otherwise it is None. Each member is a
     /// dict with the keys ``node``, ``zone`` and ``weight``.
     fn topology<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
-        let (epoch, members, coming) = self.with(py, |cluster| {
+        let (epoch, members, pending) = self.with(py, |cluster| {
             let topology = cluster.topology();
-            let coming = topology.coming.as_ref();
-            let coming = coming.map(|coming| described(&coming.members));
-            Ok((topology.epoch, described(&topology.members), coming))
+            let pending = topology.coming.as_ref();
+            let pending = pending.map(|pending| described(&pending.members));
+            Ok((topology.epoch, described(&topology.members), pending))
         })?;
         let dict = PyDict::new(py);
         dict.set_item("epoch", epoch)?;
         dict.set_item("members", as_dicts(py, members)?)?;
-        dict.set_item("moving", coming.is_some())?;
-        let coming = coming.map(|coming| as_dicts(py, coming)).transpose()?;
-        dict.set_item("coming", coming)?;
+        dict.set_item("moving", pending.is_some())?;
+        let pending = pending.map(|pending| as_dicts(py, pending)).transpose()?;
+        dict.set_item("coming", pending)?;
         Ok(dict)
     }
 

@@ -53,17 +53,17 @@ fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Bench {
-    /// Runs `deed` with the harness process for `language`. Setting `stop` cancels it.
+    /// Runs `handler` with the harness process for `language`. Setting `stop` cancels it.
     fn lend<T>(
         &self,
         language: Language,
         cache: &Path,
         stop: Stop,
-        deed: impl FnOnce(&Arc<Mutex<Harness>>) -> Result<T, ExerciseError>,
+        handler: impl FnOnce(&Arc<Mutex<Harness>>) -> Result<T, ExerciseError>,
     ) -> Result<T, ExerciseError> {
         let harness = self.harness(language, cache)?;
         locked(&harness).heed(stop);
-        let done = deed(&harness);
+        let done = handler(&harness);
         if matches!(done, Ok(_) | Err(ExerciseError::Stopped)) {
             *locked(&self.harness) = Some(harness);
         }
@@ -193,21 +193,22 @@ fn told(sheet: &Sheet, checked: &Checked) -> Value {
 /// Creates a POST route for a handler that runs the learner's code.
 pub(super) fn post<S: Clone + Send + Sync + 'static>(
     exercises: &Arc<Exercises>,
-    deed: Deed,
+    handler: Handler,
 ) -> MethodRouter<S> {
-    let answer = move |State(exercises): State<Arc<Exercises>>,
-                       headers: HeaderMap,
-                       bytes: Bytes| { in_turn(exercises, headers, bytes, deed) };
+    let answer =
+        move |State(exercises): State<Arc<Exercises>>, headers: HeaderMap, bytes: Bytes| {
+            in_turn(exercises, headers, bytes, handler)
+        };
     routing::post(answer).with_state(Arc::clone(exercises))
 }
 
-type Deed = fn(&Exercises, &Wanted, Stop) -> Result<Value, Refusal>;
+type Handler = fn(&Exercises, &Wanted, Stop) -> Result<Value, Refusal>;
 
 async fn in_turn(
     exercises: Arc<Exercises>,
     headers: HeaderMap,
     bytes: Bytes,
-    deed: Deed,
+    handler: Handler,
 ) -> Result<Response, Refusal> {
     let wanted = Wanted::read(&body(&headers, &bytes)?)?;
     let turn = Arc::clone(&exercises.bench.room).acquire_owned();
@@ -221,7 +222,7 @@ async fn in_turn(
     let stop = StopOnDrop(Stop::default());
     let heeded = stop.0.clone();
     let doing = tokio::task::spawn_blocking(move || {
-        let told = deed(&exercises, &wanted, heeded);
+        let told = handler(&exercises, &wanted, heeded);
         drop(room);
         told
     });

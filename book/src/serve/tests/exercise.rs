@@ -45,8 +45,8 @@ fn with(mut sent: Value, name: &str, value: impl Into<Value>) -> Value {
 }
 
 impl Running {
-    fn exercise(&self, deed: &str, sent: &Value) -> (u16, Value) {
-        self.post(&format!("/api/exercise/{deed}"), sent)
+    fn exercise(&self, action: &str, sent: &Value) -> (u16, Value) {
+        self.post(&format!("/api/exercise/{action}"), sent)
     }
 
     /// Opens an exercise and returns the response and the path of the learner's file.
@@ -191,8 +191,8 @@ fn what_is_no_exercise_of_ours_is_refused() {
         (json!({ "exercise": "../../etc/passwd" }), 404),
         (json!({ "exercise": "2.1", "language": "../java" }), 404),
     ] {
-        for deed in ["open", "look", "save", "hint", "check"] {
-            assert_eq!(server.exercise(deed, &sent).0, status, "{deed} {sent}");
+        for action in ["open", "look", "save", "hint", "check"] {
+            assert_eq!(server.exercise(action, &sent).0, status, "{action} {sent}");
         }
     }
     let (told, file) = server.opened("4.1");
@@ -204,8 +204,8 @@ fn what_is_no_exercise_of_ours_is_refused() {
 
     let body = about("4.1").to_string();
     let foreign = "Content-Type: application/json\r\nOrigin: http://evil.example\r\n";
-    for deed in ["open", "save", "check", "doing"] {
-        let path = format!("/api/exercise/{deed}");
+    for action in ["open", "save", "check", "doing"] {
+        let path = format!("/api/exercise/{action}");
         assert_eq!(server.post_as(&path, foreign, &body).0, 403);
         assert_eq!(
             server
@@ -235,8 +235,8 @@ fn the_playground_runs_as_it_is() {
     fs::write(&file, "raise ImportError(\"No module named 'kvorum'\")").unwrap();
     let (_, ran) = server.exercise("run", &about("playground"));
     assert!(ran["advice"].as_str().unwrap().contains("pip install"));
-    for deed in ["check", "hint"] {
-        assert_eq!(server.exercise(deed, &about("playground")).0, 404);
+    for action in ["check", "hint"] {
+        assert_eq!(server.exercise(action, &about("playground")).0, 404);
     }
     assert_eq!(server.exercise("run", &about("2.1")).0, 404);
 }

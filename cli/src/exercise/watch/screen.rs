@@ -18,18 +18,18 @@ pub(super) enum Screen<'t> {
 }
 
 impl Screen<'_> {
-    /// Waits up to `patience` for a key press. Returns [`Stop::Interrupted`] on Ctrl-C, and [`Stop::ReaderGone`] if the
+    /// Waits up to `timeout` for a key press. Returns [`Stop::Interrupted`] on Ctrl-C, and [`Stop::ReaderGone`] if the
     /// terminal was closed.
-    pub(super) fn press(&mut self, patience: Duration) -> Result<Option<char>, Stop> {
+    pub(super) fn press(&mut self, timeout: Duration) -> Result<Option<char>, Stop> {
         match self {
-            Self::Keys(keyboard) => match keyboard.press(patience)? {
+            Self::Keys(keyboard) => match keyboard.press(timeout)? {
                 Pressed::Char(key) => Ok(Some(key)),
                 Pressed::Nothing => Ok(None),
                 Pressed::Interrupt => Err(Stop::Interrupted),
                 Pressed::End => Err(Stop::ReaderGone),
             },
             Self::Plain(_) => {
-                std::thread::sleep(patience);
+                std::thread::sleep(timeout);
                 Ok(None)
             }
         }

@@ -41,23 +41,23 @@ pub const REQUESTS_PENDING_MAX: usize = 1 << 12;
 /// The minimum memtable size of a simulated node, in bytes. It must be able to hold a key of the maximum length.
 pub const MEMTABLE_BYTES_MIN: u64 = 2 << 10;
 /// The maximum number of actions recorded in a cluster's journal.
-pub const JOURNAL_DEEDS_MAX: usize = 1 << 17;
+pub const JOURNAL_ENTRIES_MAX: usize = 1 << 17;
 /// The maximum total size of the keys and values in a cluster's journal, in bytes.
 pub const JOURNAL_BYTES_MAX: usize = 64 << 20;
 /// The maximum number of replica lists that a cluster caches for a user-supplied placement.
 pub const OWNER_LISTS_MAX: usize = 1 << 16;
 /// The maximum number of actions that a user-supplied node may queue while it waits for its disk.
-pub const DEEDS_MAX: usize = 1 << 16;
+pub const NODE_ACTIONS_MAX: usize = 1 << 16;
 /// The maximum number of requests per cluster that have been started but not yet awaited.
 pub const TICKETS_MAX: usize = 1 << 16;
 /// The maximum number of pending messages and timers in the simulator's event queue.
 pub const WORLD_QUEUE_MAX: usize = 1 << 20;
 /// The maximum number of trace events kept for drawing diagrams. Later events still contribute to the trace hash.
 pub const TRACE_EVENTS_MAX: usize = 1 << 18;
-/// The maximum number of frames in a recording (film) of a simulation.
-pub const FILM_FRAMES_MAX: usize = 1 << 14;
-/// The maximum number of keys that a recording (film) tracks.
-pub const FILM_KEYS_MAX: usize = 8;
+/// The maximum number of frames in a recording of a simulation.
+pub const RECORDING_FRAMES_MAX: usize = 1 << 14;
+/// The maximum number of keys that a recording tracks.
+pub const RECORDING_KEYS_MAX: usize = 8;
 /// The maximum number of requests in one segment (take) of a recording.
 pub const TAKE_CALLS_MAX: usize = 12;
 /// The maximum number of messages of each type in one segment (take) of a recording. The same limit applies to fsyncs
@@ -205,3 +205,21 @@ pub const IDEMPOTENCY_WINDOW_MS: u64 = 600_000;
 /// counter's sums. Before that, only the node that wrote the increment may do so. The limit exists because that node
 /// may never come back.
 pub const COUNTER_ADOPT_MS: u64 = 6 * IDEMPOTENCY_WINDOW_MS;
+
+// Deprecated aliases for names that earlier releases used.
+
+/// The old name of [`NODE_ACTIONS_MAX`].
+#[deprecated(since = "0.2.0", note = "renamed to `NODE_ACTIONS_MAX`")]
+pub const DEEDS_MAX: usize = NODE_ACTIONS_MAX;
+
+/// The old name of [`JOURNAL_ENTRIES_MAX`].
+#[deprecated(since = "0.2.0", note = "renamed to `JOURNAL_ENTRIES_MAX`")]
+pub const JOURNAL_DEEDS_MAX: usize = JOURNAL_ENTRIES_MAX;
+
+/// The old name of [`RECORDING_FRAMES_MAX`].
+#[deprecated(since = "0.2.0", note = "renamed to `RECORDING_FRAMES_MAX`")]
+pub const FILM_FRAMES_MAX: usize = RECORDING_FRAMES_MAX;
+
+/// The old name of [`RECORDING_KEYS_MAX`].
+#[deprecated(since = "0.2.0", note = "renamed to `RECORDING_KEYS_MAX`")]
+pub const FILM_KEYS_MAX: usize = RECORDING_KEYS_MAX;

@@ -116,7 +116,7 @@ impl Cell {
         // Use the actor recorded in this cell rather than the highest epoch in `seen`. A peer's vector or an old
         // context may contain only some of the dots of an epoch from before this node removed the cell, so continuing
         // that epoch could reuse a dot. See `Actor`.
-        let own = self.own.filter(|own| own.same_life(actor));
+        let own = self.own.filter(|own| own.same_incarnation(actor));
         let actor = own.unwrap_or(actor);
         let highest = self.seen.highest(actor).max(context.highest(actor));
         match highest.checked_add(1) {

@@ -53,7 +53,7 @@ impl Actor {
 
     /// Returns `true` if both actors have the same node and incarnation, regardless of epoch.
     #[must_use]
-    pub fn same_life(self, other: Self) -> bool {
+    pub fn same_incarnation(self, other: Self) -> bool {
         (self.node, self.incarnation) == (other.node, other.incarnation)
     }
 

@@ -16,6 +16,7 @@
 mod causality;
 mod cell;
 mod context;
+mod deprecated;
 mod digest;
 mod dot;
 mod encoding;

@@ -20,10 +20,13 @@ impl Incarnation {
         refuted: u32::MAX,
     };
 
-    /// Returns the initial incarnation of a node that has just started with generation number `life`.
+    /// Returns the initial incarnation of a node that has just started with generation number `generation`.
     #[must_use]
-    pub fn starting(life: u32) -> Self {
-        Self { life, refuted: 0 }
+    pub fn starting(generation: u32) -> Self {
+        Self {
+            life: generation,
+            refuted: 0,
+        }
     }
 
     /// Returns the next higher incarnation, which a node adopts to refute a report made at this one.

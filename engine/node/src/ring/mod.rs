@@ -53,7 +53,9 @@ pub use rendezvous::Rendezvous;
 pub use slots::{SLOTS, Slots, slot};
 pub use strategies::{Figures, PARTITIONS_USUAL, Placed, STRATEGIES, Strategy};
 pub use token::Token;
-pub use topology::{Coming, Reshape, Topology};
+#[allow(deprecated)]
+pub use topology::{Coming, Reshape};
+pub use topology::{PendingRanges, Topology, TopologyChange};
 
 use crate::base::id::Nodes;
 use crate::{NodeId, Result, Zone};

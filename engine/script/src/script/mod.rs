@@ -12,6 +12,7 @@
 //! lists the available verbs.
 
 mod command;
+mod deprecated;
 mod expected;
 mod lease;
 mod limits;

@@ -7,7 +7,9 @@ use bytes::Bytes;
 
 use super::syntax::written;
 use crate::base::time::ExactMicros;
-use crate::blocking::{ClusterConfig, Context, Journal, JournalDeed, PutOptions, SETTINGS, Ticket};
+use crate::blocking::{
+    ClusterConfig, Context, Journal, JournalEntry, PutOptions, SETTINGS, Ticket,
+};
 use crate::crdt::Change;
 use crate::node::{Condition, Edit, Level, RequestKind};
 
@@ -15,33 +17,33 @@ use crate::node::{Condition, Edit, Level, RequestKind};
 /// journal](crate::blocking::Cluster::keep_journal).
 #[must_use]
 pub fn replay(config: &ClusterConfig, journal: &Journal) -> String {
-    let deeds = journal.deeds();
+    let entries = journal.entries();
     let mut lines = vec![settings(config)];
     if journal.has_parts() {
         let words =
             "# This run used custom parts. A script cannot include them, so the replay may differ.";
         lines.push(words.to_owned());
     }
-    let mut names = Names::of(deeds);
-    for (place, deed) in deeds.iter().enumerate() {
-        match deed {
-            JournalDeed::Line(line) => lines.push(line.clone()),
-            JournalDeed::Reshaped(ticket, line) => {
+    let mut names = Names::of(entries);
+    for (place, entry) in entries.iter().enumerate() {
+        match entry {
+            JournalEntry::Line(line) => lines.push(line.clone()),
+            JournalEntry::Reshaped(ticket, line) => {
                 names.started.insert(*ticket);
                 lines.push(format!("start {}: {line}", ticket.name()));
             }
-            JournalDeed::Ran(span) => lines.push(format!("run {}", ExactMicros(*span))),
-            JournalDeed::Told(ticket, context) => {
+            JournalEntry::Ran(span) => lines.push(format!("run {}", ExactMicros(*span))),
+            JournalEntry::Told(ticket, context) => {
                 let waits = names.started.contains(ticket);
                 if waits {
                     lines.push(format!("wait {}", ticket.name()));
                 }
                 names.tell(*ticket, context);
             }
-            JournalDeed::Asked(ticket, key, kind, options) => {
+            JournalEntry::Asked(ticket, key, kind, options) => {
                 let asked = names.asked(*ticket, key, kind, options);
                 // Most requests are awaited immediately, so they don't need a `start` name.
-                let at_once = matches!(deeds.get(place + 1), Some(JournalDeed::Told(next, _)) if next == ticket);
+                let at_once = matches!(entries.get(place + 1), Some(JournalEntry::Told(next, _)) if next == ticket);
                 lines.push(
                     match at_once || matches!(&**kind, RequestKind::Scan { .. }) {
                         true => asked,
@@ -92,14 +94,16 @@ struct Names {
 }
 
 impl Names {
-    fn of(deeds: &[JournalDeed]) -> Self {
-        let wanted = deeds.iter().filter_map(|deed| match deed {
-            JournalDeed::Asked(_, _, _, options) => options.context.as_ref().map(|it| it.0.clone()),
+    fn of(entries: &[JournalEntry]) -> Self {
+        let wanted = entries.iter().filter_map(|entry| match entry {
+            JournalEntry::Asked(_, _, _, options) => {
+                options.context.as_ref().map(|it| it.0.clone())
+            }
             _ => None,
         });
         let wanted: BTreeSet<Bytes> = wanted.filter(|context| !context.is_empty()).collect();
-        let binds = deeds.iter().filter_map(|deed| match deed {
-            JournalDeed::Told(ticket, context) if wanted.contains(&context.0) => {
+        let binds = entries.iter().filter_map(|entry| match entry {
+            JournalEntry::Told(ticket, context) if wanted.contains(&context.0) => {
                 Some((*ticket, context.0.clone()))
             }
             _ => None,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
-use super::command::{Action, Instruction, LeaseLine, RequestLine, ReshapeLine, command};
+use super::command::{Action, Instruction, LeaseLine, RequestLine, TopologyChangeLine, command};
 use super::expected::states;
 use super::lease::{Leases, SentLease};
 use super::printed::{Printed, joined};
@@ -12,7 +12,7 @@ use super::send::{SentRequest, Shows, send};
 use super::syntax::{ScriptLine, SourcePlace, line, written};
 use super::variables::{Variables, room};
 use super::{RunOptions, ScriptError, Step};
-use crate::base::limits::{FILM_KEYS_MAX, SCRIPT_NAMES_MAX};
+use crate::base::limits::{RECORDING_KEYS_MAX, SCRIPT_NAMES_MAX};
 use crate::blocking::{Cluster, ClusterConfig, Conflict, GetOptions, Read};
 use crate::{Code, Error, Result};
 
@@ -35,7 +35,7 @@ pub struct Session {
     started: BTreeMap<String, UnderWay>,
     variables: Variables,
     leases: Leases,
-    is_filmed: bool,
+    is_recorded: bool,
     /// The previous recorded cluster, kept after a `cluster` line replaced it.
     replaced: Option<Cluster>,
 }
@@ -58,17 +58,17 @@ impl Session {
             started: BTreeMap::new(),
             variables: Variables::default(),
             leases: Leases::default(),
-            is_filmed: false,
+            is_recorded: false,
             replaced: None,
         }
     }
 
-    /// Creates a session whose clusters keep a [recording](crate::sim::trace::Trace::film) for the player. Each script
-    /// line becomes one segment ("take") of the recording, identified by its line number.
+    /// Creates a session whose clusters keep a [recording](crate::sim::trace::Trace::recording) for the player. Each
+    /// script line becomes one segment ("take") of the recording, identified by its line number.
     #[must_use]
-    pub fn filmed(options: &RunOptions) -> Self {
+    pub fn recorded(options: &RunOptions) -> Self {
         Self {
-            is_filmed: true,
+            is_recorded: true,
             ..Self::new(options)
         }
     }
@@ -138,12 +138,12 @@ impl Session {
         if let Some(cluster) = &mut self.cluster {
             cluster.journal_mut().begin_line(|| source);
         }
-        let is_take = self.is_filmed && !matches!(parsed, Instruction::Cluster(_));
+        let is_take = self.is_recorded && !matches!(parsed, Instruction::Cluster(_));
         if is_take && let Ok(cluster) = self.ready() {
             // Track at most one key during a `load`, to leave room in the recording for the keys that other lines name.
             let keys_max = match parsed {
                 Instruction::Load(_) => 1,
-                _ => FILM_KEYS_MAX,
+                _ => RECORDING_KEYS_MAX,
             };
             cluster.world_mut().begin_take(line_number, keys_max);
         }
@@ -221,7 +221,7 @@ impl Session {
         let RunOptions { parts, stop, .. } = self.options.clone();
         let mut cluster = Cluster::with_parts(config, parts, stop)?;
         cluster.keep_trace(self.options.keep);
-        self.replaced = self.cluster.replace(cluster).filter(|_| self.is_filmed);
+        self.replaced = self.cluster.replace(cluster).filter(|_| self.is_recorded);
         self.started.clear();
         self.variables.clear();
         self.leases.clear();
@@ -235,8 +235,8 @@ impl Session {
                 Ok(Printed::text("ok"))
             }
             Instruction::Request(request) => self.ask(*request),
-            Instruction::Reshape(line) => {
-                let sent = self.start_reshape(line)?;
+            Instruction::TopologyChange(line) => {
+                let sent = self.start_topology_change(line)?;
                 self.wait(sent)
             }
             Instruction::Lease(line) => {
@@ -333,7 +333,9 @@ impl Session {
         room(self.started.len(), "requests in flight")?;
         let started = match instruction {
             Instruction::Request(request) => UnderWay::Request(self.send(*request)?),
-            Instruction::Reshape(line) => UnderWay::Request(self.start_reshape(line)?),
+            Instruction::TopologyChange(line) => {
+                UnderWay::Request(self.start_topology_change(line)?)
+            }
             Instruction::Lease(line) => UnderWay::Lease(self.start_lease(*line)?),
             _ => {
                 return Err(Error::invalid(
@@ -345,10 +347,10 @@ impl Session {
         Ok(Printed::text("started"))
     }
 
-    fn start_reshape(&mut self, line: ReshapeLine) -> Result<SentRequest> {
+    fn start_topology_change(&mut self, line: TopologyChangeLine) -> Result<SentRequest> {
         let cluster = self.ready()?;
-        let reshape = (line.reshape)(cluster)?;
-        let ticket = cluster.start_reshape(&reshape, line.via, line.timeout)?;
+        let change = (line.change)(cluster)?;
+        let ticket = cluster.start_topology_change(&change, line.via, line.timeout)?;
         Ok(SentRequest {
             ticket,
             shows: Shows::Ok,

@@ -52,7 +52,8 @@ impl ClusterFolder {
             )),
         })?;
         if is_new {
-            plan.nodes().try_for_each(|node| self.set_lives(node, 0))?;
+            plan.nodes()
+                .try_for_each(|node| self.set_last_incarnation(node, 0))?;
         }
         replace(&settings, &plan.to_string())?;
         self.set_faults(&LiveFaults::default())?;
@@ -112,13 +113,16 @@ impl ClusterFolder {
         replace(&self.0.join("faults"), &faults.to_string())
     }
 
-    pub(crate) fn lives(&self, node: NodeId) -> Result<u32> {
+    pub(crate) fn last_incarnation(&self, node: NodeId) -> Result<u32> {
         let path = self.0.join(format!("lives/{node}"));
         read(&path)?.trim().parse().map_err(failed(&path))
     }
 
-    pub(crate) fn set_lives(&self, node: NodeId, lives: u32) -> Result<()> {
-        replace(&self.0.join(format!("lives/{node}")), &format!("{lives}\n"))
+    pub(crate) fn set_last_incarnation(&self, node: NodeId, incarnation: u32) -> Result<()> {
+        replace(
+            &self.0.join(format!("lives/{node}")),
+            &format!("{incarnation}\n"),
+        )
     }
 
     /// Returns the path of a node's store.

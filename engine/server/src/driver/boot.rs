@@ -9,7 +9,8 @@ use kvorum::causal::Hlc;
 use kvorum::live::{Pool, PoolOptions, SystemClock};
 use kvorum::membership::{Swim, SwimSettings};
 use kvorum::node::{
-    Boot, Content, HintWindow, Keyspace, Parts, Recovered, Replica, Shape, StoreOp, read_topology,
+    Boot, Content, HintWindow, Keyspace, Parts, Recovered, Replica, StoreOp, TopologyView,
+    read_topology,
 };
 use kvorum::storage::{Options, REPAIRED_FILE, Store};
 use kvorum::vfs::{OsDisk, Vfs as _};
@@ -58,8 +59,9 @@ pub(super) fn open(
     };
     let (config, settings) = (&plan.config, plan.config.settings());
     let placement = config.place(PlacementKind::Ring, config.members())?;
-    let founding = Shape::founding(Arc::clone(&placement));
-    let keys = Keyspace::new(placement, Arc::clone(&settings.tables), None).shaped(founding);
+    let founding = TopologyView::founding(Arc::clone(&placement));
+    let keys =
+        Keyspace::new(placement, Arc::clone(&settings.tables), None).with_topology_view(founding);
     let open = || open_store(folder, plan, id, &keys, options.clone());
     let (mut opened, recovery) = (open()?, folder.recovery(id));
     let has_peers = config.nodes > 1;
@@ -116,7 +118,7 @@ pub(super) fn open(
         mut recovered,
         pool,
     } = opened;
-    let incarnation = next_life(folder, id, &mut replica, &mut recovered)?;
+    let incarnation = next_incarnation(folder, id, &mut replica, &mut recovered)?;
     let mark = recovery.start_marking(HighWaterMark {
         incarnation,
         sequence: replica.store().visible(),
@@ -134,7 +136,7 @@ pub(super) fn open(
         settings,
         parts,
         recovered,
-        shape: replica.shape().clone(),
+        shape: replica.topology_view().clone(),
     };
     Ok((boot, LiveDisk::new(replica, pool, plan.sync, mark, refill)))
 }
@@ -162,11 +164,11 @@ fn open_store(
     let opened = OsDisk::open(&path).and_then(|disk| Store::open(Arc::new(disk), options));
     let store = Arc::new(opened.map_err(|error| explain(error, None))?);
     let pool = Pool::start(&store, PoolOptions::default())?;
-    let mut shape = keys.shape().clone();
+    let mut view = keys.topology_view().clone();
     if let Some(topology) = read_topology(&store).map_err(|error| explain(error, Some(&store)))? {
-        shape = shape.of(topology)?;
+        view = view.of(topology)?;
     }
-    let (replica, recovered) = Replica::open(Arc::clone(&store), id, keys.shaped(shape))
+    let (replica, recovered) = Replica::open(Arc::clone(&store), id, keys.with_topology_view(view))
         .map_err(|error| reject(error, Some(&store)))?;
     recovery.write_identity(plan)?;
     Ok(OpenedStore {
@@ -186,15 +188,15 @@ fn find_loss(
     if folder.store(id).join(REPAIRED_FILE).exists() {
         return Ok(Some(REPAIRED));
     }
-    let lived = folder.lives(id)?;
+    let last = folder.last_incarnation(id)?;
     let Some(incarnation) = opened.recovered.life else {
-        return Ok((lived > 0).then_some(EMPTY));
+        return Ok((last > 0).then_some(EMPTY));
     };
     let reached = HighWaterMark {
         incarnation,
         sequence: opened.replica.store().visible(),
     };
-    if incarnation < lived || Some(reached) < folder.recovery(id).mark()? {
+    if incarnation < last || Some(reached) < folder.recovery(id).mark()? {
         return Ok(Some(OLD_COPY));
     }
     let is_whole = opened.recovered.content == Some(Content::Whole);
@@ -237,28 +239,28 @@ fn explain_failure(
     }
 }
 
-fn next_life(
+fn next_incarnation(
     folder: &ClusterFolder,
     id: NodeId,
     replica: &mut Replica,
     recovered: &mut Recovered,
 ) -> Result<u32> {
-    let lived = folder.lives(id)?;
-    if lived == 0 && recovered.content.is_none() {
+    let last = folder.last_incarnation(id)?;
+    if last == 0 && recovered.content.is_none() {
         recovered.content = Some(replica.format()?);
     }
     // Write the new incarnation to the store before the `lives` file. In the other order, a crash between the writes
     // would make the store look like an old backup.
-    let life = lived.max(recovered.life.unwrap_or(0)).checked_add(1);
-    let life = life.ok_or_else(|| {
+    let incarnation = last.max(recovered.life.unwrap_or(0)).checked_add(1);
+    let incarnation = incarnation.ok_or_else(|| {
         Error::corruption(format!("{id} has reached the maximum number of restarts"))
     })?;
-    replica.begin_life(life)?;
-    folder.set_lives(id, life)?;
-    Ok(life)
+    replica.begin_incarnation(incarnation)?;
+    folder.set_last_incarnation(id, incarnation)?;
+    Ok(incarnation)
 }
 
-fn detector(plan: &LivePlan, id: NodeId, life: u32) -> Swim {
+fn detector(plan: &LivePlan, id: NodeId, incarnation: u32) -> Swim {
     let period = plan.config.gossip;
     let settings = SwimSettings {
         period,
@@ -267,6 +269,9 @@ fn detector(plan: &LivePlan, id: NodeId, life: u32) -> Swim {
         ..SwimSettings::default()
     };
     let members: Vec<NodeId> = plan.nodes().collect();
-    let seed = hash64_with(plan.id, &[id.0.to_le_bytes(), life.to_le_bytes()].concat());
-    Swim::new(id, life, &members, settings, seed, Mono(0))
+    let seed = hash64_with(
+        plan.id,
+        &[id.0.to_le_bytes(), incarnation.to_le_bytes()].concat(),
+    );
+    Swim::new(id, incarnation, &members, settings, seed, Mono(0))
 }

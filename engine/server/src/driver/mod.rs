@@ -53,7 +53,7 @@ const LOW_DISK_BYTES: u64 = 2 << 20;
 #[derive(Debug)]
 pub(crate) struct LiveNode {
     pub(crate) id: NodeId,
-    pub(crate) life: u32,
+    pub(crate) incarnation: u32,
     pub(crate) plan: LivePlan,
     pub(crate) files: FileBudget,
     folder: ClusterFolder,
@@ -76,7 +76,7 @@ impl LiveNode {
     pub(crate) fn boot(folder: &ClusterFolder, plan: LivePlan, id: NodeId) -> Result<Self> {
         let files = FileBudget::claim();
         let (boot, disk) = boot::open(folder, &plan, id, files)?;
-        let (life, mut out) = (boot.incarnation, Outbox::default());
+        let (incarnation, mut out) = (boot.incarnation, Outbox::default());
         let now = Now {
             mono: Mono(0),
             wall: Wall(since_1970().as_millis() as u64),
@@ -84,7 +84,7 @@ impl LiveNode {
         let peers = plan.nodes().filter(|peer| *peer != id);
         let live = Self {
             id,
-            life,
+            incarnation,
             files,
             folder: folder.clone(),
             uptime: UptimeClock::start(),
@@ -94,7 +94,7 @@ impl LiveNode {
             timers: RefCell::default(),
             links: peers.map(|peer| (peer, Rc::default())).collect(),
             asked: RefCell::default(),
-            last_request: (u64::from(life as u16) << REQUEST_BITS).into(),
+            last_request: (u64::from(incarnation as u16) << REQUEST_BITS).into(),
             clock: now.into(),
             clock_off_ms: Cell::default(),
             wants_turn: Cell::default(),
@@ -112,7 +112,7 @@ impl LiveNode {
             let greeting = frame::greeting(self.plan.id, self.id, peer);
             spawn_local(async move { link.keep(address, &greeting).await });
         }
-        let mut alarm = pin!(tokio::time::sleep(Duration::ZERO));
+        let mut timer = pin!(tokio::time::sleep(Duration::ZERO));
         let mut done = Vec::new();
         loop {
             self.ring_timers();
@@ -128,13 +128,13 @@ impl LiveNode {
             if self.disk.borrow().queue.is_empty() {
                 self.wants_turn.set(false);
                 let due = self.next_due().into();
-                if alarm.is_elapsed() || due < alarm.deadline() {
-                    alarm.as_mut().reset(due);
+                if timer.is_elapsed() || due < timer.deadline() {
+                    timer.as_mut().reset(due);
                 }
                 tokio::select! {
                     biased;
                     () = self.wake.notified() => {}
-                    () = &mut alarm => self.wants_turn.set(true),
+                    () = &mut timer => self.wants_turn.set(true),
                 }
             }
             // Let other tasks read their sockets first, so that their writes share the next fsync.

@@ -144,7 +144,7 @@ pub(super) fn kvorum(node: &LiveNode, words: &[Bytes]) -> Replied {
             let key = full_key(0, table::register_of(node, key));
             let owners = node
                 .core()
-                .shape()
+                .topology_view()
                 .owners_of(&key, node.plan.config.replication);
             Ok(Resp::array(owners.iter().map(Resp::text)))
         }

@@ -33,7 +33,7 @@ impl ScanCursors {
     /// or from before a restart is rejected. They fit in JavaScript's 53-bit integers.
     pub(super) fn of(node: &LiveNode) -> Self {
         Self {
-            last: u64::from(node.id.0) << 47 | u64::from(node.life % (1 << 11)) << 36,
+            last: u64::from(node.id.0) << 47 | u64::from(node.incarnation % (1 << 11)) << 36,
             from: BTreeMap::new(),
             unused: BTreeSet::new(),
             used: VecDeque::new(),

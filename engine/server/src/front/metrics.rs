@@ -73,7 +73,7 @@ fn counters(front: &FrontEnd) -> Vec<(&'static str, u64)> {
 fn gauges(front: &FrontEnd) -> [(&'static str, u64); 9] {
     let (node, core) = (&front.node, front.node.core());
     [
-        ("life", node.life.into()),
+        ("life", node.incarnation.into()),
         ("epoch", core.epoch()),
         ("clients", front.counts.borrow().clients as u64),
         ("members_up", members_up(node).len() as u64),

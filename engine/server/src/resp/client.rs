@@ -13,15 +13,15 @@ use crate::limits::{LINE_BYTES_MAX, REPLY_BYTES_MAX, REPLY_DEPTH_MAX};
 pub struct RespClient(BufReader<TcpStream>);
 
 impl RespClient {
-    /// Connects to a node. `patience` is the timeout for connecting and for each later read and write.
+    /// Connects to a node. `timeout` is the timeout for connecting and for each later read and write.
     ///
     /// # Errors
     /// Returns the I/O error if the connection fails.
-    pub fn connect(address: SocketAddr, patience: Duration) -> io::Result<Self> {
-        let stream = TcpStream::connect_timeout(&address, patience)?;
+    pub fn connect(address: SocketAddr, timeout: Duration) -> io::Result<Self> {
+        let stream = TcpStream::connect_timeout(&address, timeout)?;
         stream.set_nodelay(true)?;
-        stream.set_read_timeout(Some(patience))?;
-        stream.set_write_timeout(Some(patience))?;
+        stream.set_read_timeout(Some(timeout))?;
+        stream.set_write_timeout(Some(timeout))?;
         Ok(Self(BufReader::new(stream)))
     }
 

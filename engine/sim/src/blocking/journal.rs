@@ -5,12 +5,12 @@ use core::time::Duration;
 use bytes::Bytes;
 
 use super::options::{Context, PutOptions, Ticket};
-use crate::base::limits::{JOURNAL_BYTES_MAX, JOURNAL_DEEDS_MAX};
+use crate::base::limits::{JOURNAL_BYTES_MAX, JOURNAL_ENTRIES_MAX};
 use crate::node::RequestKind;
 
 /// One entry in the journal.
 #[derive(Clone, Debug)]
-pub enum JournalDeed {
+pub enum JournalEntry {
     /// A request for one key, or a scan that starts at that key. A read stores its consistency level in the `write`
     /// field of the options.
     Asked(Ticket, Bytes, Box<RequestKind>, Box<PutOptions>),
@@ -27,7 +27,7 @@ pub enum JournalDeed {
 /// The requests and commands that a cluster has received, in order.
 #[derive(Clone, Debug, Default)]
 pub struct Journal {
-    deeds: Vec<JournalDeed>,
+    entries: Vec<JournalEntry>,
     /// The total size of the keys and values in the recorded entries, in bytes.
     bytes: usize,
     missed: u64,
@@ -41,8 +41,8 @@ pub struct Journal {
 impl Journal {
     /// Returns the recorded entries, oldest first.
     #[must_use]
-    pub fn deeds(&self) -> &[JournalDeed] {
-        &self.deeds
+    pub fn entries(&self) -> &[JournalEntry] {
+        &self.entries
     }
 
     /// Returns the number of entries that were dropped because the journal was full.
@@ -51,14 +51,15 @@ impl Journal {
         self.missed
     }
 
-    fn add(&mut self, deed: JournalDeed, bytes: usize) {
-        let fits = self.deeds.len() < JOURNAL_DEEDS_MAX && self.bytes + bytes <= JOURNAL_BYTES_MAX;
+    fn add(&mut self, entry: JournalEntry, bytes: usize) {
+        let fits =
+            self.entries.len() < JOURNAL_ENTRIES_MAX && self.bytes + bytes <= JOURNAL_BYTES_MAX;
         if self.missed > 0 || !fits {
             self.missed += 1;
             return;
         }
         self.bytes += bytes;
-        self.deeds.push(deed);
+        self.entries.push(entry);
     }
 
     /// Returns whether the cluster used custom Python or Java components.
@@ -101,21 +102,21 @@ impl Journal {
         if self.notes() {
             let line = line();
             let bytes = line.len();
-            self.add(JournalDeed::Line(line), bytes);
+            self.add(JournalEntry::Line(line), bytes);
         }
     }
 
-    pub(super) fn note_reshape(&mut self, ticket: Ticket, line: impl FnOnce() -> String) {
+    pub(super) fn note_topology_change(&mut self, ticket: Ticket, line: impl FnOnce() -> String) {
         if self.notes() {
             let line = line();
             let bytes = line.len();
-            self.add(JournalDeed::Reshaped(ticket, line), bytes);
+            self.add(JournalEntry::Reshaped(ticket, line), bytes);
         }
     }
 
     pub(super) fn note_run(&mut self, span: Duration) {
         if self.notes() {
-            self.add(JournalDeed::Ran(span), 0);
+            self.add(JournalEntry::Ran(span), 0);
         }
     }
 
@@ -141,14 +142,15 @@ impl Journal {
             RequestKind::Put { value, .. } => value.len(),
             _ => 0,
         };
-        let deed = JournalDeed::Asked(ticket, Bytes::copy_from_slice(key), Box::new(kind), options);
-        self.add(deed, key.len() + value);
+        let entry =
+            JournalEntry::Asked(ticket, Bytes::copy_from_slice(key), Box::new(kind), options);
+        self.add(entry, key.len() + value);
     }
 
     pub(super) fn note_told(&mut self, ticket: Ticket, seen: &Context) {
         if self.notes() {
             let bytes = seen.0.len();
-            self.add(JournalDeed::Told(ticket, seen.clone()), bytes);
+            self.add(JournalEntry::Told(ticket, seen.clone()), bytes);
         }
     }
 }

@@ -10,7 +10,7 @@ use super::policy::Conflict;
 use crate::base::limits::SAMPLE_KEYS_MAX;
 use crate::membership::MemberView;
 use crate::node::{Acceptor, Policy, Stats, Table, full_key};
-use crate::ring::{Balance, Movement, Placement, Reshape, balance, movement};
+use crate::ring::{Balance, Movement, Placement, TopologyChange, balance, movement};
 use crate::{Error, NodeId, Result};
 
 /// A key is hot if it receives more than this fraction of a node's requests.
@@ -90,7 +90,7 @@ impl Cluster {
             parts.retry_placement(key);
         }
         let replication = self.tables.of(full).replication;
-        let copies = self.world.shape().copies(full, replication);
+        let copies = self.world.topology_view().copies(full, replication);
         self.placement.owners(key, copies)
     }
 
@@ -180,14 +180,19 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the joining node is already a member, the leaving node isn't a member, or
     /// the sample is too large.
-    pub fn weigh(&self, reshape: &Reshape, kind: PlacementKind, keys: u64) -> Result<Movement> {
+    pub fn weigh(
+        &self,
+        change: &TopologyChange,
+        kind: PlacementKind,
+        keys: u64,
+    ) -> Result<Movement> {
         let keys = sample(keys)?;
         let before = self
             .config()
             .place(kind, self.placement().members().to_vec())?;
-        let after = match reshape {
-            Reshape::Join(member) => before.with(*member)?,
-            Reshape::Leave(node) => before.without(*node)?,
+        let after = match change {
+            TopologyChange::Join(member) => before.with(*member)?,
+            TopologyChange::Leave(node) => before.without(*node)?,
             _ => return Err(Error::invalid("only a join or a leave can be planned")),
         };
         Ok(movement(&*before, &*after, self.config().replication, keys))

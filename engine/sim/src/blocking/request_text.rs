@@ -3,7 +3,7 @@
 use crate::check::cas_told;
 use crate::node::contents::shown;
 use crate::node::{Answer, Request, RequestKind};
-use crate::ring::{Member, Reshape};
+use crate::ring::{Member, TopologyChange};
 
 /// Formats a request for the trace, such as `put cart milk`.
 pub(super) fn asked_text(request: &Request) -> String {
@@ -18,7 +18,7 @@ pub(super) fn asked_text(request: &Request) -> String {
         RequestKind::Cas { conditions, edit } => {
             format!("cas {key} {}", cas_told(conditions, edit))
         }
-        RequestKind::Reshape(reshape) => reshape_text(reshape),
+        RequestKind::Reshape(change) => topology_change_text(change),
     }
 }
 
@@ -43,18 +43,18 @@ pub(super) fn values_text(answer: &Answer) -> String {
 }
 
 /// Formats a topology change in script syntax.
-pub(super) fn reshape_text(reshape: &Reshape) -> String {
+pub(super) fn topology_change_text(change: &TopologyChange) -> String {
     let of = |member: &Member| {
         let Member { node, zone, weight } = member;
         format!("{node} zone={zone} weight={weight}")
     };
-    match reshape {
-        Reshape::Join(member) => format!("join {}", of(member)),
-        Reshape::Leave(node) => format!("leave {node}"),
-        Reshape::Remove(node) => format!("leave {node} dead=yes"),
-        Reshape::Replace(old, new) => format!("replace {old} {new}"),
-        Reshape::Change(member) => format!("change {}", of(member)),
-        Reshape::Copies(_, copies) => format!("copies {copies}"),
-        Reshape::Cancel => "cancel".to_owned(),
+    match change {
+        TopologyChange::Join(member) => format!("join {}", of(member)),
+        TopologyChange::Leave(node) => format!("leave {node}"),
+        TopologyChange::Remove(node) => format!("leave {node} dead=yes"),
+        TopologyChange::Replace(old, new) => format!("replace {old} {new}"),
+        TopologyChange::Change(member) => format!("change {}", of(member)),
+        TopologyChange::Copies(_, copies) => format!("copies {copies}"),
+        TopologyChange::Cancel => "cancel".to_owned(),
     }
 }

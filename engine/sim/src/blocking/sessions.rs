@@ -13,7 +13,7 @@ use crate::{Error, Result};
 #[derive(Debug, Default)]
 pub(super) struct Sessions {
     names: BTreeMap<String, u32>,
-    floors: Vec<BTreeMap<Bytes, Context>>,
+    tokens: Vec<BTreeMap<Bytes, Context>>,
 }
 
 impl Sessions {
@@ -25,16 +25,16 @@ impl Sessions {
         if let Some(number) = self.names.get(name) {
             return Ok(*number);
         }
-        if self.floors.len() >= SESSIONS_MAX {
+        if self.tokens.len() >= SESSIONS_MAX {
             return Err(Error::Overloaded {
                 detail: format!(
                     "the limit of {SESSIONS_MAX} sessions is reached; start a new cluster"
                 ),
             });
         }
-        let number = self.floors.len() as u32;
+        let number = self.tokens.len() as u32;
         self.names.insert(name.to_owned(), number);
-        self.floors.push(BTreeMap::new());
+        self.tokens.push(BTreeMap::new());
         Ok(number)
     }
 
@@ -43,13 +43,13 @@ impl Sessions {
     /// # Errors
     /// Returns [`Error::Overloaded`] for a new key if the session already tracks [`SESSION_KEYS_MAX`] keys, because the
     /// guarantees can't hold for an untracked key.
-    pub(super) fn floor(&self, session: u32, key: &Bytes) -> Result<Context> {
-        let Some(floors) = self.floors.get(session as usize) else {
+    pub(super) fn token(&self, session: u32, key: &Bytes) -> Result<Context> {
+        let Some(tokens) = self.tokens.get(session as usize) else {
             return Ok(Context::default());
         };
-        match floors.get(key) {
-            Some(floor) => Ok(floor.clone()),
-            None if floors.len() >= SESSION_KEYS_MAX => Err(Error::Overloaded {
+        match tokens.get(key) {
+            Some(token) => Ok(token.clone()),
+            None if tokens.len() >= SESSION_KEYS_MAX => Err(Error::Overloaded {
                 detail: format!(
                     "a session can track at most {SESSION_KEYS_MAX} keys; start a new session"
                 ),
@@ -60,8 +60,8 @@ impl Sessions {
 
     /// Merges the causal context of a response into the session's context for `key`.
     pub(super) fn saw(&mut self, session: u32, key: &Bytes, seen: &Context) {
-        if let Some(floors) = self.floors.get_mut(session as usize) {
-            floors.entry(key.clone()).or_default().join(seen);
+        if let Some(tokens) = self.tokens.get_mut(session as usize) {
+            tokens.entry(key.clone()).or_default().join(seen);
         }
     }
 }

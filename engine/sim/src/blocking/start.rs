@@ -78,11 +78,11 @@ impl Cluster {
             .session
             .map(|name| self.sessions.number(name))
             .transpose()?;
-        let floor = session
-            .map(|session| self.sessions.floor(session, &key))
+        let session_token = session
+            .map(|session| self.sessions.token(session, &key))
             .transpose()?;
-        let floor = floor.unwrap_or_default();
-        let kind = after_session(kind, session.is_some(), &floor);
+        let session_token = session_token.unwrap_or_default();
+        let kind = after_session(kind, session.is_some(), &session_token);
         let asked = asked(&kind);
         if matches!(kind, RequestKind::Scan { .. }) {
             self.scanned.extend(key.first());
@@ -97,7 +97,7 @@ impl Cluster {
             level: terms.level,
             timeout,
             pinned: terms.to.iter().copied().collect(),
-            floor,
+            floor: session_token,
             token,
             ttl,
         };
@@ -217,9 +217,9 @@ impl Cluster {
 
     /// Records the results of the requests that have finished since the last call.
     pub(super) fn collect(&mut self) {
-        let shape = self.world.shape();
-        if !Arc::ptr_eq(&self.placement, &shape.owners) {
-            self.placement = Arc::clone(&shape.owners);
+        let view = self.world.topology_view();
+        if !Arc::ptr_eq(&self.placement, &view.owners) {
+            self.placement = Arc::clone(&view.owners);
         }
         for (id, ended) in self.world.take_ended() {
             let ticket = Ticket(id);
@@ -266,7 +266,11 @@ fn scan_of(answer: Answer) -> Scan {
 
 /// Merges the session's causal context into a write, so that the write also supersedes every version that the session
 /// has seen.
-fn after_session(mut kind: RequestKind, in_session: bool, floor: &causal::Context) -> RequestKind {
+fn after_session(
+    mut kind: RequestKind,
+    in_session: bool,
+    session_token: &causal::Context,
+) -> RequestKind {
     match &mut kind {
         RequestKind::Put { context, .. }
         | RequestKind::Delete {
@@ -275,7 +279,7 @@ fn after_session(mut kind: RequestKind, in_session: bool, floor: &causal::Contex
         | RequestKind::Remove { context, .. }
             if in_session =>
         {
-            context.join(floor);
+            context.join(session_token);
         }
         _ => {}
     }

@@ -6,7 +6,7 @@ mod levels;
 mod limits;
 mod ranges;
 mod registers;
-mod reshape;
+mod topology;
 
 use core::time::Duration;
 

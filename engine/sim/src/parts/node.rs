@@ -9,7 +9,7 @@ use super::value::{OwnersOf, PartValue};
 use crate::base::id::RequestId;
 use crate::base::time::Now;
 use crate::crdt::Change;
-use crate::node::{Deed, OwnNode, Request, RequestKind, client_key};
+use crate::node::{NodeAction, OwnNode, Request, RequestKind, client_key};
 use crate::sim::WholeStart;
 use crate::{Error, NodeId};
 
@@ -32,27 +32,29 @@ impl Learners {
         }
     }
 
-    fn ask(&self, method: &'static str, now: Now, more: Vec<PartValue>) -> Vec<Deed> {
+    fn ask(&self, method: &'static str, now: Now, more: Vec<PartValue>) -> Vec<NodeAction> {
         let asked = [vec![PartValue::ms(now.wall.0)], more].concat();
         let object = self.object.as_ref();
-        let deeds =
-            object.and_then(|it| it.ask(method, &asked, WANTED, |answer| answer.each(deed)));
-        deeds.unwrap_or_default()
+        let actions =
+            object.and_then(|it| it.ask(method, &asked, WANTED, |answer| answer.each(action)));
+        actions.unwrap_or_default()
     }
 }
 
-fn deed(told: &PartValue) -> Option<Deed> {
+fn action(told: &PartValue) -> Option<NodeAction> {
     let [PartValue::Text(what), rest @ ..] = told.items()? else {
         return None;
     };
     let request = |id: &PartValue| Some(RequestId(id.whole()?));
     Some(match (what.as_str(), rest) {
-        ("send", [to, message]) => Deed::Send(to.as_node()?, message.bytes()?),
-        ("save", [key, value]) => Deed::Save(key.bytes()?, value.bytes()?),
-        ("reply", [id, values]) => Deed::Reply(request(id)?, Ok(values.each(PartValue::bytes)?)),
+        ("send", [to, message]) => NodeAction::Send(to.as_node()?, message.bytes()?),
+        ("save", [key, value]) => NodeAction::Save(key.bytes()?, value.bytes()?),
+        ("reply", [id, values]) => {
+            NodeAction::Reply(request(id)?, Ok(values.each(PartValue::bytes)?))
+        }
         ("fail", [id]) => {
             let detail = "the node does not know whether it took effect".to_owned();
-            Deed::Reply(request(id)?, Err(Error::Ambiguous { detail }))
+            NodeAction::Reply(request(id)?, Err(Error::Ambiguous { detail }))
         }
         _ => return None,
     })
@@ -79,7 +81,7 @@ fn asked(kind: &RequestKind) -> (&'static str, PartValue) {
 }
 
 impl OwnNode for Learners {
-    fn on_start(&mut self, now: Now, saved: &[(Bytes, Bytes)]) -> Vec<Deed> {
+    fn on_start(&mut self, now: Now, saved: &[(Bytes, Bytes)]) -> Vec<NodeAction> {
         let (placement, copies) = (Arc::clone(&self.start.placement), self.start.copies);
         let owners = OwnersOf(Arc::new(move |key| placement.owners(key, copies)));
         let saved = saved.iter().map(|(key, value)| {
@@ -94,7 +96,7 @@ impl OwnNode for Learners {
         self.ask("on_start", now, Vec::new())
     }
 
-    fn on_request(&mut self, now: Now, id: RequestId, request: &Request) -> Vec<Deed> {
+    fn on_request(&mut self, now: Now, id: RequestId, request: &Request) -> Vec<NodeAction> {
         let (what, value) = asked(&request.kind);
         let key = Bytes::copy_from_slice(client_key(&request.key));
         let asked = vec![
@@ -106,12 +108,12 @@ impl OwnNode for Learners {
         self.ask("on_request", now, asked)
     }
 
-    fn on_message(&mut self, now: Now, from: NodeId, message: &Bytes) -> Vec<Deed> {
+    fn on_message(&mut self, now: Now, from: NodeId, message: &Bytes) -> Vec<NodeAction> {
         let told = vec![PartValue::node(from), PartValue::Bytes(message.clone())];
         self.ask("on_message", now, told)
     }
 
-    fn on_timer(&mut self, now: Now) -> Vec<Deed> {
+    fn on_timer(&mut self, now: Now) -> Vec<NodeAction> {
         self.ask("on_timer", now, Vec::new())
     }
 }

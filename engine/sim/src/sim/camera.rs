@@ -1,9 +1,9 @@
-//! Inspects nodes and messages, and writes text descriptions of them to the [`Film`] (the recording for the player).
+//! Inspects nodes and messages, and writes text descriptions of them to the [`Recording`] for the player.
 //! Recording never affects the run.
 
 use core::time::Duration;
 
-use super::trace::{Cargo, Film, MessageId, NodeSight, ShownVersion};
+use super::trace::{Cargo, MessageId, NodeSight, Recording, ShownVersion};
 use super::world::World;
 use crate::NodeId;
 use crate::base::id::RequestId;
@@ -19,8 +19,8 @@ pub(super) fn call(world: &mut World, id: RequestId, request: &Request) {
         request.kind,
         RequestKind::Scan { .. } | RequestKind::Reshape(_)
     );
-    let film = world.trace.film_mut();
-    if film.is_some_and(|film| film.call(id, &request.key, of_key)) {
+    let recording = world.trace.recording_mut();
+    if recording.is_some_and(|recording| recording.call(id, &request.key, of_key)) {
         look_at_all(world);
     }
 }
@@ -35,14 +35,14 @@ pub(super) fn send(world: &mut World, id: MessageId, from: NodeId, message: &Mes
     };
     if !world
         .trace
-        .film_mut()
-        .is_some_and(|film| film.admits_message(kind))
+        .recording_mut()
+        .is_some_and(|recording| recording.admits_message(kind))
     {
         return;
     }
     let cargo = Lens::on(world, from).map(|lens| lens.cargo(message));
-    if let (Some(cargo), Some(film)) = (cargo, world.trace.film_mut()) {
-        film.load(id, cargo);
+    if let (Some(cargo), Some(recording)) = (cargo, world.trace.recording_mut()) {
+        recording.load(id, cargo);
     }
 }
 
@@ -54,28 +54,28 @@ pub(super) fn look_at_all(world: &mut World) {
 
 /// Records the current state of `node`. A node that is down keeps its last recorded state.
 pub(super) fn look_at(world: &mut World, node: NodeId) {
-    let lens = Lens::on(world, node).filter(|lens| lens.film.has_room_for_sights());
+    let lens = Lens::on(world, node).filter(|lens| lens.recording.has_room_for_sights());
     let (sight, now) = (lens.and_then(|lens| lens.sight()), world.now);
-    if let (Some(sight), Some(film)) = (sight, world.trace.film_mut()) {
-        film.see(now, node, sight);
+    if let (Some(sight), Some(recording)) = (sight, world.trace.recording_mut()) {
+        recording.see(now, node, sight);
     }
 }
 
 /// A read-only view of the simulation from one node, using that node's wall clock.
 struct Lens<'w> {
     world: &'w World,
-    film: &'w Film,
+    recording: &'w Recording,
     node: NodeId,
     wall: Wall,
 }
 
 impl<'w> Lens<'w> {
     fn on(world: &'w World, node: NodeId) -> Option<Self> {
-        let film = world.trace.film()?;
+        let recording = world.trace.recording()?;
         let wall = world.wall(node).ok()?;
         Some(Self {
             world,
-            film,
+            recording,
             node,
             wall,
         })
@@ -86,9 +86,14 @@ impl<'w> Lens<'w> {
         let members = running.detector().view(self.world.now).into_iter();
         let doubted = members.filter(|member| member.liveness != Liveness::Alive);
         Some(NodeSight {
-            holds: match self.film.still_held(self.node) {
+            holds: match self.recording.still_held(self.node) {
                 Some(holds) => holds.to_vec(),
-                None => self.film.keys().iter().map(|key| self.held(key)).collect(),
+                None => self
+                    .recording
+                    .keys()
+                    .iter()
+                    .map(|key| self.held(key))
+                    .collect(),
             },
             hints: running
                 .hint_counts()
@@ -160,7 +165,7 @@ impl<'w> Lens<'w> {
         let versions = contents.carried.map(|carried| match carried {
             CarriedState::Cell(key, cell) => self.versions(key, cell),
             CarriedState::Reply(request, cell) => self.versions(
-                &self.film.key_of(request).cloned().unwrap_or_default(),
+                &self.recording.key_of(request).cloned().unwrap_or_default(),
                 cell,
             ),
             CarriedState::Register(state) => self.register(state),

@@ -2,9 +2,9 @@
 
 use core::time::Duration;
 
-use super::agenda::{Arrival, SimEvent};
 use super::camera;
 use super::counts::FaultKind;
+use super::event_queue::{Arrival, SimEvent};
 use super::network::HeldMessage;
 use super::trace::{EventKind, MessageId, MessagePurpose};
 use super::world::World;
@@ -57,10 +57,10 @@ impl World {
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, epoch: u64, body: Message) {
         let message = MessageId(self.message_next);
         self.message_next += 1;
-        if self.trace.film().is_some() {
+        if self.trace.recording().is_some() {
             camera::send(self, message, from, &body);
         }
-        let purpose = if body.is_upkeep() {
+        let purpose = if body.is_maintenance() {
             MessagePurpose::Upkeep
         } else {
             MessagePurpose::Request
@@ -86,7 +86,7 @@ impl World {
             held_up_ns: flight.held_up_ns,
             is_copy: false,
         };
-        if self.agenda.len() >= WORLD_QUEUE_MAX {
+        if self.event_queue.len() >= WORLD_QUEUE_MAX {
             // An overloaded network drops messages, as a real one does.
             self.unsettled += count(&arrival.body);
             return self.lose(&arrival, FaultKind::QueueFull);
@@ -117,14 +117,14 @@ impl World {
     pub fn delay_message(&mut self, message: MessageId, by: Duration) -> Result<()> {
         for (at, due) in self.intercept(message)? {
             self.counts.one(FaultKind::Hold);
-            self.agenda.push(at.after(by), due);
+            self.event_queue.push(at.after(by), due);
         }
         Ok(())
     }
 
     fn intercept(&mut self, message: MessageId) -> Result<Vec<(Mono, SimEvent)>> {
         let is_it = |due: &SimEvent| matches!(due, SimEvent::Arrive(it) if it.message == message);
-        let taken = self.agenda.take_out(is_it);
+        let taken = self.event_queue.take_out(is_it);
         if taken.is_empty() {
             return Err(Error::invalid(format!(
                 "m{} is not in flight; the player shows which messages are",
@@ -148,7 +148,7 @@ impl World {
     fn let_fly(&mut self, takes_ns: u64, arrival: Arrival) {
         self.unsettled += count(&arrival.body);
         let at = Mono(self.now.0.saturating_add(takes_ns));
-        self.agenda.push(at, SimEvent::Arrive(arrival));
+        self.event_queue.push(at, SimEvent::Arrive(arrival));
     }
 
     /// Handles a message that has reached its destination. Faults are checked again, because they may have changed in
@@ -256,8 +256,8 @@ impl World {
                 return self.lose(arrival, FaultKind::QueueFull);
             }
             SimEvent::Timer { timer, .. } => {
-                if let Some(life) = host.life.as_mut() {
-                    life.timers.wait(*timer);
+                if let Some(process) = host.process.as_mut() {
+                    process.timers.wait(*timer);
                 }
             }
             _ => {}
@@ -288,5 +288,5 @@ impl World {
 
 /// Returns 1 if [`World::settle`] waits for this message, or 0 for a background maintenance message.
 fn count(body: &Message) -> usize {
-    usize::from(!body.is_upkeep())
+    usize::from(!body.is_maintenance())
 }

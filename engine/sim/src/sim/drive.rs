@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use super::agenda::SimEvent;
 use super::camera;
-use super::host::{Applied, DiskEffect, DiskWork, Host, Life};
+use super::event_queue::SimEvent;
+use super::host::{Applied, DiskEffect, DiskWork, Host, HostProcess};
 use super::parts::{DetectorStart, WholeStart};
 use super::timers::Timers;
 use super::trace::EventKind;
@@ -17,8 +17,8 @@ use crate::causal::{Hlc, Stamp, StampClock};
 use crate::membership::{Detector, Off, PhiAccrual, PhiSettings, Swim, SwimSettings};
 use crate::node::{
     AdminCommand, Answer, Boot, Disk, Edit, HintStore, HintWindow, Input, Keyspace, Node, Outbox,
-    Output, OwnNode, Parts, Recovered, Replica, Request, RequestKind, ResolveRead, Shape, StoreOp,
-    StoreResult, Tables, read_topology,
+    Output, OwnNode, Parts, Recovered, Replica, Request, RequestKind, ResolveRead, StoreOp,
+    StoreResult, Tables, TopologyView, read_topology,
 };
 use crate::ring::Placement;
 use crate::{Error, NodeId, Result};
@@ -28,7 +28,7 @@ use crate::{Error, NodeId, Result};
 pub(super) struct OpenedReplica {
     replica: Replica,
     recovered: Recovered,
-    shape: Shape,
+    view: TopologyView,
 }
 
 impl World {
@@ -36,34 +36,38 @@ impl World {
     pub(super) fn open(&mut self, id: NodeId) -> Result<OpenedReplica> {
         let settings = &self.config.settings;
         let founding = match self.own_placement(id) {
-            Some(own) => Shape::founding(own),
+            Some(own) => TopologyView::founding(own),
             None => self.epochs.founding.clone(),
         };
         let placement = Arc::clone(&founding.owners);
         let keys = Keyspace::new(placement, Arc::clone(&settings.tables), settings.mutant);
         let forgets = settings.mutant == Some(Mutant::ReuseDot);
         let host = self.host(id)?;
-        let open = |host: &Host| -> Result<(Replica, Recovered, Shape)> {
+        let open = |host: &Host| -> Result<(Replica, Recovered, TopologyView)> {
             let store = host.open()?;
-            let shape = match read_topology(&store)? {
+            let view = match read_topology(&store)? {
                 Some(topology) => founding.of(topology)?,
                 None => founding.clone(),
             };
-            let (replica, recovered) = Replica::open(store, id, keys.shaped(shape.clone()))?;
-            Ok((replica, recovered, shape))
+            let (replica, recovered) =
+                Replica::open(store, id, keys.with_topology_view(view.clone()))?;
+            Ok((replica, recovered, view))
         };
-        let (mut replica, mut recovered, mut shape) = open(host)?;
-        if recovered.life.is_some_and(|life| life < host.incarnation) {
+        let (mut replica, mut recovered, mut view) = open(host)?;
+        if recovered
+            .life
+            .is_some_and(|stored| stored < host.incarnation)
+        {
             // The disk is a backup from an earlier incarnation and lacks what the node acknowledged since, so treat it
             // as lost.
             drop(replica);
             host.disk.wipe()?;
-            (replica, recovered, shape) = open(host)?;
+            (replica, recovered, view) = open(host)?;
         }
         if !forgets || host.incarnation == 0 {
             host.next_incarnation()?;
         }
-        replica.begin_life(host.incarnation)?;
+        replica.begin_incarnation(host.incarnation)?;
         if host.incarnation == 1 && recovered.content.is_none() {
             recovered.content = Some(replica.format()?);
         }
@@ -74,7 +78,7 @@ impl World {
         Ok(OpenedReplica {
             replica,
             recovered,
-            shape,
+            view,
         })
     }
 
@@ -86,10 +90,10 @@ impl World {
         let (incarnation, now) = (host.incarnation, host.now(now));
         let parts = Parts {
             clock: self.stamp_clock(id, opened.recovered.stamp),
-            detector: self.detector(id, incarnation, &opened.shape),
+            detector: self.detector(id, incarnation, &opened.view),
             reads: self.resolve_read(id),
             hints: self.hint_store(id),
-            whole: self.whole_node(id, incarnation, &opened.shape),
+            whole: self.whole_node(id, incarnation, &opened.view),
         };
         let mut out = Outbox::default();
         let boot = Boot {
@@ -98,11 +102,11 @@ impl World {
             settings,
             parts,
             recovered: opened.recovered,
-            shape: opened.shape,
+            shape: opened.view,
         };
         let node = Node::boot(boot, now, &mut out);
         let host = self.host(id)?;
-        host.life = Some(Box::new(Life {
+        host.process = Some(Box::new(HostProcess {
             node,
             replica: opened.replica,
             timers: Timers::default(),
@@ -134,21 +138,26 @@ impl World {
         own.unwrap_or_else(|| Box::new(HintWindow(window)))
     }
 
-    fn whole_node(&self, node: NodeId, life: u32, shape: &Shape) -> Option<Box<dyn OwnNode>> {
+    fn whole_node(
+        &self,
+        node: NodeId,
+        incarnation: u32,
+        view: &TopologyView,
+    ) -> Option<Box<dyn OwnNode>> {
         let parts = self.config.parts.as_ref()?;
         let tables = &self.config.settings.tables;
         parts.whole_node(&WholeStart {
             node,
-            life,
-            placement: Arc::clone(&shape.owners),
+            life: incarnation,
+            placement: Arc::clone(&view.owners),
             copies: tables.of(&[]).replication,
-            seed: self.seed_of(node, life),
+            seed: self.seed_of(node, incarnation),
         })
     }
 
     /// Derives the random seed for one incarnation of a node.
-    fn seed_of(&self, id: NodeId, life: u32) -> u64 {
-        let of = [id.0.to_le_bytes(), life.to_le_bytes()].concat();
+    fn seed_of(&self, id: NodeId, incarnation: u32) -> u64 {
+        let of = [id.0.to_le_bytes(), incarnation.to_le_bytes()].concat();
         hash64_with(self.config.seed, &of)
     }
 
@@ -157,8 +166,8 @@ impl World {
     }
 
     /// Creates the failure detector for a node's next incarnation.
-    fn detector(&self, id: NodeId, incarnation: u32, shape: &Shape) -> Box<dyn Detector> {
-        let members: Vec<NodeId> = shape
+    fn detector(&self, id: NodeId, incarnation: u32, view: &TopologyView) -> Box<dyn Detector> {
+        let members: Vec<NodeId> = view
             .topology
             .everybody()
             .map(|member| member.node)
@@ -206,8 +215,8 @@ impl World {
         self.config.settings.tables = Arc::clone(tables);
         let nodes: Vec<NodeId> = self.hosts.nodes().collect();
         for node in nodes {
-            if let Some(life) = self.living(node) {
-                life.replica.set_tables(Arc::clone(tables));
+            if let Some(process) = self.process_mut(node) {
+                process.replica.set_tables(Arc::clone(tables));
                 self.input(node, Input::Admin(AdminCommand::Tables(Arc::clone(tables))));
             }
         }
@@ -218,7 +227,7 @@ impl World {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the node doesn't exist, or [`Error::Unavailable`] if it is down.
     pub fn command(&mut self, node: NodeId, command: AdminCommand) -> Result<()> {
-        if self.peek_host(node)?.life.is_none() {
+        if self.peek_host(node)?.process.is_none() {
             return Err(Error::Unavailable {
                 detail: format!("{node} is down; restart it first"),
             });
@@ -233,19 +242,19 @@ impl World {
             return;
         };
         let now = host.now(mono);
-        let Some(life) = host.life.as_mut() else {
+        let Some(process) = host.process.as_mut() else {
             return;
         };
         // All nodes can share one outbox, because a node's outputs are all executed before they cause any new input.
         let mut out = core::mem::take(&mut self.out);
-        life.node.handle(now, input, &mut out);
-        let entered = life.node.epoch() != host.epoch;
+        process.node.handle(now, input, &mut out);
+        let entered = process.node.epoch() != host.epoch;
         self.carry_out(id, &mut out);
         if entered {
             self.notice_epoch(id);
         }
         self.out = out;
-        if self.trace.film().is_some() {
+        if self.trace.recording().is_some() {
             camera::look_at(self, id);
         }
     }
@@ -255,13 +264,13 @@ impl World {
     #[doc(hidden)]
     pub fn begin_take(&mut self, number: usize, keys_max: usize) {
         self.trace
-            .start_film()
+            .start_recording()
             .begin_take(self.now, number, keys_max);
     }
 
     #[doc(hidden)]
     pub fn end_take(&mut self) {
-        self.trace.start_film().end_take(self.now);
+        self.trace.start_recording().end_take(self.now);
         camera::look_at_all(self);
     }
 
@@ -281,27 +290,31 @@ impl World {
 
     fn arm(&mut self, id: NodeId, timer: TimerId, at: Mono) {
         let at = at.max(self.now);
-        let slot = self.agenda.push(at, SimEvent::Timer { node: id, timer });
-        let Some(life) = self.living(id) else {
-            return self.agenda.call_off(slot);
+        let slot = self
+            .event_queue
+            .push(at, SimEvent::Timer { node: id, timer });
+        let Some(process) = self.process_mut(id) else {
+            return self.event_queue.call_off(slot);
         };
-        if let Some(slot) = life.timers.arm(timer, slot) {
-            self.agenda.call_off(slot);
+        if let Some(slot) = process.timers.arm(timer, slot) {
+            self.event_queue.call_off(slot);
         }
     }
 
     fn cancel(&mut self, id: NodeId, timer: TimerId) {
-        let Some(life) = self.living(id) else {
+        let Some(process) = self.process_mut(id) else {
             return;
         };
-        if let Some(Some(slot)) = life.timers.disarm(timer) {
-            self.agenda.call_off(slot);
+        if let Some(Some(slot)) = process.timers.disarm(timer) {
+            self.event_queue.call_off(slot);
         }
     }
 
     /// Fires an expired timer, unless it was canceled.
     pub(super) fn ring(&mut self, id: NodeId, timer: TimerId) {
-        let armed = self.living(id).and_then(|life| life.timers.disarm(timer));
+        let armed = self
+            .process_mut(id)
+            .and_then(|process| process.timers.disarm(timer));
         if armed.is_some() {
             self.input(id, Input::Timer(timer));
         }
@@ -321,7 +334,7 @@ impl World {
                 op,
                 result: StoreResult::Failed(Error::Overloaded { detail }),
             };
-            self.agenda.push(now, refused);
+            self.event_queue.push(now, refused);
             return;
         }
         self.unsettled += usize::from(changes == DiskEffect::Maybe);
@@ -337,7 +350,7 @@ impl World {
                 node: id,
                 incarnation: host.incarnation,
             };
-            self.agenda.push(self.now.after(takes), done);
+            self.event_queue.push(self.now.after(takes), done);
         }
     }
 
@@ -349,11 +362,11 @@ impl World {
         if host.incarnation != incarnation {
             return;
         }
-        let Some(life) = host.life.as_mut() else {
+        let Some(process) = host.process.as_mut() else {
             return;
         };
-        let mut batch = core::mem::take(&mut life.work.batch);
-        self.unsettled -= core::mem::take(&mut life.work.changes_under_way);
+        let mut batch = core::mem::take(&mut process.work.batch);
+        self.unsettled -= core::mem::take(&mut process.work.changes_under_way);
         let changes = batch.iter().filter(|done| done.disk == Disk::Dirty).count();
         let synced = match changes {
             0 => Ok(()),
@@ -361,14 +374,14 @@ impl World {
             _ => host.sync(&mut self.counts),
         };
         if synced.is_ok()
-            && let Some(error) = host.upkeep(changes, &mut self.counts)
+            && let Some(error) = host.maintain(changes, &mut self.counts)
         {
             self.note(&format!("{id}: upkeep of its disk: {error}"));
         }
         if changes > 0
-            && let Some(film) = self.trace.film_mut()
+            && let Some(recording) = self.trace.recording_mut()
         {
-            film.note_change(id);
+            recording.note_change(id);
         }
         for Applied { op, result, disk } in batch.drain(..) {
             let result = match (&synced, disk) {
@@ -382,9 +395,9 @@ impl World {
             };
             self.input(id, Input::Stored(op, result));
         }
-        if let Some(life) = self.living(id) {
-            life.work.batch = batch;
-            life.work.busy = false;
+        if let Some(process) = self.process_mut(id) {
+            process.work.batch = batch;
+            process.work.busy = false;
             self.start_work(id);
         }
     }
@@ -403,9 +416,9 @@ impl World {
         result
     }
 
-    fn living(&mut self, id: NodeId) -> Option<&mut Life> {
+    fn process_mut(&mut self, id: NodeId) -> Option<&mut HostProcess> {
         let host: &mut Host = self.hosts.get_mut(id)?;
-        host.life.as_deref_mut()
+        host.process.as_deref_mut()
     }
 }
 

@@ -9,7 +9,7 @@ use super::world::{World, storage};
 use crate::base::hash::hash64_with;
 use crate::base::limits::NODES_MAX;
 use crate::base::rng::Rng;
-use crate::node::{Node, Shape};
+use crate::node::{Node, TopologyView};
 use crate::ring::{Placement, Topology};
 use crate::{Error, NodeId, Result};
 
@@ -18,8 +18,8 @@ use crate::{Error, NodeId, Result};
 pub(super) struct Epochs {
     documents: BTreeMap<u64, Arc<Topology>>,
     /// The initial topology view that every node starts with.
-    pub(super) founding: Shape,
-    newest: Shape,
+    pub(super) founding: TopologyView,
+    newest: TopologyView,
     /// The number of topology changes that completed.
     moves: u64,
     cancelled: u64,
@@ -29,7 +29,7 @@ pub(super) struct Epochs {
 
 impl Epochs {
     pub(super) fn new(placement: Arc<dyn Placement>) -> Self {
-        let founding = Shape::founding(placement);
+        let founding = TopologyView::founding(placement);
         Self {
             documents: BTreeMap::from([(founding.epoch(), Arc::clone(&founding.topology))]),
             newest: founding.clone(),
@@ -40,35 +40,35 @@ impl Epochs {
         }
     }
 
-    fn entered(&mut self, node: NodeId, shape: &Shape) {
-        let epoch = shape.epoch();
+    fn entered(&mut self, node: NodeId, view: &TopologyView) {
+        let epoch = view.epoch();
         match self.documents.get(&epoch) {
-            Some(known) if *known != shape.topology => {
+            Some(known) if *known != view.topology => {
                 let words = format!(
                     "{node} entered epoch {epoch} with {:?}, where others have {known:?}",
-                    shape.topology
+                    view.topology
                 );
                 self.split.get_or_insert(words);
             }
             Some(_) => {}
             None => {
-                self.documents.insert(epoch, Arc::clone(&shape.topology));
-                self.count_move(&shape.topology);
+                self.documents.insert(epoch, Arc::clone(&view.topology));
+                self.count_move(&view.topology);
             }
         }
         if epoch > self.newest.epoch() {
-            self.newest = shape.clone();
+            self.newest = view.clone();
         }
     }
 
     fn count_move(&mut self, topology: &Topology) {
         let before = self.documents.get(&(topology.epoch - 1));
-        let Some(coming) = before.and_then(|before| before.coming.as_ref()) else {
+        let Some(pending) = before.and_then(|before| before.coming.as_ref()) else {
             return;
         };
         match topology.coming {
             Some(_) => {}
-            None if topology.members == coming.members && topology.copies == coming.copies => {
+            None if topology.members == pending.members && topology.copies == pending.copies => {
                 self.moves += 1;
             }
             None => self.cancelled += 1,
@@ -79,7 +79,7 @@ impl Epochs {
 impl World {
     /// Returns the topology view of the newest epoch that any node has entered.
     #[must_use]
-    pub fn shape(&self) -> &Shape {
+    pub fn topology_view(&self) -> &TopologyView {
         &self.epochs.newest
     }
 
@@ -106,12 +106,12 @@ impl World {
     }
 
     pub(super) fn notice_epoch(&mut self, id: NodeId) {
-        let Some(shape) = self.node(id).map(Node::shape).cloned() else {
+        let Some(view) = self.node(id).map(Node::topology_view).cloned() else {
             return;
         };
-        self.epochs.entered(id, &shape);
+        self.epochs.entered(id, &view);
         if let Some(host) = self.hosts.get_mut(id) {
-            host.epoch = shape.epoch();
+            host.epoch = view.epoch();
         }
     }
 

@@ -2,8 +2,8 @@
 
 use core::time::Duration;
 
-use super::agenda::{AgendaSlot, SimEvent};
 use super::counts::FaultKind;
+use super::event_queue::{EventSlot, SimEvent};
 use super::trace::EventKind;
 use super::world::World;
 use crate::base::id::RequestId;
@@ -21,19 +21,19 @@ impl World {
     /// Returns [`Error::InvalidArgument`] if the node doesn't exist or is already down.
     pub fn kill(&mut self, node: NodeId) -> Result<()> {
         let host = self.host(node)?;
-        let Some(life) = &host.life else {
+        let Some(process) = &host.process else {
             return Err(Error::invalid(format!("{node} is already down")));
         };
-        let changes = life.work.changes();
-        let counted = life.node.stats();
-        let timers: Vec<AgendaSlot> = life.timers.slots().collect();
+        let changes = process.work.changes();
+        let counted = process.node.stats();
+        let timers: Vec<EventSlot> = process.timers.slots().collect();
         let waiting = core::mem::take(&mut host.waiting);
         if let Some(host) = self.hosts.get_mut(node) {
             host.past.add(&counted);
             host.crash(&mut self.counts);
         }
         for slot in timers {
-            self.agenda.call_off(slot);
+            self.event_queue.call_off(slot);
         }
         self.unsettled -= changes;
         self.counts.one(FaultKind::Kill);
@@ -75,7 +75,7 @@ impl World {
     /// Returns [`Error::InvalidArgument`] if the node doesn't exist or is already up. Returns [`Error::Corruption`],
     /// [`Error::Io`] or [`Error::DiskFull`] if its disk can't be read or written, in which case the node stays down.
     pub fn restart(&mut self, node: NodeId) -> Result<()> {
-        if self.host(node)?.life.is_some() {
+        if self.host(node)?.process.is_some() {
             return Err(Error::invalid(format!("{node} is already up")));
         }
         let opened = match self.open(node) {
@@ -104,14 +104,14 @@ impl World {
     pub fn pause(&mut self, node: NodeId, span: Duration) -> Result<()> {
         let until = self.now.after(span);
         let host = self.host(node)?;
-        if host.life.is_none() {
+        if host.process.is_none() {
             return Err(Error::invalid(format!("{node} is down")));
         }
         if span > Duration::from_secs(RUN_SECONDS_MAX) {
             return Err(Error::invalid(format!("pause: at most {RUN_SECONDS_MAX}s")));
         }
         host.paused_until = host.paused_until.max(Some(until));
-        self.agenda.push(until, SimEvent::Resume { node });
+        self.event_queue.push(until, SimEvent::Resume { node });
         self.trace.push(self.now, EventKind::Pause { node, span });
         Ok(())
     }
@@ -126,7 +126,7 @@ impl World {
     /// Returns [`Error::InvalidArgument`] if the node doesn't exist. Also returns any error from deleting the files of
     /// a caller-provided disk, in which case some files may already be gone.
     pub fn wipe(&mut self, node: NodeId) -> Result<()> {
-        if self.host(node)?.life.is_some() {
+        if self.host(node)?.process.is_some() {
             self.kill(node)?;
         }
         self.host(node)?.disk.wipe()?;

@@ -4,9 +4,9 @@ use core::time::Duration;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::agenda::SimEvent;
 use super::clock::MachineClock;
 use super::counts::{FaultCounts, FaultKind};
+use super::event_queue::SimEvent;
 use super::machine_disk::MachineDisk;
 use super::timers::Timers;
 use crate::base::id::OpId;
@@ -27,13 +27,13 @@ const DISK_SYNC_MAX: Duration = Duration::from_micros(300);
 
 /// The number of writes between rounds of flush and compaction. If maintenance falls behind, the store throttles its
 /// writers itself.
-const UPKEEP_EVERY: usize = 16;
+const MAINTENANCE_INTERVAL_WRITES: usize = 16;
 /// The maximum number of flush or compaction steps in one maintenance round.
-const UPKEEP_STEPS_MAX: usize = 4;
+const MAINTENANCE_STEPS_MAX: usize = 4;
 
 /// The in-memory state of one incarnation of a node, which is lost when the node crashes.
 #[derive(Debug)]
-pub(super) struct Life {
+pub(super) struct HostProcess {
     pub(super) node: Node,
     pub(super) replica: Replica,
     pub(super) timers: Timers,
@@ -83,7 +83,7 @@ pub(super) struct Host {
     pub(super) incarnation: u32,
     /// The topology epoch in which the node was last observed.
     pub(super) epoch: u64,
-    pub(super) life: Option<Box<Life>>,
+    pub(super) process: Option<Box<HostProcess>>,
     pub(super) operations: u64,
     /// The statistics accumulated by the node's previous incarnations.
     pub(super) past: Stats,
@@ -93,9 +93,9 @@ pub(super) struct Host {
     pub(super) paused_until: Option<Mono>,
     pub(super) waiting: VecDeque<SimEvent>,
     /// Whether the last round of flush and compaction failed.
-    upkeep_fails: bool,
+    maintenance_failing: bool,
     /// The number of writes since the last round of flush and compaction.
-    upkeep_owed: usize,
+    writes_since_maintenance: usize,
     rng: Rng,
     options: Options,
 }
@@ -106,15 +106,15 @@ impl Host {
             id,
             incarnation: 0,
             epoch: 0,
-            life: None,
+            process: None,
             operations: 0,
             past: Stats::default(),
             clock: MachineClock::default(),
             disk,
             paused_until: None,
             waiting: VecDeque::new(),
-            upkeep_fails: false,
-            upkeep_owed: 0,
+            maintenance_failing: false,
+            writes_since_maintenance: 0,
             rng,
             options,
         }
@@ -157,36 +157,40 @@ impl Host {
     /// Simulates a power failure. Data that was not fsynced may be lost or torn. A batch in progress is treated as
     /// fully written but not yet fsynced.
     pub(super) fn crash(&mut self, counts: &mut FaultCounts) {
-        if let Some(life) = self.life.take()
-            && life.work.batch.iter().any(|done| done.disk == Disk::Dirty)
+        if let Some(process) = self.process.take()
+            && process
+                .work
+                .batch
+                .iter()
+                .any(|done| done.disk == Disk::Dirty)
         {
             self.disk.lose_power();
             // Push the batch's bytes to the disk. The fsync itself fails, and there is no node left to report that to.
-            let _ = life.replica.store().sync();
+            let _ = process.replica.store().sync();
         }
         counts.add(FaultKind::BytesLost, self.disk.crash(&mut self.rng));
         self.paused_until = None;
-        self.upkeep_fails = false;
+        self.maintenance_failing = false;
     }
 
     /// Queues a storage operation for the next batch. Returns false if the queue is full.
     pub(super) fn queue(&mut self, op: OpId, store_op: StoreOp, changes: DiskEffect) -> bool {
-        let Some(life) = self.life.as_mut() else {
+        let Some(process) = self.process.as_mut() else {
             return true;
         };
-        if life.work.queue.len() >= DISK_QUEUE_MAX {
+        if process.work.queue.len() >= DISK_QUEUE_MAX {
             return false;
         }
         self.operations += 1;
-        life.work.changes_queued += usize::from(changes == DiskEffect::Maybe);
-        life.work.queue.push_back((op, store_op));
+        process.work.changes_queued += usize::from(changes == DiskEffect::Maybe);
+        process.work.queue.push_back((op, store_op));
         true
     }
 
     /// Applies all queued operations as one batch, and returns the simulated time until the batch completes. Returns
     /// `None` if the queue is empty or the disk is busy.
     pub(super) fn start_work(&mut self, counts: &mut FaultCounts) -> Option<Duration> {
-        let Life { replica, work, .. } = &mut **self.life.as_mut()?;
+        let HostProcess { replica, work, .. } = &mut **self.process.as_mut()?;
         if work.busy || work.queue.is_empty() {
             return None;
         }
@@ -221,11 +225,11 @@ impl Host {
 
     /// Fsyncs the store when a batch completes, which makes the batch's changes durable.
     pub(super) fn sync(&mut self, counts: &mut FaultCounts) -> Result<()> {
-        let life = self.life.as_mut().ok_or(Error::Closed)?;
+        let process = self.process.as_mut().ok_or(Error::Closed)?;
         if self.disk.lies() {
             counts.one(FaultKind::DiskLie);
         }
-        life.replica.sync().inspect_err(|error| {
+        process.replica.sync().inspect_err(|error| {
             if let Some(kind) = self.disk.blame(error) {
                 counts.one(kind);
             }
@@ -235,27 +239,27 @@ impl Host {
     /// Counts `changes` more writes, and runs flush and compaction once enough have accumulated. Returns an error only
     /// when maintenance first starts to fail. The writes themselves are already durable, so the error must not be
     /// reported as their result.
-    pub(super) fn upkeep(&mut self, changes: usize, counts: &mut FaultCounts) -> Option<Error> {
-        self.upkeep_owed += changes;
-        if self.upkeep_owed < UPKEEP_EVERY {
+    pub(super) fn maintain(&mut self, changes: usize, counts: &mut FaultCounts) -> Option<Error> {
+        self.writes_since_maintenance += changes;
+        if self.writes_since_maintenance < MAINTENANCE_INTERVAL_WRITES {
             return None;
         }
-        self.upkeep_owed = 0;
-        let life = self.life.as_mut()?;
-        for _ in 0..UPKEEP_STEPS_MAX {
-            match life.replica.maintain() {
+        self.writes_since_maintenance = 0;
+        let process = self.process.as_mut()?;
+        for _ in 0..MAINTENANCE_STEPS_MAX {
+            match process.replica.maintain() {
                 Ok(Step::Worked { .. }) => {}
                 Ok(Step::Idle | Step::Busy) => break,
                 Err(error) => {
                     if let Some(kind) = self.disk.blame(&error) {
                         counts.one(kind);
                     }
-                    let is_news = !core::mem::replace(&mut self.upkeep_fails, true);
+                    let is_news = !core::mem::replace(&mut self.maintenance_failing, true);
                     return is_news.then_some(error);
                 }
             }
         }
-        self.upkeep_fails = false;
+        self.maintenance_failing = false;
         None
     }
 }

@@ -20,15 +20,16 @@
 //! [`Post`] provides the simulated network by itself, for nodes implemented outside the engine, such as a learner's
 //! own.
 
-mod agenda;
 mod camera;
 mod clock;
 mod counts;
 mod cuts;
 mod delivery;
+mod deprecated;
 mod disks;
 mod drive;
 mod epochs;
+mod event_queue;
 mod faults;
 mod host;
 mod hosts;

@@ -4,7 +4,7 @@
 //! partitions work as in a [`World`](super::World). The caller is responsible for the nodes themselves, including their
 //! failures.
 
-use super::agenda::Agenda;
+use super::event_queue::EventQueue;
 use super::network::{Network, NetworkConfig};
 use super::trace::Lost;
 use crate::base::rng::Rng;
@@ -15,7 +15,7 @@ use crate::{NodeId, Result};
 #[derive(Debug)]
 pub struct Post<M> {
     network: Network,
-    agenda: Agenda<Posted<M>>,
+    event_queue: EventQueue<Posted<M>>,
 }
 
 /// A message that has been delivered or lost.
@@ -40,7 +40,7 @@ impl<M: Clone> Post<M> {
         config.check()?;
         Ok(Self {
             network: Network::new(config, rng),
-            agenda: Agenda::default(),
+            event_queue: EventQueue::default(),
         })
     }
 
@@ -54,10 +54,10 @@ impl<M: Clone> Post<M> {
             lost: flight.lost.map(Lost::from),
         };
         if let Some(copy_ns) = flight.copy_ns {
-            self.agenda
+            self.event_queue
                 .push(Mono(at.0.saturating_add(copy_ns)), posted.clone());
         }
-        self.agenda
+        self.event_queue
             .push(Mono(at.0.saturating_add(flight.takes_ns)), posted);
     }
 
@@ -70,18 +70,18 @@ impl<M: Clone> Post<M> {
             body,
             lost: None,
         };
-        self.agenda.push(at, posted);
+        self.event_queue.push(at, posted);
     }
 
     /// Returns the time of the next delivery or loss, or `None` if nothing is in flight.
     pub fn next_at(&mut self) -> Option<Mono> {
-        self.agenda.next_at()
+        self.event_queue.next_at()
     }
 
     /// Removes and returns the next message with its arrival time. The message is marked as lost if its link is
     /// partitioned by then.
     pub fn arrive(&mut self) -> Option<(Mono, Posted<M>)> {
-        let (at, mut posted) = self.agenda.pop()?;
+        let (at, mut posted) = self.event_queue.pop()?;
         let cut = self.network.reach.cut(posted.from, posted.to);
         posted.lost = posted.lost.or(cut.map(Lost::from));
         Some((at, posted))

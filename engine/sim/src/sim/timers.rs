@@ -2,17 +2,17 @@
 
 use std::collections::VecDeque;
 
-use super::agenda::AgendaSlot;
+use super::event_queue::EventSlot;
 use crate::base::id::TimerId;
 
 /// A node's armed timers, sorted by id. Ids increase and most timers have similar durations, so insertions happen at
 /// the back and removals near the front. Both are cheap in a deque.
 #[derive(Debug, Default)]
-pub(super) struct Timers(VecDeque<(TimerId, Option<AgendaSlot>)>);
+pub(super) struct Timers(VecDeque<(TimerId, Option<EventSlot>)>);
 
 impl Timers {
     /// Registers a timer at `slot`. If a timer with the same id was already armed, returns its slot.
-    pub(super) fn arm(&mut self, timer: TimerId, slot: AgendaSlot) -> Option<AgendaSlot> {
+    pub(super) fn arm(&mut self, timer: TimerId, slot: EventSlot) -> Option<EventSlot> {
         if self.0.back().is_none_or(|(last, _)| *last < timer) {
             self.0.push_back((timer, Some(slot)));
             return None;
@@ -28,7 +28,7 @@ impl Timers {
 
     /// Removes a timer that fired or was canceled. Returns `None` if the timer was not armed. Otherwise returns its
     /// slot, which is itself `None` if the timer already left the event queue.
-    pub(super) fn disarm(&mut self, timer: TimerId) -> Option<Option<AgendaSlot>> {
+    pub(super) fn disarm(&mut self, timer: TimerId) -> Option<Option<EventSlot>> {
         let place = self.find(timer).ok()?;
         self.0.remove(place).map(|(_, slot)| slot)
     }
@@ -42,7 +42,7 @@ impl Timers {
     }
 
     /// Returns the slots of all timers that are still in the event queue.
-    pub(super) fn slots(&self) -> impl Iterator<Item = AgendaSlot> + '_ {
+    pub(super) fn slots(&self) -> impl Iterator<Item = EventSlot> + '_ {
         self.0.iter().filter_map(|(_, slot)| *slot)
     }
 

@@ -4,11 +4,11 @@ use core::time::Duration;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::agenda::{Agenda, SimEvent};
 use super::camera;
 use super::counts::FaultCounts;
 use super::drive::{asked_digest, told_digest};
 use super::epochs::Epochs;
+use super::event_queue::{EventQueue, SimEvent};
 use super::host::Host;
 use super::hosts::Hosts;
 use super::machine_disk::MachineDisk;
@@ -23,8 +23,8 @@ use crate::base::time::Mono;
 use crate::causal::Cell;
 use crate::membership::Health;
 use crate::node::{
-    Acceptor, Answer, Node, Outbox, Request, Settings, Stats, read_acceptor, read_cell, read_floor,
-    scan_acceptors, scan_cells,
+    Acceptor, Answer, Node, Outbox, Request, Settings, Stats, read_acceptor, read_cell,
+    read_low_water_mark, scan_acceptors, scan_cells,
 };
 use crate::ring::Placement;
 use crate::storage::Options;
@@ -105,7 +105,7 @@ pub struct World {
     steps: u64,
     pub(super) hosts: Hosts,
     pub(super) network: Network,
-    pub(super) agenda: Agenda,
+    pub(super) event_queue: EventQueue,
     pub(super) message_next: u64,
     request_next: u64,
     pub(super) outstanding: BTreeMap<RequestId, Outstanding>,
@@ -167,7 +167,7 @@ impl World {
             steps: 0,
             hosts: Hosts::new(hosts),
             network,
-            agenda: Agenda::default(),
+            event_queue: EventQueue::default(),
             message_next: 0,
             request_next: 0,
             outstanding: BTreeMap::new(),
@@ -200,7 +200,9 @@ impl World {
     /// Returns whether `node` is up.
     #[must_use]
     pub fn is_up(&self, node: NodeId) -> bool {
-        self.hosts.get(node).is_some_and(|host| host.life.is_some())
+        self.hosts
+            .get(node)
+            .is_some_and(|host| host.process.is_some())
     }
 
     /// Returns the number of storage operations that a node has run across all its incarnations, which measures its
@@ -220,7 +222,7 @@ impl World {
     #[must_use]
     pub fn pending(&self) -> usize {
         let waiting: usize = self.hosts.iter().map(|host| host.waiting.len()).sum();
-        self.agenda.len() + self.network.holds.len() + waiting
+        self.event_queue.len() + self.network.holds.len() + waiting
     }
 
     /// Sets whether the trace stores its events from now on.
@@ -273,7 +275,7 @@ impl World {
         self.running()?;
         self.in_time(self.now.after(request.timeout))?;
         let host = self.peek_host(node)?;
-        if host.life.is_none() {
+        if host.process.is_none() {
             return Err(Error::Unavailable {
                 detail: format!("{node} is down; ask another node"),
             });
@@ -325,7 +327,7 @@ impl World {
     pub fn step(&mut self) -> Result<bool> {
         self.steps += 1;
         self.config.stop.check_at(self.steps)?;
-        let Some((at, due)) = self.agenda.pop() else {
+        let Some((at, due)) = self.event_queue.pop() else {
             return Ok(false);
         };
         assert!(at >= self.now, "time goes forward");
@@ -336,7 +338,7 @@ impl World {
 
     /// Returns the time of the next scheduled event, if any.
     pub(crate) fn next_at(&mut self) -> Option<Mono> {
-        self.agenda.next_at()
+        self.event_queue.next_at()
     }
 
     pub(crate) fn is_settled(&self) -> bool {
@@ -369,7 +371,7 @@ impl World {
     /// without processing any event, if `until` exceeds [`TIME_SECONDS_MAX`].
     pub fn run_until(&mut self, until: Mono) -> Result<()> {
         self.in_time(until)?;
-        while self.agenda.next_at().is_some_and(|at| at <= until) {
+        while self.event_queue.next_at().is_some_and(|at| at <= until) {
             self.step()?;
         }
         self.now = self.now.max(until);
@@ -402,8 +404,8 @@ impl World {
     /// read.
     pub fn cells(&self, node: NodeId) -> Result<Vec<(bytes::Bytes, Cell)>> {
         let host = self.peek_host(node)?;
-        Ok(match &host.life {
-            Some(life) => life.replica.cells()?,
+        Ok(match &host.process {
+            Some(process) => process.replica.cells()?,
             None => scan_cells(&host.look()?)?,
         })
     }
@@ -414,8 +416,8 @@ impl World {
     /// Returns the same errors as [`World::cells`].
     pub fn cell(&self, node: NodeId, key: &[u8]) -> Result<Cell> {
         let host = self.peek_host(node)?;
-        match &host.life {
-            Some(life) => life.replica.cell(key),
+        match &host.process {
+            Some(process) => process.replica.cell(key),
             None => read_cell(&host.look()?, key),
         }
     }
@@ -426,8 +428,8 @@ impl World {
     /// Returns the same errors as [`World::cells`].
     pub fn acceptors(&self, node: NodeId) -> Result<Vec<(bytes::Bytes, Acceptor)>> {
         let host = self.peek_host(node)?;
-        match &host.life {
-            Some(life) => scan_acceptors(life.replica.store()),
+        match &host.process {
+            Some(process) => scan_acceptors(process.replica.store()),
             None => scan_acceptors(&host.look()?),
         }
     }
@@ -438,13 +440,15 @@ impl World {
     /// Returns the same errors as [`World::cells`].
     pub fn acceptor(&self, node: NodeId, key: &[u8]) -> Result<Acceptor> {
         let host = self.peek_host(node)?;
-        match &host.life {
-            Some(life) => {
-                read_acceptor(life.replica.store(), key, read_floor(life.replica.store())?)
-            }
+        match &host.process {
+            Some(process) => read_acceptor(
+                process.replica.store(),
+                key,
+                read_low_water_mark(process.replica.store())?,
+            ),
             None => {
                 let store = host.look()?;
-                read_acceptor(&store, key, read_floor(&store)?)
+                read_acceptor(&store, key, read_low_water_mark(&store)?)
             }
         }
     }
@@ -452,7 +456,7 @@ impl World {
     /// Returns a running node for inspection, or `None` if it is down or doesn't exist.
     #[must_use]
     pub fn node(&self, node: NodeId) -> Option<&Node> {
-        Some(&self.hosts.get(node)?.life.as_ref()?.node)
+        Some(&self.hosts.get(node)?.process.as_ref()?.node)
     }
 
     /// Returns a node's statistics, summed over all its incarnations.
@@ -462,8 +466,8 @@ impl World {
             return Stats::default();
         };
         let mut stats = host.past.clone();
-        if let Some(life) = &host.life {
-            stats.add(&life.node.stats());
+        if let Some(process) = &host.process {
+            stats.add(&process.node.stats());
         }
         stats
     }
@@ -479,14 +483,14 @@ impl World {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the node doesn't exist, or [`Error::Unavailable`] if it is down.
     pub fn tree_roots(&self, node: NodeId) -> Result<Vec<(Vec<NodeId>, u64)>> {
-        let life = self
+        let process = self
             .peek_host(node)?
-            .life
+            .process
             .as_ref()
             .ok_or_else(|| Error::Unavailable {
                 detail: format!("{node} is down, so its Merkle trees are unavailable"),
             })?;
-        let roots = life.replica.forest().roots();
+        let roots = process.replica.merkle_trees().roots();
         Ok(roots
             .into_iter()
             .map(|(group, root)| (group.nodes().to_vec(), root))

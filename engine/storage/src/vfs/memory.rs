@@ -55,7 +55,7 @@ pub struct MemoryDisk {
     device: Arc<Device>,
     /// The disk generation in which this subdirectory handle was opened; a crash or wipe invalidates it. It is `None`
     /// for the root directory, whose handles stay valid.
-    life: Option<u64>,
+    generation: Option<u64>,
 }
 
 /// Whether a simulated fsync that reports success actually makes data durable.
@@ -97,7 +97,7 @@ impl MemoryDisk {
         Self {
             folder: SharedFolder::default(),
             device: Arc::new(Device::new(bytes)),
-            life: None,
+            generation: None,
         }
     }
 
@@ -122,7 +122,7 @@ impl MemoryDisk {
     /// All locks are released, and existing file and subdirectory handles return [`Error::Closed`] from then on.
     pub fn crash_with(&self, crash: Crash, rng: &mut Rng) {
         let mut folder = lock(&self.folder);
-        self.device.end_life();
+        self.device.next_generation();
         let mut aftermath = crash::Aftermath::new(crash, rng);
         let after = aftermath.of(&mut folder);
         self.device.set_used_bytes(aftermath.bytes());
@@ -133,7 +133,7 @@ impl MemoryDisk {
     /// [`Error::Closed`] from then on.
     pub fn wipe(&self) {
         let mut folder = lock(&self.folder);
-        self.device.end_life();
+        self.device.next_generation();
         self.device.set_used_bytes(0);
         *folder = MemoryFolder::default();
     }
@@ -192,7 +192,10 @@ impl MemoryDisk {
 
     fn with<T>(&self, act: impl FnOnce(&mut MemoryFolder) -> Result<T>) -> Result<T> {
         let mut folder = lock(&self.folder);
-        if self.life.is_some_and(|life| life != self.device.life()) {
+        if self
+            .generation
+            .is_some_and(|generation| generation != self.device.generation())
+        {
             return Err(Error::Closed);
         }
         act(&mut folder)
@@ -204,7 +207,7 @@ impl MemoryDisk {
             Ok(Self {
                 folder: folder.inner(name, &self.device)?,
                 device: Arc::clone(&self.device),
-                life: Some(self.device.life()),
+                generation: Some(self.device.generation()),
             })
         })
     }
@@ -219,8 +222,8 @@ impl Vfs for MemoryDisk {
             }
             let file = Arc::clone(folder.file(name)?);
             let device = Arc::clone(&self.device);
-            let life = device.life();
-            let file: Box<dyn File> = Box::new(MemoryFile::new(name, file, device, life));
+            let generation = device.generation();
+            let file: Box<dyn File> = Box::new(MemoryFile::new(name, file, device, generation));
             Ok(file)
         })
     }

@@ -14,8 +14,8 @@ pub(super) const CHECKS: Checks = Checks {
     fits,
     properties: properties! {
         rule "When several writers expect the same version, only one succeeds": 60 of race => one_winner;
-        rule "A key never reuses a version number": 60 of life => grows;
-        engine "The results match the conditional writes in Kvorum's engine": 80 of life => same;
+        rule "A key never reuses a version number": 60 of random_steps => grows;
+        engine "The results match the conditional writes in Kvorum's engine": 80 of random_steps => same;
     },
     adapters: None,
 };
@@ -82,7 +82,7 @@ fn race(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-fn life(rng: &mut Rng) -> Vec<Step> {
+fn random_steps(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     for _ in 0..rng.between(4, 14) {
         let key = KEYS[rng.index(8).saturating_sub(5)];

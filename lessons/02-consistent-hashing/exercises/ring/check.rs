@@ -15,10 +15,10 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,
     properties: properties! {
-        rule "A list has n distinct nodes, or all nodes if there are fewer": 40 of life => distinct;
+        rule "A list has n distinct nodes, or all nodes if there are fewer": 40 of random_steps => distinct;
         rule "When a node joins or leaves, only its own keys move": 40 of change => stays;
-        rule "A list repeats a zone only after it has used every zone": 40 of life => spread;
-        engine "Every list matches the ring in Kvorum's engine": 100 of life => same;
+        rule "A list repeats a zone only after it has used every zone": 40 of random_steps => spread;
+        engine "Every list matches the ring in Kvorum's engine": 100 of random_steps => same;
     },
     adapters: None,
 };
@@ -199,7 +199,7 @@ fn ask(rng: &mut Rng, steps: &mut Vec<Step>) {
 }
 
 /// Generates a random mix of joins, leaves and key lookups.
-fn life(rng: &mut Rng) -> Vec<Step> {
+fn random_steps(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     for _ in 0..rng.between(1, 5) {
         join(rng, &mut steps);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use kvorum::ring::{Member, Placement, Rendezvous};
-use kvorum::script::torture::Ordeal;
+use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
 use kvorum::{NodeId, Result};
 
@@ -13,7 +13,7 @@ use crate::{Object, Part, Stage, Step, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster that uses your ring works correctly as nodes join and leave",
-    ordeal: Ordeal {
+    ordeal: FaultProfile {
         settings: "zones=3",
         steps: 30,
         kills: true,

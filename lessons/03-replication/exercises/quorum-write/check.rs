@@ -138,14 +138,14 @@ fn examples() -> Vec<Example> {
 // Generators for random test cases.
 
 fn well(rng: &mut Rng) -> Vec<Step> {
-    life(rng, 0.0)
+    random_steps(rng, 0.0)
 }
 
 fn ill(rng: &mut Rng) -> Vec<Step> {
-    life(rng, 0.6)
+    random_steps(rng, 0.6)
 }
 
-fn life(rng: &mut Rng, ill: f64) -> Vec<Step> {
+fn random_steps(rng: &mut Rng, ill: f64) -> Vec<Step> {
     let mut left: Vec<i128> = (1..=AWAY_MS_MAX).collect();
     let names = ["n1", "n2", "n3", "n4", "n5"];
     let count = 1 + rng.index(REPLICAS_MAX);

@@ -7,14 +7,14 @@ use kvorum::NodeId;
 use kvorum::base::id::Nodes;
 use kvorum::causal::{Cell, Stamp};
 use kvorum::node::ResolveRead;
-use kvorum::script::torture::Ordeal;
+use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
 
 use crate::{Object, Part, Value, Wrong, call, record};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster that uses your read plans never loses a write",
-    ordeal: Ordeal {
+    ordeal: FaultProfile {
         settings: "conflict=lww readrepair=blocking digests=off",
         steps: 40,
         kills: true,

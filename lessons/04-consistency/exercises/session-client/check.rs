@@ -247,10 +247,10 @@ fn first(done: &[Done]) -> Result<(), Wrong> {
             ))),
         };
     }
-    let floor = cluster.seen.get(key).map_or(0, |seen| seen.0);
+    let version_min = cluster.seen.get(key).map_or(0, |seen| seen.0);
     let found = answering
         .map(|place| cluster.holds(place, key))
-        .find(|held| held.version >= floor);
+        .find(|held| held.version >= version_min);
     let expected = found.map_or(UNAVAILABLE.into(), |held| Value::from(held.value));
     match expected == *answer {
         true => Ok(()),

@@ -4,7 +4,7 @@
 use std::sync::{Arc, Mutex, PoisonError};
 
 use kvorum::NodeId;
-use kvorum::script::torture::Ordeal;
+use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
 use kvorum::storage::Options;
 use kvorum::storage::table::FilterChoice;
@@ -14,7 +14,7 @@ use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster that uses your filters loses no writes",
-    ordeal: Ordeal {
+    ordeal: FaultProfile {
         settings: "",
         steps: 50,
         kills: true,

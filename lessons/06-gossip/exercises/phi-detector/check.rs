@@ -19,7 +19,7 @@ pub(super) const CHECKS: Checks = Checks {
             60 of silences => grows;
         rule "The peer is convicted when phi reaches 8":
             60 of silences => convicts_at_the_threshold;
-        engine "The results match the engine's detector": 150 of life => same;
+        engine "The results match the engine's detector": 150 of random_steps => same;
     },
     adapters: None,
 };
@@ -75,7 +75,7 @@ fn fits(steps: &[Step]) -> bool {
 // Generators for random test cases.
 
 /// Generates heartbeats at a random typical interval, with occasional bursts and long outages.
-fn life(rng: &mut Rng) -> Vec<Step> {
+fn random_steps(rng: &mut Rng) -> Vec<Step> {
     let usual_ms = [300, 1_000, 2_500, 6_000][rng.index(4)];
     let mut now_ms = rng.below(5_000);
     let mut steps = vec![call!("new", now_ms, rng.between(1, WINDOW_MAX))];

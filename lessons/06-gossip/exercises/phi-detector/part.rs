@@ -11,14 +11,14 @@ use kvorum::membership::{
     Change, Detector, Envelope, Gossip, Health, Heartbeat, Liveness, MemberView, PhiAccrual,
     PhiSettings,
 };
-use kvorum::script::torture::Ordeal;
+use kvorum::script::torture::FaultProfile;
 use kvorum::sim::{DetectorStart, OwnParts};
 
 use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster with your detectors sees failures and recoveries",
-    ordeal: Ordeal {
+    ordeal: FaultProfile {
         settings: "detector=phi",
         steps: 20,
         kills: true,

@@ -22,7 +22,7 @@ const LOSS_PERCENT_MAX: u64 = 10;
 /// The maximum length of a test case, in protocol periods.
 const PERIODS_MAX: u64 = 60;
 /// The suspicion timeout: the number of protocol periods that a suspect has to refute the suspicion.
-const PATIENCE: u64 = 8;
+const SUSPICION_PERIODS: u64 = 8;
 /// The longest pause after which a suspect can still refute in time, in protocol periods.
 const PAUSE_MAX: u64 = 3;
 /// The number of protocol periods allowed for news of a failure to reach every node. It usually takes one or two.
@@ -147,7 +147,7 @@ fn a_split(rng: &mut Rng) -> Vec<Step> {
 /// pings the failed member by the end of its next round, suspects it one period later, and then waits for the suspicion
 /// timeout. The result includes two periods of slack.
 fn found_after(size: u64) -> u64 {
-    2 * (size - 1) + PATIENCE + 4
+    2 * (size - 1) + SUSPICION_PERIODS + 4
 }
 
 /// A change in the status that `observer` assigns to `member`.
@@ -272,7 +272,7 @@ fn found_in_time(done: &[Done]) -> Result<(), Wrong> {
             return Err(Wrong::rule(format!(
                 "{stopped} stopped in period {at}. In period {due}, {observer} {what}. A node must ping every other \
                  member once per round. A member that doesn't respond becomes suspect at the end of the period, and \
-                 dead {PATIENCE} periods later."
+                 dead {SUSPICION_PERIODS} periods later."
             )));
         }
     }
@@ -337,7 +337,7 @@ fn spares_the_living(done: &[Done]) -> Result<(), Wrong> {
         None => "was healthy the whole time".to_owned(),
     };
     Err(Wrong::rule(format!(
-        "{} marked {} as dead in period {}, but that node {what}. A suspect has {PATIENCE} periods to refute the \
+        "{} marked {} as dead in period {}, but that node {what}. A suspect has {SUSPICION_PERIODS} periods to refute the \
          suspicion, and it learns about the suspicion from the nodes that ping it.",
         wrong.observer, wrong.member, wrong.period
     )))

@@ -15,7 +15,7 @@ pub(super) const CHECKS: Checks = Checks {
     properties: properties! {
         rule "A value can be read right after it is written": 40 of puts => written;
         rule "Two cells are identical after they sync in both directions": 80 of met => agreed;
-        engine "The results match the engine's cells": 200 of life => same;
+        engine "The results match the engine's cells": 200 of random_steps => same;
     },
     adapters: None,
 };
@@ -154,7 +154,7 @@ fn met(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-fn life(rng: &mut Rng) -> Vec<Step> {
+fn random_steps(rng: &mut Rng) -> Vec<Step> {
     let mut steps = changes(rng, 3);
     let on = rng.between(1, 3);
     steps.push(sync(other(rng, on, 3), on));

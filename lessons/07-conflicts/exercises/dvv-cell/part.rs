@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use kvorum::causal::{Actor, Causality, Cell, Dot, KeepSiblings, Standing, VersionVector};
-use kvorum::script::torture::Ordeal;
+use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
 
 use super::super::vectors::Vector;
@@ -22,7 +22,7 @@ use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster with your cells never loses or resurrects a write",
-    ordeal: Ordeal {
+    ordeal: FaultProfile {
         settings: "",
         steps: 40,
         kills: true,

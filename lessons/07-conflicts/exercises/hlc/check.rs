@@ -15,9 +15,9 @@ pub(super) const CHECKS: Checks = Checks {
     fits,
     properties: properties! {
         rule "Each timestamp is higher than all earlier and received timestamps":
-            100 of life => ascends;
-        rule "No timestamp is ahead of the latest time that the clock has seen": 100 of life => bounded;
-        engine "The timestamps match the engine's clock": 100 of life => same;
+            100 of random_steps => ascends;
+        rule "No timestamp is ahead of the latest time that the clock has seen": 100 of random_steps => bounded;
+        engine "The timestamps match the engine's clock": 100 of random_steps => same;
     },
     adapters: None,
 };
@@ -66,7 +66,7 @@ fn fits(steps: &[Step]) -> bool {
 
 /// Generates calls with small clock skew, so that equal times are common, and with an occasional remote clock that is
 /// far ahead.
-fn life(rng: &mut Rng) -> Vec<Step> {
+fn random_steps(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     let mut wall_ms = rng.between(10, 2_000);
     for _ in 0..rng.between(2, 12) {

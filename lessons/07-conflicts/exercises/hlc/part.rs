@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use kvorum::base::time::Wall;
 use kvorum::causal::{Stamp, StampClock};
-use kvorum::script::torture::Ordeal;
+use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
 use kvorum::{Error, NodeId, Result};
 
@@ -14,7 +14,7 @@ use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster with your clocks loses no writes to clock skew",
-    ordeal: Ordeal {
+    ordeal: FaultProfile {
         settings: "conflict=lww",
         steps: 50,
         kills: true,

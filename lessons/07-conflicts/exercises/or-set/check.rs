@@ -17,7 +17,7 @@ pub(super) const CHECKS: Checks = Checks {
         rule "A merge doesn't change the other replica":
             40 of asked_before_and_after => untouched;
         rule "Two replicas have the same elements after merging in both directions": 60 of met => agreed;
-        engine "The elements on every replica match the engine's OR-Set": 150 of life => same;
+        engine "The elements on every replica match the engine's OR-Set": 150 of random_steps => same;
     },
     adapters: None,
 };
@@ -126,7 +126,7 @@ fn met(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-fn life(rng: &mut Rng) -> Vec<Step> {
+fn random_steps(rng: &mut Rng) -> Vec<Step> {
     let mut steps = changes(rng, 3, 0.4);
     steps.extend((1..=3).map(|on| call!("elements").on(on)));
     steps

@@ -180,16 +180,16 @@ fn fits(steps: &[Step]) -> bool {
 // Generators for random test cases.
 
 fn short_outage(rng: &mut Rng) -> Vec<Step> {
-    life(rng, 100, 6)
+    random_steps(rng, 100, 6)
 }
 
 fn long_outage(rng: &mut Rng) -> Vec<Step> {
     let window = rng.between(5, 30);
-    life(rng, window, 12)
+    random_steps(rng, window, 12)
 }
 
 /// Generates a random mix of new hints, replays and delivery confirmations. A hint may be confirmed more than once.
-fn life(rng: &mut Rng, window: u64, pause_max: u64) -> Vec<Step> {
+fn random_steps(rng: &mut Rng, window: u64, pause_max: u64) -> Vec<Step> {
     let mut steps = vec![call!("new", window)];
     let (mut now, mut listed) = (0, Vec::new());
     for _ in 0..14 {

@@ -8,14 +8,14 @@ use kvorum::NodeId;
 use kvorum::base::time::Wall;
 use kvorum::causal::Cell;
 use kvorum::node::{Hint, HintStore};
-use kvorum::script::torture::Ordeal;
+use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
 
 use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "In a five-node cluster, your hint store delivers every write that a replica missed",
-    ordeal: Ordeal {
+    ordeal: FaultProfile {
         settings: "repair=off readrepair=off purge=off",
         steps: 30,
         kills: false,

@@ -10,14 +10,14 @@ use std::sync::Arc;
 
 use kvorum::NodeId;
 use kvorum::node::{DiffRows, PlaceByPlace, TreeRow};
-use kvorum::script::torture::Ordeal;
+use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
 
 use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
     name: "A five-node cluster that uses your Merkle trees converges with little repair traffic",
-    ordeal: Ordeal {
+    ordeal: FaultProfile {
         settings: "hints=off readrepair=off repair=500ms",
         steps: 30,
         kills: true,

@@ -16,9 +16,9 @@ pub(super) const CHECKS: Checks = Checks {
         rule "A second repair finds nothing to send": 60 of repaired_twice => settled;
         rule "Only the leaves that differ are read, once each": 40 of counted => few;
         engine "Every replica has the same values as the reference implementation":
-            200 of life => same_values;
+            200 of random_steps => same_values;
         engine "The repair counts each version that one replica was missing":
-            60 of life => same_count;
+            60 of random_steps => same_count;
     },
     adapters: None,
 };
@@ -174,7 +174,7 @@ fn counted(rng: &mut Rng) -> Vec<Step> {
 }
 
 /// Generates random operations, and reads the most recently written key from both replicas after each repair.
-fn life(rng: &mut Rng) -> Vec<Step> {
+fn random_steps(rng: &mut Rng) -> Vec<Step> {
     let grace = short(rng);
     let (changes, _) = changes(rng, 3, grace);
     let mut steps: Vec<Step> = Vec::new();

@@ -11,10 +11,10 @@ pub(super) const CHECKS: Checks = Checks {
     fits,
     properties: properties! {
         rule "A value is visible until it expires, and never afterward":
-            100 of life => lives_as_long_as_said;
+            100 of random_steps => lives_as_long_as_said;
         rule "A sweep that does not use its whole budget leaves no expired entries":
             100 of sweeps => sweeps_clean;
-        engine "Every result matches Kvorum's own cache": 150 of life => same;
+        engine "Every result matches Kvorum's own cache": 150 of random_steps => same;
     },
     adapters: None,
 };
@@ -179,7 +179,7 @@ impl<'a> Story<'a> {
     }
 }
 
-fn life(rng: &mut Rng) -> Vec<Step> {
+fn random_steps(rng: &mut Rng) -> Vec<Step> {
     let mut story = Story::new(rng);
     for _ in 0..25 {
         story.wait();

@@ -7,7 +7,7 @@ use kvorum::NodeId;
 use kvorum::base::rng::Rng;
 use kvorum::sim::{ClockFault, Delay, NetworkConfig};
 
-use crate::whole::{Act, Asked, Ordeal, Scene, Stage, USUAL};
+use crate::whole::{Act, Asked, NodeFaultProfile, Scene, Stage, USUAL};
 use crate::{Checks, Layer, Value, adapters, call};
 
 pub(super) const CHECKS: Checks = Checks {
@@ -17,7 +17,7 @@ pub(super) const CHECKS: Checks = Checks {
     adapters: adapters!(),
 };
 
-pub(super) const ORDEAL: Ordeal = Ordeal {
+pub(super) const FAULT_PROFILE: NodeFaultProfile = NodeFaultProfile {
     stages: &[
         Stage {
             name: "A single node stores a cart",

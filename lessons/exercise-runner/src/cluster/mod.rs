@@ -15,7 +15,7 @@ mod trial;
 
 use std::sync::Arc;
 
-use kvorum::script::torture::Ordeal;
+use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
 
 pub use object::{Object, Stage};
@@ -28,7 +28,7 @@ pub struct Part {
     /// The property being tested, as a sentence without a final period.
     pub name: &'static str,
     /// The cluster settings and the kinds of faults to inject.
-    pub ordeal: Ordeal,
+    pub ordeal: FaultProfile,
     /// Extra script lines that run after all faults have ended, to check guarantees specific to this component.
     pub then: &'static [&'static str],
     /// The number of random scenarios to run.

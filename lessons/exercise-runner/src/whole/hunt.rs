@@ -23,7 +23,7 @@ pub fn first_broken(
     seeds: impl IntoIterator<Item = u64>,
     go_on: &mut dyn FnMut() -> bool,
 ) -> Result<Option<(u64, Checked)>, ExerciseError> {
-    let Some(ordeal) = &exercise.ordeal else {
+    let Some(profile) = &exercise.ordeal else {
         return Ok(None);
     };
     let has_network = |stage: &&Stage| stage.layer == Layer::Cluster;
@@ -31,9 +31,9 @@ pub fn first_broken(
     let mut failure = Trial::new(exercise, harness, file, Reader::Learner, quiet)?.load(file)?;
     for seed in seeds {
         let mut trial = Trial::new(exercise, harness, file, Reader::Learner, quiet)?;
-        for stage in ordeal.stages.iter().filter(has_network) {
+        for stage in profile.stages.iter().filter(has_network) {
             if failure.is_none() {
-                failure = trial.stage(ordeal, stage, seed, 1)?;
+                failure = trial.stage(profile, stage, seed, 1)?;
             }
         }
         if failure.is_some() {

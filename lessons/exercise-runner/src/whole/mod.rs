@@ -1,8 +1,8 @@
 //! Tests for exercises in which the learner implements a whole node. Several nodes run on a simulated network, and the
 //! responses to clients are checked for consistency.
 //!
-//! An [`Ordeal`] generates random [`Scene`]s for each stage, and the simulator runs them. The first scene that violates
-//! a rule is shrunk and shown as a script.
+//! A [`NodeFaultProfile`] generates random [`Scene`]s for each stage, and the simulator runs them. The first scene that
+//! violates a rule is shrunk and shown as a script.
 
 mod history;
 mod hunt;
@@ -24,7 +24,7 @@ pub use world::USUAL;
 /// The test suite for a whole-node exercise. The exercise's adapter must define `new`, `run`, `done` and `held`, as the
 /// adapter of `tiny-dynamo` does.
 #[derive(Clone, Copy, Debug)]
-pub struct Ordeal {
+pub struct NodeFaultProfile {
     /// The test stages, in order of increasing difficulty.
     pub stages: &'static [Stage],
     /// Validates the response at the given index against the history so far, and returns a short explanation if it is
@@ -51,3 +51,7 @@ impl Stage {
         Rng::from_seed(hash64_with(seed, self.name.as_bytes()))
     }
 }
+
+/// The old name of [`NodeFaultProfile`].
+#[deprecated(since = "0.2.0", note = "renamed to `NodeFaultProfile`")]
+pub type Ordeal = NodeFaultProfile;

@@ -13,7 +13,7 @@ use kvorum::base::shrink::leave_out;
 use kvorum::base::time::Mono;
 use kvorum::sim::trace::Trace;
 
-use super::Ordeal;
+use super::NodeFaultProfile;
 use super::history::Ended;
 use super::scene::{Act, Scene, told};
 use super::world::{Halt, NodeWorld, USUAL};
@@ -63,13 +63,13 @@ pub(crate) enum Then {
 
 /// Runs a scenario with the learner's nodes and returns the failure, if any.
 pub(crate) fn play(
-    ordeal: &Ordeal,
+    profile: &NodeFaultProfile,
     harness: &Mutex<Harness>,
     scene: &Scene,
     then: Then,
 ) -> Result<Option<BrokenPromise>, ExerciseError> {
     let mut lines = ScriptLines::default();
-    let mut world = match NodeWorld::new(locked(harness), scene, ordeal.judge) {
+    let mut world = match NodeWorld::new(locked(harness), scene, profile.judge) {
         Ok(world) => world,
         Err(halt) => return lines.miss(None, halt),
     };
@@ -211,7 +211,7 @@ fn settle(world: &mut NodeWorld<'_>, scene: &Scene, lines: &mut ScriptLines) -> 
 
 /// Shrinks a failing scenario by removing actions for as long as it still fails, until the deadline `end`.
 pub(crate) fn smallest(
-    ordeal: &Ordeal,
+    profile: &NodeFaultProfile,
     harness: &Mutex<Harness>,
     scene: &Scene,
     miss: BrokenPromise,
@@ -228,7 +228,7 @@ pub(crate) fn smallest(
             acts: acts.to_vec(),
             ..scene.clone()
         };
-        let found = play(ordeal, harness, &fewer, then)?;
+        let found = play(profile, harness, &fewer, then)?;
         Ok(match found {
             Some(found) => {
                 smallest = found;

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use kvorum::draw::{SpacetimeOptions, spacetime_svg, spacetime_text};
 
 use super::play::{Broken, BrokenPromise, Then, play, smallest};
-use super::{Ordeal, Stage};
+use super::{NodeFaultProfile, Stage};
 use crate::check::Trial;
 use crate::error::ExerciseError;
 use crate::failure::{Failure, Happened, Run};
@@ -25,13 +25,13 @@ const EVENTS_COLUMNS: usize = 76;
 
 impl Trial<'_> {
     /// Runs the scenarios of each stage in order and returns the first failure.
-    pub(crate) fn ordeal(
+    pub(crate) fn run_fault_profile(
         &mut self,
-        ordeal: &Ordeal,
+        profile: &NodeFaultProfile,
         seed: u64,
     ) -> Result<Option<Failure>, ExerciseError> {
-        for stage in ordeal.stages {
-            if let Some(failure) = self.stage(ordeal, stage, seed, stage.cases)? {
+        for stage in profile.stages {
+            if let Some(failure) = self.stage(profile, stage, seed, stage.cases)? {
                 return Ok(Some(failure));
             }
         }
@@ -41,7 +41,7 @@ impl Trial<'_> {
     /// Runs up to `cases_max` scenarios of a stage and returns the first failure.
     pub(super) fn stage(
         &mut self,
-        ordeal: &Ordeal,
+        profile: &NodeFaultProfile,
         stage: &Stage,
         seed: u64,
         cases_max: u32,
@@ -54,14 +54,14 @@ impl Trial<'_> {
         while found.is_none() && cases < cases_max && (cases == 0 || Instant::now() < end) {
             cases += 1;
             let scene = (stage.draw)(&mut rng);
-            found = play(ordeal, self.harness, &scene, Then::Settle)?.map(|miss| (scene, miss));
+            found = play(profile, self.harness, &scene, Then::Settle)?.map(|miss| (scene, miss));
         }
         self.tried(stage.name, stage.layer, cases);
         let Some((scene, miss)) = found else {
             return Ok(None);
         };
         let miss = match self.shrinking_ends(SHRINKING) {
-            Some(end) => smallest(ordeal, self.harness, &scene, miss, end)?,
+            Some(end) => smallest(profile, self.harness, &scene, miss, end)?,
             None => miss,
         };
         Ok(Some(self.shown(stage.layer, stage.name, miss)))

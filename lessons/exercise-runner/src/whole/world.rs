@@ -70,14 +70,14 @@ pub(super) type HeldMessage<'a> = Vec<(&'a str, Vec<(NodeId, Value)>)>;
 
 /// An event to be delivered to a node.
 #[derive(Clone, Debug)]
-enum ComingMessage {
+enum NodeInput {
     Message {
         message: MessageId,
         body: Value,
         purpose: MessagePurpose,
     },
     Timer {
-        life: u32,
+        incarnation: u32,
     },
     Resume,
     Request(usize),
@@ -85,10 +85,10 @@ enum ComingMessage {
 
 struct Machine {
     clock: MachineClock,
-    life: u32,
+    incarnation: u32,
     is_up: bool,
     paused_until: Option<Mono>,
-    waiting: VecDeque<Posted<ComingMessage>>,
+    waiting: VecDeque<Posted<NodeInput>>,
 }
 
 impl Machine {
@@ -100,7 +100,7 @@ impl Machine {
 pub(super) struct NodeWorld<'a> {
     harness: MutexGuard<'a, Harness>,
     scene: &'a Scene,
-    post: Post<ComingMessage>,
+    post: Post<NodeInput>,
     machines: BTreeMap<NodeId, Machine>,
     pub(super) now: Mono,
     order: u64,
@@ -152,7 +152,7 @@ impl<'a> NodeWorld<'a> {
         for node in nodes {
             let machine = Machine {
                 clock: MachineClock::default(),
-                life: 0,
+                incarnation: 0,
                 is_up: false,
                 paused_until: None,
                 waiting: VecDeque::new(),
@@ -186,7 +186,7 @@ impl<'a> NodeWorld<'a> {
                 let machine = self.machines.get_mut(node);
                 if let Some(machine) = machine.filter(|machine| machine.is_up) {
                     machine.paused_until = machine.paused_until.max(Some(until));
-                    self.post.remind(until, *node, ComingMessage::Resume);
+                    self.post.remind(until, *node, NodeInput::Resume);
                     let (node, span) = (*node, *span);
                     self.trace.push(self.now, EventKind::Pause { node, span });
                 }
@@ -239,10 +239,10 @@ impl<'a> NodeWorld<'a> {
     fn start(&mut self, node: NodeId) -> Result<(), Halt> {
         let at = self.now.after(TIMER);
         if let Some(machine) = self.machines.get_mut(&node) {
-            machine.life += 1;
+            machine.incarnation += 1;
             machine.is_up = true;
-            let life = machine.life;
-            self.post.remind(at, node, ComingMessage::Timer { life });
+            let incarnation = machine.incarnation;
+            self.post.remind(at, node, NodeInput::Timer { incarnation });
         }
         self.tell(node, "start", Vec::new())
     }
@@ -263,7 +263,7 @@ impl<'a> NodeWorld<'a> {
                 break;
             };
             self.now = at;
-            if let ComingMessage::Resume = posted.body {
+            if let NodeInput::Resume = posted.body {
                 self.resume(at, posted.to, &mut comes);
             } else {
                 comes.push((at, posted));
@@ -274,7 +274,7 @@ impl<'a> NodeWorld<'a> {
     }
 
     /// Resumes a node whose pause has ended, and appends its queued events to `comes` in order.
-    fn resume(&mut self, at: Mono, node: NodeId, comes: &mut Vec<(Mono, Posted<ComingMessage>)>) {
+    fn resume(&mut self, at: Mono, node: NodeId, comes: &mut Vec<(Mono, Posted<NodeInput>)>) {
         let machine = self.machines.get_mut(&node);
         if let Some(machine) = machine.filter(|machine| machine.paused_until <= Some(at)) {
             machine.paused_until = None;

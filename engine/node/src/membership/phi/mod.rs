@@ -14,7 +14,7 @@
 //!
 //! Invariants:
 //!
-//! - A heartbeat `(life, beat)` only increases, and only its own node increments it.
+//! - A heartbeat `(generation, beat)` only increases, and only its own node increments it.
 //! - A member is dead if and only if its phi had reached the threshold at the last call.
 //!
 //! An exchange carries one heartbeat per member, so unlike in SWIM, message size grows with the cluster size.
@@ -79,8 +79,8 @@ pub struct PhiAccrual<S: Suspicion = PhiDetector> {
 }
 
 impl PhiAccrual {
-    /// Creates the detector for node `me`. `life` is the node's generation number, which must be higher than in any
-    /// earlier start. All `members` start out alive, as if a heartbeat had arrived at `now`.
+    /// Creates the detector for node `me`. `generation` is the node's generation number, which must be higher than in
+    /// any earlier start. All `members` start out alive, as if a heartbeat had arrived at `now`.
     ///
     /// # Panics
     /// Panics if `settings` fails [`PhiSettings::check`], or if there are more than
@@ -88,13 +88,20 @@ impl PhiAccrual {
     #[must_use]
     pub fn new(
         me: NodeId,
-        life: u32,
+        generation: u32,
         members: &[NodeId],
         settings: PhiSettings,
         seed: u64,
         now: Mono,
     ) -> Self {
-        Self::suspecting(me, life, members, (settings.clone(), settings), seed, now)
+        Self::suspecting(
+            me,
+            generation,
+            members,
+            (settings.clone(), settings),
+            seed,
+            now,
+        )
     }
 }
 
@@ -107,7 +114,7 @@ impl<S: Suspicion> PhiAccrual<S> {
     #[must_use]
     pub fn suspecting(
         me: NodeId,
-        life: u32,
+        generation: u32,
         members: &[NodeId],
         (settings, suspicion): (PhiSettings, S::Settings),
         seed: u64,
@@ -125,7 +132,7 @@ impl<S: Suspicion> PhiAccrual<S> {
         let periods = rng.below(u64::from(settings.dead_every));
         let peers = roster.ids().iter().map(|_| PhiPeer::new(&suspicion, now));
         let mut peers: Vec<PhiPeer<S>> = peers.collect();
-        peers[roster.me()].newest = (life, 0);
+        peers[roster.me()].newest = (generation, 0);
         let convict_from = peers[0].detector.convict_at();
         Self {
             me,
@@ -206,11 +213,11 @@ impl<S: Suspicion> PhiAccrual<S> {
         if newest <= peer.newest {
             return;
         }
-        let life = core::mem::replace(&mut peer.newest, newest).0;
+        let generation = core::mem::replace(&mut peer.newest, newest).0;
         if place == self.roster.me() {
             return;
         }
-        if newest.0 == life {
+        if newest.0 == generation {
             peer.detector.heartbeat(now);
         } else {
             peer.detector.restart(now);

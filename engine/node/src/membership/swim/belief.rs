@@ -66,7 +66,7 @@ impl Swim {
         let after = update.state;
         peer.accuser = Some(update.accuser);
         peer.suspicion = (after.liveness == Liveness::Suspect)
-            .then(|| Suspicion::new(now, update.accuser, &self.patience));
+            .then(|| Suspicion::new(now, update.accuser, &self.suspicion_timeout));
         self.suspects.retain(|suspect| *suspect != place);
         if after.liveness == Liveness::Suspect {
             self.suspects.push(place);
@@ -107,7 +107,7 @@ impl Swim {
     fn confirm(&mut self, now: Mono, place: usize, update: Update) {
         if let Some(suspicion) = &mut self.peers[place].suspicion
             && update.accuser != update.node
-            && suspicion.confirm(now, update.accuser, &self.patience)
+            && suspicion.confirm(now, update.accuser, &self.suspicion_timeout)
         {
             self.updates.push(place, update);
         }

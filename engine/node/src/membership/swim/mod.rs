@@ -44,7 +44,7 @@ use belief::SwimPeer;
 use local_health::LocalHealth;
 use order::ProbeOrder;
 use relay::Relays;
-use suspicion::{Patience, Suspicion};
+use suspicion::{Suspicion, SuspicionTimeout};
 use updates::Updates;
 
 pub use local_health::HEALTH_SCORE_MAX;
@@ -87,7 +87,7 @@ struct Probe {
 pub struct Swim {
     me: NodeId,
     settings: SwimSettings,
-    patience: Patience,
+    suspicion_timeout: SuspicionTimeout,
     roster: Roster,
     rng: Rng,
     incarnation: Incarnation,
@@ -109,8 +109,8 @@ pub struct Swim {
 }
 
 impl Swim {
-    /// Creates the detector for node `me`. `life` is the node's generation number, which must be higher than in any
-    /// earlier start. All `members` start out alive.
+    /// Creates the detector for node `me`. `generation` is the node's generation number, which must be higher than in
+    /// any earlier start. All `members` start out alive.
     ///
     /// # Panics
     /// Panics if `settings` fails [`SwimSettings::check`], or if there are more than
@@ -118,7 +118,7 @@ impl Swim {
     #[must_use]
     pub fn new(
         me: NodeId,
-        life: u32,
+        generation: u32,
         members: &[NodeId],
         settings: SwimSettings,
         seed: u64,
@@ -137,9 +137,9 @@ impl Swim {
         let periods = rng.below(u64::from(settings.dead_every));
         let mut swim = Self {
             me,
-            patience: Patience::new(&settings, members),
+            suspicion_timeout: SuspicionTimeout::new(&settings, members),
             rng,
-            incarnation: Incarnation::starting(life),
+            incarnation: Incarnation::starting(generation),
             peers: vec![SwimPeer::default(); roster.len()],
             suspects: Vec::new(),
             dead: 0,
@@ -156,7 +156,7 @@ impl Swim {
             updates: Updates::new(settings.retransmit_mult * log2_up(members + 1)),
             changes: LivenessChanges::default(),
             // Put the generation in the high bits, so that an ack sent before a restart cannot match a new probe.
-            sequence: u64::from(life) << 32,
+            sequence: u64::from(generation) << 32,
             periods,
             period_due: Mono(now.0.saturating_add(wait_ns)),
             roster,
@@ -291,9 +291,9 @@ impl Detector for Swim {
     }
 
     fn set_members(&mut self, now: Mono, members: &[NodeId]) {
-        let (me, life, seed) = (self.me, self.incarnation, self.rng.next_u64());
+        let (me, incarnation, seed) = (self.me, self.incarnation, self.rng.next_u64());
         let mut next = Self::new(me, 1, members, self.settings.clone(), seed, now);
-        next.incarnation = life;
+        next.incarnation = incarnation;
         // Skip ahead, so that responses to probes sent before the membership change cannot match a new probe.
         next.sequence = self.sequence.saturating_add(1 << 16);
         next.changes = core::mem::take(&mut self.changes);

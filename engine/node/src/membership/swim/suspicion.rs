@@ -16,11 +16,11 @@ pub const CONFIRMATIONS_MAX: u32 = 8;
 /// accuser may itself be faulty, so the timeout starts long. Each independent confirmation shortens it, and the first
 /// one shortens it most.
 #[derive(Clone, Debug)]
-pub(super) struct Patience {
+pub(super) struct SuspicionTimeout {
     by_confirmations: Vec<Duration>,
 }
 
-impl Patience {
+impl SuspicionTimeout {
     /// Computes the suspicion timeouts for a cluster of `members` nodes.
     pub(super) fn new(settings: &SwimSettings, members: u32) -> Self {
         let scale = f64::from(settings.suspicion_mult) * ln(members.max(1)).max(1.0);
@@ -29,7 +29,7 @@ impl Patience {
         // Cap the expected confirmations at `members - 2`, because neither the suspect nor the first accuser can
         // confirm.
         let counted = settings.confirmations.min(members.saturating_sub(2));
-        let patience = |confirmations: u32| {
+        let timeout = |confirmations: u32| {
             let share = if counted == 0 {
                 1.0
             } else {
@@ -38,7 +38,7 @@ impl Patience {
             Duration::from_nanos((max_ns - (max_ns - min_ns) * share) as u64)
         };
         Self {
-            by_confirmations: (0..=counted).map(patience).collect(),
+            by_confirmations: (0..=counted).map(timeout).collect(),
         }
     }
 
@@ -62,11 +62,11 @@ pub(super) struct Suspicion {
 }
 
 impl Suspicion {
-    pub(super) fn new(now: Mono, accuser: NodeId, patience: &Patience) -> Self {
+    pub(super) fn new(now: Mono, accuser: NodeId, timeout: &SuspicionTimeout) -> Self {
         Self {
             accusers: vec![accuser],
             since: now,
-            due: now.after(patience.with(1)),
+            due: now.after(timeout.with(1)),
         }
     }
 
@@ -85,12 +85,17 @@ impl Suspicion {
     ///
     /// The new deadline is never earlier than `now`, because a deadline in the past would look as if this node had been
     /// paused.
-    pub(super) fn confirm(&mut self, now: Mono, accuser: NodeId, patience: &Patience) -> bool {
+    pub(super) fn confirm(
+        &mut self,
+        now: Mono,
+        accuser: NodeId,
+        timeout: &SuspicionTimeout,
+    ) -> bool {
         let counts =
-            self.accusers.len() < patience.accusers_max() && !self.accusers.contains(&accuser);
+            self.accusers.len() < timeout.accusers_max() && !self.accusers.contains(&accuser);
         if counts {
             self.accusers.push(accuser);
-            self.due = now.max(self.since.after(patience.with(self.accusers.len())));
+            self.due = now.max(self.since.after(timeout.with(self.accusers.len())));
         }
         counts
     }

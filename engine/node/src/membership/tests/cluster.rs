@@ -17,16 +17,23 @@ pub(super) const SECOND: Duration = Duration::from_secs(1);
 pub(super) type Make = dyn Fn(NodeId, u32, &[NodeId], u64, Mono) -> Box<dyn Detector>;
 
 pub(super) fn swim(settings: SwimSettings) -> Box<Make> {
-    Box::new(move |me, life, members, seed, now| {
-        Box::new(Swim::new(me, life, members, settings.clone(), seed, now))
+    Box::new(move |me, generation, members, seed, now| {
+        Box::new(Swim::new(
+            me,
+            generation,
+            members,
+            settings.clone(),
+            seed,
+            now,
+        ))
     })
 }
 
 pub(super) fn phi(settings: PhiSettings) -> Box<Make> {
-    Box::new(move |me, life, members, seed, now| {
+    Box::new(move |me, generation, members, seed, now| {
         Box::new(PhiAccrual::new(
             me,
-            life,
+            generation,
             members,
             settings.clone(),
             seed,
@@ -38,7 +45,7 @@ pub(super) fn phi(settings: PhiSettings) -> Box<Make> {
 struct Host {
     detector: Box<dyn Detector>,
     up: bool,
-    life: u32,
+    generation: u32,
     /// The host is paused until this time, and handles neither timers nor messages.
     frozen: Mono,
     /// Incoming messages are delayed until this time, but the host's timers still fire.
@@ -99,7 +106,7 @@ impl Cluster {
         let host = |id: &NodeId| Host {
             detector: make(*id, 1, &members, rng.next_u64(), Mono(0)),
             up: true,
-            life: 1,
+            generation: 1,
             frozen: Mono(0),
             deaf: Mono(0),
             due: None,
@@ -148,11 +155,11 @@ impl Cluster {
 
     pub(super) fn restart(&mut self, node: NodeId) {
         let seed = self.rng.next_u64();
-        let life = self.host(node).life + 1;
-        let detector = (self.make)(node, life, &self.members, seed, self.now);
+        let generation = self.host(node).generation + 1;
+        let detector = (self.make)(node, generation, &self.members, seed, self.now);
         let due = detector.next_due();
         let host = self.host(node);
-        (host.detector, host.life, host.up, host.due) = (detector, life, true, due);
+        (host.detector, host.generation, host.up, host.due) = (detector, generation, true, due);
     }
 
     pub(super) fn freeze(&mut self, node: NodeId, span: Duration) {

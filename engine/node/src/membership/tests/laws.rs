@@ -15,8 +15,11 @@ fn states() -> impl Strategy<Value = MemberState> {
         Just(Liveness::Suspect),
         Just(Liveness::Dead)
     ];
-    (number(), number(), liveness).prop_map(|(life, refuted, liveness)| MemberState {
-        incarnation: Incarnation { life, refuted },
+    (number(), number(), liveness).prop_map(|(generation, refuted, liveness)| MemberState {
+        incarnation: Incarnation {
+            life: generation,
+            refuted,
+        },
         liveness,
     })
 }
@@ -49,9 +52,9 @@ proptest! {
     }
 
     #[test]
-    fn a_restart_outranks_every_rumour_about_the_former_self(rumour in states(), life in 1..u32::MAX) {
-        prop_assume!(rumour.incarnation.life < life);
-        let restarted = MemberState::alive(Incarnation::starting(life));
+    fn a_restart_outranks_every_rumour_about_the_former_self(rumour in states(), generation in 1..u32::MAX) {
+        prop_assume!(rumour.incarnation.life < generation);
+        let restarted = MemberState::alive(Incarnation::starting(generation));
         prop_assert_eq!(merge_member(rumour, restarted), restarted);
     }
 }

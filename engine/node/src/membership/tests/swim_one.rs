@@ -16,11 +16,14 @@ pub(super) struct One {
 
 pub(super) fn rumour(
     node: NodeId,
-    (life, refuted): (u32, u32),
+    (generation, refuted): (u32, u32),
     liveness: Liveness,
     accuser: NodeId,
 ) -> Update {
-    let incarnation = Incarnation { life, refuted };
+    let incarnation = Incarnation {
+        life: generation,
+        refuted,
+    };
     let state = MemberState {
         incarnation,
         liveness,

@@ -248,13 +248,13 @@ fn a_dead_member_is_called_now_and_then_and_told() {
 }
 
 #[test]
-fn a_member_in_a_new_life_is_told_who_is_absent() {
+fn a_member_in_a_new_generation_is_told_who_is_absent() {
     let mut one = One::new(SwimSettings {
         retransmit_mult: 1,
         ..SwimSettings::default()
     });
     one.told(at(0), rumour(n(3), (1, 0), Liveness::Dead, n(4)));
-    let hello = |life| ping(Incarnation::starting(life), Vec::new());
+    let hello = |generation| ping(Incarnation::starting(generation), Vec::new());
     let tells = |sent: &[Envelope]| updates(&sent[0].gossip).iter().any(|it| it.node == n(3));
     for _ in 0..10 {
         one.receive(at(0), n(2), hello(1));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Coming, Topology};
+use super::{PendingRanges, Topology};
 use crate::base::codec::{Reader, put_varint};
 use crate::base::limits::{NODES_MAX, TABLES_MAX, TOPOLOGY_PAST_MAX};
 use crate::ring::Member;
@@ -18,9 +18,9 @@ impl Topology {
         put_members(&mut out, &self.members);
         put_copies(&mut out, &self.copies);
         put_varint(&mut out, self.lives.len() as u64);
-        for (node, life) in &self.lives {
+        for (node, incarnation) in &self.lives {
             put_varint(&mut out, u64::from(node.0));
-            put_varint(&mut out, u64::from(*life));
+            put_varint(&mut out, u64::from(*incarnation));
         }
         put_varint(&mut out, self.past.len() as u64);
         for members in &self.past {
@@ -32,13 +32,13 @@ impl Topology {
         }
         match &self.coming {
             None => out.push(0),
-            Some(coming) => {
+            Some(pending) => {
                 out.push(1);
-                put_varint(&mut out, coming.since);
-                put_members(&mut out, &coming.members);
-                put_copies(&mut out, &coming.copies);
-                put_varint(&mut out, coming.dead.len() as u64);
-                for node in &coming.dead {
+                put_varint(&mut out, pending.since);
+                put_members(&mut out, &pending.members);
+                put_copies(&mut out, &pending.copies);
+                put_varint(&mut out, pending.dead.len() as u64);
+                for node in &pending.dead {
                     put_varint(&mut out, u64::from(node.0));
                 }
             }
@@ -72,7 +72,7 @@ impl Topology {
             draining: nodes(&mut reader)?,
             coming: match reader.byte()? {
                 0 => None,
-                1 => Some(coming(&mut reader)?),
+                1 => Some(pending(&mut reader)?),
                 other => return Err(Error::corruption(format!("a topology of kind {other}"))),
             },
         };
@@ -131,8 +131,8 @@ fn copies(reader: &mut Reader<'_>) -> Result<BTreeMap<u8, usize>> {
     Ok(copies)
 }
 
-fn coming(reader: &mut Reader<'_>) -> Result<Coming> {
-    Ok(Coming {
+fn pending(reader: &mut Reader<'_>) -> Result<PendingRanges> {
+    Ok(PendingRanges {
         since: reader.varint()?,
         members: members(reader)?,
         copies: copies(reader)?,

@@ -9,6 +9,7 @@
 //! The members of each epoch decide the next epoch's topology exactly once, by consensus (see
 //! [`crate::node::topology`]). Gossip plays no part in this: it reports liveness, not ownership.
 
+mod deprecated;
 mod encoding;
 #[cfg(test)]
 mod tests;
@@ -20,9 +21,12 @@ use super::{Member, Placement};
 use crate::base::limits::TOPOLOGY_PAST_MAX;
 use crate::{Error, NodeId, Result};
 
+#[allow(deprecated)]
+pub use deprecated::{Coming, Reshape};
+
 /// A topology change requested by an operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Reshape {
+pub enum TopologyChange {
     /// Adds a node to the cluster.
     Join(Member),
     /// Decommissions a node, which streams its ranges to their new replicas and then leaves.
@@ -44,7 +48,7 @@ pub enum Reshape {
 
 /// A pending topology change: the configuration that takes effect once the ranges have been streamed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Coming {
+pub struct PendingRanges {
     /// The epoch in which this topology change started. It also serves as the ID of the change.
     pub since: u64,
     /// The members after the change.
@@ -71,7 +75,7 @@ pub struct Topology {
     /// depends on membership history.
     pub past: Vec<Vec<Member>>,
     /// The pending topology change, if ranges are currently moving.
-    pub coming: Option<Coming>,
+    pub coming: Option<PendingRanges>,
     /// The nodes that may still hold writes they have not handed off to the current replicas. Tombstones cannot be
     /// purged without these nodes.
     ///
@@ -116,9 +120,9 @@ impl Topology {
 
     /// Iterates over the current members, followed by the nodes that are joining.
     pub fn everybody(&self) -> impl Iterator<Item = Member> + '_ {
-        let coming = self.coming.iter().flat_map(|coming| &coming.members);
-        let coming = coming.filter(|member| !self.has(member.node));
-        self.members.iter().chain(coming).copied()
+        let pending = self.coming.iter().flat_map(|pending| &pending.members);
+        let pending = pending.filter(|member| !self.has(member.node));
+        self.members.iter().chain(pending).copied()
     }
 
     fn next(&self) -> Self {
@@ -132,28 +136,28 @@ impl Topology {
     /// if no change is pending. Set `by_past` if the placement depends on membership history.
     #[must_use]
     pub fn committed(&self, by_past: bool) -> Option<Self> {
-        let coming = self.coming.clone()?;
+        let pending = self.coming.clone()?;
         let mut past = self.past.clone();
         if by_past {
             past.push(self.members.clone());
         }
-        let stays = |node: NodeId| coming.members.iter().any(|member| member.node == node);
+        let stays = |node: NodeId| pending.members.iter().any(|member| member.node == node);
         let left = self.members.iter().map(|member| member.node);
-        let left = left.filter(|node| !stays(*node) && !coming.dead.contains(node));
+        let left = left.filter(|node| !stays(*node) && !pending.dead.contains(node));
         let mut draining: Vec<NodeId> = self.draining.iter().copied().chain(left).collect();
         draining.retain(|node| match stays(*node) {
             // A former member that rejoins starts fresh, so it is no longer draining.
             true => self.has(*node),
-            false => !coming.dead.contains(node),
+            false => !pending.dead.contains(node),
         });
-        draining.extend(coming.dead.iter().filter(|node| stays(**node)));
+        draining.extend(pending.dead.iter().filter(|node| stays(**node)));
         draining.sort_unstable();
         draining.dedup();
         Some(Self {
             past,
             draining,
-            members: coming.members,
-            copies: coming.copies,
+            members: pending.members,
+            copies: pending.copies,
             coming: None,
             ..self.next()
         })
@@ -177,11 +181,11 @@ impl Topology {
         (next.draining.len() < self.draining.len()).then_some(next)
     }
 
-    /// Returns the next topology, which readmits `node` in incarnation `life` after it lost its disk.
+    /// Returns the next topology, which readmits `node` in incarnation `incarnation` after it lost its disk.
     #[must_use]
-    pub fn rejoined(&self, node: NodeId, life: u32) -> Self {
+    pub fn rejoined(&self, node: NodeId, incarnation: u32) -> Self {
         let mut next = self.next();
-        next.lives.insert(node, life);
+        next.lives.insert(node, incarnation);
         next
     }
 
@@ -190,9 +194,9 @@ impl Topology {
     /// # Errors
     /// Returns [`Error::Conflict`] if another change is in progress or there is no change to cancel, and
     /// [`Error::InvalidArgument`] if the change is invalid.
-    pub fn reshaped(&self, reshape: &Reshape, copies_max: usize) -> Result<Self> {
+    pub fn with_change(&self, change: &TopologyChange, copies_max: usize) -> Result<Self> {
         let mut next = self.next();
-        if *reshape == Reshape::Cancel {
+        if *change == TopologyChange::Cancel {
             if next.coming.take().is_none() {
                 return Err(conflict(
                     "no move is in progress, so there is nothing to cancel",
@@ -200,10 +204,10 @@ impl Topology {
             }
             return Ok(next);
         }
-        if let Some(coming) = &self.coming {
+        if let Some(pending) = &self.coming {
             return Err(conflict(format!(
                 "a move has been in progress since epoch {}: wait for it to finish, or cancel it",
-                coming.since
+                pending.since
             )));
         }
         if self.past.len() >= TOPOLOGY_PAST_MAX {
@@ -214,62 +218,62 @@ impl Topology {
                 ),
             });
         }
-        let mut coming = Coming {
+        let mut pending = PendingRanges {
             since: next.epoch,
             members: self.members.clone(),
             copies: self.copies.clone(),
             dead: Vec::new(),
         };
-        self.reshape(reshape, &mut coming)?;
-        MemberList::new(coming.members.clone())?;
-        coming.members.sort_by_key(|member| member.node);
-        if coming.members.len() < copies_max {
+        self.apply_change(change, &mut pending)?;
+        MemberList::new(pending.members.clone())?;
+        pending.members.sort_by_key(|member| member.node);
+        if pending.members.len() < copies_max {
             return Err(Error::invalid(format!(
                 "{} members cannot hold {copies_max} replicas of each key: add nodes first, or lower N",
-                coming.members.len()
+                pending.members.len()
             )));
         }
-        next.coming = Some(coming);
+        next.coming = Some(pending);
         Ok(next)
     }
 
-    fn reshape(&self, reshape: &Reshape, coming: &mut Coming) -> Result<()> {
-        match reshape {
-            Reshape::Join(member) => coming.members.push(*member),
-            Reshape::Leave(node) => self.take_out(*node, coming)?,
-            Reshape::Remove(node) => {
-                self.take_out(*node, coming)?;
-                coming.dead.push(*node);
+    fn apply_change(&self, change: &TopologyChange, pending: &mut PendingRanges) -> Result<()> {
+        match change {
+            TopologyChange::Join(member) => pending.members.push(*member),
+            TopologyChange::Leave(node) => self.take_out(*node, pending)?,
+            TopologyChange::Remove(node) => {
+                self.take_out(*node, pending)?;
+                pending.dead.push(*node);
             }
-            Reshape::Replace(old, new) => {
+            TopologyChange::Replace(old, new) => {
                 let place = self.member(*old)?;
-                self.take_out(*old, coming)?;
-                coming.members.push(Member {
+                self.take_out(*old, pending)?;
+                pending.members.push(Member {
                     node: *new,
                     ..place
                 });
-                coming.dead.push(*old);
+                pending.dead.push(*old);
             }
-            Reshape::Change(member) => {
+            TopologyChange::Change(member) => {
                 if self.member(member.node)? == *member {
                     return Err(Error::invalid(format!(
                         "{} already has this zone and weight",
                         member.node
                     )));
                 }
-                self.take_out(member.node, coming)?;
-                coming.members.push(*member);
+                self.take_out(member.node, pending)?;
+                pending.members.push(*member);
             }
-            Reshape::Copies(table, copies) => {
+            TopologyChange::Copies(table, copies) => {
                 if *copies == 0 || *copies > self.members.len() {
                     return Err(Error::invalid(format!(
                         "N={copies}: it must be from 1 to {}, the number of members",
                         self.members.len()
                     )));
                 }
-                coming.copies.insert(*table, *copies);
+                pending.copies.insert(*table, *copies);
             }
-            Reshape::Cancel => unreachable!("a cancelled move has no members to come"),
+            TopologyChange::Cancel => unreachable!("a cancelled move has no members to come"),
         }
         Ok(())
     }
@@ -280,9 +284,9 @@ impl Topology {
         found.ok_or_else(|| Error::invalid(format!("{node} is not a member")))
     }
 
-    fn take_out(&self, node: NodeId, coming: &mut Coming) -> Result<()> {
+    fn take_out(&self, node: NodeId, pending: &mut PendingRanges) -> Result<()> {
         self.member(node)?;
-        coming.members.retain(|member| member.node != node);
+        pending.members.retain(|member| member.node != node);
         Ok(())
     }
 }

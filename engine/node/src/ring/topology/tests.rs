@@ -18,7 +18,7 @@ fn founding() -> Topology {
 #[test]
 fn a_document_comes_back_from_its_bytes_and_damage_is_noticed() {
     let mut moving = founding()
-        .reshaped(&Reshape::Replace(NodeId(2), NodeId(7)), 3)
+        .with_change(&TopologyChange::Replace(NodeId(2), NodeId(7)), 3)
         .unwrap();
     moving = moving.rejoined(NodeId(1), 4);
     moving.copies.insert(3, 2);
@@ -31,16 +31,20 @@ fn a_document_comes_back_from_its_bytes_and_damage_is_noticed() {
 
 #[test]
 fn one_move_at_a_time_which_is_committed_or_cancelled() {
-    let moving = founding().reshaped(&Reshape::Join(member(4)), 3).unwrap();
+    let moving = founding()
+        .with_change(&TopologyChange::Join(member(4)), 3)
+        .unwrap();
     assert_eq!((moving.epoch, moving.members.len()), (2, 3));
-    let second = moving.reshaped(&Reshape::Leave(NodeId(1)), 3).unwrap_err();
+    let second = moving
+        .with_change(&TopologyChange::Leave(NodeId(1)), 3)
+        .unwrap_err();
     assert!(second.to_string().contains("epoch 2"), "{second}");
     let ended = moving.committed(false).unwrap();
     assert_eq!(
         (ended.epoch, ended.members.len(), ended.coming.clone()),
         (3, 4, None)
     );
-    let cancelled = moving.reshaped(&Reshape::Cancel, 3).unwrap();
+    let cancelled = moving.with_change(&TopologyChange::Cancel, 3).unwrap();
     assert_eq!(
         (
             cancelled.epoch,
@@ -49,26 +53,22 @@ fn one_move_at_a_time_which_is_committed_or_cancelled() {
         ),
         (3, 3, None)
     );
-    assert!(cancelled.reshaped(&Reshape::Cancel, 3).is_err());
+    assert!(cancelled.with_change(&TopologyChange::Cancel, 3).is_err());
 }
 
 #[test]
 fn what_makes_no_sense_is_refused() {
-    let refused = |reshape: &Reshape| founding().reshaped(reshape, 3).unwrap_err().code();
-    for reshape in [
-        Reshape::Join(member(2)),
-        Reshape::Leave(NodeId(9)),
-        Reshape::Leave(NodeId(3)),
-        Reshape::Replace(NodeId(1), NodeId(2)),
-        Reshape::Change(member(1)),
-        Reshape::Copies(0, 4),
-        Reshape::Copies(0, 0),
+    let refused = |change: &TopologyChange| founding().with_change(change, 3).unwrap_err().code();
+    for change in [
+        TopologyChange::Join(member(2)),
+        TopologyChange::Leave(NodeId(9)),
+        TopologyChange::Leave(NodeId(3)),
+        TopologyChange::Replace(NodeId(1), NodeId(2)),
+        TopologyChange::Change(member(1)),
+        TopologyChange::Copies(0, 4),
+        TopologyChange::Copies(0, 0),
     ] {
-        assert_eq!(
-            refused(&reshape),
-            crate::Code::InvalidArgument,
-            "{reshape:?}"
-        );
+        assert_eq!(refused(&change), crate::Code::InvalidArgument, "{change:?}");
     }
 }
 

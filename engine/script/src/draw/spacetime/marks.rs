@@ -13,7 +13,7 @@ use crate::sim::trace::{EventKind, MessagePurpose};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum SpacetimeMark {
     Message,
-    Upkeep,
+    Maintenance,
     Lost,
     UnderWay,
     Stored,
@@ -24,7 +24,7 @@ impl SpacetimeMark {
     fn meaning(self) -> &'static str {
         match self {
             Self::Message => "message",
-            Self::Upkeep => "repair message",
+            Self::Maintenance => "repair message",
             Self::Lost => "lost message",
             Self::UnderWay => "still under way",
             Self::Stored => "durable on disk",
@@ -84,7 +84,7 @@ impl SpacetimePainter<'_> {
                 .map(|(_, end)| match (end, flight.purpose) {
                     (FlightEnd::Lost(_), _) => SpacetimeMark::Lost,
                     (_, MessagePurpose::Request) => SpacetimeMark::Message,
-                    (_, MessagePurpose::Upkeep) => SpacetimeMark::Upkeep,
+                    (_, MessagePurpose::Upkeep) => SpacetimeMark::Maintenance,
                 });
             marks.extend(ends);
             if flight.ends.is_empty() {
@@ -112,7 +112,7 @@ impl SpacetimePainter<'_> {
                 self.svg.line("kv-msg", left, right);
                 self.svg.arrow_head("kv-msg-tip", left, right);
             }
-            SpacetimeMark::Upkeep => {
+            SpacetimeMark::Maintenance => {
                 self.svg.line("kv-upkeep", left, right);
                 self.svg.arrow_head("kv-upkeep-tip", left, right);
             }

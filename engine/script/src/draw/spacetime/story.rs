@@ -46,7 +46,7 @@ pub(super) struct Story<'a> {
     pub down: BTreeSet<NodeId>,
     /// The network partition in effect at the start of the time window, if any.
     pub groups: Option<&'a [Vec<NodeId>]>,
-    upkeep_hidden: usize,
+    maintenance_hidden: usize,
     events_after: u64,
 }
 
@@ -58,7 +58,7 @@ impl<'a> Story<'a> {
             flights: BTreeMap::new(),
             down: BTreeSet::new(),
             groups: None,
-            upkeep_hidden: 0,
+            maintenance_hidden: 0,
             events_after: 0,
         };
         let start = options.from.unwrap_or(Mono(0));
@@ -124,7 +124,7 @@ impl<'a> Story<'a> {
         let index = self.events.len();
         match &event.what {
             EventKind::Send { purpose, .. } if !shown(*purpose, options) => {
-                self.upkeep_hidden += 1;
+                self.maintenance_hidden += 1;
                 return true;
             }
             EventKind::Send {
@@ -176,10 +176,10 @@ impl<'a> Story<'a> {
     /// Returns notes that describe the messages and events omitted from the diagram.
     pub(super) fn left_out(&self) -> Vec<String> {
         let mut lines = Vec::new();
-        if self.upkeep_hidden > 0 {
+        if self.maintenance_hidden > 0 {
             lines.push(format!(
                 "{} not drawn",
-                counted(self.upkeep_hidden, "repair message")
+                counted(self.maintenance_hidden, "repair message")
             ));
         }
         if self.events_after > 0 {

@@ -7,25 +7,25 @@ use super::super::values::{count, duration, name};
 use super::words::{LineWords, Parsed, one_of};
 use super::{ClusterAct, SAMPLE_KEYS_USUAL};
 use crate::blocking::{Cluster, PlacementKind};
-use crate::ring::{Member, Reshape};
+use crate::ring::{Member, TopologyChange};
 use crate::{NodeId, Result, Zone};
 
-type MakeReshape = Box<dyn FnOnce(&mut Cluster) -> Result<Reshape>>;
+type MakeTopologyChange = Box<dyn FnOnce(&mut Cluster) -> Result<TopologyChange>>;
 
 /// A parsed topology change, with the node to send it to and its timeout.
-pub(in crate::script) struct ReshapeLine {
+pub(in crate::script) struct TopologyChangeLine {
     /// Builds the topology change from the cluster's current state. This also creates the machine for a joining node
     /// that doesn't have one yet.
-    pub(in crate::script) reshape: MakeReshape,
+    pub(in crate::script) change: MakeTopologyChange,
     pub(in crate::script) via: Option<NodeId>,
     pub(in crate::script) timeout: Option<Duration>,
 }
 
-pub(super) fn reshape(words: &mut LineWords<'_>) -> Parsed<ReshapeLine> {
+pub(super) fn topology_change(words: &mut LineWords<'_>) -> Parsed<TopologyChangeLine> {
     let zone = words.setting("zone", name)?;
     let weight = words.setting("weight", count)?;
-    Ok(ReshapeLine {
-        reshape: match words.verb.name {
+    Ok(TopologyChangeLine {
+        change: match words.verb.name {
             "join" => {
                 let node = words.node()?;
                 Box::new(move |cluster| cluster.joining(node, zone, weight))
@@ -34,8 +34,8 @@ pub(super) fn reshape(words: &mut LineWords<'_>) -> Parsed<ReshapeLine> {
                 let choice = |text: &str| one_of(text, &[("yes", true), ("no", false)]);
                 let (node, dead) = (words.node()?, words.setting("dead", choice)?);
                 Box::new(move |_| match dead {
-                    Some(true) => Ok(Reshape::Remove(node)),
-                    _ => Ok(Reshape::Leave(node)),
+                    Some(true) => Ok(TopologyChange::Remove(node)),
+                    _ => Ok(TopologyChange::Leave(node)),
                 })
             }
             "replace" => {
@@ -50,10 +50,13 @@ pub(super) fn reshape(words: &mut LineWords<'_>) -> Parsed<ReshapeLine> {
                 let copies = words.read("a replication factor", count)?;
                 let table = words.text("table");
                 Box::new(move |cluster| {
-                    Ok(Reshape::Copies(cluster.table(table.as_deref())?, copies))
+                    Ok(TopologyChange::Copies(
+                        cluster.table(table.as_deref())?,
+                        copies,
+                    ))
                 })
             }
-            "cancel" => Box::new(|_| Ok(Reshape::Cancel)),
+            "cancel" => Box::new(|_| Ok(TopologyChange::Cancel)),
             other => unreachable!("'{other}' stands in the table of verbs"),
         },
         via: words.via()?,
@@ -68,13 +71,13 @@ pub(super) fn plan(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     let kind = words.setting("placement", |text| one_of(text, PlacementKind::NAMED))?;
     let joins = words.fixed("join or leave")? == "join";
     let node = words.node()?;
-    let reshape = match joins {
-        true => Reshape::Join(Member { node, zone, weight }),
-        false => Reshape::Leave(node),
+    let change = match joins {
+        true => TopologyChange::Join(Member { node, zone, weight }),
+        false => TopologyChange::Leave(node),
     };
     Ok(Box::new(move |cluster| {
         let kind = kind.unwrap_or(cluster.config().placement);
-        let moved = cluster.weigh(&reshape, kind, keys)?.share();
+        let moved = cluster.weigh(&change, kind, keys)?.share();
         Ok(Printed::text(format!("moved {:.1}%", moved * 100.0)))
     }))
 }

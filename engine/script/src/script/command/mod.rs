@@ -26,7 +26,7 @@ pub use cluster::set_cluster;
 pub(super) use condition::If;
 pub(super) use expect::Expectation;
 pub(super) use lease::{LeaseLine, LeaseStep};
-pub(super) use members::ReshapeLine;
+pub(super) use members::TopologyChangeLine;
 pub(super) use request::{Action, RequestLine, Variable};
 use words::{LineWords, Parsed};
 
@@ -39,7 +39,7 @@ pub(super) enum Instruction {
     Cluster(Box<ClusterConfig>),
     Request(Box<RequestLine>),
     Lease(Box<LeaseLine>),
-    Reshape(ReshapeLine),
+    TopologyChange(TopologyChangeLine),
     Wait(String),
     Load(LoadPlan),
     Run(Duration),
@@ -84,7 +84,7 @@ pub(super) fn command(place: SourcePlace<'_>, line: &ScriptLine) -> Parsed<Instr
     let instruction = parse(&mut words)?;
     words.end()?;
     let can_start = match &instruction {
-        Instruction::Reshape(_) | Instruction::Lease(_) => true,
+        Instruction::TopologyChange(_) | Instruction::Lease(_) => true,
         Instruction::Request(request) => request.can_start(),
         _ => false,
     };
@@ -105,7 +105,7 @@ fn parse(words: &mut LineWords<'_>) -> Parsed<Instruction> {
         "put" | "get" | "delete" | "cas" | "incr" | "add" | "remove" | "set" | "unset" | "scan"
         | "mget" | "mput" => Instruction::Request(Box::new(request::request(words)?)),
         "join" | "leave" | "replace" | "change" | "copies" | "cancel" => {
-            Instruction::Reshape(members::reshape(words)?)
+            Instruction::TopologyChange(members::topology_change(words)?)
         }
         "lease" => Instruction::Lease(Box::new(lease::lease(words)?)),
         "wait" => Instruction::Wait(words.word("the name of a started request")?.text()),

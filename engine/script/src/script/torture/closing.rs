@@ -72,7 +72,7 @@ fn closing(lines: &[String]) -> Vec<String> {
     let again: BTreeSet<&str> = touched.into_iter().chain(poisoned).chain(spoiled).collect();
     closing.extend(again.iter().map(|node| format!("restart {node}")));
     closing.push("settle".to_owned());
-    if lines.iter().any(|line| is_reshape(line)) {
+    if lines.iter().any(|line| is_topology_change(line)) {
         closing.push(format!("expect moved within={REST}"));
         closing.push("expect topology".to_owned());
     }
@@ -110,7 +110,7 @@ fn closing(lines: &[String]) -> Vec<String> {
 }
 
 /// Returns whether a script line requests a topology change.
-fn is_reshape(line: &str) -> bool {
+fn is_topology_change(line: &str) -> bool {
     let wish = line.split_once(": ").map_or(line, |(_, wish)| wish);
     [
         "join ", "leave ", "replace ", "change ", "copies ", "cancel ",

@@ -11,8 +11,8 @@ mod closing;
 mod contended;
 mod draw;
 mod episodes;
+mod fault_profile;
 mod moves;
-mod ordeal;
 mod registers;
 mod requests;
 mod settings;
@@ -29,7 +29,9 @@ use crate::sim::FaultCounts;
 use crate::sim::trace::TraceKeep;
 use crate::{Code, Error, Result};
 
-pub use ordeal::Ordeal;
+#[allow(deprecated)]
+pub use super::deprecated::Ordeal;
+pub use fault_profile::FaultProfile;
 
 /// The maximum number of runs spent on minimizing one failure.
 const SHRINK_RUNS_MAX: usize = 2_000;

@@ -242,7 +242,7 @@ pub(super) fn settings(rng: &mut Rng, seed: u64, plan: &Plan) -> (String, Mix) {
         1 + rng.below(2),
     );
     for setting in [
-        upkeep(rng, kind, plan.mutant),
+        maintenance(rng, kind, plan.mutant),
         reading(rng, kind, plan.mutant),
         network(rng, &mix, plan.mutant),
     ] {
@@ -266,7 +266,7 @@ pub(super) fn is_of_moves(mutant: Mutant) -> bool {
     )
 }
 
-fn upkeep(rng: &mut Rng, kind: ScenarioKind, mutant: Option<Mutant>) -> String {
+fn maintenance(rng: &mut Rng, kind: ScenarioKind, mutant: Option<Mutant>) -> String {
     let sloppy = match (kind, mutant) {
         (ScenarioKind::Register, _) => "off",
         (_, Some(Mutant::SloppyAsStrict)) => "off",

@@ -55,7 +55,7 @@ fn a_replica_that_is_behind_is_not_purged() {
 fn a_write_of_unknown_end_over_a_purged_key_may_show_what_its_client_had_read() {
     // The second of two deletes saw the first, and both were purged. A client that had seen `milk` and the first delete
     // then puts `eggs` with an unknown outcome, and a later read returns `eggs`.
-    let (fresh, seen) = (other_life(1), context(&[dot(1), dot(2)]));
+    let (fresh, seen) = (other_incarnation(1), context(&[dot(1), dot(2)]));
     let again = answered(delete(26, 28), Some(dot(3)), &[dot(1), dot(2), dot(3)]);
     let eggs = failed(
         operation(asked_put("eggs", seen), 30, 35, Outcome::Open),
@@ -151,8 +151,12 @@ fn a_delete_of_unknown_end_may_have_removed_what_it_could_read_and_nothing_later
         };
         let eggs = answered(put("eggs", eggs_ms, eggs_ms + 1), Some(dot(2)), &[dot(2)]);
         // Use a dot from the node's next incarnation, so that it doesn't cover the first incarnation's writes.
-        let tea = answered(put("tea", 36, 38), Some(other_life(1)), &[other_life(1)]);
-        let read = answered(get(&["tea"], 40, 45), None, &[other_life(1)]);
+        let tea = answered(
+            put("tea", 36, 38),
+            Some(other_incarnation(1)),
+            &[other_incarnation(1)],
+        );
+        let read = answered(get(&["tea"], 40, 45), None, &[other_incarnation(1)]);
         let history = history([milk, gone, eggs, tea, read]);
         overwritten_stays_gone(&history, &Disks::new(), 3, &survivors(Tombstones::Purged)).is_ok()
     };
@@ -161,7 +165,7 @@ fn a_delete_of_unknown_end_may_have_removed_what_it_could_read_and_nothing_later
 }
 
 /// Returns a dot from n1's second incarnation.
-fn other_life(counter: u64) -> Dot {
+fn other_incarnation(counter: u64) -> Dot {
     Dot {
         actor: Actor::new(NodeId(1), 2),
         counter,
@@ -170,7 +174,7 @@ fn other_life(counter: u64) -> Dot {
 
 #[test]
 fn what_was_written_after_the_delete_is_not_excused() {
-    let other = other_life(1);
+    let other = other_incarnation(1);
     let eggs = Operation {
         session: Some(1),
         ..answered(put("eggs", 30, 35), Some(other), &[dot(1), dot(2), other])
@@ -191,7 +195,7 @@ fn what_was_written_after_the_delete_is_not_excused() {
 #[test]
 fn an_expired_write_that_was_told_nothing_may_be_missing_from_what_was_put_later_and_from_nothing_else()
  {
-    let fresh = other_life(1);
+    let fresh = other_incarnation(1);
     let milk = |expires| Operation {
         expires,
         ..failed(put("milk", 0, 5), Code::Ambiguous)

@@ -7,12 +7,12 @@ use crate::sim::{ClockFault, Delay, DiskFault, FaultCounts, LinkConfig};
 
 const STEPS: usize = 400;
 
-struct Ordeal {
+struct FaultRun {
     world: World,
     rng: Rng,
 }
 
-impl Ordeal {
+impl FaultRun {
     fn node(&mut self) -> NodeId {
         NodeId(self.rng.between(1, 5) as u32)
     }
@@ -81,7 +81,7 @@ impl Ordeal {
     }
 }
 
-fn ordeal(seed: u64, keep: TraceKeep) -> (String, u64, FaultCounts) {
+fn fault_run(seed: u64, keep: TraceKeep) -> (String, u64, FaultCounts) {
     let mut config = config(seed);
     config.settings.repair_every = ms(50);
     config.network = NetworkConfig {
@@ -94,35 +94,35 @@ fn ordeal(seed: u64, keep: TraceKeep) -> (String, u64, FaultCounts) {
         reorder: 0.05,
         ..NetworkConfig::default()
     };
-    let mut ordeal = Ordeal {
+    let mut fault_run = FaultRun {
         world: World::new(config).unwrap(),
         rng: Rng::from_seed(seed),
     };
-    ordeal.world.keep_trace(keep);
+    fault_run.world.keep_trace(keep);
     for _ in 0..STEPS {
-        if ordeal.rng.chance(0.3) {
-            let _ = ordeal.strike();
+        if fault_run.rng.chance(0.3) {
+            let _ = fault_run.strike();
         } else {
-            ordeal.ask();
+            fault_run.ask();
         }
-        let span = Duration::from_micros(ordeal.rng.below(10_000));
-        run_for(&mut ordeal.world, span);
+        let span = Duration::from_micros(fault_run.rng.below(10_000));
+        run_for(&mut fault_run.world, span);
     }
-    ordeal.world.heal();
-    for node in ordeal.world.nodes() {
-        ordeal.world.disk(node, DiskFault::Fine).unwrap();
+    fault_run.world.heal();
+    for node in fault_run.world.nodes() {
+        fault_run.world.disk(node, DiskFault::Fine).unwrap();
     }
-    ordeal.world.settle().unwrap();
-    let trace = ordeal.world.trace();
-    (trace.hash(), trace.count(), *ordeal.world.faults())
+    fault_run.world.settle().unwrap();
+    let trace = fault_run.world.trace();
+    (trace.hash(), trace.count(), *fault_run.world.faults())
 }
 
 #[test]
 fn one_seed_gives_one_run_under_all_faults_and_every_kind_strikes() {
     let (mut hashes, mut counts) = (Vec::new(), FaultCounts::default());
     for seed in 0..30 {
-        let run = ordeal(seed, TraceKeep::All);
-        assert_eq!(run, ordeal(seed, TraceKeep::Nothing), "SEED={seed}");
+        let run = fault_run(seed, TraceKeep::All);
+        assert_eq!(run, fault_run(seed, TraceKeep::Nothing), "SEED={seed}");
         counts += run.2;
         hashes.push(run.0);
     }

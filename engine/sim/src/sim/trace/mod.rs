@@ -5,7 +5,7 @@
 //! demand.
 
 mod encode;
-mod film;
+mod recording;
 mod text;
 mod what;
 
@@ -14,7 +14,9 @@ use crate::base::id::NodeId;
 use crate::base::limits::TRACE_EVENTS_MAX;
 use crate::base::time::{Mono, clock};
 
-pub use film::{Cargo, Film, FilmFrame, NodeSight, ShownVersion};
+#[allow(deprecated)]
+pub use super::deprecated::{Film, FilmFrame};
+pub use recording::{Cargo, NodeSight, Recording, RecordingFrame, ShownVersion};
 pub use what::{EventKind, Lost, MessageId, MessagePurpose, TraceEvent};
 
 /// Whether a trace stores its events. The hash and the event count are the same either way.
@@ -36,7 +38,7 @@ pub struct Trace {
     count: u64,
     hash: u64,
     bytes: Vec<u8>,
-    film: Option<Box<Film>>,
+    recording: Option<Box<Recording>>,
 }
 
 impl Trace {
@@ -50,7 +52,7 @@ impl Trace {
             count: 0,
             hash: 0,
             bytes: Vec::new(),
-            film: None,
+            recording: None,
         }
     }
 
@@ -84,21 +86,21 @@ impl Trace {
     /// text.
     #[must_use]
     pub fn keeps(&self) -> bool {
-        self.has_room() || self.film.is_some()
+        self.has_room() || self.recording.is_some()
     }
 
     /// Returns the recording for the player, if recording was started.
     #[must_use]
-    pub fn film(&self) -> Option<&Film> {
-        self.film.as_deref()
+    pub fn recording(&self) -> Option<&Recording> {
+        self.recording.as_deref()
     }
 
-    pub(super) fn film_mut(&mut self) -> Option<&mut Film> {
-        self.film.as_deref_mut()
+    pub(super) fn recording_mut(&mut self) -> Option<&mut Recording> {
+        self.recording.as_deref_mut()
     }
 
-    pub(super) fn start_film(&mut self) -> &mut Film {
-        self.film.get_or_insert_default()
+    pub(super) fn start_recording(&mut self) -> &mut Recording {
+        self.recording.get_or_insert_default()
     }
 
     fn has_room(&self) -> bool {
@@ -165,8 +167,8 @@ impl Trace {
     /// Records an event without changing the hash.
     pub(super) fn push_unhashed(&mut self, at: Mono, what: EventKind) {
         self.count += 1;
-        if let Some(film) = &mut self.film {
-            film.event(at, &what);
+        if let Some(recording) = &mut self.recording {
+            recording.event(at, &what);
         }
         if self.has_room() {
             self.events.push(TraceEvent { at, what });

@@ -266,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn upkeep_is_told_of_each_page_but_the_first() {
+    fn the_maintenance_listener_is_notified_of_each_page_after_the_first() {
         let (pool, told) = (FramePool::new(5 * HUGE_PAGE_BYTES), Arc::new(Mutex::new(0)));
         let count = Arc::clone(&told);
         pool.announce_to(Arc::new(move || *count.lock().unwrap() += 1));

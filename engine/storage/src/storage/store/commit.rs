@@ -4,7 +4,7 @@
 use std::sync::{Arc, Mutex};
 
 use super::env::StoreEnv;
-use super::jobs::{JobTarget, UpkeepJob};
+use super::jobs::{JobTarget, MaintenanceJob};
 use super::view::Sealed;
 use super::{Store, lock};
 use crate::Result;
@@ -38,7 +38,7 @@ impl TableSet {
     }
 
     /// Commits the output SSTables of a finished flush or compaction.
-    pub(super) fn commit(&self, store: &Store, job: &mut UpkeepJob) -> Result<()> {
+    pub(super) fn commit(&self, store: &Store, job: &mut MaintenanceJob) -> Result<()> {
         let handle = |meta: &TableMeta| self.cache.handle(Arc::new(meta.clone()));
         let written: Vec<_> = job.merge.written().iter().map(handle).collect();
         let bytes: u64 = written.iter().map(|table| table.meta().bytes).sum();

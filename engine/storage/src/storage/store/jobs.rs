@@ -25,7 +25,7 @@ pub(crate) enum Duty {
 }
 
 /// The store's flush and compaction scheduler: the jobs in progress, and the picker that chooses new compactions.
-pub(super) struct Upkeep {
+pub(super) struct Maintenance {
     picker: Arc<dyn Picker>,
     jobs: Mutex<Jobs>,
     /// Signaled whenever a thread finishes a step of a job.
@@ -37,7 +37,7 @@ pub(super) struct Upkeep {
 #[derive(Debug, Default)]
 struct Jobs {
     /// Jobs that are paused between steps, in FIFO order.
-    parked: VecDeque<UpkeepJob>,
+    parked: VecDeque<MaintenanceJob>,
     /// The number of jobs that threads are currently running in `step`.
     running: usize,
     /// The SSTables that are inputs of a compaction in progress.
@@ -50,7 +50,7 @@ struct Jobs {
 
 /// A flush or compaction in progress: the merge itself, and the destination of its output.
 #[derive(Debug)]
-pub(super) struct UpkeepJob {
+pub(super) struct MaintenanceJob {
     pub(super) merge: MergeJob,
     pub(super) target: JobTarget,
 }
@@ -78,10 +78,10 @@ pub(super) enum RangeJob {
     Needless,
     /// The compaction can't start yet because a job in progress is using some of its SSTables.
     Blocked,
-    Begun(UpkeepJob),
+    Begun(MaintenanceJob),
 }
 
-impl Upkeep {
+impl Maintenance {
     pub(super) fn new(picker: Arc<dyn Picker>) -> Self {
         Self {
             picker,
@@ -125,7 +125,7 @@ impl Upkeep {
     /// false immediately.
     pub(super) fn wait_for_flush(&self) -> bool {
         let jobs = lock(&self.jobs);
-        let is_running = jobs.flushing && !jobs.parked.iter().any(UpkeepJob::flushes);
+        let is_running = jobs.flushing && !jobs.parked.iter().any(MaintenanceJob::flushes);
         if is_running {
             drop(self.job_done.wait(jobs));
         }
@@ -134,7 +134,7 @@ impl Upkeep {
 
     /// Returns a job for the caller to run, either by resuming a parked job or by starting a new one. Returns `None` if
     /// no work is available.
-    pub(super) fn take(&self, store: &Store, duty: Duty) -> Result<Option<UpkeepJob>> {
+    pub(super) fn take(&self, store: &Store, duty: Duty) -> Result<Option<MaintenanceJob>> {
         store.env.check_writable()?;
         loop {
             let mut jobs = lock(&self.jobs);
@@ -195,7 +195,7 @@ impl Upkeep {
         })
     }
 
-    fn begin_flush(&self, store: &Store, sealed: Arc<Sealed>) -> Result<UpkeepJob> {
+    fn begin_flush(&self, store: &Store, sealed: Arc<Sealed>) -> Result<MaintenanceJob> {
         // A flush drops versions that newer ones shadow, so first fsync the WAL to make the memtable's newest write
         // visible to readers.
         let newest = sealed.memtable.sequence_max().unwrap_or(0);
@@ -208,7 +208,7 @@ impl Upkeep {
             self.job_done.notify_all();
             return Err(why);
         }
-        Ok(UpkeepJob {
+        Ok(MaintenanceJob {
             merge: MergeJob::flush(store, &sealed),
             target: JobTarget::Flush(sealed),
         })
@@ -239,7 +239,12 @@ impl Upkeep {
 
     /// Hands a job back to the scheduler after a step. An unfinished job is parked; a finished or failed job releases
     /// its reservations.
-    pub(super) fn put_back(&self, store: &Store, job: UpkeepJob, outcome: &Result<MergeProgress>) {
+    pub(super) fn put_back(
+        &self,
+        store: &Store,
+        job: MaintenanceJob,
+        outcome: &Result<MergeProgress>,
+    ) {
         let done = outcome.as_ref().map_or(true, |progress| progress.done);
         let mut jobs = lock(&self.jobs);
         jobs.running -= 1;
@@ -284,7 +289,7 @@ impl Jobs {
 
     /// Starts a compaction job for `plan`. A plan that only moves or drops SSTables is applied immediately, and `None`
     /// is returned.
-    fn begin(&mut self, store: &Store, plan: CompactionPlan) -> Result<Option<UpkeepJob>> {
+    fn begin(&mut self, store: &Store, plan: CompactionPlan) -> Result<Option<MaintenanceJob>> {
         if !matches!(plan, CompactionPlan::Merge { .. }) {
             store.tables.carry_out(store, &plan)?;
             return Ok(None);
@@ -297,14 +302,14 @@ impl Jobs {
         self.claims
             .extend(plan.claim(&picture).map(|claim| (fresh, claim)));
         self.running += 1;
-        Ok(Some(UpkeepJob {
+        Ok(Some(MaintenanceJob {
             merge,
             target: JobTarget::Compact { plan, fresh },
         }))
     }
 
     /// Releases the SSTables, key ranges or flush slot that `job` had reserved.
-    fn release(&mut self, job: &UpkeepJob) {
+    fn release(&mut self, job: &MaintenanceJob) {
         match &job.target {
             JobTarget::Flush(_) => self.flushing = false,
             JobTarget::Compact { plan, fresh } => {
@@ -317,7 +322,7 @@ impl Jobs {
     }
 }
 
-impl UpkeepJob {
+impl MaintenanceJob {
     fn flushes(&self) -> bool {
         matches!(self.target, JobTarget::Flush(_))
     }
@@ -332,7 +337,7 @@ impl UpkeepJob {
     }
 }
 
-impl fmt::Debug for Upkeep {
+impl fmt::Debug for Maintenance {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Upkeep")
             .field("picker", &self.picker)

@@ -20,13 +20,13 @@
 //!   does some of that work itself.
 //! - Compactions are triggered by writes, and also by scans (see `scan_debt.rs`).
 
-mod brake;
 mod checkpoint;
 mod commit;
 mod counters;
 mod env;
 mod inspect;
 mod jobs;
+mod maintenance;
 mod merge_job;
 mod open;
 mod parked;
@@ -42,9 +42,9 @@ mod sync;
 mod table_options;
 #[cfg(test)]
 mod tests;
-mod upkeep;
 mod view;
 mod write;
+mod write_stall;
 mod writer;
 
 use core::fmt;
@@ -54,7 +54,7 @@ use crate::vfs::Lock;
 
 use commit::TableSet;
 use env::StoreEnv;
-use jobs::Upkeep;
+use jobs::Maintenance;
 use snapshot::Snapshots;
 use sync::GroupCommit;
 use view::Views;
@@ -63,12 +63,12 @@ use writer::StoreWriter;
 pub use inspect::{Inspection, inspect, scrub};
 #[cfg(feature = "live")]
 pub(crate) use jobs::Duty;
+pub use maintenance::Step;
 pub use range::Range;
 pub use repair::{REPAIRED_FILE, RepairReport, repair};
 pub use scrub::ScrubReport;
 pub use snapshot::Snapshot;
 pub use stats::{LevelStats, StoreStats};
-pub use upkeep::Step;
 pub use write::Condition;
 
 /// A durable, ordered map from byte strings to byte strings, stored in one directory of a [`Vfs`](crate::vfs::Vfs).
@@ -97,7 +97,7 @@ pub struct Store {
     writer: Mutex<StoreWriter>,
     commits: GroupCommit,
     tables: TableSet,
-    upkeep: Upkeep,
+    maintenance: Maintenance,
     snapshots: Arc<Snapshots>,
     /// The directory lock. It is the last field so that it is dropped last, after all of the store's files are closed.
     _lock: Box<dyn Lock>,

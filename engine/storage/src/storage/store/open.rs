@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use super::commit::TableSet;
 use super::env::StoreEnv;
 use super::inspect::manifest_is_not_missing;
-use super::jobs::Upkeep;
+use super::jobs::Maintenance;
 use super::parked::Parking;
 use super::snapshot::Snapshots;
 use super::sync::GroupCommit;
@@ -98,7 +98,7 @@ impl Store {
             // and fsynced it.
             commits: GroupCommit::starting_at(last),
             tables: TableSet::new(manifest, tables),
-            upkeep: Upkeep::new(picker),
+            maintenance: Maintenance::new(picker),
             snapshots: Arc::new(Snapshots::default()),
             _lock: lock,
         };

@@ -4,7 +4,7 @@
 use bytes::Bytes;
 
 use super::writer::LogPosition;
-use super::{Store, brake, lock};
+use super::{Store, lock, write_stall};
 use crate::base::limits::CONDITIONS_MAX;
 use crate::storage::WriteBatch;
 use crate::storage::entry::{SEQUENCE_MAX, Sequence};
@@ -109,7 +109,7 @@ impl Store {
                 limit: CONDITIONS_MAX,
             });
         }
-        brake::make_room(self, batch.record_bytes())?;
+        write_stall::make_room(self, batch.record_bytes())?;
         let appended = {
             let mut writer = lock(&self.writer);
             self.env.check_writable()?;

@@ -151,7 +151,7 @@ impl StoreWriter {
             deletes: DeleteSet::default(),
         });
         store.views.seal(sealed, active);
-        store.upkeep.announce();
+        store.maintenance.announce();
         Ok(())
     }
 

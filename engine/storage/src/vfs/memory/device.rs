@@ -14,7 +14,7 @@ pub(super) struct Device {
     used_bytes: AtomicU64,
     /// The disk's generation, which is incremented by each crash or wipe. Handles from an earlier generation return
     /// `Error::Closed`.
-    life: AtomicU64,
+    generation: AtomicU64,
     syncs: Mutex<SyncState>,
 }
 
@@ -38,18 +38,18 @@ impl Device {
         Self {
             capacity_bytes: AtomicU64::new(capacity_bytes),
             used_bytes: AtomicU64::new(0),
-            life: AtomicU64::new(0),
+            generation: AtomicU64::new(0),
             syncs: Mutex::default(),
         }
     }
 
-    pub(super) fn life(&self) -> u64 {
-        self.life.load(Ordering::Acquire)
+    pub(super) fn generation(&self) -> u64 {
+        self.generation.load(Ordering::Acquire)
     }
 
     /// Starts a new disk generation, which invalidates all open file and subdirectory handles.
-    pub(super) fn end_life(&self) {
-        self.life.fetch_add(1, Ordering::AcqRel);
+    pub(super) fn next_generation(&self) {
+        self.generation.fetch_add(1, Ordering::AcqRel);
     }
 
     pub(super) fn used_bytes(&self) -> u64 {

@@ -15,22 +15,22 @@ pub(super) struct MemoryFile {
     name: String,
     file: SharedInode,
     device: Arc<Device>,
-    life: u64,
+    generation: u64,
 }
 
 impl MemoryFile {
-    pub(super) fn new(name: &str, file: SharedInode, device: Arc<Device>, life: u64) -> Self {
+    pub(super) fn new(name: &str, file: SharedInode, device: Arc<Device>, generation: u64) -> Self {
         Self {
             name: name.to_owned(),
             file,
             device,
-            life,
+            generation,
         }
     }
 
     fn with<T>(&self, act: impl FnOnce(&mut Inode) -> Result<T>) -> Result<T> {
         let mut file = lock(&self.file);
-        if self.life != self.device.life() {
+        if self.generation != self.device.generation() {
             return Err(Error::Closed);
         }
         act(&mut file)

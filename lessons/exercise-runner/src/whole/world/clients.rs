@@ -8,14 +8,14 @@ use kvorum::base::time::Mono;
 use kvorum::sim::Posted;
 use kvorum::sim::trace::EventKind;
 
-use super::{ComingMessage, Halt, Machine, NodeWorld};
+use super::{Halt, Machine, NodeInput, NodeWorld};
 use crate::form::Step;
 use crate::value::Value;
 use crate::whole::history::{Asked, Ended};
 use crate::whole::scene::{asked, told};
 
 /// The time within which a node must respond to a client.
-const PATIENCE: Duration = Duration::from_secs(2);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Tracks whether a request is required to get a response, and whether it is required to succeed.
 pub(super) struct Care {
@@ -56,11 +56,11 @@ impl NodeWorld<'_> {
         let posted = Posted {
             from: via,
             to: via,
-            body: ComingMessage::Request(request),
+            body: NodeInput::Request(request),
             lost: None,
         };
         self.hand_over(vec![(self.now, posted)])?;
-        let end = self.now.after(PATIENCE);
+        let end = self.now.after(REQUEST_TIMEOUT);
         while waits && self.asked[request].ended == Ended::Open && self.is_up(via) {
             if self.post.next_at().is_none_or(|at| at > end) {
                 return self.run(end);
@@ -155,13 +155,13 @@ impl NodeWorld<'_> {
     /// Returns an error if a request that must get a response has timed out.
     pub(super) fn overdue(&self) -> Result<(), Halt> {
         for (asked, care) in self.asked.iter().zip(&self.cares) {
-            let is_late = self.now.since(care.called) >= PATIENCE;
+            let is_late = self.now.since(care.called) >= REQUEST_TIMEOUT;
             if is_late && care.owed && asked.ended == Ended::Open {
                 return Err(Halt::Broken(format!(
                     "{} was up the whole time, but did not respond within {} s. It must return either a result or a \
                      failure.",
                     asked.via,
-                    PATIENCE.as_secs()
+                    REQUEST_TIMEOUT.as_secs()
                 )));
             }
         }

@@ -7,7 +7,7 @@ use kvorum::base::time::Mono;
 use kvorum::sim::Posted;
 use kvorum::sim::trace::{EventKind, Lost, MessageId, MessagePurpose};
 
-use super::{ComingMessage, Halt, HeldMessage, NodeWorld, TIMER, WINDOW};
+use super::{Halt, HeldMessage, NodeInput, NodeWorld, TIMER, WINDOW};
 use crate::form::Step;
 use crate::harness::Raised;
 use crate::value::Value;
@@ -43,19 +43,15 @@ impl<'a> NodeWorld<'a> {
     }
 
     /// Delivers a batch of events to the nodes and applies the resulting effects.
-    pub(super) fn hand_over(
-        &mut self,
-        comes: Vec<(Mono, Posted<ComingMessage>)>,
-    ) -> Result<(), Halt> {
+    pub(super) fn hand_over(&mut self, comes: Vec<(Mono, Posted<NodeInput>)>) -> Result<(), Halt> {
         let mut events = Vec::new();
         let mut taken = Vec::new();
         for (at, posted) in comes {
             let Some(machine) = self.machines.get_mut(&posted.to) else {
                 continue;
             };
-            let is_old =
-                matches!(posted.body, ComingMessage::Timer { life } if life != machine.life);
-            if is_old || !machine.is_up && !matches!(posted.body, ComingMessage::Message { .. }) {
+            let is_old = matches!(posted.body, NodeInput::Timer { incarnation } if incarnation != machine.incarnation);
+            if is_old || !machine.is_up && !matches!(posted.body, NodeInput::Message { .. }) {
                 continue;
             }
             if posted.lost.is_none() && machine.is_up && machine.paused_until.is_some() {
@@ -64,11 +60,11 @@ impl<'a> NodeWorld<'a> {
             }
             let event = (posted.lost.is_none() && machine.is_up).then(|| {
                 let (kind, about) = match &posted.body {
-                    ComingMessage::Message { body, .. } => (
+                    NodeInput::Message { body, .. } => (
                         "message",
                         vec![posted.from.to_string().into(), body.clone()],
                     ),
-                    ComingMessage::Request(request) => {
+                    NodeInput::Request(request) => {
                         let step = &self.asked[*request].step;
                         let mut with = step.with.clone();
                         with.resize(2, "".into());
@@ -76,7 +72,7 @@ impl<'a> NodeWorld<'a> {
                         about.append(&mut with);
                         ("request", about)
                     }
-                    ComingMessage::Timer { .. } | ComingMessage::Resume => ("timer", Vec::new()),
+                    NodeInput::Timer { .. } | NodeInput::Resume => ("timer", Vec::new()),
                 };
                 self.event(at, posted.to, kind, about)
             });
@@ -92,8 +88,8 @@ impl<'a> NodeWorld<'a> {
             }
             self.arrived(at, &posted);
             let purpose = match posted.body {
-                ComingMessage::Message { purpose, .. } => purpose,
-                ComingMessage::Timer { .. } if !self.has_open(posted.to) => MessagePurpose::Upkeep,
+                NodeInput::Message { purpose, .. } => purpose,
+                NodeInput::Timer { .. } if !self.has_open(posted.to) => MessagePurpose::Upkeep,
                 _ => MessagePurpose::Request,
             };
             self.effects(at, posted.to, effects.as_ref(), purpose)?;
@@ -102,11 +98,11 @@ impl<'a> NodeWorld<'a> {
     }
 
     /// Records a message's delivery or loss in the trace, or reschedules a timer that has fired.
-    fn arrived(&mut self, at: Mono, posted: &Posted<ComingMessage>) {
+    fn arrived(&mut self, at: Mono, posted: &Posted<NodeInput>) {
         let Posted { from, to, .. } = *posted;
         let down = (!self.is_up(to)).then_some(Lost::Down);
         match posted.body {
-            ComingMessage::Message { message, .. } => {
+            NodeInput::Message { message, .. } => {
                 let what = match posted.lost.or(down) {
                     Some(why) => EventKind::Drop {
                         message,
@@ -118,11 +114,11 @@ impl<'a> NodeWorld<'a> {
                 };
                 self.trace.push(at, what);
             }
-            ComingMessage::Timer { life } => {
+            NodeInput::Timer { incarnation } => {
                 let next = at.after(TIMER);
-                self.post.remind(next, to, ComingMessage::Timer { life });
+                self.post.remind(next, to, NodeInput::Timer { incarnation });
             }
-            ComingMessage::Request(_) | ComingMessage::Resume => {}
+            NodeInput::Request(_) | NodeInput::Resume => {}
         }
     }
 
@@ -189,12 +185,12 @@ impl<'a> NodeWorld<'a> {
                     };
                     self.trace.push(at, what);
                     let body = body.clone();
-                    let coming = ComingMessage::Message {
+                    let input = NodeInput::Message {
                         message,
                         body,
                         purpose,
                     };
-                    self.sends(at, node, to, coming)?;
+                    self.sends(at, node, to, input)?;
                 }
                 [Value::Text(_), Value::Text(key)] => {
                     let text = key.clone().into();
@@ -218,17 +214,11 @@ impl<'a> NodeWorld<'a> {
         Ok(())
     }
 
-    fn sends(
-        &mut self,
-        at: Mono,
-        from: NodeId,
-        to: NodeId,
-        coming: ComingMessage,
-    ) -> Result<(), Halt> {
+    fn sends(&mut self, at: Mono, from: NodeId, to: NodeId, input: NodeInput) -> Result<(), Halt> {
         if from == to {
-            self.post.remind(at.after(WINDOW), to, coming);
+            self.post.remind(at.after(WINDOW), to, input);
         } else {
-            self.post.send(at, from, to, coming);
+            self.post.send(at, from, to, input);
         }
         if at.since(self.lately.0) > Duration::from_secs(1) {
             self.lately = (at, 0);

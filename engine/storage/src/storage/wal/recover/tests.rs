@@ -276,7 +276,7 @@ fn a_last_frame_torn_at_any_byte_is_dropped_whatever_is_behind_it() {
 }
 
 #[test]
-fn frames_of_a_recycled_files_former_life_never_pass() {
+fn frames_from_an_earlier_generation_of_a_recycled_file_are_rejected() {
     for length in 0..120 {
         let mut log = Log::new(&options(1, 1));
         (0..6).for_each(|_| log.append(1));

@@ -11,7 +11,7 @@ use crate::storage::wal::{SyncHandle, spares};
 use crate::vfs::{Call, CallFault, Calls, Crash, FaultAt, FaultDisk, Names, Unsynced};
 
 /// A WAL under test, together with a model of which writes were appended, fsynced and flushed.
-struct Life {
+struct WalHarness {
     disk: MemoryDisk,
     rng: Rng,
     ahead: Preallocation,
@@ -27,7 +27,7 @@ struct Life {
     next_id: FileId,
 }
 
-impl Life {
+impl WalHarness {
     fn new(seed: u64, ahead: Preallocation) -> Self {
         let disk = MemoryDisk::new();
         let first = SegmentOptions {
@@ -211,19 +211,19 @@ proptest! {
         steps in prop::collection::vec(0_u8..40, 1..60),
     ) {
         let ahead = if zeros { Preallocation::Zeros } else { Preallocation::Nothing };
-        let mut life = Life::new(seed, ahead);
+        let mut harness = WalHarness::new(seed, ahead);
         for step in steps {
             match step {
-                0..=3 => life.sync(),
-                4..=6 => life.rotate(),
-                7..=8 => life.flush(),
-                9..=13 => life.crash(),
-                14 => life.close_and_open(),
-                15..=17 => life.fail_and_recover(),
-                _ => life.append(),
+                0..=3 => harness.sync(),
+                4..=6 => harness.rotate(),
+                7..=8 => harness.flush(),
+                9..=13 => harness.crash(),
+                14 => harness.close_and_open(),
+                15..=17 => harness.fail_and_recover(),
+                _ => harness.append(),
             }
         }
-        life.crash();
+        harness.crash();
     }
 }
 
@@ -231,24 +231,24 @@ proptest! {
 fn frames_that_a_disk_wrote_out_of_order_are_dropped_with_what_is_missing_before_them() {
     let mut partial = 0;
     for seed in 0..60 {
-        let mut life = Life::new(seed, Preallocation::Zeros);
-        (0..3).for_each(|_| life.append());
-        life.writer.flush_buffer().unwrap();
-        life.sync();
+        let mut harness = WalHarness::new(seed, Preallocation::Zeros);
+        (0..3).for_each(|_| harness.append());
+        harness.writer.flush_buffer().unwrap();
+        harness.sync();
         for _ in 0..60 {
-            life.append();
+            harness.append();
         }
-        life.writer.flush_buffer().unwrap();
-        let batches = life.batches.len();
-        let before = life.writer.id();
-        life.disk.crash_with(
+        harness.writer.flush_buffer().unwrap();
+        let batches = harness.batches.len();
+        let before = harness.writer.id();
+        harness.disk.crash_with(
             Crash {
                 unsynced: Unsynced::Percent(50),
                 names: Names::Kept,
             },
-            &mut life.rng,
+            &mut harness.rng,
         );
-        let recovered = life.check();
+        let recovered = harness.check();
         if recovered.frames < batches as u64 && recovered.torn_bytes > 1_000 {
             partial += 1;
         }

@@ -2,14 +2,16 @@
 
 use super::*;
 use crate::node::{Condition, Edit};
-use crate::ring::Reshape;
+use crate::ring::TopologyChange;
 
 const MOVED_WITHIN: Duration = Duration::from_secs(60);
 
 fn join(cluster: &mut Cluster, node: u32) {
     cluster.add_machine(NodeId(node)).unwrap();
     let member = cluster.newcomer(NodeId(node), None, None);
-    cluster.reshape(&Reshape::Join(member), None).unwrap();
+    cluster
+        .change_topology(&TopologyChange::Join(member), None)
+        .unwrap();
 }
 
 fn moved(cluster: &mut Cluster) {
@@ -68,7 +70,9 @@ fn a_node_that_joins_is_given_its_part_and_owns_it_then() {
 #[test]
 fn a_node_that_leaves_gives_all_away_and_is_asked_no_more() {
     let mut cluster = filled(|_| {});
-    cluster.reshape(&Reshape::Leave(NodeId(2)), None).unwrap();
+    cluster
+        .change_topology(&TopologyChange::Leave(NodeId(2)), None)
+        .unwrap();
     moved(&mut cluster);
     cluster.run_for(Duration::from_secs(5)).unwrap();
     assert!(cluster.world().cells(NodeId(2)).unwrap().is_empty());
@@ -83,14 +87,14 @@ fn a_dead_node_is_replaced_or_removed_without_a_word_from_it() {
     for replaced in [true, false] {
         let mut cluster = filled(|_| {});
         cluster.kill(NodeId(5)).unwrap();
-        let reshape = match replaced {
+        let change = match replaced {
             true => {
                 cluster.add_machine(NodeId(9)).unwrap();
-                Reshape::Replace(NodeId(5), NodeId(9))
+                TopologyChange::Replace(NodeId(5), NodeId(9))
             }
-            false => Reshape::Remove(NodeId(5)),
+            false => TopologyChange::Remove(NodeId(5)),
         };
-        cluster.reshape(&reshape, None).unwrap();
+        cluster.change_topology(&change, None).unwrap();
         moved(&mut cluster);
         cluster.run_for(Duration::from_secs(5)).unwrap();
         all_there(&mut cluster);
@@ -107,14 +111,20 @@ fn a_dead_node_is_replaced_or_removed_without_a_word_from_it() {
 fn weights_zones_and_copies_change_while_it_runs() {
     let mut cluster = filled(|config| config.zones = 2);
     let heavy = cluster.newcomer(NodeId(3), Some(crate::Zone(2)), Some(4));
-    cluster.reshape(&Reshape::Change(heavy), None).unwrap();
+    cluster
+        .change_topology(&TopologyChange::Change(heavy), None)
+        .unwrap();
     moved(&mut cluster);
-    cluster.reshape(&Reshape::Copies(0, 5), None).unwrap();
+    cluster
+        .change_topology(&TopologyChange::Copies(0, 5), None)
+        .unwrap();
     moved(&mut cluster);
     cluster.run_for(Duration::from_secs(20)).unwrap();
     assert_eq!(held(&cluster), 500, "five copies of each key");
     assert_eq!(cluster.owners(b"k1").len(), 5);
-    cluster.reshape(&Reshape::Copies(0, 2), None).unwrap();
+    cluster
+        .change_topology(&TopologyChange::Copies(0, 2), None)
+        .unwrap();
     moved(&mut cluster);
     assert_eq!(held(&cluster), 200, "two copies of each key");
 }
@@ -126,10 +136,10 @@ fn of_two_plans_at_once_one_is_taken_and_the_other_told() {
     let member = cluster.newcomer(NodeId(6), None, None);
     let tickets = [
         cluster
-            .start_reshape(&Reshape::Join(member), Some(NodeId(1)), None)
+            .start_topology_change(&TopologyChange::Join(member), Some(NodeId(1)), None)
             .unwrap(),
         cluster
-            .start_reshape(&Reshape::Leave(NodeId(3)), Some(NodeId(2)), None)
+            .start_topology_change(&TopologyChange::Leave(NodeId(3)), Some(NodeId(2)), None)
             .unwrap(),
     ];
     let ends: Vec<_> = tickets
@@ -141,7 +151,7 @@ fn of_two_plans_at_once_one_is_taken_and_the_other_told() {
     let told = ends.iter().find_map(|end| end.as_ref().err()).unwrap();
     assert_eq!(told.code(), Code::Conflict, "{told}");
     let again = cluster
-        .reshape(&Reshape::Leave(NodeId(4)), None)
+        .change_topology(&TopologyChange::Leave(NodeId(4)), None)
         .unwrap_err();
     assert!(again.to_string().contains("in progress"), "{again}");
     moved(&mut cluster);
@@ -154,7 +164,9 @@ fn a_move_that_is_cancelled_leaves_all_as_it_was() {
     cluster.add_machine(NodeId(6)).unwrap();
     let member = cluster.newcomer(NodeId(6), None, None);
     cluster.kill(NodeId(5)).unwrap();
-    cluster.reshape(&Reshape::Join(member), None).unwrap();
+    cluster
+        .change_topology(&TopologyChange::Join(member), None)
+        .unwrap();
     cluster.run_for(Duration::from_secs(5)).unwrap();
     assert!(cluster.is_moving(), "n5 has not given its part");
     for number in 0..100 {
@@ -165,7 +177,9 @@ fn a_move_that_is_cancelled_leaves_all_as_it_was() {
         let options = knowing(seen.context);
         cluster.put(&key(number), &key(number), &options).unwrap();
     }
-    cluster.reshape(&Reshape::Cancel, None).unwrap();
+    cluster
+        .change_topology(&TopologyChange::Cancel, None)
+        .unwrap();
     cluster.restart(NodeId(5)).unwrap();
     moved(&mut cluster);
     assert_eq!(cluster.moves(), (0, 1));
@@ -194,7 +208,7 @@ fn registers_move_with_all_that_was_promised_and_accepted() {
             Some(node) => join(&mut cluster, node),
             None => {
                 cluster
-                    .reshape(&Reshape::Leave(NodeId(left)), Some(NodeId(4)))
+                    .change_topology(&TopologyChange::Leave(NodeId(left)), Some(NodeId(4)))
                     .unwrap();
                 left += 1;
             }
@@ -291,9 +305,9 @@ fn an_old_copy_of_a_disk_is_no_better_than_none() {
     );
     cluster.run_for(Duration::from_secs(10)).unwrap();
     assert!(!cluster.world().node(owner).unwrap().is_rebuilding());
-    let life = cluster.topology().lives.get(&owner).copied();
+    let incarnation = cluster.topology().lives.get(&owner).copied();
     assert_eq!(
-        life,
+        incarnation,
         Some(4),
         "taken in again by the others; putting a copy back counts"
     );
@@ -302,7 +316,7 @@ fn an_old_copy_of_a_disk_is_no_better_than_none() {
 }
 
 #[test]
-fn a_copy_of_the_life_that_has_just_ended_is_known_for_one() {
+fn a_disk_copy_from_the_previous_incarnation_is_detected() {
     let mut cluster = cluster(|config| config.conflict = Conflict::Cas);
     let owners = cluster.owners(b"k");
     let put = |cluster: &mut Cluster, value: &'static [u8]| {

@@ -10,14 +10,14 @@ use bytes::Bytes;
 
 use super::what::{EventKind, MessageId};
 use crate::base::id::{NodeId, RequestId};
-use crate::base::limits::{FILM_FRAMES_MAX, TAKE_ALIKE_MAX, TAKE_CALLS_MAX, TAKE_SIGHTS_MAX};
+use crate::base::limits::{RECORDING_FRAMES_MAX, TAKE_ALIKE_MAX, TAKE_CALLS_MAX, TAKE_SIGHTS_MAX};
 use crate::base::time::Mono;
 use crate::membership::Liveness;
 
 /// The recording of a run, for playback in the player.
 #[derive(Clone, Debug, Default)]
-pub struct Film {
-    frames: Vec<(Mono, FilmFrame)>,
+pub struct Recording {
+    frames: Vec<(Mono, RecordingFrame)>,
     /// The keys whose versions are tracked, each with its table prefix.
     keys: Vec<Bytes>,
     keys_max: usize,
@@ -35,7 +35,7 @@ pub struct Film {
 
 /// One entry in a recording.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum FilmFrame {
+pub enum RecordingFrame {
     /// The start of a segment with this number. For a script, each line is a segment.
     Take(usize),
     /// An event from the trace.
@@ -49,7 +49,7 @@ pub enum FilmFrame {
 /// A snapshot of a node's stored versions, its hints and its view of the other members.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeSight {
-    /// The node's versions of each key in [`Film::keys`], in the same order.
+    /// The node's versions of each key in [`Recording::keys`], in the same order.
     pub holds: Vec<Vec<ShownVersion>>,
     /// The number of hints that the node holds for each target node.
     pub hints: Vec<(NodeId, u64)>,
@@ -81,10 +81,10 @@ pub struct Cargo {
     pub repairs: bool,
 }
 
-impl Film {
+impl Recording {
     /// Returns the recorded frames with their times, in order.
     #[must_use]
-    pub fn frames(&self) -> &[(Mono, FilmFrame)] {
+    pub fn frames(&self) -> &[(Mono, RecordingFrame)] {
         &self.frames
     }
 
@@ -106,26 +106,27 @@ impl Film {
         self.requests.get(&request)
     }
 
-    /// Returns whether the recording has reached [`FILM_FRAMES_MAX`] frames, after which it omits the rest of the run.
+    /// Returns whether the recording has reached [`RECORDING_FRAMES_MAX`] frames, after which it omits the rest of the
+    /// run.
     #[must_use]
     pub fn is_full(&self) -> bool {
-        self.frames.len() >= FILM_FRAMES_MAX
+        self.frames.len() >= RECORDING_FRAMES_MAX
     }
 
     pub(in crate::sim) fn begin_take(&mut self, at: Mono, number: usize, keys_max: usize) {
         self.keys_max = keys_max;
-        self.push(at, FilmFrame::Take(number));
+        self.push(at, RecordingFrame::Take(number));
     }
 
     pub(in crate::sim) fn end_take(&mut self, at: Mono) {
         self.counts.clear();
         let folded = core::mem::take(&mut self.folded);
         if folded > 0 {
-            self.push(at, FilmFrame::Folded(folded));
+            self.push(at, RecordingFrame::Folded(folded));
         }
     }
 
-    fn push(&mut self, at: Mono, frame: FilmFrame) {
+    fn push(&mut self, at: Mono, frame: RecordingFrame) {
         if !self.is_full() {
             self.frames.push((at, frame));
         }
@@ -181,7 +182,7 @@ impl Film {
             _ => true,
         };
         match is_kept {
-            true => self.push(at, FilmFrame::Event(what.clone())),
+            true => self.push(at, RecordingFrame::Event(what.clone())),
             false => self.folded += 1,
         }
     }
@@ -206,7 +207,7 @@ impl Film {
         if *self.sights.entry(node).or_default() != sight {
             *self.counts.entry("a sight").or_default() += 1;
             self.sights.insert(node, sight.clone());
-            self.push(at, FilmFrame::Sight(node, sight));
+            self.push(at, RecordingFrame::Sight(node, sight));
         }
     }
 }

@@ -58,27 +58,27 @@ pub(super) struct Arrival {
 
 /// The index of the slot that stores a scheduled event. It serves as a handle for canceling the event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct AgendaSlot(u32);
+pub(super) struct EventSlot(u32);
 
 /// A heap entry: the event's time, sequence number and slot. The sequence number makes simultaneous events run in
 /// insertion order.
-type AgendaEntry = Reverse<(Mono, u64, AgendaSlot)>;
+type EventQueueEntry = Reverse<(Mono, u64, EventSlot)>;
 
 /// The minimum number of canceled entries that triggers a rebuild of the heap.
 const REBUILD_AT_MIN: usize = 1 << 8;
 
 /// A priority queue of scheduled events, ordered by time, that supports cancellation.
 #[derive(Debug)]
-pub(super) struct Agenda<T = SimEvent> {
-    entries: BinaryHeap<AgendaEntry>,
+pub(super) struct EventQueue<T = SimEvent> {
+    entries: BinaryHeap<EventQueueEntry>,
     /// The events, indexed by slot. `None` marks a free slot, or a canceled event whose entry is still in the heap.
     dues: Vec<Option<T>>,
-    free: Vec<AgendaSlot>,
+    free: Vec<EventSlot>,
     called_off: usize,
     number_next: u64,
 }
 
-impl<T> Default for Agenda<T> {
+impl<T> Default for EventQueue<T> {
     fn default() -> Self {
         Self {
             entries: BinaryHeap::new(),
@@ -90,8 +90,8 @@ impl<T> Default for Agenda<T> {
     }
 }
 
-impl<T> Agenda<T> {
-    pub(super) fn push(&mut self, at: Mono, due: T) -> AgendaSlot {
+impl<T> EventQueue<T> {
+    pub(super) fn push(&mut self, at: Mono, due: T) -> EventSlot {
         let slot = match self.free.pop() {
             Some(slot) => {
                 self.dues[slot.0 as usize] = Some(due);
@@ -99,7 +99,7 @@ impl<T> Agenda<T> {
             }
             None => {
                 self.dues.push(Some(due));
-                AgendaSlot(u32::try_from(self.dues.len() - 1).expect("an agenda is not so long"))
+                EventSlot(u32::try_from(self.dues.len() - 1).expect("an agenda is not so long"))
             }
         };
         let number = self.number_next;
@@ -133,7 +133,7 @@ impl<T> Agenda<T> {
     }
 
     /// Cancels the event in `slot`, which must still be pending.
-    pub(super) fn call_off(&mut self, slot: AgendaSlot) {
+    pub(super) fn call_off(&mut self, slot: EventSlot) {
         assert!(
             self.dues[slot.0 as usize].take().is_some(),
             "what is called off is still to come"
@@ -198,13 +198,13 @@ mod tests {
     }
 
     #[test]
-    fn things_happen_in_the_order_of_their_times_and_then_of_their_coming() {
-        let mut agenda = Agenda::<SimEvent>::default();
+    fn events_run_in_time_order_and_then_in_insertion_order() {
+        let mut event_queue = EventQueue::<SimEvent>::default();
         for (at, name) in [(5, 0), (3, 1), (5, 2), (3, 3), (4, 4)] {
-            agenda.push(Mono(at), timer(name));
+            event_queue.push(Mono(at), timer(name));
         }
         let mut order = Vec::new();
-        while let Some((at, due)) = agenda.pop() {
+        while let Some((at, due)) = event_queue.pop() {
             order.push((at.0, number(&due)));
         }
         assert_eq!(order, [(3, 1), (3, 3), (4, 4), (5, 0), (5, 2)]);
@@ -212,24 +212,24 @@ mod tests {
 
     #[test]
     fn what_is_called_off_does_not_happen_and_takes_no_room() {
-        let mut agenda = Agenda::<SimEvent>::default();
+        let mut event_queue = EventQueue::<SimEvent>::default();
         let mut kept = Vec::new();
         for name in 0..100_000_u64 {
-            let slot = agenda.push(Mono(1_000_000 - name), timer(name));
+            let slot = event_queue.push(Mono(1_000_000 - name), timer(name));
             if name % 1_000 == 0 {
                 kept.push(name);
             } else {
-                agenda.call_off(slot);
+                event_queue.call_off(slot);
             }
         }
-        assert_eq!(agenda.len(), kept.len());
-        assert!(agenda.dues.len() < 1_000, "{}", agenda.dues.len());
+        assert_eq!(event_queue.len(), kept.len());
+        assert!(event_queue.dues.len() < 1_000, "{}", event_queue.dues.len());
         kept.reverse();
         for name in kept {
-            assert_eq!(agenda.next_at(), Some(Mono(1_000_000 - name)));
-            let (_, due) = agenda.pop().unwrap();
+            assert_eq!(event_queue.next_at(), Some(Mono(1_000_000 - name)));
+            let (_, due) = event_queue.pop().unwrap();
             assert_eq!(number(&due), name);
         }
-        assert!(agenda.pop().is_none() && agenda.next_at().is_none());
+        assert!(event_queue.pop().is_none() && event_queue.next_at().is_none());
     }
 }

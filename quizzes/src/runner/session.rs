@@ -1,5 +1,5 @@
-//! What every mode shares: putting a question, reading an answer, giving hints, the learner's own marks, waiting,
-//! counting.
+//! The parts of a quiz session that all modes share: asking a question, reading the answer, hints, self-assessment,
+//! pauses and scoring.
 
 use std::collections::BTreeMap;
 
@@ -18,14 +18,14 @@ use crate::progress::NextStep;
 use crate::record::{Record, RecordError};
 use crate::screen_text::ScreenText;
 
-/// How often one question is asked again after a line of a pipe that is no answer. Then the sitting goes on,
-/// so that a pipe with the wrong content comes to an end.
+/// With piped input, a question is skipped after this many lines without a valid answer, so that a session with the
+/// wrong input still terminates.
 const TRIES_MAX: u32 = 5;
 
-/// Seeds stay below 2^32: a page's JavaScript holds them exactly.
+/// Limits seeds to 32 bits, so that JavaScript in the web pages can represent them exactly.
 const SEED_MASK: u64 = 0xFFFF_FFFF;
 
-/// Why a sitting ends before its questions do.
+/// The reason that a quiz session ends before its last question.
 #[derive(Debug)]
 pub(super) enum Interruption {
     /// The learner stopped, or the input ended.
@@ -45,7 +45,7 @@ impl From<RecordError> for Interruption {
     }
 }
 
-/// How a part of a sitting ended.
+/// Converts the result of asking questions into an `Ending`. Only real errors remain errors.
 pub(super) fn ending(part: Result<(), Interruption>) -> Result<Ending, QuizError> {
     match part {
         Ok(()) => Ok(Ending::Done),
@@ -54,42 +54,42 @@ pub(super) fn ending(part: Result<(), Interruption>) -> Result<Ending, QuizError
     }
 }
 
-/// Shows the hint after so many others.
+/// A callback that renders the next hint, given the number of hints already shown.
 pub(super) type HintPage<'h> = dyn Fn(&mut ScreenText, u32) + 'h;
 
-/// What is asked for at one prompt.
+/// Describes how to prompt for and parse one answer.
 pub(super) struct AnswerRequest<'r, T> {
-    /// Whether one key is a whole answer.
+    /// Whether a single key press is a complete answer.
     pub by_key: bool,
-    /// What an answer looks like, to complete "type …".
+    /// A description of the expected answer format, as a phrase that can follow the word "type".
     pub accepts: String,
     pub parse: &'r dyn Fn(&str) -> Result<T, String>,
-    /// Nothing where hints would spoil the question.
+    /// Renders a hint, or is `None` if hints aren't allowed.
     pub hint: Option<&'r HintPage<'r>>,
 }
 
-/// A question that was answered.
+/// An answered question with its verdict.
 pub(super) struct Answered<'a> {
     pub asked: DrawnQuestion<'a>,
-    /// Its number in the record.
+    /// The id of the saved attempt in the progress database.
     pub attempt: i64,
     pub verdict: AnswerVerdict,
     pub hints: u32,
 }
 
-/// One sitting.
-pub(super) struct Sitting<'s> {
+/// The state of a running quiz session.
+pub(super) struct QuizSession<'s> {
     pub terminal: &'s mut dyn Terminal,
     pub clock: &'s dyn Clock,
     pub record: &'s Record,
     pub options: &'s SessionOptions<'s>,
-    /// How often each question was put.
+    /// The number of times that each question has been asked in this session.
     times: BTreeMap<Uuid, u64>,
-    /// The prediction answered last, whose run `s` shows.
+    /// The script of the prediction question that was just answered. Pressing `s` shows its run.
     predicted: Option<String>,
 }
 
-impl<'s> Sitting<'s> {
+impl<'s> QuizSession<'s> {
     pub(super) fn new(
         terminal: &'s mut dyn Terminal,
         clock: &'s dyn Clock,
@@ -106,7 +106,7 @@ impl<'s> Sitting<'s> {
         }
     }
 
-    /// An empty text for the screen as it is by now: the window may have changed.
+    /// Returns an empty output buffer for the terminal's current width, which changes if the window is resized.
     pub(super) fn text(&self) -> ScreenText {
         let columns = self.terminal.columns().unwrap_or(self.options.width);
         self.options.screen_text(columns)
@@ -126,7 +126,7 @@ impl<'s> Sitting<'s> {
         self.write(text)
     }
 
-    /// How an answer comes about that is given now, to what was shown at `begin_ms`.
+    /// Returns the timestamp and elapsed time for an answer given now to a question shown at `begin_ms`.
     pub(super) fn since(&self, begin_ms: i64) -> Circumstances {
         let at_ms = self.clock.now_ms();
         Circumstances {
@@ -136,7 +136,7 @@ impl<'s> Sitting<'s> {
         }
     }
 
-    /// The question as this sitting draws it; with new numbers when it is put again.
+    /// Generates this session's variant of `question`. Asking the question again produces a different variant.
     pub(super) fn draw<'a>(&mut self, question: &'a Question) -> DrawnQuestion<'a> {
         let times = self.times.entry(question.id).or_insert(0);
         let seed = hash64_with(self.options.seed, question.id.as_bytes());
@@ -145,8 +145,8 @@ impl<'s> Sitting<'s> {
         DrawnQuestion::new(question, seed)
     }
 
-    /// Puts a question, keeps the answer, and says nothing about it yet. Nothing comes back where too many lines were no
-    /// answer.
+    /// Asks a question and saves the answer, without showing any feedback. Returns `None` if the question was skipped
+    /// after too much invalid input.
     pub(super) fn ask<'a>(
         &mut self,
         question: &'a Question,
@@ -183,12 +183,13 @@ impl<'s> Sitting<'s> {
         }))
     }
 
-    /// From now on `s` shows the run of this question, if it is a prediction.
+    /// Remembers the script of a prediction question, so that pressing `s` shows its run.
     pub(super) fn remember_run(&mut self, asked: &DrawnQuestion<'_>) {
         self.predicted = asked.script();
     }
 
-    /// Reads until an answer comes, and tells how many hints were taken before; nothing where none will come.
+    /// Prompts until the learner gives a valid answer, and returns it with the number of hints used. With piped input,
+    /// returns `None` after `TRIES_MAX` lines.
     pub(super) fn reply<T>(
         &mut self,
         request: &AnswerRequest<'_, T>,
@@ -202,7 +203,7 @@ impl<'s> Sitting<'s> {
             let line = self.read(request.by_key)?.unwrap_or_default();
             let mut trouble = None;
             match (line.trim(), request.hint) {
-                // Enter alone, from somebody who looks on: the prompt says it all.
+                // If an interactive user just presses Enter, repeat the prompt without an error message.
                 ("", _) if self.terminal.is_typed_into() => continue,
                 ("?", Some(hint)) => {
                     let mut text = self.text();
@@ -227,7 +228,7 @@ impl<'s> Sitting<'s> {
         }
     }
 
-    /// Shows a text, part by part where it has more lines than the screen.
+    /// Prints `text`, pausing after each screen if the terminal is interactive.
     pub(super) fn show(&mut self, text: ScreenText) -> Result<(), Interruption> {
         let text = text.into_text();
         let rows = self.terminal.rows().filter(|_| self.terminal.has_keys());
@@ -242,7 +243,8 @@ impl<'s> Sitting<'s> {
         Ok(self.put(rest)?)
     }
 
-    /// Lets the learner read, where somebody does, and correct the mark.
+    /// Waits for an interactive learner to read the feedback. They can also regrade the answer or view a prediction's
+    /// run.
     pub(super) fn pause(
         &mut self,
         is_last: bool,
@@ -252,7 +254,7 @@ impl<'s> Sitting<'s> {
             return Ok(());
         }
         self.forget_typed()?;
-        // The points of a short answer are the learner's own marks.
+        // A short answer can't be regraded here, because the learner has already assessed it.
         let is_short = matches!(answered.asked.question().body, Body::Short { .. });
         loop {
             let can_correct = !answered.verdict.right && !is_short;
@@ -273,7 +275,7 @@ impl<'s> Sitting<'s> {
         }
     }
 
-    /// Says what each key does after an answer.
+    /// Prints the keys that are available after an answer.
     fn ask_to_go_on(&mut self, is_last: bool, can_correct: bool) -> Result<(), QuizError> {
         let with_enter = match self.terminal.has_keys() {
             true => "",
@@ -301,8 +303,8 @@ impl<'s> Sitting<'s> {
         self.write(text)
     }
 
-    /// Shows a model answer as points, of which keywords propose those that a short answer made, and keeps which of them
-    /// the learner had. Over a pipe nobody looks on, and the proposal stays.
+    /// Lets the learner self-assess a short answer by toggling the key points that keyword matching suggested, and
+    /// saves any change. With piped input, the suggested grade is kept.
     pub(super) fn mark(&mut self, answered: &mut Answered<'_>) -> Result<(), Interruption> {
         if !answered.verdict.is_proposed || !self.terminal.is_typed_into() {
             return Ok(());
@@ -355,12 +357,12 @@ impl<'s> Sitting<'s> {
         Ok(())
     }
 
-    /// What was just shown is to be read: what was typed before says nothing about it.
+    /// Discards type-ahead, so that earlier key presses aren't taken as a response to the text just shown.
     pub(super) fn forget_typed(&mut self) -> Result<(), QuizError> {
         Ok(self.terminal.forget_typed()?)
     }
 
-    /// A line, or a key; nothing for one that is too long. `q` and the end of the input end the sitting.
+    /// Reads a line or a key. Returns `None` if the line is too long. `q` and the end of the input stop the session.
     fn read(&mut self, by_key: bool) -> Result<Option<String>, Interruption> {
         let input = match by_key {
             true => self.terminal.read_key(),
@@ -369,7 +371,8 @@ impl<'s> Sitting<'s> {
         Self::heard(input.map_err(QuizError::from)?)
     }
 
-    /// The text of an input; nothing for one that is too long.
+    /// Converts terminal input to text, or to `None` if the line was too long. `q`, Ctrl-C and the end of the input
+    /// become an `Interruption`.
     pub(super) fn heard(input: Line) -> Result<Option<String>, Interruption> {
         match input {
             Line::End => Err(Interruption::Learner(Ending::Stopped)),
@@ -389,7 +392,7 @@ impl<'s> Sitting<'s> {
     }
 }
 
-/// Counts what was answered, right, and missed.
+/// Tallies a session's answers by lesson, and collects the missed questions.
 #[derive(Default)]
 pub(super) struct ScoreSheet {
     lessons: BTreeMap<u8, LessonResult>,

@@ -5,7 +5,7 @@
 use std::cell::RefCell;
 
 use kvorum::base::stop::Stop;
-use kvorum_quiz::{Attempt, Bank, BankFile, ListLedger};
+use kvorum_quiz::{Attempt, Bank, BankFile, MemoryAnswerStore};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -56,14 +56,14 @@ fn answer(asked: &Value) -> Result<Value, Declined> {
     }
     let kept: Vec<Attempt> = read(&asked["kept"])?;
     let before = kept.len();
-    let ledger = ListLedger(kept.into());
+    let answers = MemoryAnswerStore(kept.into());
     let told = EXAMINER.with_borrow(|examiner| {
         let examiner = examiner
             .as_ref()
             .ok_or_else(|| Declined::impossible("send the question bank first"))?;
-        examiner.examine(call, sent, &ledger, read(&asked["now_ms"])?)
+        examiner.examine(call, sent, &answers, read(&asked["now_ms"])?)
     })?;
-    Ok(json!({ "told": told, "added": ledger.0.take()[before..] }))
+    Ok(json!({ "told": told, "added": answers.0.take()[before..] }))
 }
 
 fn examiner(texts: BankTexts) -> Result<Examiner, Declined> {

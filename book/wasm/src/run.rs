@@ -34,7 +34,7 @@ pub(crate) fn run(sent: &Value, stop: &Stop) -> Result<Value, Declined> {
         return Err(Declined::new(Declined::TOO_LARGE, message));
     }
     let is_edited = sent["edited"] == true;
-    let (mut report, scenes) = filmed(script, is_edited, stop)?;
+    let (mut report, scenes) = recorded(script, is_edited, stop)?;
     if is_edited {
         for step in &mut report.steps {
             (step.ok, step.expected) = (true, None);
@@ -51,9 +51,9 @@ pub(crate) fn run(sent: &Value, stop: &Stop) -> Result<Value, Declined> {
 }
 
 /// Runs and records the script one line at a time, so that it can be stopped before its output exhausts memory.
-fn filmed(script: &str, is_edited: bool, stop: &Stop) -> Result<(Report, Vec<Value>), Declined> {
+fn recorded(script: &str, is_edited: bool, stop: &Stop) -> Result<(Report, Vec<Value>), Declined> {
     let script = script::check(FILE, script).map_err(Declined::impossible)?;
-    let mut session = Session::filmed(&RunOptions {
+    let mut session = Session::recorded(&RunOptions {
         stop: stop.clone(),
         ..RunOptions::default()
     });

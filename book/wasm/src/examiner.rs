@@ -2,7 +2,7 @@
 //! terminal and the book agree.
 
 use kvorum_quiz::{
-    Bank, Circumstances, DrawnQuestion, LESSON_COUNT, LabLine, Ledger, PollRound, QuizError,
+    AnswerStore, Bank, Circumstances, DrawnQuestion, LESSON_COUNT, LabLine, PollRound, QuizError,
     TOLERANCE, agrees,
 };
 use serde::{Deserialize, Serialize};
@@ -73,7 +73,7 @@ impl Examiner {
         Self { bank, asked }
     }
 
-    /// Handles an API call. Any attempt is stored in `ledger` before the response is returned.
+    /// Handles an API call. Any attempt is stored in `answers` before the response is returned.
     ///
     /// # Errors
     /// Returns [`Declined`] if the request is invalid or the attempt can't be stored.
@@ -81,7 +81,7 @@ impl Examiner {
         &self,
         call: &str,
         sent: &Value,
-        ledger: &dyn Ledger,
+        answers: &dyn AnswerStore,
         at_ms: i64,
     ) -> Result<Value, Declined> {
         // Clamp the numbers that the page reports, because they can't be trusted.
@@ -93,11 +93,11 @@ impl Examiner {
             ..Circumstances::default()
         };
         match call {
-            "answer" => self.answer(sent, ledger, &how),
-            "mark" => self.mark(sent, ledger),
-            "vote" => self.vote(sent, ledger, &how),
-            "predict" => self.predict(sent, ledger, &how),
-            "recall" => self.recall(&read::<Vec<String>>(&sent["labs"])?, ledger),
+            "answer" => self.answer(sent, answers, &how),
+            "mark" => self.mark(sent, answers),
+            "vote" => self.vote(sent, answers, &how),
+            "predict" => self.predict(sent, answers, &how),
+            "recall" => self.recall(&read::<Vec<String>>(&sent["labs"])?, answers),
             _ => Err(unknown(format!("unknown call {call}"))),
         }
     }
@@ -106,7 +106,7 @@ impl Examiner {
     fn vote(
         &self,
         sent: &Value,
-        ledger: &dyn Ledger,
+        answers: &dyn AnswerStore,
         how: &Circumstances,
     ) -> Result<Value, Declined> {
         let when = sent["vote"].as_str().and_then(PollRound::of);
@@ -122,8 +122,8 @@ impl Examiner {
         if !(1..=2).contains(&side) {
             return Err(Declined::impossible("side must be 1 or 2"));
         }
-        let chosen = kvorum_quiz::vote(ledger, poll, when, side as usize - 1, how)?;
-        let opening = kvorum_quiz::voted(ledger, poll, PollRound::Opening)?;
+        let chosen = kvorum_quiz::vote(answers, poll, when, side as usize - 1, how)?;
+        let opening = kvorum_quiz::voted(answers, poll, PollRound::Opening)?;
         Ok(
             json!({ "chosen": chosen.text, "opening": opening.filter(|_| when == PollRound::Closing) }),
         )
@@ -132,7 +132,7 @@ impl Examiner {
     fn predict(
         &self,
         sent: &Value,
-        ledger: &dyn Ledger,
+        answers: &dyn AnswerStore,
         how: &Circumstances,
     ) -> Result<Value, Declined> {
         let [Some(lab), Some(step), Some(told)] =
@@ -151,15 +151,15 @@ impl Examiner {
         let shown = asked
             .guess(told)
             .and_then(|guess| guess.misconception.as_deref());
-        let predicted = asked.line().predict(ledger, told, shown, how)?;
+        let predicted = asked.line().predict(answers, told, shown, how)?;
         Ok(self.judged(asked, told, predicted.attempt, predicted.right))
     }
 
     /// Returns the most recent graded prediction for each of `labs`.
-    fn recall(&self, labs: &[String], ledger: &dyn Ledger) -> Result<Value, Declined> {
+    fn recall(&self, labs: &[String], answers: &dyn AnswerStore) -> Result<Value, Declined> {
         let mut told = json!({});
         for asked in self.asked.iter().filter(|asked| labs.contains(&asked.lab)) {
-            if let Some(kept) = asked.line().predicted(ledger)? {
+            if let Some(kept) = asked.line().predicted(answers)? {
                 told[&asked.lab] =
                     self.judged(asked, &kept.attempt.answer, kept.id, kept.attempt.right);
             }
@@ -184,7 +184,7 @@ impl Examiner {
     fn answer(
         &self,
         sent: &Value,
-        ledger: &dyn Ledger,
+        answers: &dyn AnswerStore,
         how: &Circumstances,
     ) -> Result<Value, Declined> {
         let (Some(id), Some(line)) = (sent["id"].as_str(), sent["answer"].as_str()) else {
@@ -192,25 +192,25 @@ impl Examiner {
         };
         let asked = self.question(id)?;
         let input = asked.parse(line).map_err(Declined::impossible)?;
-        Ok(json!(kvorum_quiz::answer(ledger, &asked, &input, how)?))
+        Ok(json!(kvorum_quiz::answer(answers, &asked, &input, how)?))
     }
 
     /// Records the learner's self-assessment: either the key points that a short answer covered, or that an answer was
     /// correct.
-    fn mark(&self, sent: &Value, ledger: &dyn Ledger) -> Result<Value, Declined> {
+    fn mark(&self, sent: &Value, answers: &dyn AnswerStore) -> Result<Value, Declined> {
         let Some(attempt) = sent["attempt"].as_i64() else {
             return Err(send(
                 r#"{"attempt": 12} or {"attempt": 12, "id": "...", "had": [1, 3]}"#,
             ));
         };
         let (Some(id), Some(had)) = (sent["id"].as_str(), sent["had"].as_array()) else {
-            kvorum_quiz::had_that(ledger, attempt)?;
+            kvorum_quiz::had_that(answers, attempt)?;
             return Ok(Value::Null);
         };
         // Map invalid entries to 0, which is never a valid point number.
         let had: Vec<usize> = had.iter().map(|place| read(place).unwrap_or(0)).collect();
         Ok(json!(kvorum_quiz::mark(
-            ledger,
+            answers,
             &self.question(id)?,
             attempt,
             &had

@@ -7,7 +7,7 @@ use crate::base::rng::Rng;
 /// A fault profile for testing a custom component: five nodes, simple requests on a few keys, and the faults relevant
 /// to that component.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Ordeal {
+pub struct FaultProfile {
     /// Additional settings for the `cluster` line, such as `conflict=lww`.
     pub settings: &'static str,
     /// The number of request and fault steps in each scenario.
@@ -24,7 +24,7 @@ pub struct Ordeal {
     pub moves: bool,
 }
 
-impl Ordeal {
+impl FaultProfile {
     /// Generates the scenario for `seed`, including the closing lines that heal all faults and check every guarantee.
     #[must_use]
     pub fn scenario(&self, seed: u64) -> Vec<String> {

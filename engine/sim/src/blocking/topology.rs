@@ -7,11 +7,11 @@ use bytes::Bytes;
 
 use super::cluster::Cluster;
 use super::options::Ticket;
-use super::request_text::{asked_text, reshape_text};
+use super::request_text::{asked_text, topology_change_text};
 use super::tickets::OpenRequest;
 use crate::check::{Verdict, Violation};
 use crate::node::{Answer, Level, Request, RequestKind, full_key};
-use crate::ring::{Member, Reshape, Topology};
+use crate::ring::{Member, Topology, TopologyChange};
 use crate::{Error, NodeId, Result, Zone};
 
 /// The default timeout for the members to reach consensus on a topology change.
@@ -25,13 +25,13 @@ impl Cluster {
     /// Returns the newest topology epoch that any node has entered. A new cluster starts in epoch 1.
     #[must_use]
     pub fn epoch(&self) -> u64 {
-        self.world.shape().epoch()
+        self.world.topology_view().epoch()
     }
 
     /// Returns the topology of the newest epoch: its members, zones, weights and any pending change.
     #[must_use]
     pub fn topology(&self) -> &Topology {
-        &self.world.shape().topology
+        &self.world.topology_view().topology
     }
 
     /// Returns whether a topology change is still moving key ranges between nodes.
@@ -46,7 +46,7 @@ impl Cluster {
         self.world.moves()
     }
 
-    /// Starts a new node with an empty disk. The node isn't a member until [`Cluster::reshape`] adds it.
+    /// Starts a new node with an empty disk. The node isn't a member until [`Cluster::change_topology`] adds it.
     ///
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the node already exists or there are too many nodes.
@@ -79,9 +79,9 @@ impl Cluster {
         node: NodeId,
         zone: Option<Zone>,
         weight: Option<u32>,
-    ) -> Result<Reshape> {
+    ) -> Result<TopologyChange> {
         self.have_machine(node)?;
-        Ok(Reshape::Join(self.newcomer(node, zone, weight)))
+        Ok(TopologyChange::Join(self.newcomer(node, zone, weight)))
     }
 
     /// Builds the topology change that replaces the dead node `old` with `new`. Starts `new` first if it doesn't exist
@@ -89,9 +89,9 @@ impl Cluster {
     ///
     /// # Errors
     /// Same as [`Cluster::add_machine`].
-    pub fn replacing(&mut self, old: NodeId, new: NodeId) -> Result<Reshape> {
+    pub fn replacing(&mut self, old: NodeId, new: NodeId) -> Result<TopologyChange> {
         self.have_machine(new)?;
-        Ok(Reshape::Replace(old, new))
+        Ok(TopologyChange::Replace(old, new))
     }
 
     /// Builds the topology change that sets a member's zone or weight. `None` keeps the current value.
@@ -103,11 +103,11 @@ impl Cluster {
         node: NodeId,
         zone: Option<Zone>,
         weight: Option<u32>,
-    ) -> Result<Reshape> {
+    ) -> Result<TopologyChange> {
         let mut members = self.topology().members.iter();
         let member = members.find(|member| member.node == node);
         let member = member.ok_or_else(|| Error::invalid(format!("{node} is not a member")))?;
-        Ok(Reshape::Change(Member {
+        Ok(TopologyChange::Change(Member {
             zone: zone.unwrap_or(member.zone),
             weight: weight.unwrap_or(member.weight),
             ..*member
@@ -129,8 +129,8 @@ impl Cluster {
     /// - [`Error::InvalidArgument`] if the change is invalid.
     /// - [`Error::Unavailable`] if a majority of the members doesn't respond.
     /// - [`Error::Ambiguous`] on a timeout after the change was proposed. Check the topology to see if it took effect.
-    pub fn reshape(&mut self, reshape: &Reshape, via: Option<NodeId>) -> Result<u64> {
-        let ticket = self.start_reshape(reshape, via, None)?;
+    pub fn change_topology(&mut self, change: &TopologyChange, via: Option<NodeId>) -> Result<u64> {
+        let ticket = self.start_topology_change(change, via, None)?;
         Ok(self.wait(ticket)?.version)
     }
 
@@ -138,13 +138,13 @@ impl Cluster {
     ///
     /// # Errors
     /// Fails if the request is rejected before it is sent, for example because every member is down.
-    pub fn start_reshape(
+    pub fn start_topology_change(
         &mut self,
-        reshape: &Reshape,
+        change: &TopologyChange,
         via: Option<NodeId>,
         timeout: Option<Duration>,
     ) -> Result<Ticket> {
-        if let Reshape::Remove(dead) | Reshape::Replace(dead, _) = reshape {
+        if let TopologyChange::Remove(dead) | TopologyChange::Replace(dead, _) = change {
             // No data is streamed from a dead node, so treat its disk as lost.
             self.lost.insert(*dead, self.world.now());
         }
@@ -154,7 +154,7 @@ impl Cluster {
         };
         let request = Request {
             key: Bytes::from_static(&[0]),
-            kind: RequestKind::Reshape(reshape.clone()),
+            kind: RequestKind::Reshape(change.clone()),
             level: Level::Serial,
             timeout: timeout.unwrap_or(AGREED_WITHIN),
             pinned: crate::base::id::Nodes::new(),
@@ -173,8 +173,9 @@ impl Cluster {
         let told = |answer: &Answer| format!("epoch {}", answer.version);
         let ticket = Ticket(self.world.submit(via, request, asked_text, told)?);
         self.tickets.open.insert(ticket, open);
-        self.journal
-            .note_reshape(ticket, || format!("{} via {via}", reshape_text(reshape)));
+        self.journal.note_topology_change(ticket, || {
+            format!("{} via {via}", topology_change_text(change))
+        });
         Ok(ticket)
     }
 
@@ -209,8 +210,8 @@ impl Cluster {
     pub fn check_moved(&self) -> Verdict {
         const RULE: &str = "moves end";
         let topology = self.topology();
-        if let Some(coming) = &topology.coming {
-            let mut words = format!("ranges move since epoch {}", coming.since);
+        if let Some(pending) = &topology.coming {
+            let mut words = format!("ranges move since epoch {}", pending.since);
             let away = self.move_waits_for();
             if !away.is_empty() {
                 let names: Vec<String> = away.iter().map(ToString::to_string).collect();
@@ -246,11 +247,11 @@ impl Cluster {
     #[must_use]
     pub fn move_waits_for(&self) -> Vec<NodeId> {
         let topology = self.topology();
-        let Some(coming) = &topology.coming else {
+        let Some(pending) = &topology.coming else {
             return Vec::new();
         };
         let everybody = topology.everybody().map(|member| member.node);
-        let down = everybody.filter(|node| !self.is_up(*node) && !coming.dead.contains(node));
+        let down = everybody.filter(|node| !self.is_up(*node) && !pending.dead.contains(node));
         down.collect()
     }
 
@@ -263,14 +264,14 @@ impl Cluster {
         if let Some(words) = self.world.split_epoch() {
             return Err(Violation::new("one topology an epoch", words));
         }
-        let shape = self.world.shape();
+        let view = self.world.topology_view();
         for (id, table) in
             (0..).zip((0..self.tables.len()).filter_map(|id| self.tables.get(id as u8)))
         {
             for number in 0..PLACES_LOOKED_AT {
                 let key = full_key(id, &number.to_le_bytes());
-                let copies = shape.copies(&key, table.replication);
-                let owners: BTreeSet<NodeId> = shape
+                let copies = view.copies(&key, table.replication);
+                let owners: BTreeSet<NodeId> = view
                     .owners_of(&key, table.replication)
                     .into_iter()
                     .collect();

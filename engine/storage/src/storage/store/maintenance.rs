@@ -31,7 +31,7 @@ impl Store {
     /// Returns [`Error::InvalidArgument`] if a listener is already registered.
     pub fn announce_work_to(&self, listener: Box<dyn Fn() + Send + Sync>) -> Result<()> {
         let listener = Listener::from(listener);
-        self.upkeep.announce_to(Arc::clone(&listener))?;
+        self.maintenance.announce_to(Arc::clone(&listener))?;
         self.tables.cache.context().cache.announce_to(listener);
         Ok(())
     }
@@ -67,15 +67,15 @@ impl Store {
         if duty != Duty::Merges {
             self.tables.cache.context().cache.prepare_frames();
         }
-        let Some(mut job) = self.upkeep.take(self, duty)? else {
-            return Ok(match self.upkeep.is_busy() {
+        let Some(mut job) = self.maintenance.take(self, duty)? else {
+            return Ok(match self.maintenance.is_busy() {
                 true => Step::Busy,
                 false => Step::Idle,
             });
         };
         let outcome = job.advance(self, budget_bytes);
-        self.upkeep.put_back(self, job, &outcome);
-        self.upkeep.announce();
+        self.maintenance.put_back(self, job, &outcome);
+        self.maintenance.announce();
         match outcome {
             Ok(progress) => Ok(Step::Worked {
                 bytes: progress.bytes,
@@ -95,7 +95,7 @@ impl Store {
         loop {
             match self.step(u64::MAX)? {
                 Step::Idle => return Ok(()),
-                Step::Busy => self.upkeep.wait_for_a_job(),
+                Step::Busy => self.maintenance.wait_for_a_job(),
                 Step::Worked { .. } => {}
             }
         }
@@ -151,7 +151,7 @@ impl Store {
         // Compact to at least level 1, so that level 0 is empty for the next flush.
         let level = deepest.max(1).min(LEVELS_MAX as u8 - 1);
         let mut job = loop {
-            match self.upkeep.begin_range(self, from, to, level)? {
+            match self.maintenance.begin_range(self, from, to, level)? {
                 RangeJob::Needless => return Ok(true),
                 RangeJob::Begun(job) => break job,
                 // Another job is using some of the SSTables. Let it finish, then include its output in this compaction.
@@ -166,10 +166,10 @@ impl Store {
                 if progress(merged) {
                     continue;
                 }
-                self.upkeep.put_back(self, job, &Err(Error::Closed));
+                self.maintenance.put_back(self, job, &Err(Error::Closed));
                 return Ok(false);
             }
-            self.upkeep.put_back(self, job, &outcome);
+            self.maintenance.put_back(self, job, &outcome);
             return outcome.map(|_| true);
         }
     }
@@ -177,7 +177,7 @@ impl Store {
     /// Runs one flush or compaction job, or waits for another thread's job if there is none to run.
     fn step_or_wait(&self) -> Result<()> {
         if self.step(u64::MAX)? == Step::Busy {
-            self.upkeep.wait_for_a_job();
+            self.maintenance.wait_for_a_job();
         }
         Ok(())
     }

@@ -7,7 +7,7 @@ use crate::attempt::{ANSWER_CHARS_MAX, Attempt, AttemptKind, StoredAttempt};
 use crate::error::QuizError;
 
 /// An append-only store for answers. Its methods fail only if the underlying storage does.
-pub trait Ledger {
+pub trait AnswerStore {
     /// Saves an attempt and returns its id.
     fn keep(&self, attempt: &Attempt) -> Result<i64, QuizError>;
 
@@ -20,9 +20,9 @@ pub trait Ledger {
 
 /// An in-memory answer store, with ids starting at 1.
 #[derive(Debug, Default)]
-pub struct ListLedger(pub RefCell<Vec<Attempt>>);
+pub struct MemoryAnswerStore(pub RefCell<Vec<Attempt>>);
 
-impl Ledger for ListLedger {
+impl AnswerStore for MemoryAnswerStore {
     fn keep(&self, attempt: &Attempt) -> Result<i64, QuizError> {
         let mut list = self.0.borrow_mut();
         list.push(Attempt {
@@ -50,7 +50,7 @@ impl Ledger for ListLedger {
 }
 
 /// Forwards to an answer store behind a reference, smart pointer or lock guard.
-impl<T: core::ops::Deref<Target: Ledger>> Ledger for T {
+impl<T: core::ops::Deref<Target: AnswerStore>> AnswerStore for T {
     fn keep(&self, attempt: &Attempt) -> Result<i64, QuizError> {
         (**self).keep(attempt)
     }

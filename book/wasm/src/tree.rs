@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 use crate::tree_picture::{KEYS, key_name, picture};
 use crate::{Declined, within};
 
-const DEEDS_MAX: usize = 1_000;
+const ACTIONS_MAX: usize = 1_000;
 const MEMTABLE_BYTES: u64 = 8 << 10;
 const VALUE_WORDS: usize = 25;
 const WRITES_A_POUR: usize = 12;
@@ -27,7 +27,7 @@ const WRITES_A_POUR: usize = 12;
 /// by a crash.
 const STEP_BYTES: u64 = 2 * MEMTABLE_BYTES;
 /// The simulated time that each action takes, in milliseconds.
-const DEED_MS: u64 = 1_000;
+const ACTION_MS: u64 = 1_000;
 const TTL_MS: u64 = 20_000;
 
 #[derive(Deserialize)]
@@ -35,7 +35,7 @@ pub(crate) struct TreeAsked {
     policy: TreePolicy,
     /// The number of Bloom filter bits per key, or 0 for no filter.
     bits: u8,
-    deeds: Vec<TreeDeed>,
+    deeds: Vec<TreeAction>,
 }
 
 #[derive(Clone, Copy, Deserialize)]
@@ -48,7 +48,7 @@ enum TreePolicy {
 
 #[derive(Clone, Copy, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum TreeDeed {
+enum TreeAction {
     /// Runs one step of pending flush or compaction work, or writes random keys if there is none. The fields are the
     /// percentage of deletes and the percentage of writes with a TTL.
     Pour(u8, u8),
@@ -71,24 +71,24 @@ struct ToyTree {
 }
 
 pub(crate) fn tree(asked: &TreeAsked) -> core::result::Result<Value, Declined> {
-    if asked.deeds.len() > DEEDS_MAX {
+    if asked.deeds.len() > ACTIONS_MAX {
         return Err(Declined::impossible(format!(
-            "You have reached the limit of {DEEDS_MAX} steps. Clear the store to start again."
+            "You have reached the limit of {ACTIONS_MAX} steps. Clear the store to start again."
         )));
     }
     let mut tree = ToyTree::new(asked)?;
     let mut told = "The store is empty.".to_owned();
     let mut newest_before = 0;
-    for deed in &asked.deeds {
-        if let TreeDeed::Put(key) | TreeDeed::Delete(key) | TreeDeed::Get(key) = deed {
+    for action in &asked.deeds {
+        if let TreeAction::Put(key) | TreeAction::Delete(key) | TreeAction::Get(key) = action {
             within("key", usize::from(*key), 0, usize::from(KEYS - 1))?;
         }
         let tables = tree.store.table_layout().into_iter().flatten().flatten();
         newest_before = tables.map(|table| table.id).max().unwrap_or(0);
-        told = tree.take(*deed)?;
+        told = tree.take(*action)?;
     }
     let sought = match asked.deeds.last() {
-        Some(TreeDeed::Get(key)) => Some(*key),
+        Some(TreeAction::Get(key)) => Some(*key),
         _ => None,
     };
     let (given, written) = tree.bytes();
@@ -148,14 +148,14 @@ impl ToyTree {
     }
 
     /// Applies an action to the store and returns a description of the result for the reader.
-    fn take(&mut self, deed: TreeDeed) -> Result<String> {
-        self.clock.set(Wall(self.clock.now().0 + DEED_MS));
-        Ok(match deed {
-            TreeDeed::Pour(deletes, expiring) => match self.upkeep()? {
+    fn take(&mut self, action: TreeAction) -> Result<String> {
+        self.clock.set(Wall(self.clock.now().0 + ACTION_MS));
+        Ok(match action {
+            TreeAction::Pour(deletes, expiring) => match self.maintain()? {
                 Some(told) => told,
                 None => self.pour(deletes.into(), expiring.into())?,
             },
-            TreeDeed::Put(key) => {
+            TreeAction::Put(key) => {
                 self.put(key, NEVER_MS)?;
                 format!(
                     "The store appends {} to the write-ahead log and then inserts it into the memtable. No SSTable \
@@ -163,25 +163,25 @@ impl ToyTree {
                     key_name(key)
                 )
             }
-            TreeDeed::Delete(key) => {
+            TreeAction::Delete(key) => {
                 self.delete(key)?;
                 format!(
                     "The store writes a tombstone for {} to the memtable. Older values stay on disk until compaction.",
                     key_name(key)
                 )
             }
-            TreeDeed::Get(key) => self.get(key)?,
-            TreeDeed::Compact => {
+            TreeAction::Get(key) => self.get(key)?,
+            TreeAction::Compact => {
                 self.store.flush()?;
                 self.store.compact(&[], None)?;
                 "All SSTables are now compacted. Overwritten, deleted and expired values have been removed."
                     .to_owned()
             }
-            TreeDeed::Kill => self.kill()?,
+            TreeAction::Kill => self.kill()?,
         })
     }
 
-    fn upkeep(&self) -> Result<Option<String>> {
+    fn maintain(&self) -> Result<Option<String>> {
         let before = self.store.stats();
         if !matches!(self.store.step(STEP_BYTES)?, Step::Worked { .. }) {
             return Ok(None);

@@ -5,19 +5,19 @@ use kvorum::NodeId;
 use kvorum::blocking::{Cluster, SETTINGS};
 use kvorum::node::client_key;
 use kvorum::ring::Token;
-use kvorum::sim::trace::{EventKind, Film, FilmFrame, Lost, NodeSight, ShownVersion};
+use kvorum::sim::trace::{EventKind, Lost, NodeSight, Recording, RecordingFrame, ShownVersion};
 use serde_json::{Value, json};
 
 /// Returns the cluster's recording as JSON, or `None` if no script line ran on the cluster.
 pub(crate) fn scene(cluster: &Cluster) -> Option<Value> {
-    let film = cluster.trace().film()?;
-    let nodes = around_the_ring(cluster, film);
-    let frames = film.frames().iter().map(|(at, frame)| {
+    let recording = cluster.trace().recording()?;
+    let nodes = around_the_ring(cluster, recording);
+    let frames = recording.frames().iter().map(|(at, frame)| {
         let mut told = match frame {
-            FilmFrame::Take(line) => json!({ "kind": "line", "line": line }),
-            FilmFrame::Folded(count) => json!({ "kind": "folded", "count": count }),
-            FilmFrame::Sight(node, seen) => sight(*node, seen),
-            FilmFrame::Event(what) => event(film, &nodes, what),
+            RecordingFrame::Take(line) => json!({ "kind": "line", "line": line }),
+            RecordingFrame::Folded(count) => json!({ "kind": "folded", "count": count }),
+            RecordingFrame::Sight(node, seen) => sight(*node, seen),
+            RecordingFrame::Event(what) => event(recording, &nodes, what),
         };
         told["at"] = at.0.into();
         told
@@ -28,19 +28,19 @@ pub(crate) fn scene(cluster: &Cluster) -> Option<Value> {
         .map(|it| (it.name, (it.value)(&mut config).to_string()));
     Some(json!({
         "nodes": numbers(&nodes),
-        "keys": film.keys().iter().map(|full| key(cluster, full)).collect::<Value>(),
+        "keys": recording.keys().iter().map(|full| key(cluster, full)).collect::<Value>(),
         "frames": frames.collect::<Value>(),
         "end": cluster.now().0,
-        "is_cut": film.is_full(),
+        "is_cut": recording.is_full(),
         "settings": settings.collect::<Value>(),
     }))
 }
 
 /// Returns the nodes in ring order, starting from the first key, so that the key's replicas are drawn next to each
 /// other.
-fn around_the_ring(cluster: &Cluster, film: &Film) -> Vec<NodeId> {
+fn around_the_ring(cluster: &Cluster, recording: &Recording) -> Vec<NodeId> {
     let mut nodes = cluster.nodes();
-    if let (Some(ring), Some(key)) = (cluster.placement().as_ring(), film.keys().first()) {
+    if let (Some(ring), Some(key)) = (cluster.placement().as_ring(), recording.keys().first()) {
         let start = Token::of_key(client_key(key));
         nodes.sort_by_cached_key(|node| ring.walk(start).position(|(_, met)| met == *node));
     }
@@ -82,7 +82,7 @@ fn sight(node: NodeId, seen: &NodeSight) -> Value {
     })
 }
 
-fn event(film: &Film, nodes: &[NodeId], what: &EventKind) -> Value {
+fn event(recording: &Recording, nodes: &[NodeId], what: &EventKind) -> Value {
     let of_node = |kind: &str, node: &NodeId| json!({ "kind": kind, "node": node.0, "text": what.to_string() });
     // These events block messages from each group to later groups. The reverse direction is blocked too, except for
     // `oneway` and `hold`.
@@ -97,10 +97,10 @@ fn event(film: &Film, nodes: &[NodeId], what: &EventKind) -> Value {
             text,
             ..
         } => {
-            let key = film
+            let key = recording
                 .keys()
                 .iter()
-                .position(|key| Some(key) == film.key_of(*request));
+                .position(|key| Some(key) == recording.key_of(*request));
             json!({ "kind": "call", "id": request.0, "node": node.0, "text": text, "key": key })
         }
         EventKind::Answer {
@@ -118,7 +118,7 @@ fn event(film: &Film, nodes: &[NodeId], what: &EventKind) -> Value {
             label,
             ..
         } => {
-            let cargo = film.cargo(*message).cloned().unwrap_or_default();
+            let cargo = recording.cargo(*message).cloned().unwrap_or_default();
             json!({
                 "kind": "send", "id": message.0, "node": from.0, "to": to.0, "label": label,
                 "text": cargo.text, "versions": versions(&cargo.versions),

@@ -5,7 +5,7 @@ use crate::{Error, Result};
 
 /// The number of bytes that a throttled writer must compact for each byte it writes. This exceeds the worst-case write
 /// amplification of leveled compaction, so the compaction backlog shrinks.
-const BRAKE_FACTOR: u64 = 32;
+const WRITE_STALL_FACTOR: u64 = 32;
 /// The number of bytes that a blocked writer compacts in each step while it waits for the write stall to end.
 const STOP_STEP_BYTES: u64 = 1 << 20;
 
@@ -49,15 +49,15 @@ fn is_crowded(store: &Store) -> bool {
 pub(super) fn make_room(store: &Store, bytes: usize) -> Result<()> {
     // If another thread is flushing, just wait. This thread can't help with that flush, and compacting instead would
     // only compete with it for disk bandwidth.
-    if is_crowded(store) && store.upkeep.wait_for_flush() {
+    if is_crowded(store) && store.maintenance.wait_for_flush() {
         store.env.counters.stalls_stop.add(1);
-        while is_crowded(store) && store.upkeep.wait_for_flush() {}
+        while is_crowded(store) && store.maintenance.wait_for_flush() {}
     }
     match Backlog::of(store) {
         Backlog::None => Ok(()),
         Backlog::Slow => {
             store.env.counters.stalls_slow.add(1);
-            let share = (bytes as u64).saturating_mul(BRAKE_FACTOR);
+            let share = (bytes as u64).saturating_mul(WRITE_STALL_FACTOR);
             // Ignore errors here. The same failure will recur, and be reported, in a blocked writer or in the
             // background thread pool.
             let _ = store.step(share);
@@ -73,7 +73,7 @@ fn wait_for_room(store: &Store) -> Result<()> {
         store.env.check_writable()?;
         match store.step(STOP_STEP_BYTES)? {
             Step::Worked { .. } => {}
-            Step::Busy => store.upkeep.wait_for_a_job(),
+            Step::Busy => store.maintenance.wait_for_a_job(),
             Step::Idle if Backlog::of(store) != Backlog::Stop => return Ok(()),
             Step::Idle => {
                 return Err(Error::Overloaded {
