@@ -202,53 +202,6 @@ def test_help_has_a_line_for_every_setting() -> None:
     assert missing == []
 
 
-def test_every_setting_arrives() -> None:
-    settings = {
-        "nodes": 7,
-        "seed": 2**64 - 1,
-        "zones": 2,
-        "tokens": 8,
-        "replication": 4,
-        "read": "local_quorum",
-        "write": 1,
-        "conflict": "lww",
-        "ttl": 86_400.5,
-        "placement": "rendezvous",
-        "sloppy": True,
-        "readrepair": "blocking",
-        "digests": False,
-        "hedge": 0.125,
-        "hints": False,
-        "hintwindow": 60.5,
-        "hintrate": 4096,
-        "repair": 2.5,
-        "repairrate": 8192,
-        "purge": "grace",
-        "purgeevery": 5.5,
-        "grace": 7.25,
-        "detector": "phi",
-        "gossip": 0.25,
-        "health": False,
-        "memtable": 8192,
-        "rate": 1000,
-        "burst": 50,
-        "timeout": 0.75,
-        "delay_min": 0.002,
-        "delay_max": 0.25,
-        "loss": 0.125,
-        "duplicate": 0.25,
-        "reorder": 0.5,
-        "mutant": "skip-fsync",
-    }
-    with Cluster() as usual:
-        same = {name for name, value in settings.items() if usual.config[name] == value}  # type: ignore[literal-required]
-        parts = usual.config.keys() - settings.keys()
-        assert {name for name in parts if usual.config[name] is not None} == set()  # type: ignore[literal-required]
-        assert not same, "a setting that is the usual one shows nothing"
-    with Cluster(**settings) as cluster:  # type: ignore[arg-type]
-        assert cluster.config == dict.fromkeys(parts) | settings
-
-
 def test_read_repair_is_a_word_or_whether_there_is_any() -> None:
     for given, meant in (
         (True, "async"),

@@ -48,6 +48,20 @@ def test_every_setting_is_an_argument(name: str, text: str, arguments: dict[str,
         assert f"{name}={text}" in cluster.to_script().splitlines()[0].split()
 
 
+def test_every_setting_arrives() -> None:
+    given = {name: value for _, _, arguments in settings() for name, value in arguments.items()}
+    # Add what the shared examples lack: the largest seed, a local level, a hedge delay and fractions of a second.
+    given |= {"seed": 2**64 - 1, "read": "local_quorum", "write": 1, "hedge": 0.125}
+    given |= {"ttl": 86_400.5, "hintwindow": 60.5, "repair": 2.5, "purgeevery": 5.5, "grace": 7.25, "timeout": 0.75}
+    with Cluster() as cluster:
+        defaults = dict(cluster.config)
+    parts = defaults.keys() - given.keys()
+    assert {name for name in parts if defaults[name] is not None} == set()
+    assert {name for name in given if defaults[name] == given[name]} == set(), "a default value proves nothing"
+    with Cluster(**given) as cluster:
+        assert cluster.config == dict.fromkeys(parts) | given
+
+
 def test_every_line_of_the_language_runs_on_a_cluster() -> None:
     cluster = Cluster()
     for line in (FOLDER / "every-verb.kv").read_text(encoding="utf-8").splitlines():

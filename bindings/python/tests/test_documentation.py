@@ -99,4 +99,5 @@ def test_an_editor_shows_what_help_says() -> None:
     wanted = explained(stub)
     if "BLESS" in os.environ:
         STUB.write_text(wanted, encoding="utf-8")
-    assert STUB.read_text(encoding="utf-8") == wanted, "BLESS=1 writes the texts anew"
+    command = "BLESS=1 pytest bindings/python/tests/test_documentation.py"
+    assert STUB.read_text(encoding="utf-8") == wanted, f"the docstrings in {STUB.name} are stale; run `{command}`"

@@ -1,3 +1,7 @@
+# The marked parts and Cluster's list of settings are generated from engine/sim/src/blocking/settings.rs by
+# `BLESS=1 cargo test --release -p kvorum --test suite generated_settings`.
+# The docstrings are copied from the built extension by `BLESS=1 pytest bindings/python/tests/test_documentation.py`.
+
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from os import PathLike
 from types import GenericAlias, TracebackType
@@ -55,6 +59,7 @@ _Level = (
         "local_serial",
     ]
 )
+# BEGIN GENERATED types
 _Kind = Literal[
     "siblings",
     "lww",
@@ -67,7 +72,15 @@ _Kind = Literal[
     "register",
     "cas",
 ]
-_Placement = Literal["ring", "allocated", "partitions", "slots", "modulo", "rendezvous", "jump"]
+_Placement = Literal[
+    "ring",
+    "allocated",
+    "partitions",
+    "slots",
+    "modulo",
+    "rendezvous",
+    "jump",
+]
 
 class _Config(TypedDict):
     nodes: int
@@ -114,6 +127,8 @@ class _Config(TypedDict):
     eviction: object
     node: object
 
+# END GENERATED
+
 _T_co = TypeVar("_T_co", covariant=True)
 
 class _Member(TypedDict):
@@ -129,8 +144,8 @@ class _Topology(TypedDict):
 
 @final
 class Context:
-    """What a client has seen of a key: opaque bytes that it hands back with its next write of that key.
-    ``bytes(context)`` and ``Context(data)`` carry one through a cookie or a file.
+    """The causal context of a key: opaque bytes that record which versions a client has seen. Pass it to the next write of
+    that key. Use ``bytes(context)`` and ``Context(data)`` to store it in a cookie or a file.
     """
     def __new__(cls, data: bytes | str, /) -> Self: ...
     def __bytes__(self) -> bytes: ...
@@ -141,17 +156,22 @@ class Context:
 
 @final
 class Pending(Generic[_T_co]):
-    """A request under way, of ``cluster.start``. Virtual time passes, and it with it, in whatever else is asked of the cluster."""
+    """An in-flight request, returned by the methods of ``cluster.start``. The request makes progress whenever any call on
+    the cluster advances virtual time.
+    """
     def __class_getitem__(cls, key: object) -> GenericAlias: ...
     def result(self) -> _T_co:
-        """Lets virtual time run until the request has ended, and returns what the call without ``start`` would; or raises it.
-        It can be asked again.
+        """Advances virtual time until the request finishes, then returns or raises exactly as the blocking call would. Can
+        be called more than once.
         """
 
 @final
 class VersionVector:
-    """Which writes were seen: of each actor all up to a counter, and beyond that single dots. An actor is a node in one of its
-    lives, like "n1.1"; a plain "n1" is its first. A dot is an actor and the number of its write.
+    """A version vector, which records the writes that have been seen. It holds a counter per actor, which covers all of
+    that actor's writes up to the counter, plus individual dots above the counters.
+
+    An actor is one incarnation of a node, such as "n1.1". A plain "n1" means the first incarnation. A dot identifies
+    one write by its actor and sequence number.
 
     >>> mine = VersionVector({"n1": 2})
     >>> theirs = VersionVector({"n1": 1, "n2": 1})
@@ -162,65 +182,67 @@ class VersionVector:
     """
     def __new__(cls, counters: Mapping[str, int] | None = None, /) -> Self: ...
     def covers(self, dot: tuple[str, int]) -> bool:
-        """Whether a write was seen: ``("n1.1", 2)``."""
+        """Returns whether this vector includes the write identified by ``dot``, for example ``("n1.1", 2)``."""
     def join(self, other: VersionVector) -> VersionVector:
-        """All that this one and the other have seen."""
+        """Returns the merge of two vectors, which includes every write that either has seen."""
     def see(self, dot: tuple[str, int]) -> VersionVector:
-        """This one and one write more."""
+        """Returns a copy of this vector that also includes the write identified by ``dot``."""
     def compare(self, other: VersionVector) -> Literal["equal", "before", "after", "concurrent"]:
-        """How this one stands to the other: 'equal', 'before', 'after' or 'concurrent'."""
+        """Returns this vector's causal order relative to ``other``: 'equal', 'before', 'after' or 'concurrent'."""
     @property
     def counters(self) -> dict[str, int]:
-        """Of each actor the number up to which all its writes were seen."""
+        """A dict from each actor to its counter. All of the actor's writes up to that counter have been seen."""
     @property
     def beyond(self) -> list[tuple[str, int]]:
-        """The single writes seen beyond that, as dots."""
+        """The individual writes seen above the per-actor counters, as (actor, sequence number) dots."""
     def __eq__(self, other: object, /) -> bool: ...
     def __ne__(self, other: object, /) -> bool: ...
 
 @final
 class Lease:
-    """A lease as its holder knows it: what acquire_lease() and renew_lease() return. Its holder may be wrong about it
-    after a pause, or where clocks are; so what the lease protects must refuse a ``token`` that is lower than one that
-    it has seen.
+    """The holder's view of a lease, returned by acquire_lease() and renew_lease(). After a pause, or with clock skew, the
+    holder may wrongly believe that it still has the lease. The protected resource must therefore reject any fencing
+    ``token`` lower than the highest one it has seen.
     """
     @property
     def name(self) -> str:
-        """What is held."""
+        """The name of the lease."""
     @property
     def holder(self) -> str:
-        """Who holds it."""
+        """The name of the lease's holder."""
     @property
     def token(self) -> int:
-        """The fencing token: greater than that of every acquisition before; a renewal keeps it."""
+        """The fencing token. It increases with every acquisition and is unchanged by a renewal."""
     @property
     def version(self) -> int:
-        """The version of its register, which the next renewal builds on."""
+        """The version of the register that stores the lease. The next renewal starts from this version."""
     @property
     def until(self) -> float:
-        """Until when its holder may count on it, in seconds of ``cluster.now``."""
+        """The time until which the holder can rely on the lease, in seconds on the same clock as ``cluster.now``."""
     def __eq__(self, other: object, /) -> bool: ...
     def __ne__(self, other: object, /) -> bool: ...
 
 @final
 class Read:
-    """What a get found, or what a change told. A get is true when there is a value, a change always: one that did not take
-    place raises. ``len()`` is 2 or more when concurrent writes left siblings; ``int()`` is the number that is there, or the
-    sum that an incr() made.
+    """The result of a get() or of an update. A get() result is truthy if the key has a value. An update result is always
+    truthy, because a failed update raises an exception. ``len()`` is 2 or more if concurrent writes left siblings.
+    ``int()`` returns the stored number, or the new sum after incr().
     """
     @property
     def values(self) -> list[bytes]:
-        """The value, or the siblings sorted by their bytes; empty when there is none."""
+        """The key's values: a single value, or the siblings in byte order. Empty if the key has no value."""
     @property
     def context(self) -> Context:
-        """Hand it back with the next write of the key: that write replaces what this read saw."""
+        """The causal context. Pass it to the next write of the key, so that the write replaces the versions that this read
+        saw.
+        """
     @property
     def version(self) -> int:
-        """Of a register, how often it was changed; 0 elsewhere, and for a key that never was."""
+        """The register's version, which counts its changes. It is 0 for a key that was never written or is not a register."""
     @property
     def value(self) -> bytes | None:
-        """The one value, or None when there is none. Siblings raise Conflict: only the caller can say which
-        of ``values`` to keep or how to join them.
+        """The key's single value, or None if it has none. Raises Conflict if there are siblings, because only the caller
+        can decide which of ``values`` to keep or how to merge them.
         """
     def __len__(self) -> int: ...
     def __bool__(self) -> bool: ...
@@ -229,28 +251,30 @@ class Read:
 
 @final
 class Player:
-    """A run to watch, and to change the past of: a notebook shows it, and ``save`` writes it for a browser."""
+    """An interactive replay of a run, in which you can rewind and change what happens. A notebook displays it inline, and
+    ``save`` writes it to an HTML file.
+    """
 
     @property
     def html(self) -> str:
-        """The page, which needs no other file and no network."""
+        """The player as a self-contained HTML page that works offline."""
 
     def save(self, path: str | PathLike[str]) -> None:
-        """Writes the page to a file."""
+        """Writes the player's HTML page to a file."""
 
     def _repr_html_(self) -> str: ...
 
 @final
 class Trace:
-    """What happened in a run, as it stood when it was taken: ``str()`` gives one line an event, a notebook
-    shows the space-time diagram.
+    """An immutable copy of a run's events. ``str()`` gives one line per event, and a notebook displays the trace as a
+    space-time diagram.
     """
     @property
     def hash(self) -> str:
-        """16 hexadecimal digits, equal for equal runs in every language."""
+        """The hash of the trace, as 16 hexadecimal digits. Identical runs have the same hash in every language binding."""
     @property
     def count(self) -> int:
-        """How many events there were; the first of them are kept (``len()``)."""
+        """The total number of events in the run. The trace stores only the first ``len()`` of them."""
     def svg(
         self,
         *,
@@ -260,9 +284,9 @@ class Trace:
         max_messages: int = 200,
         last: int | None = None,
     ) -> str:
-        """The space-time diagram, a standalone SVG document: from ``start`` to ``end``, in seconds of
-        virtual time, and at most ``max_messages`` messages; ``upkeep`` adds the store's own (repair).
-        ``last=50`` draws the end: the last fifty things that clients asked or that went wrong.
+        """Draws the space-time diagram as a standalone SVG document. It covers ``start`` to ``end``, in seconds of virtual
+        time, and shows at most ``max_messages`` messages. ``upkeep=True`` includes background messages, such as repair.
+        ``last=50`` draws only the last 50 client requests and faults.
         """
     def text(
         self,
@@ -274,7 +298,7 @@ class Trace:
         max_messages: int = 200,
         last: int | None = None,
     ) -> str:
-        """The space-time diagram for a terminal of 40 to 400 columns; as svg() otherwise."""
+        """Draws the space-time diagram as text, 40 to 400 columns wide. The other arguments are the same as for svg()."""
     def _repr_svg_(self) -> str: ...
     def __copy__(self) -> Self: ...
     def __deepcopy__(self, _memo: object, /) -> Self: ...
@@ -282,16 +306,16 @@ class Trace:
 
 @final
 class Cluster:
-    """A cluster of simulated nodes "n1", "n2", …: virtual time, a seeded network, memory disks. One seed
-    and the same calls give one run, to the byte, in every language.
+    """A simulated cluster of nodes "n1", "n2", … with virtual time, a seeded network and in-memory disks. The same seed
+    and the same calls produce an identical run in every language binding.
 
-    Keys and values are bytes, or str taken as UTF-8; values come back as bytes. Times are float seconds
-    of virtual time. Use it in a ``with`` statement, or call close(). Threads may share it: calls take
-    turns. A cluster made before a fork is closed in the child.
+    Keys and values are bytes, or str encoded as UTF-8. Values are returned as bytes. Times are float seconds of virtual
+    time. Use the cluster in a ``with`` statement, or call close(). Threads may share a cluster, and their calls run one
+    at a time. A cluster created before a fork is closed in the child process.
 
-    An object of yours can take a decision of the nodes, as ``placement=MyRing()``: see ``kvorum.parts``.
+    You can replace a node component (a "part") with your own object, as in ``placement=MyRing()``. See ``kvorum.parts``.
 
-    The settings, whose usual values the signature shows:
+    The cluster takes these settings, whose defaults appear in the signature:
 
     nodes        number of nodes, named n1 to nN
     zones        number of zones; nodes are assigned round-robin
@@ -339,6 +363,7 @@ class Cluster:
     """
     def __new__(
         cls,
+        # BEGIN GENERATED parameters
         nodes: int = 5,
         *,
         seed: int = 0,
@@ -383,6 +408,7 @@ class Cluster:
         difference: parts.TreeDifference | None = None,
         eviction: Callable[[int], parts.EvictionPolicy] | None = None,
         node: Callable[[parts.Env], parts.Node] | None = None,
+        # END GENERATED
     ) -> Self: ...
     def put(
         self,
@@ -399,12 +425,12 @@ class Cluster:
         to: Iterable[str] | None = None,
         session: str | None = None,
     ) -> Context:
-        """Writes, waits for W acknowledgements, and returns the context of the write. With ``context`` the
-        write replaces what that read or write saw; without, it stands beside what is there.
+        """Writes a value, waits for W acknowledgments, and returns the write's causal context. With ``context``, the write
+        replaces the versions which that context covers. Without it, the write is concurrent with the existing versions.
 
-        ``write`` is a number of replicas or a level ('one', 'quorum', 'all', 'local_quorum',
-        'each_quorum', 'any', ...). ``ttl`` is how many seconds the value lives. A retry under the same
-        ``token`` is applied once. ``to`` names the only owners that take part. Later reads of the same
+        ``write`` is a replica count or a consistency level ('one', 'quorum', 'all', 'local_quorum', 'each_quorum',
+        'any', ...). ``ttl`` is the value's time to live, in seconds. ``token`` is an idempotency key: retries with the
+        same token are applied once. ``to`` restricts the write to the listed replicas. Later reads in the same
         ``session`` see this write.
         """
     def get(
@@ -418,9 +444,9 @@ class Cluster:
         to: Iterable[str] | None = None,
         session: str | None = None,
     ) -> Read:
-        """Asks R replicas for a key. ``read`` is a number of replicas or a level, as in put(); ``to`` names
-        the only owners that are asked. A key of a table of kind 'cas' is read at 'serial', its default, or
-        'local_serial'. A ``session`` reads no less than it wrote or read before.
+        """Reads a key from R replicas. ``read`` is a replica count or a consistency level, as in put(). ``to`` restricts
+        the read to the listed replicas. Keys in a 'cas' table are read at 'serial' (the default) or 'local_serial'.
+        Reads in a ``session`` never return older data than the session has already written or read.
         """
     def delete(
         self,
@@ -435,8 +461,8 @@ class Cluster:
         to: Iterable[str] | None = None,
         session: str | None = None,
     ) -> Context:
-        """Writes a tombstone, with the options of put(); returns the context of the write. Without
-        ``context`` it reads first, and deletes what the replicas hold.
+        """Deletes a key by writing a tombstone, and returns the write's causal context. Takes the options of put().
+        Without ``context``, it reads the key first and deletes the versions that the replicas return.
         """
     def table(
         self,
@@ -445,10 +471,11 @@ class Cluster:
         replication: int | None = None,
         ttl: float | None = None,
     ) -> None:
-        """Adds a table with settings of its own; requests name it by ``table=name``. ``conflict`` says how
-        concurrent writes are kept: 'siblings', 'lww', 'lww-wall', 'merge', or a replicated data type,
-        'gcounter', 'counter', 'orset', 'map' or 'register'; with 'cas' there are none, since the owners of a key agree
-        on each change of it. ``replication`` and ``ttl`` are the cluster's where they are not given.
+        """Adds a table with its own settings. Requests select the table with ``table=name``.
+
+        ``conflict`` sets how concurrent writes are resolved: 'siblings', 'lww', 'lww-wall', 'merge', or a CRDT
+        ('gcounter', 'counter', 'orset', 'map' or 'register'). With 'cas' there are no concurrent writes, because a
+        key's replicas reach consensus on every change. ``replication`` and ``ttl`` default to the cluster's settings.
         """
     def incr(
         self,
@@ -468,9 +495,10 @@ class Cluster:
         to: Iterable[str] | None = None,
         session: str | None = None,
     ) -> Read:
-        """Adds to a counter of a table of kind 'counter', or 'gcounter', which only goes up; or to the decimal number in
-        a register of a table of kind 'cas', under the conditions of cas(). Of a register it returns the sum that it
-        made and its version; of a retry those of the first try.
+        """Adds ``by`` to a counter in a 'counter' table or a (grow-only) 'gcounter' table.
+
+        In a 'cas' table, adds ``by`` to the decimal number in a register, accepts the conditions of cas(), and returns
+        the new sum and version. A retry returns the result of the first attempt.
         """
     def cas(
         self,
@@ -487,11 +515,12 @@ class Cluster:
         ttl: float | None = None,
         token: int | None = None,
     ) -> Read:
-        """Puts a value into a register, a key of a table of kind 'cas', where every condition holds: the owners of the key
-        agree on it. Without a condition the value goes in whatever stands there. Returns the new version.
+        """Compare-and-set: writes a value to a register (a key in a 'cas' table) if every condition holds, and returns the
+        new version. The key's replicas reach consensus on the write. With no conditions, the write is unconditional.
 
-        ``if_absent`` and ``if_exists`` ask for no value or for one, ``if_version`` for the version that a get() told,
-        ``if_value`` for a value. Conflict says what stood there instead, and nothing was changed then.
+        ``if_absent`` requires that the key has no value, and ``if_exists`` that it has one. ``if_version`` requires the
+        version that a get() returned, and ``if_value`` a specific value. If a condition fails, nothing changes, and
+        Conflict is raised with the register's current contents.
         """
     def cas_delete(
         self,
@@ -506,7 +535,7 @@ class Cluster:
         table: str | None = None,
         token: int | None = None,
     ) -> Read:
-        """Takes the value out of a register, under the conditions of cas(). The version goes on rising."""
+        """Deletes a register's value, with the same conditions as cas(). The register's version keeps increasing."""
     def acquire_lease(
         self,
         name: str,
@@ -517,8 +546,8 @@ class Cluster:
         timeout: float | None = None,
         table: str | None = None,
     ) -> Lease:
-        """Acquires a lease of a table of kind 'cas' for ``ttl`` seconds. Conflict says who holds it. After Ambiguous it
-        may be held in this name with nobody knowing it, and is free again after ``ttl``.
+        """Acquires a lease in a 'cas' table for ``ttl`` seconds. Raises Conflict, which names the holder, if the lease is
+        taken. If Ambiguous is raised, the lease may have been acquired anyway, and it becomes free after ``ttl``.
         """
     def renew_lease(
         self,
@@ -529,8 +558,8 @@ class Cluster:
         timeout: float | None = None,
         table: str | None = None,
     ) -> Lease:
-        """Holds a lease for ``ttl`` seconds from now on; its token stays. Conflict says that it has expired, or that
-        another holds it.
+        """Extends a lease to ``ttl`` seconds from now, keeping its fencing token. Raises Conflict if the lease has expired
+        or has a different holder.
         """
     def release_lease(
         self,
@@ -540,7 +569,7 @@ class Cluster:
         timeout: float | None = None,
         table: str | None = None,
     ) -> None:
-        """Gives a lease back, so that it is free at once. Conflict says that another has acquired it since."""
+        """Releases a lease, which makes it available immediately. Raises Conflict if another holder has since acquired it."""
     def add(
         self,
         key: bytes | str,
@@ -554,7 +583,7 @@ class Cluster:
         to: Iterable[str] | None = None,
         session: str | None = None,
     ) -> Context:
-        """Puts an element into a set of a table of kind 'orset'."""
+        """Adds an element to a set in an 'orset' table."""
     def remove(
         self,
         key: bytes | str,
@@ -568,7 +597,7 @@ class Cluster:
         to: Iterable[str] | None = None,
         session: str | None = None,
     ) -> Context:
-        """Takes an element out of a set; an add that this remove has not seen stays."""
+        """Removes an element from a set. A concurrent add that this remove has not observed survives."""
     def set(
         self,
         key: bytes | str,
@@ -581,9 +610,7 @@ class Cluster:
         to: Iterable[str] | None = None,
         session: str | None = None,
     ) -> Context:
-        """Gives a register of a table of kind 'register' a value, ``set(key, value)``, or a field of a map,
-        ``set(key, field, value)``.
-        """
+        """Sets a value. Use ``set(key, value)`` in a 'register' table, and ``set(key, field, value)`` in a 'map' table."""
     def unset(
         self,
         key: bytes | str,
@@ -597,7 +624,7 @@ class Cluster:
         to: Iterable[str] | None = None,
         session: str | None = None,
     ) -> Context:
-        """Takes a field out of a map; a value that this has not seen stays."""
+        """Removes a field from a map. A concurrent write to the field that this call has not observed survives."""
     def lease(
         self,
         name: str,
@@ -608,15 +635,16 @@ class Cluster:
         timeout: float | None = None,
         table: str | None = None,
     ) -> Held:
-        """Holds a lease in a ``with`` block, on the terms of acquire_lease().
+        """Holds a lease for the duration of a ``with`` block. Takes the same arguments as acquire_lease().
 
         with cluster.lease("report", "ann", ttl=10, table="locks") as lease:
             print(lease.token)
         """
     @property
     def start(self) -> Start:
-        """Requests that do not wait: ``start.put(...)`` takes what put() takes, and returns at once; so do get, delete, cas,
-        cas_delete, incr, add, remove, set and unset. ``result()`` of what they return waits.
+        """Starts requests without waiting for them. ``start.put(...)`` takes the same arguments as put() and returns a
+        Pending immediately, as do get, delete, cas, cas_delete, incr, add, remove, set and unset. Call ``result()`` on
+        the Pending to wait for the outcome.
 
             ann = cluster.start.put("seat", "ann", via="n1")
             bob = cluster.start.put("seat", "bob", via="n4")
@@ -629,7 +657,7 @@ class Cluster:
         words: tuple[bytes | str | int, ...],
         options: Mapping[str, Any] | None,
     ) -> Pending[Any]:
-        """Sends a request by its name."""
+        """Starts the request named by ``verb`` without waiting for it."""
     def scan(
         self,
         start: bytes | str = b"",
@@ -642,8 +670,8 @@ class Cluster:
         timeout: float | None = None,
         table: str | None = None,
     ) -> list[tuple[bytes, list[bytes]]]:
-        """The first ``limit`` keys that have a value, with their values, in key order: from ``start`` on and
-        up to ``end``, which is left out; or those that begin with ``prefix``. Every node is asked.
+        """Returns up to ``limit`` keys with their values, in key order, skipping keys that have no value. Scans from
+        ``start`` (inclusive) to ``end`` (exclusive), or the keys that begin with ``prefix``. A scan queries every node.
         """
     def join(
         self,
@@ -653,18 +681,22 @@ class Cluster:
         *,
         via: str | None = None,
     ) -> int:
-        """Lets a node join, and starts a machine for it if there is none: the members agree, and its ranges begin to move to
-        it while reads and writes go on. Returns the epoch in which they do. Without ``zone`` it joins the one that has
-        fewest members; ``weight`` is 1 where it is not given. run_until_moved() waits for the end.
+        """Adds a node to the cluster, starting a machine for it if needed. Once the members agree on the change, token
+        ranges start moving to the new node while reads and writes continue. Returns the epoch in which the move starts;
+        call run_until_moved() to wait for it to finish. ``zone`` defaults to the zone with the fewest members, and
+        ``weight`` to 1.
 
-        Conflict says that another move is under way; Ambiguous that time ran out with the change proposed.
+        Raises Conflict if another move is in progress, and Ambiguous if the request timed out after the change was
+        proposed.
         """
     def leave(self, node: str, dead: bool = False, *, via: str | None = None) -> int:
-        """Lets a node leave: it gives away what it owns, and goes. One that is ``dead`` is not waited for; others send what
-        it held. Returns the epoch, as join() does.
+        """Decommissions a node, which hands off its ranges and then leaves. With ``dead=True``, the cluster does not wait
+        for the node, and the other replicas stream its data instead. Returns the epoch, as join() does.
         """
     def replace(self, old: str, new: str, *, via: str | None = None) -> int:
-        """Lets a node take the place of a dead one, with its zone and weight. Returns the epoch, as join() does."""
+        """Replaces the dead node ``old`` with ``new``, which takes over its zone and weight. Returns the epoch, as join()
+        does.
+        """
     def change_member(
         self,
         node: str,
@@ -673,114 +705,117 @@ class Cluster:
         *,
         via: str | None = None,
     ) -> int:
-        """Gives a member another zone or weight; what is not given stays. Returns the epoch, as join() does."""
+        """Changes a member's zone or weight. An omitted setting keeps its value. Returns the epoch, as join() does."""
     def set_copies(self, copies: int, table: str | None = None, *, via: str | None = None) -> int:
-        """Gives a table another number of copies of each key, or the cluster's first where none is named. Returns the epoch,
-        as join() does.
+        """Changes the replication factor of a table, by default the cluster's first table. Returns the epoch, as join()
+        does.
         """
     def cancel_move(self, *, via: str | None = None) -> int:
-        """Gives the move under way up: all stays as it was before it. Conflict says that none is. Returns the epoch."""
+        """Cancels the topology change in progress, keeps the previous topology, and returns the epoch. Raises Conflict if
+        no change is in progress.
+        """
     def run_until_moved(self, within: float = 60.0) -> None:
-        """Lets virtual time pass until no range moves and every member that is up knows it. Raises CheckFailed where that
-        has not come after ``within`` seconds. Ctrl-C ends it early, with the cluster whole.
+        """Advances virtual time until all ranges have moved and every running member knows that. Raises CheckFailed if
+        this takes longer than ``within`` seconds. Ctrl-C stops it early and leaves the cluster usable.
         """
     def topology(self) -> _Topology:
-        """Who belongs to the cluster in the newest epoch: ``epoch``, ``members`` and, while ranges are ``moving``, the
-        members that are ``coming``, else None. A member has its ``node``, ``zone`` and ``weight``.
+        """Returns the latest topology as a dict with the keys ``epoch``, ``members``, ``moving`` and ``coming``. While
+        ranges are moving, ``coming`` lists the members of the pending topology; otherwise it is None. Each member is a
+        dict with the keys ``node``, ``zone`` and ``weight``.
         """
     def kill(self, *nodes: str) -> None:
-        """Stops nodes at once; what their disks had not synced may be torn."""
+        """Crashes nodes immediately. Writes that they had not fsynced may be torn."""
     def restart(self, *nodes: str) -> None:
-        """Brings killed nodes back from their disks."""
+        """Restarts killed nodes, which recover their state from disk."""
     def wipe(self, *nodes: str) -> None:
-        """Takes nodes' disks away, killing those that are up: their next start finds nothing."""
+        """Erases the nodes' disks, killing the nodes first if they are up. They have no data when they restart."""
     def pause(self, node: str, seconds: float) -> None:
-        """Freezes a node for so many seconds; what reaches it waits, and comes in order when it goes on."""
+        """Freezes a node for ``seconds``. Messages to the node are queued, and delivered in order when it resumes."""
     def partition(self, *groups: Iterable[str]) -> None:
-        """Splits the cluster into groups that cannot reach each other; nodes named in none form one more."""
+        """Partitions the network into groups that cannot reach each other. Unlisted nodes form one more group."""
     def oneway(self, source: str, target: str) -> None:
-        """Lets one node no longer reach another, in this direction only."""
+        """Drops messages from ``source`` to ``target``. The opposite direction keeps working."""
     def isolate(self, node: str) -> None:
-        """Cuts a node off from all others, both ways."""
+        """Partitions a node from all other nodes, in both directions."""
     def hold(self, source: str, target: str) -> None:
-        """Keeps messages from one node to another back until release() or heal()."""
+        """Holds back messages from ``source`` to ``target`` until release() or heal() is called."""
     def release(self, source: str, target: str) -> None:
-        """Lets messages that hold() kept back go, in their order."""
+        """Delivers the messages from ``source`` to ``target`` that hold() held back, in their original order."""
     def heal(self) -> None:
-        """Ends every cut and every hold: each node reaches every other again."""
+        """Ends all network partitions and releases all held messages, so that every node can reach every other."""
     def run_for(self, seconds: float) -> None:
-        """Lets virtual time pass. Ctrl-C ends it early, with the cluster whole."""
+        """Advances virtual time by ``seconds``. Ctrl-C stops it early and leaves the cluster usable."""
     def settle(self) -> None:
         """Runs until no request and no message is in flight."""
     def note(self, text: str) -> None:
-        """Puts a remark into the trace, for the reader of its picture."""
+        """Adds a note to the trace. The note appears in the space-time diagram."""
     def owners(self, key: bytes | str, *, table: str | None = None) -> list[str]:
-        """The nodes that keep a key, the preferred one first."""
+        """Returns the replicas of a key, primary first."""
     def peek(self, node: str, key: bytes | str, *, table: str | None = None) -> list[bytes]:
-        """The values that one node holds of a key, read past every quorum."""
+        """Returns the values that one node stores for a key, read directly from that node without a quorum."""
     def script(self, line: str) -> Step:
-        """Runs a line of a scenario script on this cluster, whatever it does: ``script("clock n2 +30s")``. Returns the step,
-        which is false where what stands after ``->`` or ``expect`` did not come true.
+        """Runs any single line of a scenario script on this cluster, for example ``script("clock n2 +30s")``. Returns the
+        Step, which is falsy if the expectation after ``->`` or ``expect`` did not hold.
         """
     def play(self) -> Player:
-        """The run in the player, as ``to_script()`` has it; also once the cluster is closed."""
+        """Returns a Player that replays the script from ``to_script()``. Also works after close()."""
 
     def to_script(self) -> str:
-        """A scenario script that asks the same of a new cluster, so that the same happens; also once this one is closed. Parts
-        of yours stand in no script.
+        """Returns a scenario script that reproduces this run on a new cluster. Also works after close(). The script does
+        not include custom parts.
         """
     def is_up(self, node: str) -> bool:
         """Whether a node is running."""
     def check_converged(self) -> None:
-        """Raises CheckFailed unless every replica of every key holds the same versions, no hint waits, and
-        no node is short of data after it lost its disk.
+        """Raises CheckFailed unless all replicas of every key hold the same versions, no hints are pending, and every node
+        that lost its disk has recovered its data.
         """
     def check_no_lost_writes(self) -> None:
-        """Raises CheckFailed unless every write acknowledged at a quorum is still there, or was superseded
-        knowingly.
+        """Raises CheckFailed unless every write acknowledged at a quorum is still stored, or was overwritten by a write
+        that had seen it.
         """
     def check_linearizable(self) -> None:
-        """Raises CheckFailed unless each key of plain values behaved as one register."""
+        """Raises CheckFailed unless the history of every key that holds plain values is linearizable."""
     def check_causal(self) -> None:
-        """Raises CheckFailed when an overwritten value returned, or a strict read missed what was
-        acknowledged before it.
+        """Raises CheckFailed if an overwritten value reappeared, or if a strict quorum read missed a write that was
+        acknowledged before the read began.
         """
     def check_no_resurrection(self) -> None:
-        """Raises CheckFailed when a deleted value returned."""
+        """Raises CheckFailed if a deleted value reappeared."""
     def skipped(self, check: str) -> list[str]:
         """Lists what a check would skip if it ran now, such as registers with a TTL. ``check`` is the check's
         name in a script, such as "linearizable". A check that passes but skips something also logs a warning
         to the "kvorum" logger.
         """
     def check_topology(self) -> None:
-        """Raises CheckFailed when two nodes ever believed in different owners for one epoch."""
+        """Raises CheckFailed if two nodes ever had different topologies for the same epoch."""
     def stats(self) -> dict[str, int]:
-        """What all nodes that are up have counted since each started, by name: reads, writes, timeouts,
-        hints_stored, read_repairs, repair_bytes, ...
+        """Returns the counters of all running nodes, summed by name: reads, writes, timeouts, hints_stored, read_repairs,
+        repair_bytes, ... A node's counters reset when it restarts.
         """
     @property
     def epoch(self) -> int:
-        """The number of the newest topology: 1 is what the cluster was founded with."""
+        """The epoch (version number) of the latest topology. A new cluster starts at epoch 1."""
     @property
     def nodes(self) -> list[str]:
-        """The nodes, "n1" first."""
+        """The names of the nodes, starting with "n1"."""
     @property
     def now(self) -> float:
         """Virtual seconds since the cluster started."""
     @property
     def config(self) -> _Config:
-        """The settings, by name."""
+        """The cluster's settings, as a dict keyed by setting name."""
     @property
     def trace(self) -> Trace:
-        """What has happened so far; also once the cluster is closed."""
+        """A copy of the trace of all events so far. Also available after close()."""
     @property
     def ring(self) -> Ring:
-        """The ring that places keys; InvalidArgument when ``placement`` is another."""
+        """The hash ring that places the keys. Raises InvalidArgument if the cluster's ``placement`` does not use a ring."""
     @property
     def closed(self) -> bool:
         """Whether the cluster is closed."""
     def close(self) -> None:
-        """Ends the cluster; every later call raises Closed. Closing twice is fine."""
+        """Shuts the cluster down. Later operations on it raise Closed. Closing it again has no effect."""
     def __enter__(self) -> Self: ...
     def __exit__(
         self,
@@ -791,10 +826,12 @@ class Cluster:
 
 @final
 class Ring:
-    """A hash ring with tokens: which nodes hold a key, and what a change of nodes moves. ``nodes`` is a
-    list of names, any that tell them apart, or a number of nodes; ``weights`` maps a node to its weight; ``zones`` is a number of
-    zones, dealt in turn, or maps a node to its zone ("z1"). A ring never changes: add() and remove()
-    give a new one.
+    """A consistent hash ring with virtual nodes (``tokens``). It shows which nodes store a key, and how much data a
+    membership change moves.
+
+    ``nodes`` is a list of unique names, or a node count. ``weights`` maps nodes to weights. ``zones`` is either a zone
+    count, with nodes assigned round-robin, or a map from nodes to zones such as "z1". A ring is immutable: add() and
+    remove() return a new one.
     """
     def __new__(
         cls,
@@ -806,31 +843,33 @@ class Ring:
         zones: int | Mapping[str, str] | None = None,
     ) -> Self: ...
     def owner(self, key: bytes | str) -> str:
-        """The first node for a key."""
+        """Returns the primary replica of a key."""
     def preference_list(self, key: bytes | str, n: int) -> list[str]:
-        """The first ``n`` distinct nodes for a key, the preferred one first; a zone is used again only when
-        no other is left. Fewer when the ring has fewer nodes.
+        """Returns the first ``n`` distinct replicas of a key, primary first. A zone is reused only after every zone has
+        been used. The list is shorter if the ring has fewer than ``n`` nodes.
         """
     def add(self, node: str, *, weight: int = 1, zone: str = "z1") -> Ring:
-        """The ring after a node has joined; only the new node gains keys."""
+        """Returns a new ring that includes ``node``. Only the new node gains keys."""
     def remove(self, node: str) -> Ring:
-        """The ring after a node has left; only its keys find a new owner."""
+        """Returns a new ring without ``node``. Only that node's keys move."""
     def shares(self) -> dict[str, float]:
-        """Each node's share of the ring as a first owner; they sum to 1."""
+        """Returns the fraction of the ring for which each node is the primary replica. The fractions sum to 1."""
     def moved(self, other: Ring, keys: int = 100000, *, n: int = 1) -> float:
-        """The share of copies that have to be sent when ``other`` replaces this ring, at ``n`` copies of
-        each key, counted over ``keys`` keys.
+        """Returns the fraction of replicas that must move when ``other`` replaces this ring, at replication factor ``n``.
+        The result is estimated from a sample of ``keys`` keys.
         """
     @property
     def nodes(self) -> list[str]:
-        """The nodes, lowest first."""
+        """The names of the nodes, in node ID order."""
     @property
     def tokens(self) -> list[tuple[int, str]]:
-        """Every token with its node, in ring order."""
+        """All (token, node) pairs, in ring order."""
     def text(self, key: bytes | str | None = None, n: int = 3, *, width: int = 100) -> str:
-        """The ring as text, for a terminal of 40 to 240 columns; with a key, its ``n`` owners."""
+        """Draws the ring as text, 40 to 240 columns wide. With ``key``, also shows the key's ``n`` replicas."""
     def svg(self, key: bytes | str | None = None, n: int = 3) -> str:
-        """The ring as a standalone SVG document; with a key, the walk to its ``n`` owners."""
+        """Draws the ring as a standalone SVG document. With ``key``, also shows the clockwise walk to the key's ``n``
+        replicas.
+        """
     def _repr_svg_(self) -> str: ...
     def __len__(self) -> int: ...
 
@@ -839,37 +878,37 @@ class Step:
     """One executed line of a script."""
     @property
     def line(self) -> int:
-        """Line in the script, from 1."""
+        """The line number in the script, starting at 1."""
     @property
     def source(self) -> str:
         """The line as written, without its expectation and comment."""
     @property
     def label(self) -> str | None:
-        """The ``label:`` before it."""
+        """The ``label:`` prefix of the line, if it has one."""
     @property
     def printed(self) -> str:
-        """What happened, as it would stand after ``->``; ``show`` may print several lines."""
+        """The line's actual result, in the form used after ``->``. A ``show`` command may print several lines."""
     @property
     def expected(self) -> str | None:
-        """What stood after ``->``."""
+        """The expected result written after ``->``, if any."""
     @property
     def ok(self) -> bool:
-        """False where ``expected`` differs from ``printed``, or an ``expect`` failed."""
+        """False if ``expected`` differs from ``printed``, or if an ``expect`` failed."""
     @property
     def detail(self) -> str | None:
         """The error's text if the line gave an error, or what a check that passed has skipped."""
     @property
     def title(self) -> str | None:
-        """What the picture of a ``show`` line shows."""
+        """The title of the diagram that a ``show`` line drew."""
     @property
     def svg(self) -> str | None:
-        """The picture of a ``show`` line, a standalone SVG document."""
+        """The diagram that a ``show`` line drew, as a standalone SVG document."""
     def _repr_svg_(self) -> str | None: ...
     def __bool__(self) -> bool: ...
 
 @final
 class Report:
-    """A whole run of a script. A notebook shows its space-time diagram."""
+    """The result of running a script. A notebook displays it as a space-time diagram."""
     @property
     def passed(self) -> bool:
         """True when every expectation held."""
@@ -878,12 +917,12 @@ class Report:
         """The executed lines, in order."""
     @property
     def trace_hash(self) -> str:
-        """The hash of the trace: equal for equal runs, in every language."""
+        """The hash of the trace. Identical runs have the same hash in every language binding."""
     @property
     def trace(self) -> Trace:
-        """What happened, step by step."""
+        """The trace of all events in the run."""
     def raise_for_failure(self) -> None:
-        """Raises CheckFailed, with each line that did not come true, unless every expectation held."""
+        """Raises CheckFailed if any expectation failed. The exception lists the failing lines."""
     def svg(self) -> str:
         """The space-time diagram of the run, a standalone SVG document."""
     def _repr_svg_(self) -> str: ...
@@ -891,7 +930,8 @@ class Report:
 
 @final
 class BloomFilter:
-    """A Bloom filter of some keys: ``key in filter`` is true for each of them, and for few others.
+    """A Bloom filter built from ``keys``. ``key in filter`` is true for all of those keys, and for a small fraction of
+    other keys (false positives).
 
     >>> filter = BloomFilter(["milk", "eggs"])
     >>> "milk" in filter
@@ -901,11 +941,12 @@ class BloomFilter:
     def __contains__(self, key: object, /) -> bool: ...
     @property
     def size(self) -> int:
-        """Memory that it takes, bytes."""
+        """The size of the filter in memory, in bytes."""
 
 @final
 class HybridClock:
-    """A hybrid logical clock: close to the wall clock, and never behind what it has seen. A stamp is milliseconds and a count.
+    """A hybrid logical clock (HLC). It stays close to the wall clock, but never falls behind a timestamp that it has
+    observed. A timestamp is a pair of wall-clock milliseconds and a logical counter.
 
     >>> clock = HybridClock()
     >>> clock.observe((1_000, 4), now_ms=990)
@@ -914,14 +955,17 @@ class HybridClock:
     """
     def __new__(cls) -> Self: ...
     def stamp(self, now_ms: int) -> tuple[int, int]:
-        """A stamp for something that happens now, by this machine's clock."""
+        """Returns a timestamp for a local event. ``now_ms`` is this machine's wall-clock time."""
     def observe(self, seen: tuple[int, int], now_ms: int) -> None:
-        """Takes note of a stamp that came from elsewhere. One that lies over a minute ahead is refused."""
+        """Advances the clock to a timestamp received from another node. Rejects a timestamp more than a minute in the
+        future.
+        """
 
 @final
 class Cache:
-    """A cache of ``size`` bytes that evicts by a policy: 'allkeys-lru', 'allkeys-lfu', 'volatile-ttl', 'allkeys-s3-fifo',
-    'allkeys-w-tinylfu' and others; ``Cache.POLICIES`` has their names. Time is what ``now`` says, in seconds.
+    """A cache of ``size`` bytes with an eviction policy such as 'allkeys-lru', 'allkeys-lfu', 'volatile-ttl',
+    'allkeys-s3-fifo' or 'allkeys-w-tinylfu'. ``Cache.POLICIES`` lists them all. The cache has no clock: pass the
+    current time as ``now``, in seconds.
     """
 
     POLICIES: ClassVar[list[str]]
@@ -929,29 +973,31 @@ class Cache:
     def get(self, key: bytes | str, *, now: float = 0.0) -> bytes | None:
         """The value of a key, or None."""
     def put(self, key: bytes | str, value: bytes | str, *, ttl: float | None = None, now: float = 0.0) -> None:
-        """Gives a key a value, for ``ttl`` seconds where that is given; others leave where room is needed."""
+        """Stores a value, evicting other entries if necessary. With ``ttl``, the value expires after that many seconds."""
     def delete(self, key: bytes | str, *, now: float = 0.0) -> bool:
-        """Removes a key; false when it was not there."""
+        """Removes a key. Returns False if the key was not cached."""
     def stats(self) -> dict[str, int]:
-        """What it did and holds: hits, misses, evictions, refused, entries, bytes."""
+        """Returns the cache's statistics: hits, misses, evictions, refused, entries and bytes."""
 
 @final
 class PhiDetector:
-    """The suspicion of one peer, whose heartbeats it is told of: phi grows with its silence, and at ``threshold`` the peer is
-    taken for dead. Times are seconds.
+    """A phi accrual failure detector for one peer. The suspicion level, phi, grows while no heartbeat arrives, and the
+    peer is marked down when phi reaches ``threshold``. Times are in seconds.
     """
     def __new__(cls, now: float = 0.0, *, threshold: float = 8.0, mean_min: float = 1.0) -> Self: ...
     def heartbeat(self, now: float) -> None:
-        """The peer was heard of."""
+        """Records a heartbeat from the peer at time ``now``."""
     def phi(self, now: float) -> float:
-        """How unlikely its silence is by now; 0 is not at all."""
+        """Returns the suspicion level at time ``now``. 0 means no suspicion, and higher values mean that the peer is more
+        likely to be down.
+        """
     @property
     def convict_at(self) -> float:
-        """When it is taken for dead if nothing more is heard."""
+        """The time, in seconds, at which the peer will be marked down unless another heartbeat arrives."""
 
 @final
 class MerkleTree:
-    """A hash tree over keys and values: two of them find the keys that differ by comparing few hashes.
+    """A Merkle tree over keys and values. Two trees can find the keys on which they differ by comparing a few hashes.
 
     >>> mine = MerkleTree({"cart": "milk", "wishlist": "tea"})
     >>> theirs = MerkleTree({"cart": "eggs", "wishlist": "tea"})
@@ -960,20 +1006,22 @@ class MerkleTree:
     """
     def __new__(cls, items: Mapping[Any, bytes | str] | None = None, /) -> Self: ...
     def put(self, key: bytes | str, value: bytes | str) -> None:
-        """Gives a key a value."""
+        """Sets the value of a key."""
     def remove(self, key: bytes | str) -> bool:
-        """Takes a key out; false when it was not there."""
+        """Removes a key. Returns False if the key was not in the tree."""
     @property
     def root(self) -> int:
-        """The hash over all: equal where all is."""
+        """The root hash. Trees with the same contents have the same root hash."""
     def differing(self, other: MerkleTree) -> list[bytes]:
-        """The keys in leaves that differ: all that have to be compared one by one."""
+        """Returns the keys in the leaves whose hashes differ between the two trees. Only these keys need to be compared
+        individually.
+        """
     def __len__(self) -> int: ...
 
 @final
 class OrSet:
-    """A set whose replicas merge (OR-set): an add stays beside a remove that had not seen it. ``node`` names this replica,
-    like "n1", and no other.
+    """An observed-remove set (OR-set), a CRDT in which an add wins over a concurrent remove. ``node`` is a name such as
+    "n1" and must be unique to this replica.
 
     >>> ann, bob = OrSet("n1"), OrSet("n2")
     >>> ann.add("milk")
@@ -983,40 +1031,42 @@ class OrSet:
     """
     def __new__(cls, node: str) -> Self: ...
     def add(self, element: bytes | str) -> None:
-        """Puts an element in."""
+        """Adds an element to the set."""
     def remove(self, element: bytes | str) -> None:
-        """Takes an element out, as far as this replica has seen it put in."""
+        """Removes an element. This cancels only the adds that this replica has already observed."""
     def merge(self, other: OrSet) -> None:
-        """Takes in all that another replica knows."""
+        """Merges another replica's state into this replica."""
     @property
     def elements(self) -> list[bytes]:
-        """What is in it, sorted."""
+        """The elements of the set, in sorted order."""
     def __contains__(self, element: object, /) -> bool: ...
 
 @final
 class Counter:
-    """A counter whose replicas add up (PN-counter). ``node`` names this replica, like "n1", and no other."""
+    """A PN-counter, a CRDT that supports increments and decrements. ``node`` is a name such as "n1" and must be unique to
+    this replica.
+    """
     def __new__(cls, node: str) -> Self: ...
     def add(self, by: int = 1, /) -> None:
-        """Adds to it; less than 0 takes away."""
+        """Adds ``by`` to the counter. A negative number decrements it."""
     def merge(self, other: Counter) -> None:
-        """Takes in all that another replica knows."""
+        """Merges another replica's state into this replica."""
     @property
     def value(self) -> int:
-        """The sum, as far as this replica knows."""
+        """The sum of all increments and decrements that this replica has seen."""
     def __int__(self) -> int: ...
 
 @final
 class Scan:
-    """Keys with their values, in order."""
+    """An iterator over the (key, value) pairs of a scan, in key order."""
     def __iter__(self) -> Self: ...
     def __next__(self) -> tuple[bytes, bytes]: ...
 
 @final
 class Snapshot:
-    """A store as it stood at one moment."""
+    """A read-only, point-in-time view of a store."""
     def get(self, key: bytes | str) -> bytes | None:
-        """The value that a key had, or None."""
+        """Returns the value that the key had when the snapshot was taken, or None."""
     def scan(
         self,
         start: bytes | str | None = None,
@@ -1025,9 +1075,9 @@ class Snapshot:
         prefix: bytes | str | None = None,
         reverse: bool | None = None,
     ) -> Scan:
-        """The keys with their values, as Store.scan() has them."""
+        """Scans the snapshot. Takes the same arguments as Store.scan()."""
     def close(self) -> None:
-        """Lets go of what it sees."""
+        """Releases the snapshot, so that the store can reclaim the old versions that it kept alive."""
     def __enter__(self) -> Self: ...
     def __exit__(
         self,
@@ -1040,11 +1090,12 @@ _Durability = Literal["memory", "os", "fsync"]
 
 @final
 class Store:
-    """The embedded store of a folder, on a real disk: what lies under every node. One process has it open at a time; threads
-    may share it. Close it, or use it in a ``with`` statement.
+    """An embedded store in a directory on a real disk. This is the storage engine that every node uses. Only one process
+    can open a store at a time, but threads may share it. Call close(), or use it in a ``with`` statement.
 
-    ``durability`` says when a write returns: 'fsync', when it survives a power cut; 'os', when it survives the process;
-    'memory', at once. Each write can say its own. ``memtable`` and ``cache`` are bytes.
+    ``durability`` sets when a write returns: 'fsync' once it would survive a power failure, 'os' once it would survive
+    a process crash, and 'memory' immediately. Each write can override this. ``memtable`` and ``cache`` are sizes in
+    bytes.
 
     >>> with Store("cart.store") as store:
     ...     store.put("cart", "milk")
@@ -1069,9 +1120,9 @@ class Store:
         ttl: float | None = None,
         durability: _Durability | None = None,
     ) -> None:
-        """Gives a key a value, which lives for ``ttl`` seconds where that is given."""
+        """Writes a value. With ``ttl``, the value expires after that many seconds."""
     def delete(self, key: bytes | str, *, durability: _Durability | None = None) -> None:
-        """Removes a key, whether it is there or not."""
+        """Deletes a key. It is not an error if the key does not exist."""
     def write_batch(
         self,
         changes: Mapping[Any, bytes | str | None],
@@ -1080,10 +1131,11 @@ class Store:
         ttl: float | None = None,
         durability: _Durability | None = None,
     ) -> None:
-        """Writes several keys, all or none: a mapping from keys to values, or None to remove one.
+        """Writes several keys atomically. ``changes`` maps each key to its new value, or to None to delete the key.
 
-        With ``only_if`` it is done where each of its keys has that value, or with None no value; else Conflict names the
-        first that has not, and nothing changed. With ``ttl`` the values live for so many seconds.
+        ``only_if`` maps keys to the values that they must currently have, where None means that the key must be absent.
+        If a condition fails, nothing changes, and Conflict is raised naming the first such key. With ``ttl``, the
+        values expire after that many seconds.
         """
     def scan(
         self,
@@ -1093,22 +1145,27 @@ class Store:
         prefix: bytes | str | None = None,
         reverse: bool | None = None,
     ) -> Scan:
-        """The keys with their values, in order: from ``start`` on and up to ``end``, which is left out; or those that begin with
-        ``prefix``; ``reverse`` begins at the end. They are as they stood when this was called.
+        """Returns an iterator over (key, value) pairs in key order, from a snapshot taken by this call. Scans from
+        ``start`` (inclusive) to ``end`` (exclusive), or the keys that begin with ``prefix``. ``reverse`` scans in
+        descending order.
         """
     def snapshot(self) -> Snapshot:
-        """The store as it stands now: later writes do not show in it. It keeps the space of what it sees until it is closed."""
+        """Returns a point-in-time snapshot of the store, which does not see later writes. The space used by the snapshot's
+        data is not reclaimed until the snapshot is closed.
+        """
     def sync(self) -> None:
-        """Makes every write so far survive a power cut."""
+        """Fsyncs all writes so far, so that they survive a power failure."""
     def stats(self) -> dict[str, int]:
-        """What the store holds, and has counted since it was opened: runs, table_bytes, flushes, cache_hits, ..."""
+        """Returns the store's current sizes and its counters since it was opened: runs, table_bytes, flushes, cache_hits,
+        ...
+        """
     def levels(self) -> str:
-        """Its levels as text: runs, tables and bytes."""
+        """Returns a text summary of the LSM tree: the sorted runs, SSTables and bytes in each level."""
     @property
     def closed(self) -> bool:
-        """Whether it is closed."""
+        """Whether the store is closed."""
     def close(self) -> None:
-        """Makes every write durable and lets the folder go. Closing twice is fine."""
+        """Makes all writes durable and releases the directory. Closing the store again has no effect."""
     def __enter__(self) -> Self: ...
     def __exit__(
         self,
@@ -1122,27 +1179,31 @@ class Store:
     def __contains__(self, key: object, /) -> bool: ...
 
 def hash64(data: bytes | str, seed: int = 0, /) -> int:
-    """The store's one hash, XXH3 of 64 bits: keys are placed by it. Each ``seed`` makes another one."""
+    """Returns the 64-bit XXH3 hash of ``data``, which the store uses to place keys. Each ``seed`` selects a different hash
+    function.
+    """
 
 def _read(values: Sequence[bytes], context: Context, version: int, is_change: bool) -> Read:
-    """A [`Read`] that was pickled."""
+    """Reconstructs a pickled [`Read`]."""
 
 def run_script(text: str, *, name: str = "<script>", seed: int | None = None) -> Report:
-    """Parses and runs a scenario script. ``name`` stands before line and column in a ScriptError, which
-    comes before anything runs; ``seed`` replaces the one of the script's ``cluster`` line. A line whose
-    expectation fails does not stop the run: see ``Report.passed`` and ``Step.ok``.
+    """Parses and runs a scenario script. An invalid script raises ScriptError before anything runs, with ``name`` as the
+    file name in front of the line and column. ``seed`` overrides the seed on the script's ``cluster`` line. A failed
+    expectation does not stop the run; check ``Report.passed`` and ``Step.ok``.
 
-    Ctrl-C raises KeyboardInterrupt at once and stops the run.
+    Ctrl-C raises KeyboardInterrupt immediately and stops the run.
     """
 
 def cli_main(args: Sequence[str]) -> int:
-    """Runs the command on ``args``, the program's name first; returns its exit code."""
+    """Runs the ``kvorum`` command and returns its exit code. ``args`` starts with the program name."""
 
 def error_codes() -> list[tuple[str, str, bool]]:
-    """The engine's table of errors: class, stable name, whether a retry helps."""
+    """Returns the exception class name, stable name and retryable flag of each engine error code."""
 
 def _after_fork() -> None:
     """Called by Python in the child after a fork."""
 
 def _panic_for_test(cluster: Cluster | None = None) -> None:
-    """Panics inside a cluster's guard, or inside a bare one: the tests see what becomes of it."""
+    """Panics inside a call on `cluster`, or on a worker thread if no cluster is given, so that tests can check panic
+    handling.
+    """

@@ -1,5 +1,8 @@
 //! The Python `Cluster` class, which runs, injects faults into and inspects a simulated cluster. The cluster is behind
 //! a mutex, and a thread always releases the GIL before waiting for that mutex.
+//!
+//! The list of settings in the class's docstring and its `text_signature` are generated from the engine's table of
+//! settings by `BLESS=1 cargo test --release -p kvorum --test suite generated_settings`.
 
 mod faults;
 mod keys;
@@ -198,13 +201,13 @@ impl Cluster {
     #[new]
     #[pyo3(
         signature = (nodes=None, **settings),
-        text_signature = "(nodes=5, *, seed=0, zones=1, tokens=16, replication=3, read=2, write=2, \
-            conflict='siblings', ttl=None, placement='ring', sloppy=False, readrepair='async', \
-            digests=True, hedge='p99', hints=True, hintwindow=10800.0, hintrate=1048576, repair=1.0, \
-            repairrate=0, purge='safe', purgeevery=60.0, grace=60.0, detector='swim', gossip=1.0, \
-            health=True, memtable=262144, rate=0, burst=100, timeout=0.5, delay_min=0.001, delay_max=0.005, loss=0.0, \
-            duplicate=0.0, reorder=0.0, mutant=None, resolver=None, compaction=None, filter=None, \
-            versions=None, clock=None, difference=None, eviction=None, node=None)"
+        text_signature = "(nodes=5, *, seed=0, zones=1, tokens=16, replication=3, read=2, write=2, conflict='siblings', \
+            ttl=None, placement='ring', sloppy=False, readrepair='async', digests=True, hedge='p99', hints=True, \
+            hintwindow=10800.0, hintrate=1048576, repair=1.0, repairrate=0, purge='safe', purgeevery=60.0, \
+            grace=60.0, detector='swim', gossip=1.0, health=True, memtable=262144, rate=0, burst=100, \
+            timeout=0.5, delay_min=0.001, delay_max=0.005, loss=0.0, duplicate=0.0, reorder=0.0, mutant=None, \
+            resolver=None, compaction=None, filter=None, versions=None, clock=None, difference=None, \
+            eviction=None, node=None)"
     )]
     fn new(
         py: Python<'_>,

@@ -1,9 +1,14 @@
-//! The single table of cluster settings. The scenario language, its help and completion, Python's `Cluster(...)` and
-//! the validation of [`ClusterConfig`] are all driven by this table.
+//! The single table of cluster settings.
+//!
+//! The scenario language, its help and completion, Python's `Cluster(...)` and the validation of [`ClusterConfig`] read
+//! this table at run time. The Python signature and stub, Java's `ClusterConfig`, the live server's list and the book's
+//! tables are generated from it. After you change it, run
+//! `BLESS=1 cargo test --release -p kvorum --test suite generated_settings`.
 
 use core::fmt;
 use core::time::Duration;
 
+use self::SettingSection::{Nodes, Repair, Requests, Simulation};
 use super::config::{ClusterConfig, PlacementKind};
 use super::policy::Conflict;
 use crate::base::limits::{
@@ -28,6 +33,92 @@ pub struct Setting {
     pub about: &'static str,
     /// Returns a mutable reference to this setting's field in a configuration.
     pub value: fn(&mut ClusterConfig) -> SettingValue<'_>,
+}
+
+/// A row of [`SETTING_SPECS`]: a setting, and what the generated code and documentation need to know about it.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct SettingSpec {
+    /// The setting's name, help text and field.
+    pub setting: Setting,
+    /// The section of the reference page that lists the setting.
+    pub section: SettingSection,
+    /// A valid value other than the default, in script syntax. The Python and Java tests start a cluster with it.
+    pub example: &'static str,
+    /// The description on the reference page, in Markdown.
+    pub reference: &'static str,
+    /// Whether `kvorum serve` accepts the setting.
+    pub live: bool,
+    /// Whether `kvorum torture` chooses a value for the setting.
+    pub tortured: bool,
+    /// The spelling in Java method names, if the name has several words.
+    pub pascal_case: Option<&'static str>,
+}
+
+impl Setting {
+    const fn documented(
+        self,
+        section: SettingSection,
+        example: &'static str,
+        reference: &'static str,
+    ) -> SettingSpec {
+        SettingSpec {
+            setting: self,
+            section,
+            example,
+            reference,
+            live: false,
+            tortured: true,
+            pascal_case: None,
+        }
+    }
+}
+
+impl SettingSpec {
+    const fn live(mut self) -> Self {
+        self.live = true;
+        self
+    }
+
+    const fn not_tortured(mut self) -> Self {
+        self.tortured = false;
+        self
+    }
+
+    const fn pascal_case(mut self, name: &'static str) -> Self {
+        self.pascal_case = Some(name);
+        self
+    }
+}
+
+/// A group of related settings on the reference page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum SettingSection {
+    /// Data placement and requests.
+    Requests,
+    /// Repair and tombstones.
+    Repair,
+    /// Failure detection and node limits.
+    Nodes,
+    /// The simulated network, the seed and injected bugs.
+    Simulation,
+}
+
+impl SettingSection {
+    /// Every section, in the order of the reference page.
+    pub const ALL: &'static [Self] = &[Requests, Repair, Nodes, Simulation];
+
+    /// Returns the section's heading.
+    #[must_use]
+    pub fn title(self) -> &'static str {
+        match self {
+            Requests => "Data placement and requests",
+            Repair => "Repair and tombstones",
+            Nodes => "Failure detection and node limits",
+            Simulation => "Simulation",
+        }
+    }
 }
 
 /// A mutable reference to a setting's value. The variant determines the value's syntax and valid range.
@@ -117,21 +208,53 @@ const fn setting(
     Setting { name, about, value }
 }
 
-/// Every cluster setting, in the order that the manual lists them. For rate limits, 0 means no limit.
+/// Every cluster setting, in the order of [`SETTING_SPECS`].
+pub const SETTINGS: &[Setting] = &{
+    let mut settings = [SETTING_SPECS[0].setting; SETTING_SPECS.len()];
+    let mut index = 0;
+    while index < settings.len() {
+        settings[index] = SETTING_SPECS[index].setting;
+        index += 1;
+    }
+    settings
+};
+
+/// The table of cluster settings, in the order that the help lists them. For rate limits, 0 means no limit.
 #[rustfmt::skip]
-pub const SETTINGS: &[Setting] = &[
-    setting("nodes", "number of nodes, named n1 to nN", |c| SettingValue::Small(&mut c.nodes)),
-    setting("zones", "number of zones; nodes are assigned round-robin", |c| SettingValue::Small(&mut c.zones)),
-    setting("tokens", "virtual nodes (tokens) per node on the ring", |c| SettingValue::Small(&mut c.tokens)),
-    setting("replication", "N: the replication factor", |c| SettingValue::Count(&mut c.replication)),
-    setting("read", "R: replicas that must answer a read, or a consistency level", |c| SettingValue::Level(&mut c.read)),
-    setting("write", "W: replicas that must acknowledge a write, or a consistency level", |c| SettingValue::Level(&mut c.write)),
-    setting("conflict", "how concurrent writes are resolved", |c| word(&mut c.conflict, Conflict::NAMED)),
-    setting("ttl", "default time to live (TTL) of a value", |c| SettingValue::Lifetime(&mut c.ttl)),
-    setting("placement", "how keys are assigned to nodes", |c| word(&mut c.placement, PlacementKind::NAMED)),
+pub const SETTING_SPECS: &[SettingSpec] = &[
+    setting("nodes", "number of nodes, named n1 to nN", |c| SettingValue::Small(&mut c.nodes))
+        .documented(Requests, "4", "The number of nodes. They are named `n1`, `n2` and so on."),
+    setting("zones", "number of zones; nodes are assigned round-robin", |c| SettingValue::Small(&mut c.zones))
+        .documented(Requests, "2",
+            "The number of zones. Nodes are assigned to zones in round-robin order, and the local consistency levels \
+             count only replicas in the coordinator's zone."),
+    setting("tokens", "virtual nodes (tokens) per node on the ring", |c| SettingValue::Small(&mut c.tokens))
+        .documented(Requests, "8", "The number of virtual nodes that each node has on the hash ring.")
+        .not_tortured(),
+    setting("replication", "N: the replication factor", |c| SettingValue::Count(&mut c.replication))
+        .documented(Requests, "2", "The replication factor (N), which is the number of replicas of each key.")
+        .live(),
+    setting("read", "R: replicas that must answer a read, or a consistency level", |c| SettingValue::Level(&mut c.read))
+        .documented(Requests, "1", "The consistency level for reads (R).")
+        .live(),
+    setting("write", "W: replicas that must acknowledge a write, or a consistency level", |c| SettingValue::Level(&mut c.write))
+        .documented(Requests, "quorum", "The consistency level for writes (W).")
+        .live(),
+    setting("conflict", "how concurrent writes are resolved", |c| word(&mut c.conflict, Conflict::NAMED))
+        .documented(Requests, "lww",
+            "How the store handles concurrent writes. See [Conflict policies](#conflict-policies)."),
+    setting("ttl", "default time to live (TTL) of a value", |c| SettingValue::Lifetime(&mut c.ttl))
+        .documented(Requests, "1h", "How long a value lasts before it expires. By default, values never expire.")
+        .not_tortured(),
+    setting("placement", "how keys are assigned to nodes", |c| word(&mut c.placement, PlacementKind::NAMED))
+        .documented(Requests, "jump",
+            "How keys are assigned to nodes. See [Partitioning algorithms](#partitioning-algorithms).")
+        .not_tortured(),
     setting("sloppy", "whether fallback nodes count toward a write quorum", |c| {
         switch(&mut c.quorum, &[("off", Quorum::Strict), ("on", Quorum::Sloppy)])
-    }),
+    })
+        .documented(Requests, "on", "Set this to `on` to count fallback nodes toward the write quorum.")
+        .live(),
     setting("readrepair", "how a read repairs a stale replica", |c| {
         const WORDS: &[(&str, ReadRepair)] = &[
             ("off", ReadRepair::Off),
@@ -140,42 +263,91 @@ pub const SETTINGS: &[Setting] = &[
             ("on", ReadRepair::Async),
         ];
         word(&mut c.readrepair, WORDS)
-    }),
+    })
+        .documented(Repair, "blocking", "How a read repairs a stale replica. Use `off`, `async` or `blocking`.")
+        .live(),
     setting("digests", "whether the other replicas in a read send only a digest first", |c| {
         switch(&mut c.reads, &[("off", Reads::Whole), ("on", Reads::Digests)])
-    }),
-    setting("hedge", "when a slow read is also sent to an extra replica", |c| SettingValue::Hedge(&mut c.hedge)),
+    })
+        .documented(Requests, "off",
+            "Whether a read fetches the value from one replica and asks the others for only a digest at first."),
+    setting("hedge", "when a slow read is also sent to an extra replica", |c| SettingValue::Hedge(&mut c.hedge))
+        .documented(Requests, "off",
+            "How long a read waits before it queries one more replica. Use `off`, `p99` or a duration.")
+        .live(),
     setting("hints", "whether hinted handoff stores writes for unreachable replicas", |c| {
         switch(&mut c.hints, &[("off", Hints::Off), ("on", Hints::On)])
-    }),
-    setting("hintwindow", "how long hints are stored for a node that is down", |c| SettingValue::Span(&mut c.hint_window)),
-    setting("hintrate", "hint replay limit in bytes per second; 0 for no limit", |c| SettingValue::Bytes(&mut c.hint_rate)),
-    setting("repair", "interval between a node's anti-entropy rounds", |c| SettingValue::Pause(&mut c.repair)),
-    setting("repairrate", "anti-entropy limit in bytes per second; 0 for no limit", |c| SettingValue::Bytes(&mut c.repair_rate)),
+    })
+        .documented(Repair, "off", "Whether nodes store hints for replicas that miss a write.")
+        .live(),
+    setting("hintwindow", "how long hints are stored for a node that is down", |c| SettingValue::Span(&mut c.hint_window))
+        .documented(Repair, "1h",
+            "The maximum age of a hint. When a node's oldest hint for a replica reaches this age, the node stops \
+             storing hints for that replica. Older hints are not replayed.")
+        .live().not_tortured().pascal_case("HintWindow"),
+    setting("hintrate", "hint replay limit in bytes per second; 0 for no limit", |c| SettingValue::Bytes(&mut c.hint_rate))
+        .documented(Repair, "2MiB", "How many bytes of hints a node replays per second. Use 0 for no limit.")
+        .live().not_tortured().pascal_case("HintRate"),
+    setting("repair", "interval between a node's anti-entropy rounds", |c| SettingValue::Pause(&mut c.repair))
+        .documented(Repair, "5s",
+            "How long a node waits between anti-entropy comparisons with a peer. Use `off` to disable anti-entropy.")
+        .live(),
+    setting("repairrate", "anti-entropy limit in bytes per second; 0 for no limit", |c| SettingValue::Bytes(&mut c.repair_rate))
+        .documented(Repair, "1MiB", "How many bytes of repair data a node sends per second. Use 0 for no limit.")
+        .live().not_tortured().pascal_case("RepairRate"),
     setting("purge", "when tombstones are purged", |c| {
         word(&mut c.purge, &[("off", Purge::Off), ("safe", Purge::Safe), ("grace", Purge::Grace)])
-    }),
-    setting("purgeevery", "interval between tombstone purges", |c| SettingValue::Period(&mut c.purge_every)),
-    setting("grace", "minimum age of a tombstone before it can be purged", |c| SettingValue::Span(&mut c.grace)),
+    })
+        .documented(Repair, "grace",
+            "When tombstones are removed. With `safe`, every node must confirm first. With `grace`, only the \
+             tombstone's age matters. With `off`, tombstones are kept forever."),
+    setting("purgeevery", "interval between tombstone purges", |c| SettingValue::Period(&mut c.purge_every))
+        .documented(Repair, "20s", "How often a node looks for tombstones to remove.")
+        .live().pascal_case("PurgeEvery"),
+    setting("grace", "minimum age of a tombstone before it can be purged", |c| SettingValue::Span(&mut c.grace))
+        .documented(Repair, "2h", "The grace period, which is how old a tombstone must be before it can be removed.")
+        .live(),
     setting("detector", "which failure detector to use", |c| {
         const WORDS: &[(&str, DetectorKind)] =
             &[("swim", DetectorKind::Swim), ("phi", DetectorKind::Phi), ("off", DetectorKind::Off)];
         word(&mut c.detector, WORDS)
-    }),
-    setting("gossip", "interval between failure detector rounds", |c| SettingValue::Period(&mut c.gossip)),
+    })
+        .documented(Nodes, "phi", "The failure detector. Use `swim`, `phi` or `off`."),
+    setting("gossip", "interval between failure detector rounds", |c| SettingValue::Period(&mut c.gossip))
+        .documented(Nodes, "500ms", "The interval between the failure detector's rounds.")
+        .live(),
     setting("health", "whether a node that is itself slow waits longer to suspect others", |c| {
         switch(&mut c.health, &[("off", Health::Off), ("on", Health::On)])
-    }),
-    setting("memtable", "memtable size in bytes before a flush to an SSTable", |c| SettingValue::Bytes(&mut c.memtable)),
-    setting("rate", "requests per second that a node admits; 0 for no limit", |c| SettingValue::Large(&mut c.rate)),
-    setting("burst", "requests admitted in a burst before the rate limit applies", |c| SettingValue::Large(&mut c.burst)),
-    setting("timeout", "request timeout", |c| SettingValue::Period(&mut c.timeout)),
-    setting("delay", "network delay of a message", |c| SettingValue::Delay(&mut c.delay_min, &mut c.delay_max)),
-    setting("loss", "fraction of messages that are lost", |c| SettingValue::Share(&mut c.loss)),
-    setting("duplicate", "fraction of messages that are delivered twice", |c| SettingValue::Share(&mut c.duplicate)),
-    setting("reorder", "fraction of messages that are delivered out of order", |c| SettingValue::Share(&mut c.reorder)),
-    setting("seed", "seed for all random choices", |c| SettingValue::Large(&mut c.seed)),
-    setting("mutant", "a deliberate bug to turn on", |c| SettingValue::Mutant(&mut c.mutant)),
+    })
+        .documented(Nodes, "off",
+            "Whether a node that is slow itself waits longer before it suspects other nodes, as in Lifeguard."),
+    setting("memtable", "memtable size in bytes before a flush to an SSTable", |c| SettingValue::Bytes(&mut c.memtable))
+        .documented(Nodes, "1MiB",
+            "How many bytes a node keeps in its memtable before it writes an SSTable. The node uses the same amount \
+             of memory to cache SSTables.")
+        .not_tortured(),
+    setting("rate", "requests per second that a node admits; 0 for no limit", |c| SettingValue::Large(&mut c.rate))
+        .documented(Nodes, "500", "How many requests a node accepts per second. Use 0 for no limit.")
+        .not_tortured(),
+    setting("burst", "requests admitted in a burst before the rate limit applies", |c| SettingValue::Large(&mut c.burst))
+        .documented(Nodes, "20", "How many requests a node accepts in a burst before the rate limit applies.")
+        .not_tortured(),
+    setting("timeout", "request timeout", |c| SettingValue::Period(&mut c.timeout))
+        .documented(Requests, "2s", "How long a request may take before it times out.")
+        .live(),
+    setting("delay", "network delay of a message", |c| SettingValue::Delay(&mut c.delay_min, &mut c.delay_max))
+        .documented(Simulation, "2ms..3ms", "How long a message takes to cross the network."),
+    setting("loss", "fraction of messages that are lost", |c| SettingValue::Share(&mut c.loss))
+        .documented(Simulation, "1%", "The fraction of messages that are lost."),
+    setting("duplicate", "fraction of messages that are delivered twice", |c| SettingValue::Share(&mut c.duplicate))
+        .documented(Simulation, "2%", "The fraction of messages that are delivered twice."),
+    setting("reorder", "fraction of messages that are delivered out of order", |c| SettingValue::Share(&mut c.reorder))
+        .documented(Simulation, "3%", "The fraction of messages that are delivered out of order."),
+    setting("seed", "seed for all random choices", |c| SettingValue::Large(&mut c.seed))
+        .documented(Simulation, "42", "The seed for all random choices."),
+    setting("mutant", "a deliberate bug to turn on", |c| SettingValue::Mutant(&mut c.mutant))
+        .documented(Simulation, "skip-fsync",
+            "A deliberate bug to enable. Run `kvorum torture --list-mutants` to list the available bugs."),
 ];
 
 impl ClusterConfig {

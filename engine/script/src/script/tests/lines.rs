@@ -377,7 +377,8 @@ fn every_setting_of_a_cluster_is_taken_or_refused_by_name() {
             "{line}\nfound    {told}\nexpected {said}"
         );
     }
-    assert_eq!(named, verbs::find("cluster").unwrap().options);
+    let all = verbs::find("cluster").unwrap().options;
+    assert_eq!(named, all, "VALUES needs one row per setting, in order");
 }
 
 #[test]

@@ -61,7 +61,7 @@ fn settings() -> Settings {
         grace: Duration::from_secs(1),
         admit_rate: 0,
         admit_burst: 1,
-        mutant: None,
+        ..crate::blocking::ClusterConfig::default().settings()
     }
 }
 

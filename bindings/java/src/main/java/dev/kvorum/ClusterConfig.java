@@ -1,3 +1,5 @@
+// The marked methods are generated from engine/sim/src/blocking/settings.rs by
+// `BLESS=1 cargo test --release -p kvorum --test suite generated_settings`.
 package dev.kvorum;
 
 import dev.kvorum.internal.Living;
@@ -33,26 +35,26 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * A cluster's settings. The scenario script's {@code cluster} line sets them by the same names. Begin with
- * {@link #defaults}; whether they make sense together is checked when the cluster starts.
+ * A cluster's settings, which have the same names as on a script's {@code cluster} line. Start from {@link #defaults}.
+ * The settings are validated when the cluster starts.
  *
- * @param nodes nodes, {@code n1} to {@code nN}
- * @param zones zones, dealt to the nodes in turn
- * @param tokens tokens of a node on the ring
- * @param replication N: copies of each key
+ * @param nodes number of nodes, named n1 to nN
+ * @param zones number of zones; nodes are assigned round-robin
+ * @param tokens virtual nodes (tokens) per node on the ring
+ * @param replication N: the replication factor
  * @param read R: replicas that must answer a read
  * @param write W: replicas that must acknowledge a write
- * @param conflict how concurrent writes are kept
- * @param placement how keys are placed
- * @param readrepair whether a read that finds a stale replica sends it the newer version
- * @param repair pause between two repair exchanges of one node; zero switches repair off
- * @param timeout a request's time limit
- * @param delayMin message delay, shortest
- * @param delayMax message delay, longest
- * @param loss share of messages lost, 0.0 to 1.0
- * @param seed seed of everything left to chance
- * @param others every other setting that is not as usual, by its name and value in a script; see {@link #with}
- * @param parts the objects that take decisions of the nodes, by their settings; see {@link dev.kvorum.parts}
+ * @param conflict how concurrent writes are resolved
+ * @param placement how keys are assigned to nodes
+ * @param readrepair whether a read repairs a stale replica
+ * @param repair interval between a node's anti-entropy rounds; zero turns it off
+ * @param timeout request timeout
+ * @param delayMin minimum network delay of a message
+ * @param delayMax maximum network delay of a message
+ * @param loss fraction of messages that are lost, from 0.0 to 1.0
+ * @param seed seed for all random choices
+ * @param others the other settings that were changed, by name and value in script syntax; see {@link #with}
+ * @param parts your replacements for node components, by name; see {@link dev.kvorum.parts}
  */
 public record ClusterConfig(
         int nodes,
@@ -74,25 +76,25 @@ public record ClusterConfig(
         Map<String, Object> parts) {
 
     /**
-     * Settings.
+     * Creates a configuration.
      *
-     * @param nodes nodes, {@code n1} to {@code nN}
-     * @param zones zones, dealt to the nodes in turn
-     * @param tokens tokens of a node on the ring
-     * @param replication N: copies of each key
+     * @param nodes number of nodes, named n1 to nN
+     * @param zones number of zones; nodes are assigned round-robin
+     * @param tokens virtual nodes (tokens) per node on the ring
+     * @param replication N: the replication factor
      * @param read R: replicas that must answer a read
      * @param write W: replicas that must acknowledge a write
-     * @param conflict how concurrent writes are kept
-     * @param placement how keys are placed
-     * @param readrepair whether a read that finds a stale replica sends it the newer version
-     * @param repair pause between two repair exchanges of one node; zero switches repair off
-     * @param timeout a request's time limit
-     * @param delayMin message delay, shortest
-     * @param delayMax message delay, longest
-     * @param loss share of messages lost, 0.0 to 1.0
-     * @param seed seed of everything left to chance
-     * @param others every other setting, by its name and value in a script
-     * @param parts the objects that take decisions of the nodes, by their settings
+     * @param conflict how concurrent writes are resolved
+     * @param placement how keys are assigned to nodes
+     * @param readrepair whether a read repairs a stale replica
+     * @param repair interval between a node's anti-entropy rounds; zero turns it off
+     * @param timeout request timeout
+     * @param delayMin minimum network delay of a message
+     * @param delayMax maximum network delay of a message
+     * @param loss fraction of messages that are lost, from 0.0 to 1.0
+     * @param seed seed for all random choices
+     * @param others the other settings that were changed, by name and value in script syntax; see {@link #with}
+     * @param parts your replacements for node components, by name; see {@link dev.kvorum.parts}
      */
     public ClusterConfig {
         Objects.requireNonNull(conflict, "conflict");
@@ -106,23 +108,23 @@ public record ClusterConfig(
     }
 
     /**
-     * Settings, the others as usual.
+     * Creates a configuration in which all other settings have their defaults.
      *
-     * @param nodes nodes, {@code n1} to {@code nN}
-     * @param zones zones, dealt to the nodes in turn
-     * @param tokens tokens of a node on the ring
-     * @param replication N: copies of each key
+     * @param nodes number of nodes, named n1 to nN
+     * @param zones number of zones; nodes are assigned round-robin
+     * @param tokens virtual nodes (tokens) per node on the ring
+     * @param replication N: the replication factor
      * @param read R: replicas that must answer a read
      * @param write W: replicas that must acknowledge a write
-     * @param conflict how concurrent writes are kept
-     * @param placement how keys are placed
-     * @param readrepair whether a read that finds a stale replica sends it the newer version
-     * @param repair pause between two repair exchanges of one node; zero switches repair off
-     * @param timeout a request's time limit
-     * @param delayMin message delay, shortest
-     * @param delayMax message delay, longest
-     * @param loss share of messages lost, 0.0 to 1.0
-     * @param seed seed of everything left to chance
+     * @param conflict how concurrent writes are resolved
+     * @param placement how keys are assigned to nodes
+     * @param readrepair whether a read repairs a stale replica
+     * @param repair interval between a node's anti-entropy rounds; zero turns it off
+     * @param timeout request timeout
+     * @param delayMin minimum network delay of a message
+     * @param delayMax maximum network delay of a message
+     * @param loss fraction of messages that are lost, from 0.0 to 1.0
+     * @param seed seed for all random choices
      */
     public ClusterConfig(
             int nodes,
@@ -161,7 +163,7 @@ public record ClusterConfig(
     }
 
     /**
-     * The engine's own default settings.
+     * Returns the engine's default settings.
      *
      * @return the settings
      */
@@ -169,168 +171,18 @@ public record ClusterConfig(
         return Defaults.CONFIG;
     }
 
-    /** Asked for once, and not before the first use. */
+    /** Loads the defaults from the engine on first use. */
     private static final class Defaults {
         static final ClusterConfig CONFIG = read(Native.call(Op.CLUSTER_DEFAULTS, new Request()));
     }
 
     /**
-     * These settings with another {@code nodes}.
+     * Returns a copy with one setting changed, by its name and value in a scenario script, as in
+     * {@code with("purge", "grace")}. This works for every setting of the {@code cluster} line.
      *
-     * @param nodes nodes, {@code n1} to {@code nN}
-     * @return the settings
-     */
-    public ClusterConfig withNodes(int nodes) {
-        return with(settings -> settings.nodes = nodes);
-    }
-
-    /**
-     * These settings with another {@code zones}.
-     *
-     * @param zones zones, dealt to the nodes in turn
-     * @return the settings
-     */
-    public ClusterConfig withZones(int zones) {
-        return with(settings -> settings.zones = zones);
-    }
-
-    /**
-     * These settings with another {@code tokens}.
-     *
-     * @param tokens tokens of a node on the ring
-     * @return the settings
-     */
-    public ClusterConfig withTokens(int tokens) {
-        return with(settings -> settings.tokens = tokens);
-    }
-
-    /**
-     * These settings with another {@code replication}.
-     *
-     * @param replication N: copies of each key
-     * @return the settings
-     */
-    public ClusterConfig withReplication(int replication) {
-        return with(settings -> settings.replication = replication);
-    }
-
-    /**
-     * These settings with another {@code read}.
-     *
-     * @param read R: replicas that must answer a read
-     * @return the settings
-     */
-    public ClusterConfig withRead(int read) {
-        return with(settings -> settings.read = read);
-    }
-
-    /**
-     * These settings with another {@code write}.
-     *
-     * @param write W: replicas that must acknowledge a write
-     * @return the settings
-     */
-    public ClusterConfig withWrite(int write) {
-        return with(settings -> settings.write = write);
-    }
-
-    /**
-     * These settings with another {@code conflict}.
-     *
-     * @param conflict how concurrent writes are kept
-     * @return the settings
-     */
-    public ClusterConfig withConflict(Conflict conflict) {
-        return with(settings -> settings.conflict = conflict);
-    }
-
-    /**
-     * These settings with another {@code placement}.
-     *
-     * @param placement how keys are placed
-     * @return the settings
-     */
-    public ClusterConfig withPlacement(Placement placement) {
-        return with(settings -> settings.placement = placement);
-    }
-
-    /**
-     * These settings with another {@code readrepair}.
-     *
-     * @param readrepair whether a read that finds a stale replica sends it the newer version
-     * @return the settings
-     */
-    public ClusterConfig withReadrepair(boolean readrepair) {
-        return with(settings -> settings.readrepair = readrepair);
-    }
-
-    /**
-     * These settings with another {@code repair}.
-     *
-     * @param repair pause between two repair exchanges of one node; zero switches repair off
-     * @return the settings
-     */
-    public ClusterConfig withRepair(Duration repair) {
-        return with(settings -> settings.repair = repair);
-    }
-
-    /**
-     * These settings with another {@code timeout}.
-     *
-     * @param timeout a request's time limit
-     * @return the settings
-     */
-    public ClusterConfig withTimeout(Duration timeout) {
-        return with(settings -> settings.timeout = timeout);
-    }
-
-    /**
-     * These settings with another {@code delayMin}.
-     *
-     * @param delayMin message delay, shortest
-     * @return the settings
-     */
-    public ClusterConfig withDelayMin(Duration delayMin) {
-        return with(settings -> settings.delayMin = delayMin);
-    }
-
-    /**
-     * These settings with another {@code delayMax}.
-     *
-     * @param delayMax message delay, longest
-     * @return the settings
-     */
-    public ClusterConfig withDelayMax(Duration delayMax) {
-        return with(settings -> settings.delayMax = delayMax);
-    }
-
-    /**
-     * These settings with another {@code loss}.
-     *
-     * @param loss share of messages lost, 0.0 to 1.0
-     * @return the settings
-     */
-    public ClusterConfig withLoss(double loss) {
-        return with(settings -> settings.loss = loss);
-    }
-
-    /**
-     * These settings with another {@code seed}.
-     *
-     * @param seed seed of everything left to chance
-     * @return the settings
-     */
-    public ClusterConfig withSeed(long seed) {
-        return with(settings -> settings.seed = seed);
-    }
-
-    /**
-     * These settings with another one, by its name and value in a scenario script: {@code with("purge", "grace")}. Every
-     * setting of the {@code cluster} line can be given so.
-     *
-     * @param name such as {@code hintwindow}
-     * @param value as a script writes it, such as {@code 10s}
-     * @return the settings
+     * @param name the setting's name, such as {@code hintwindow}
+     * @param value the value in script syntax, such as {@code 10s}
+     * @return the new settings
      */
     public ClusterConfig with(String name, String value) {
         Objects.requireNonNull(name, "name");
@@ -338,231 +190,385 @@ public record ClusterConfig(
         return with(settings -> settings.others.put(name, value));
     }
 
+    // BEGIN GENERATED methods
+
     /**
-     * These settings with another {@code read}.
+     * Returns a copy with a different {@code nodes} setting.
      *
-     * @param level R by its name, such as {@link Level#QUORUM}
-     * @return the settings
+     * @param nodes number of nodes, named n1 to nN
+     * @return the new settings
+     */
+    public ClusterConfig withNodes(int nodes) {
+        return with(settings -> settings.nodes = nodes);
+    }
+
+    /**
+     * Returns a copy with a different {@code zones} setting.
+     *
+     * @param zones number of zones; nodes are assigned round-robin
+     * @return the new settings
+     */
+    public ClusterConfig withZones(int zones) {
+        return with(settings -> settings.zones = zones);
+    }
+
+    /**
+     * Returns a copy with a different {@code tokens} setting.
+     *
+     * @param tokens virtual nodes (tokens) per node on the ring
+     * @return the new settings
+     */
+    public ClusterConfig withTokens(int tokens) {
+        return with(settings -> settings.tokens = tokens);
+    }
+
+    /**
+     * Returns a copy with a different {@code replication} setting.
+     *
+     * @param replication N: the replication factor
+     * @return the new settings
+     */
+    public ClusterConfig withReplication(int replication) {
+        return with(settings -> settings.replication = replication);
+    }
+
+    /**
+     * Returns a copy with a different {@code read} setting.
+     *
+     * @param read R: replicas that must answer a read
+     * @return the new settings
+     */
+    public ClusterConfig withRead(int read) {
+        return with(settings -> settings.read = read);
+    }
+
+    /**
+     * Returns a copy with a different {@code read} setting.
+     *
+     * @param level R: replicas that must answer a read, as a consistency level
+     * @return the new settings
      */
     public ClusterConfig withReadLevel(Level level) {
         return with("read", level.text());
     }
 
     /**
-     * These settings with another {@code write}.
+     * Returns a copy with a different {@code write} setting.
      *
-     * @param level W by its name
-     * @return the settings
+     * @param write W: replicas that must acknowledge a write
+     * @return the new settings
+     */
+    public ClusterConfig withWrite(int write) {
+        return with(settings -> settings.write = write);
+    }
+
+    /**
+     * Returns a copy with a different {@code write} setting.
+     *
+     * @param level W: replicas that must acknowledge a write, as a consistency level
+     * @return the new settings
      */
     public ClusterConfig withWriteLevel(Level level) {
         return with("write", level.text());
     }
 
     /**
-     * These settings with another {@code ttl}.
+     * Returns a copy with a different {@code conflict} setting.
      *
-     * @param ttl how long a value lives when its write does not say
-     * @return the settings
+     * @param conflict how concurrent writes are resolved
+     * @return the new settings
      */
-    public ClusterConfig withTtl(Duration ttl) {
-        return with("ttl", span(ttl));
+    public ClusterConfig withConflict(Conflict conflict) {
+        return with(settings -> settings.conflict = conflict);
     }
 
     /**
-     * These settings with another {@code sloppy}.
+     * Returns a copy with a different {@code ttl} setting.
      *
-     * @param sloppy whether stand-ins count towards a write's quorum
-     * @return the settings
+     * @param duration default time to live (TTL) of a value
+     * @return the new settings
      */
-    public ClusterConfig withSloppy(boolean sloppy) {
-        return with("sloppy", onOff(sloppy));
+    public ClusterConfig withTtl(Duration duration) {
+        return with("ttl", span(duration));
     }
 
     /**
-     * These settings with another {@code digests}.
+     * Returns a copy with a different {@code placement} setting.
      *
-     * @param digests whether later replicas of a read send a digest first
-     * @return the settings
+     * @param placement how keys are assigned to nodes
+     * @return the new settings
      */
-    public ClusterConfig withDigests(boolean digests) {
-        return with("digests", onOff(digests));
+    public ClusterConfig withPlacement(Placement placement) {
+        return with(settings -> settings.placement = placement);
     }
 
     /**
-     * These settings with another {@code hedge}.
+     * Returns a copy with a different {@code sloppy} setting.
      *
-     * @param hedge after which time a read asks one replica more; zero for never
-     * @return the settings
+     * @param enabled whether fallback nodes count toward a write quorum
+     * @return the new settings
+     */
+    public ClusterConfig withSloppy(boolean enabled) {
+        return with("sloppy", onOff(enabled));
+    }
+
+    /**
+     * Returns a copy with a different {@code readrepair} setting.
+     *
+     * @param readrepair how a read repairs a stale replica; true is {@code on}, and false is {@code off}
+     * @return the new settings
+     */
+    public ClusterConfig withReadrepair(boolean readrepair) {
+        return with(settings -> settings.readrepair = readrepair);
+    }
+
+    /**
+     * Returns a copy with a different {@code digests} setting.
+     *
+     * @param enabled whether the other replicas in a read send only a digest first
+     * @return the new settings
+     */
+    public ClusterConfig withDigests(boolean enabled) {
+        return with("digests", onOff(enabled));
+    }
+
+    /**
+     * Returns a copy with a different {@code hedge} setting.
+     *
+     * @param hedge when a slow read is also sent to an extra replica; zero turns it off
+     * @return the new settings
      */
     public ClusterConfig withHedge(Duration hedge) {
         return with("hedge", hedge.isZero() ? "off" : span(hedge));
     }
 
     /**
-     * These settings with another {@code hints}.
+     * Returns a copy with a different {@code hints} setting.
      *
-     * @param hints whether writes that an owner missed are kept for it
-     * @return the settings
+     * @param enabled whether hinted handoff stores writes for unreachable replicas
+     * @return the new settings
      */
-    public ClusterConfig withHints(boolean hints) {
-        return with("hints", onOff(hints));
+    public ClusterConfig withHints(boolean enabled) {
+        return with("hints", onOff(enabled));
     }
 
     /**
-     * These settings with another {@code hintwindow}.
+     * Returns a copy with a different {@code hintwindow} setting.
      *
-     * @param window how long a node that is away still gets hints
-     * @return the settings
+     * @param duration how long hints are stored for a node that is down
+     * @return the new settings
      */
-    public ClusterConfig withHintWindow(Duration window) {
-        return with("hintwindow", span(window));
+    public ClusterConfig withHintWindow(Duration duration) {
+        return with("hintwindow", span(duration));
     }
 
     /**
-     * These settings with another {@code hintrate}.
+     * Returns a copy with a different {@code hintrate} setting.
      *
-     * @param bytes bytes of hints that a node replays a second; 0 is no bound
-     * @return the settings
+     * @param bytes hint replay limit in bytes per second; 0 for no limit
+     * @return the new settings
      */
     public ClusterConfig withHintRate(long bytes) {
         return with("hintrate", Long.toString(bytes));
     }
 
     /**
-     * These settings with another {@code repairrate}.
+     * Returns a copy with a different {@code repair} setting.
      *
-     * @param bytes bytes that a node sends a second to repair; 0 is no bound
-     * @return the settings
+     * @param repair interval between a node's anti-entropy rounds; zero turns it off
+     * @return the new settings
+     */
+    public ClusterConfig withRepair(Duration repair) {
+        return with(settings -> settings.repair = repair);
+    }
+
+    /**
+     * Returns a copy with a different {@code repairrate} setting.
+     *
+     * @param bytes anti-entropy limit in bytes per second; 0 for no limit
+     * @return the new settings
      */
     public ClusterConfig withRepairRate(long bytes) {
         return with("repairrate", Long.toString(bytes));
     }
 
     /**
-     * These settings with another {@code purge}.
+     * Returns a copy with a different {@code purge} setting.
      *
-     * @param purge when tombstones go: {@code off}, {@code safe} or {@code grace}
-     * @return the settings
+     * @param name when tombstones are purged; one of {@code off}, {@code safe}, {@code grace}
+     * @return the new settings
      */
-    public ClusterConfig withPurge(String purge) {
-        return with("purge", purge);
+    public ClusterConfig withPurge(String name) {
+        return with("purge", name);
     }
 
     /**
-     * These settings with another {@code purgeevery}.
+     * Returns a copy with a different {@code purgeevery} setting.
      *
-     * @param pause pause between two looks for tombstones
-     * @return the settings
+     * @param duration interval between tombstone purges
+     * @return the new settings
      */
-    public ClusterConfig withPurgeEvery(Duration pause) {
-        return with("purgeevery", span(pause));
+    public ClusterConfig withPurgeEvery(Duration duration) {
+        return with("purgeevery", span(duration));
     }
 
     /**
-     * These settings with another {@code grace}.
+     * Returns a copy with a different {@code grace} setting.
      *
-     * @param grace how old a tombstone is before it may go
-     * @return the settings
+     * @param duration minimum age of a tombstone before it can be purged
+     * @return the new settings
      */
-    public ClusterConfig withGrace(Duration grace) {
-        return with("grace", span(grace));
+    public ClusterConfig withGrace(Duration duration) {
+        return with("grace", span(duration));
     }
 
     /**
-     * These settings with another {@code detector}.
+     * Returns a copy with a different {@code detector} setting.
      *
-     * @param detector who says who is alive: {@code swim}, {@code phi} or {@code off}
-     * @return the settings
+     * @param name which failure detector to use; one of {@code swim}, {@code phi}, {@code off}
+     * @return the new settings
      */
-    public ClusterConfig withDetector(String detector) {
-        return with("detector", detector);
+    public ClusterConfig withDetector(String name) {
+        return with("detector", name);
     }
 
     /**
-     * These settings with another {@code gossip}.
+     * Returns a copy with a different {@code gossip} setting.
      *
-     * @param period the detector's period
-     * @return the settings
+     * @param duration interval between failure detector rounds
+     * @return the new settings
      */
-    public ClusterConfig withGossip(Duration period) {
-        return with("gossip", span(period));
+    public ClusterConfig withGossip(Duration duration) {
+        return with("gossip", span(duration));
     }
 
     /**
-     * These settings with another {@code health}.
+     * Returns a copy with a different {@code health} setting.
      *
-     * @param health whether a node that is slow itself doubts itself first
-     * @return the settings
+     * @param enabled whether a node that is itself slow waits longer to suspect others
+     * @return the new settings
      */
-    public ClusterConfig withHealth(boolean health) {
-        return with("health", onOff(health));
+    public ClusterConfig withHealth(boolean enabled) {
+        return with("health", onOff(enabled));
     }
 
     /**
-     * These settings with another {@code memtable}.
+     * Returns a copy with a different {@code memtable} setting.
      *
-     * @param bytes bytes that a node keeps in memory before it writes a table
-     * @return the settings
+     * @param bytes memtable size in bytes before a flush to an SSTable
+     * @return the new settings
      */
     public ClusterConfig withMemtable(long bytes) {
         return with("memtable", Long.toString(bytes));
     }
 
     /**
-     * These settings with another {@code rate}.
+     * Returns a copy with a different {@code rate} setting.
      *
-     * @param requests requests that a node admits a second; 0 is no bound
-     * @return the settings
+     * @param number requests per second that a node admits; 0 for no limit
+     * @return the new settings
      */
-    public ClusterConfig withRate(long requests) {
-        return with("rate", Long.toString(requests));
+    public ClusterConfig withRate(long number) {
+        return with("rate", Long.toString(number));
     }
 
     /**
-     * These settings with another {@code burst}.
+     * Returns a copy with a different {@code burst} setting.
      *
-     * @param requests requests that it admits at once before that counts
-     * @return the settings
+     * @param number requests admitted in a burst before the rate limit applies
+     * @return the new settings
      */
-    public ClusterConfig withBurst(long requests) {
-        return with("burst", Long.toString(requests));
+    public ClusterConfig withBurst(long number) {
+        return with("burst", Long.toString(number));
     }
 
     /**
-     * These settings with another {@code duplicate}.
+     * Returns a copy with a different {@code timeout} setting.
      *
-     * @param share share of messages that come twice, 0.0 to 1.0
-     * @return the settings
+     * @param timeout request timeout
+     * @return the new settings
      */
-    public ClusterConfig withDuplicate(double share) {
-        return with("duplicate", share(share));
+    public ClusterConfig withTimeout(Duration timeout) {
+        return with(settings -> settings.timeout = timeout);
     }
 
     /**
-     * These settings with another {@code reorder}.
+     * Returns a copy with a different {@code delayMin} setting.
      *
-     * @param share share of messages that later ones overtake, 0.0 to 1.0
-     * @return the settings
+     * @param delayMin network delay of a message
+     * @return the new settings
      */
-    public ClusterConfig withReorder(double share) {
-        return with("reorder", share(share));
+    public ClusterConfig withDelayMin(Duration delayMin) {
+        return with(settings -> settings.delayMin = delayMin);
     }
 
     /**
-     * These settings with another {@code mutant}.
+     * Returns a copy with a different {@code delayMax} setting.
      *
-     * @param mutant a planted bug, by its name
-     * @return the settings
+     * @param delayMax network delay of a message
+     * @return the new settings
      */
-    public ClusterConfig withMutant(String mutant) {
-        return with("mutant", mutant);
+    public ClusterConfig withDelayMax(Duration delayMax) {
+        return with(settings -> settings.delayMax = delayMax);
     }
 
     /**
-     * These settings with a part of yours for {@code placement}.
+     * Returns a copy with a different {@code loss} setting.
      *
-     * @param part an object that every node asks: which nodes own a key
-     * @return the settings
+     * @param loss fraction of messages that are lost, from 0.0 to 1.0
+     * @return the new settings
+     */
+    public ClusterConfig withLoss(double loss) {
+        return with(settings -> settings.loss = loss);
+    }
+
+    /**
+     * Returns a copy with a different {@code duplicate} setting.
+     *
+     * @param fraction fraction of messages that are delivered twice, from 0.0 to 1.0
+     * @return the new settings
+     */
+    public ClusterConfig withDuplicate(double fraction) {
+        return with("duplicate", share(fraction));
+    }
+
+    /**
+     * Returns a copy with a different {@code reorder} setting.
+     *
+     * @param fraction fraction of messages that are delivered out of order, from 0.0 to 1.0
+     * @return the new settings
+     */
+    public ClusterConfig withReorder(double fraction) {
+        return with("reorder", share(fraction));
+    }
+
+    /**
+     * Returns a copy with a different {@code seed} setting.
+     *
+     * @param seed seed for all random choices
+     * @return the new settings
+     */
+    public ClusterConfig withSeed(long seed) {
+        return with(settings -> settings.seed = seed);
+    }
+
+    /**
+     * Returns a copy with a different {@code mutant} setting.
+     *
+     * @param name a deliberate bug to turn on
+     * @return the new settings
+     */
+    public ClusterConfig withMutant(String name) {
+        return with("mutant", name);
+    }
+
+    // END GENERATED
+
+    /**
+     * Returns a copy that uses your {@code placement} part, which decides which nodes store a key.
+     *
+     * @param part an object that all nodes share
+     * @return the new settings
      */
     public ClusterConfig withPlacement(dev.kvorum.parts.Placement part) {
         Objects.requireNonNull(part, "part");
@@ -570,10 +576,11 @@ public record ClusterConfig(
     }
 
     /**
-     * These settings with a part of yours for {@code resolver}.
+     * Returns a copy that uses your {@code resolver} part, which decides which reply a read returns, and which
+     * replicas it repairs.
      *
-     * @param part an object that every node asks: what the answers to a read come to, and whom it repairs
-     * @return the settings
+     * @param part an object that all nodes share
+     * @return the new settings
      */
     public ClusterConfig withResolver(ReadResolver part) {
         Objects.requireNonNull(part, "part");
@@ -581,10 +588,10 @@ public record ClusterConfig(
     }
 
     /**
-     * These settings with a part of yours for {@code compaction}.
+     * Returns a copy that uses your {@code compaction} part, which decides which sorted runs are compacted next.
      *
-     * @param part an object that every node asks: which sorted runs on a disk are merged next
-     * @return the settings
+     * @param part an object that all nodes share
+     * @return the new settings
      */
     public ClusterConfig withCompaction(CompactionPicker part) {
         Objects.requireNonNull(part, "part");
@@ -592,10 +599,10 @@ public record ClusterConfig(
     }
 
     /**
-     * These settings with a part of yours for {@code filter}.
+     * Returns a copy that uses your {@code filter} part, which decides which SSTables may contain a key.
      *
-     * @param part an object that every node asks: which tables on a disk may hold a key
-     * @return the settings
+     * @param part an object that all nodes share
+     * @return the new settings
      */
     public ClusterConfig withFilter(Filter part) {
         Objects.requireNonNull(part, "part");
@@ -603,10 +610,12 @@ public record ClusterConfig(
     }
 
     /**
-     * These settings with a part of yours for {@code detector}.
+     * Returns a copy that uses your {@code detector} part, which decides how strongly a silent peer is suspected of
+     * being down.
      *
-     * @param part a class, such as {@code MyDetector::new}, of which each life of each node has an object: how suspicious the silence of a peer is; it is given the time, in nanoseconds
-     * @return the settings
+     * @param part a factory, such as {@code MyDetector::new}, that is called each time a node starts; it receives the
+     *     time in nanoseconds
+     * @return the new settings
      */
     public ClusterConfig withDetector(LongFunction<? extends Suspicion> part) {
         Objects.requireNonNull(part, "part");
@@ -614,10 +623,10 @@ public record ClusterConfig(
     }
 
     /**
-     * These settings with a part of yours for {@code conflict}.
+     * Returns a copy that uses your {@code conflict} part, which decides how concurrent values are merged into one.
      *
-     * @param part an object that every node asks: the one value that concurrent ones are shown as
-     * @return the settings
+     * @param part an object that all nodes share
+     * @return the new settings
      */
     public ClusterConfig withConflict(Merge part) {
         Objects.requireNonNull(part, "part");
@@ -628,10 +637,11 @@ public record ClusterConfig(
     }
 
     /**
-     * These settings with a part of yours for {@code versions}.
+     * Returns a copy that uses your {@code versions} part, which decides which versions are concurrent, and which were
+     * overwritten.
      *
-     * @param part an object that every node asks: which versions stand beside each other, and which were replaced
-     * @return the settings
+     * @param part an object that all nodes share
+     * @return the new settings
      */
     public ClusterConfig withVersions(Causality part) {
         Objects.requireNonNull(part, "part");
@@ -639,10 +649,10 @@ public record ClusterConfig(
     }
 
     /**
-     * These settings with a part of yours for {@code clock}.
+     * Returns a copy that uses your {@code clock} part, which decides the timestamps that last-write-wins compares.
      *
-     * @param part a class, such as {@code MyClock::new}, of which each life of each node has an object: the stamps by which the last write wins
-     * @return the settings
+     * @param part a factory, such as {@code MyClock::new}, that is called each time a node starts
+     * @return the new settings
      */
     public ClusterConfig withClock(Supplier<? extends StampClock> part) {
         Objects.requireNonNull(part, "part");
@@ -650,10 +660,12 @@ public record ClusterConfig(
     }
 
     /**
-     * These settings with a part of yours for {@code hints}.
+     * Returns a copy that uses your {@code hints} part, which decides which hints are stored for a node that is down,
+     * and which are replayed.
      *
-     * @param part a class, such as {@code MyHints::new}, of which each life of each node has an object: which writes are kept for a node that is away; it is given the window, in milliseconds
-     * @return the settings
+     * @param part a factory, such as {@code MyHints::new}, that is called each time a node starts; it receives the
+     *     hint window in milliseconds
+     * @return the new settings
      */
     public ClusterConfig withHints(LongFunction<? extends HintStore> part) {
         Objects.requireNonNull(part, "part");
@@ -661,10 +673,10 @@ public record ClusterConfig(
     }
 
     /**
-     * These settings with a part of yours for {@code difference}.
+     * Returns a copy that uses your {@code difference} part, which decides which leaves of two Merkle trees differ.
      *
-     * @param part an object that every node asks: in which places two hash trees differ
-     * @return the settings
+     * @param part an object that all nodes share
+     * @return the new settings
      */
     public ClusterConfig withDifference(TreeDifference part) {
         Objects.requireNonNull(part, "part");
@@ -672,10 +684,11 @@ public record ClusterConfig(
     }
 
     /**
-     * These settings with a part of yours for {@code eviction}.
+     * Returns a copy that uses your {@code eviction} part, which decides which block is evicted from a full cache.
      *
-     * @param part a class, such as {@code MyEviction::new}, of which each life of each node has an object: which block leaves a cache that is full; it is given the cache's bytes
-     * @return the settings
+     * @param part a factory, such as {@code MyEviction::new}, that is called each time a node starts; it receives the
+     *     cache size in bytes
+     * @return the new settings
      */
     public ClusterConfig withEviction(LongFunction<? extends EvictionPolicy> part) {
         Objects.requireNonNull(part, "part");
@@ -683,10 +696,10 @@ public record ClusterConfig(
     }
 
     /**
-     * These settings with a part of yours for {@code node}.
+     * Returns a copy that uses your {@code node} part, which decides the entire behavior of a node.
      *
-     * @param part a class, such as {@code MyNode::new}, of which each life of each node has an object: all that a node does
-     * @return the settings
+     * @param part a factory, such as {@code MyNode::new}, that is called each time a node starts
+     * @return the new settings
      */
     public ClusterConfig withNode(Function<Env, ? extends Node> part) {
         Objects.requireNonNull(part, "part");
@@ -715,7 +728,7 @@ public record ClusterConfig(
         return settings.config();
     }
 
-    /** A copy that can be changed. */
+    /** A mutable copy of the record. */
     private static final class Settings {
         int nodes;
         int zones;
