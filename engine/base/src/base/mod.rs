@@ -3,6 +3,8 @@
 
 pub mod bucket;
 pub mod codec;
+#[doc(hidden)]
+pub mod cold;
 pub mod error;
 pub mod hash;
 pub mod id;

@@ -210,6 +210,11 @@ impl Live {
             }
             self.0.push((dot, version));
         }
+        self.sort_and_resolve(resolve);
+    }
+
+    /// The part of [`Self::add`] that is not generic, so that the sort is compiled only once.
+    fn sort_and_resolve(&mut self, resolve: &dyn Resolve) {
         // Sort once at the end, rather than shifting elements for every inserted version.
         if !self.0.is_sorted_by_key(|entry| entry.0) {
             self.0.sort_unstable_by_key(|entry| entry.0);

@@ -280,7 +280,7 @@ impl State {
             Self::Map(map) => map.encode(&mut out),
             Self::Register(register) => register.encode(&mut out),
         }
-        debug_assert!(out.len() <= self.bytes_at_most(), "the bound holds");
+        assert!(out.len() <= self.bytes_at_most(), "the bound holds");
         out
     }
 

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Member, Placement, Ring, Token};
+use crate::base::cold::ColdCollect;
 use crate::base::limits::BOUNDED_KEYS_MAX;
 use crate::{Error, NodeId, Result};
 
@@ -64,7 +65,7 @@ impl BoundedLoads {
             .iter()
             .map(|member| (member.node, NodeKeys::default()));
         Ok(Self {
-            nodes: nodes.collect(),
+            nodes: nodes.cold_map(),
             ring,
             slack_percent,
             placed: BTreeMap::new(),
@@ -99,7 +100,7 @@ impl BoundedLoads {
         let nodes = self.nodes.iter();
         nodes
             .map(|(node, keys)| (*node, keys.held.len() as u64))
-            .collect()
+            .cold_map()
     }
 
     /// Returns the node that holds `key`, or `None` if the key has not been placed.

@@ -3,6 +3,7 @@
 use smallvec::SmallVec;
 
 use super::Member;
+use crate::base::cold::ColdSort;
 use crate::base::id::Nodes;
 use crate::base::limits::{NODES_MAX, WEIGHT_MAX};
 use crate::{Error, NodeId, Result, Zone};
@@ -40,7 +41,7 @@ impl MemberList {
                 )));
             }
         }
-        list.sort_by_key(|member| member.node);
+        list.cold_sort_by_key(|member| member.node);
         if let Some(pair) = list.windows(2).find(|pair| pair[0].node == pair[1].node) {
             return Err(Error::invalid(format!(
                 "{} is already a member",
@@ -48,7 +49,7 @@ impl MemberList {
             )));
         }
         let mut zones: Vec<Zone> = list.iter().map(|member| member.zone).collect();
-        zones.sort_unstable();
+        zones.cold_sort();
         zones.dedup();
         Ok(Self {
             list,

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use super::token::RING;
 use super::{Placement, Ring, Token};
 use crate::NodeId;
+use crate::base::cold::ColdCollect;
 
 /// The data movement that a membership change would cause, measured on a sample of keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -158,7 +159,7 @@ pub struct Balance {
 /// Measures the balance of a placement by counting `keys` per primary replica.
 pub fn balance(placement: &dyn Placement, keys: impl Iterator<Item = Vec<u8>>) -> Balance {
     let members = placement.members().iter();
-    let mut per_node: BTreeMap<_, u64> = members.map(|member| (member.node, 0)).collect();
+    let mut per_node: BTreeMap<_, u64> = members.map(|member| (member.node, 0)).cold_map();
     let mut total = 0_u64;
     for key in keys {
         if let Some(owner) = placement.owners(&key, 1).first() {

@@ -6,6 +6,7 @@ use super::allocate::fair_copies;
 use super::sweep::ZoneRule;
 use super::{Placement, Ring};
 use crate::NodeId;
+use crate::base::cold::ColdCollect;
 
 impl Ring {
     /// Returns the fraction of the ring (0 to 1) for which `node` is the primary replica, or 0 if it is not a member.
@@ -25,7 +26,7 @@ impl Ring {
     #[must_use]
     pub fn copy_shares(&self, copies: usize) -> BTreeMap<NodeId, f64> {
         let members = Placement::members(self).iter();
-        let mut held: BTreeMap<_, u128> = members.map(|member| (member.node, 0)).collect();
+        let mut held: BTreeMap<_, u128> = members.map(|member| (member.node, 0)).cold_map();
         let mut all = 0;
         let tokens = self.tokens();
         let mut start = tokens[tokens.len() - 1].0;
@@ -40,7 +41,7 @@ impl Ring {
             start = *end;
         }
         let share = |(node, held)| (node, held as f64 / all as f64);
-        held.into_iter().map(share).collect()
+        held.into_iter().map(share).cold_map()
     }
 
     /// Returns each member's ideal fraction of all replicas. The fractions sum to 1 and are proportional to weight,
@@ -53,6 +54,6 @@ impl Ring {
         let nodes = members.iter().map(|member| member.node);
         nodes
             .zip(fair.into_iter().map(|fair| fair / copies as f64))
-            .collect()
+            .cold_map()
     }
 }

@@ -6,6 +6,7 @@ use super::{
     BoundedLoads, Jump, Member, Modulo, Partitions, Placement, Rendezvous, Ring, Slots, balance,
     movement,
 };
+use crate::base::cold::ColdCollect;
 use crate::{NodeId, Result};
 
 /// A placement strategy and its parameters.
@@ -180,7 +181,7 @@ fn copies_spread(
     keys: impl Iterator<Item = Vec<u8>>,
 ) -> f64 {
     let members = placement.members().iter();
-    let mut held: BTreeMap<NodeId, u64> = members.map(|member| (member.node, 0)).collect();
+    let mut held: BTreeMap<NodeId, u64> = members.map(|member| (member.node, 0)).cold_map();
     for key in keys {
         for node in placement.preference(&key, copies) {
             *held.entry(node).or_insert(0) += 1;

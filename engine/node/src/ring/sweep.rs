@@ -7,6 +7,7 @@
 use smallvec::SmallVec;
 
 use super::members::MemberList;
+use crate::base::cold::ColdSort;
 
 /// A member's index in the member list, which is sorted by node ID. A `u8` is enough for [`NODES_MAX`] members.
 ///
@@ -27,7 +28,7 @@ impl ZoneRule {
     pub(super) fn of(members: &MemberList) -> Self {
         let list = members.as_slice();
         let mut zones: Vec<_> = list.iter().map(|member| member.zone).collect();
-        zones.sort_unstable();
+        zones.cold_sort();
         zones.dedup();
         let number = |zone| zones.iter().position(|other| *other == zone);
         let zone_of = list

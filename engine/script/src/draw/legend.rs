@@ -1,6 +1,7 @@
 //! The legend of a ring diagram, which lists the nodes and the fraction of keys that each one owns.
 
 use crate::NodeId;
+use crate::base::cold::ColdSort;
 use crate::ring::{Member, Placement, balance};
 
 /// One line of the legend.
@@ -43,9 +44,9 @@ impl Legend {
         if rows.len() <= rows_max {
             return Self { rows, rest: None };
         }
-        rows.sort_by_key(|row| (row.place.unwrap_or(usize::MAX), row.member.node));
+        rows.cold_sort_by_key(|row| (row.place.unwrap_or(usize::MAX), row.member.node));
         let left_out = rows.split_off(rows_max);
-        rows.sort_by_key(|row| row.member.node);
+        rows.cold_sort_by_key(|row| row.member.node);
         let least = left_out.iter().map(|row| row.share).fold(1.0, f64::min);
         let most = left_out.iter().map(|row| row.share).fold(0.0, f64::max);
         let rest = format!(

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use crate::NodeId;
+use crate::base::cold::ColdCollect;
 use crate::ring::{Ring, Token};
 
 /// Whether a token visited during the ring walk added a replica to the preference list and, if not, why.
@@ -39,7 +40,7 @@ impl KeyWalk {
         let owners = ring.owners_at(position, copies);
         let mut met: BTreeSet<NodeId> = BTreeSet::new();
         let mut steps = Vec::new();
-        let mut missing: BTreeSet<NodeId> = owners.iter().copied().collect();
+        let mut missing = owners.iter().copied().cold_set();
         for (token, node) in ring.walk(position) {
             if missing.is_empty() {
                 break;

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 
 use super::syntax::written;
+use crate::base::cold::ColdCollect;
 use crate::base::time::ExactMicros;
 use crate::blocking::{
     ClusterConfig, Context, Journal, JournalEntry, PutOptions, SETTINGS, Ticket,
@@ -101,7 +102,7 @@ impl Names {
             }
             _ => None,
         });
-        let wanted: BTreeSet<Bytes> = wanted.filter(|context| !context.is_empty()).collect();
+        let wanted = wanted.filter(|context| !context.is_empty()).cold_set();
         let binds = entries.iter().filter_map(|entry| match entry {
             JournalEntry::Told(ticket, context) if wanted.contains(&context.0) => {
                 Some((*ticket, context.0.clone()))
@@ -110,7 +111,7 @@ impl Names {
         });
         Self {
             started: BTreeSet::new(),
-            binds: binds.collect(),
+            binds: binds.cold_map(),
             wanted,
             known: BTreeMap::new(),
         }

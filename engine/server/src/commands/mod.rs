@@ -21,6 +21,7 @@ use bytes::Bytes;
 
 use crate::keys::KeyGroup;
 use crate::resp::Resp;
+use kvorum::base::cold::ColdSort;
 
 /// A command's reply. A command that runs on a `KeyGroup` must not change anything before it returns `Err`.
 pub(crate) type Replied = Result<Resp, Resp>;
@@ -133,7 +134,7 @@ impl RedisCommand {
     pub(crate) fn named(name: &[u8]) -> Option<&'static Self> {
         static SORTED: LazyLock<Vec<&RedisCommand>> = LazyLock::new(|| {
             let mut all: Vec<_> = RedisCommand::all().map(|(_, command)| command).collect();
-            all.sort_by_key(|command| command.name);
+            all.cold_sort_by_key(|command| command.name);
             all
         });
         let order = |command: &&Self| {

@@ -24,6 +24,7 @@ use std::pin::pin;
 use std::rc::Rc;
 use std::time::{Instant, SystemTime};
 
+use kvorum::base::cold::ColdCollect;
 use kvorum::base::id::RequestId;
 use kvorum::base::time::{Mono, Now, Wall, nanos};
 use kvorum::node::{AdminCommand, Answer, Input, Node, Outbox, Output, Request};
@@ -92,7 +93,7 @@ impl LiveNode {
             out: out.into(),
             disk: disk.into(),
             timers: RefCell::default(),
-            links: peers.map(|peer| (peer, Rc::default())).collect(),
+            links: peers.map(|peer| (peer, Rc::default())).cold_map(),
             asked: RefCell::default(),
             last_request: (u64::from(incarnation as u16) << REQUEST_BITS).into(),
             clock: now.into(),

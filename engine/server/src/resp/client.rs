@@ -7,6 +7,7 @@ use std::net::{SocketAddr, TcpStream};
 
 use super::{Protocol, Resp};
 use crate::limits::{LINE_BYTES_MAX, REPLY_BYTES_MAX, REPLY_DEPTH_MAX};
+use kvorum::base::cold::ColdCollect;
 
 /// A blocking connection to a node that uses RESP2.
 #[derive(Debug)]
@@ -48,7 +49,7 @@ impl RespClient {
         let fields = text.lines().filter_map(|line| line.split_once(':'));
         Ok(fields
             .map(|(name, value)| (name.into(), value.into()))
-            .collect())
+            .cold_map())
     }
 
     fn reply(&mut self, depth_left: usize) -> io::Result<Resp> {

@@ -8,6 +8,7 @@ use bytes::Bytes;
 
 use super::cluster::Cluster;
 use super::options::GetOptions;
+use crate::base::cold::ColdCollect;
 use crate::base::hash::hash64_with;
 use crate::base::time::Wall;
 use crate::causal::Cell;
@@ -165,7 +166,7 @@ impl Cluster {
             }
         }
         let state = |(key, acceptor): (Bytes, Acceptor)| (key, acceptor.state);
-        Ok(latest.into_iter().map(state).collect())
+        Ok(latest.into_iter().map(state).cold_map())
     }
 
     /// Checks that the history of every key with plain values is linearizable.
@@ -385,12 +386,13 @@ impl Cluster {
                 }
             }
         }
-        let standing = |(key, cell): (Bytes, Cell)| {
+        let mut standing = BTreeMap::new();
+        for (key, cell) in merged {
             let values = Some(table.shown(&cell, now)?);
             let state = cell.digest();
-            Ok((key, StandingKey { state, values }))
-        };
-        merged.into_iter().map(standing).collect()
+            standing.insert(key, StandingKey { state, values });
+        }
+        Ok(standing)
     }
 
     fn registers_stand(
@@ -436,7 +438,7 @@ impl Cluster {
             let values = agreed.map(value);
             (key.slice(1..), StandingKey { state, values })
         };
-        Ok(held.into_iter().map(standing).collect())
+        Ok(held.into_iter().map(standing).cold_map())
     }
 
     /// Judges table by table; what a verdict names are places in the whole history.
@@ -511,8 +513,11 @@ impl Cluster {
     fn read_disks(&self) -> Result<Disks> {
         // Skip non-members: no request reaches them, and they may not know yet that they were removed.
         let members = self.topology().everybody().map(|member| member.node);
-        let read = |node: NodeId| Ok((node, self.world.cells(node)?.into_iter().collect()));
-        members.map(read).collect()
+        let mut disks = BTreeMap::new();
+        for node in members {
+            disks.insert(node, self.world.cells(node)?.into_iter().cold_map());
+        }
+        Ok(disks)
     }
 }
 
@@ -534,12 +539,12 @@ fn table_of(disks: &Disks, id: TableId) -> Disks {
         let cells = cells.iter().filter(|(key, _)| key.first() == Some(&id));
         cells
             .map(|(key, cell)| (key.clone(), cell.clone()))
-            .collect()
+            .cold_map()
     };
     disks
         .iter()
         .map(|(node, cells)| (*node, of(cells)))
-        .collect()
+        .cold_map()
 }
 
 /// A check that may pass without covering the whole run. See [`Cluster::skipped`].

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use super::cluster::Cluster;
 use super::options::{Context, GetOptions, PutOptions, Read, Ticket};
+use crate::base::cold::{ColdCollect, ColdSort};
 use crate::base::limits::{
     KEY_BYTES_MAX, LOAD_OPERATIONS_MAX, LOAD_RATE_MAX, SAMPLE_KEYS_MAX, VALUE_BYTES_MAX,
 };
@@ -118,7 +119,7 @@ impl LoadPlan {
             .into_iter()
             .zip(done)
             .map(|(node, done)| (node, done as f64 / total))
-            .collect();
+            .cold_map();
         Ok(LoadReport {
             ok,
             errors,
@@ -178,7 +179,7 @@ impl LoadPlan {
             count(cluster, ended)?;
         }
         errors += refused;
-        took.sort_unstable();
+        took.cold_sort();
         let at = |percent: usize| {
             took.get((took.len() * percent / 100).min(took.len().saturating_sub(1)))
         };

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use super::cluster::Cluster;
 use super::config::PlacementKind;
 use super::policy::Conflict;
+use crate::base::cold::ColdSort;
 use crate::base::limits::SAMPLE_KEYS_MAX;
 use crate::membership::MemberView;
 use crate::node::{Acceptor, Policy, Stats, Table, full_key};
@@ -50,7 +51,7 @@ impl Cluster {
             }
         }
         stats.hot = hot.into_iter().collect();
-        stats.hot.sort_by(|a, b| (b.1, &a.0).cmp(&(a.1, &b.0)));
+        stats.hot.cold_sort_by(|a, b| (b.1, &a.0).cmp(&(a.1, &b.0)));
         stats
     }
 

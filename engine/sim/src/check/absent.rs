@@ -12,6 +12,7 @@ use super::history::{Asked, Effect, History, Moment, Operation, Outcome};
 use super::words::{end_told, shown, told};
 use super::{Verdict, Violation, places_by_key};
 use crate::Code;
+use crate::base::cold::ColdSort;
 use crate::node::{Condition, Edit, Level};
 
 const RULE: &str = "an absent value stays absent";
@@ -56,7 +57,7 @@ pub(super) fn may_apply_later(history: &History, place: usize) -> bool {
 }
 
 fn check_register(history: &History, mut places: Vec<usize>) -> Verdict {
-    places.sort_by_key(|place| history.called(*place));
+    places.cold_sort_by_key(|place| history.called(*place));
     let mut writes: BTreeMap<&Bytes, Vec<usize>> = BTreeMap::new();
     for &place in &places {
         if let Asked::Cas {

@@ -1,12 +1,13 @@
 //! Checks that the replicas have converged.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
 use super::words::{shown, shown_key};
 use super::{Disks, Verdict, Violation};
 use crate::NodeId;
+use crate::base::cold::ColdCollect;
 use crate::base::time::Wall;
 use crate::causal::{Cell, Resolve};
 use crate::node::{Acceptor, RegisterState, client_key};
@@ -32,7 +33,7 @@ pub fn converged(
         let words = format!("{node} still keeps {count} hints for others");
         return Err(Violation::new(RULE, words));
     }
-    let keys: BTreeSet<&Bytes> = disks.values().flat_map(BTreeMap::keys).collect();
+    let keys = disks.values().flat_map(BTreeMap::keys).cold_set();
     let (nothing, empty) = (BTreeMap::new(), Cell::default());
     for key in keys {
         let owners = placement.owners(client_key(key), copies(key));
@@ -71,7 +72,7 @@ pub fn behind(
     copies: &dyn Fn(&Bytes) -> usize,
     resolve: &dyn Fn(&Bytes) -> &'static dyn Resolve,
 ) -> u64 {
-    let keys: BTreeSet<&Bytes> = disks.values().flat_map(BTreeMap::keys).collect();
+    let keys = disks.values().flat_map(BTreeMap::keys).cold_set();
     let (mut count, empty) = (0, Cell::default());
     for key in keys {
         let owners = placement.owners(client_key(key), copies(key));

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 
+use crate::base::cold::{ColdCollect, ColdSort};
 use crate::base::hash::hash64_with;
 use crate::base::limits::{HISTORY_BYTES_MAX, HISTORY_OPERATIONS_MAX};
 use crate::base::time::Mono;
@@ -376,7 +377,7 @@ impl History {
         keep(&mut self.events, &kept);
         keep(&mut self.numbers, &kept);
         let calls = self.events.iter().map(|(call, _)| *call);
-        self.orphaned = calls.filter(|call| self.orphaned.contains(call)).collect();
+        self.orphaned = calls.filter(|call| self.orphaned.contains(call)).cold_set();
         self.bytes = self.operations.iter().map(Operation::bytes).sum();
     }
 
@@ -465,7 +466,7 @@ impl History {
                 })
         });
         let mut events: Vec<HistoryEvent> = edges.collect();
-        events.sort_unstable();
+        events.cold_sort();
         events
     }
 }

@@ -74,6 +74,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 
 use crate::NodeId;
+use crate::base::cold::ColdSort;
 use crate::causal::{Cell, Relation, VersionVector};
 
 /// The cells stored on each node's disk, by node and key.
@@ -106,7 +107,7 @@ impl Violation {
     pub fn shown_by(mut self, history: &History, places: impl IntoIterator<Item = usize>) -> Self {
         self.operations.extend(places);
         self.operations
-            .sort_unstable_by_key(|place| history.called(*place));
+            .cold_sort_by_key(|place| history.called(*place));
         self.operations.dedup();
         self
     }

@@ -3,7 +3,7 @@
 //! A "part" is a set element, a map field with its value, or a register's value. The checks examine the final state,
 //! after all faults have healed and the replicas have converged.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
@@ -12,6 +12,7 @@ use super::removals::Removals;
 use super::survivors::Survivors;
 use super::words::{end_told, shown_key, told};
 use super::{Disks, Verdict, Violation, places_by_key};
+use crate::base::cold::ColdCollect;
 use crate::base::time::Wall;
 use crate::causal::{Cell, KeepSiblings};
 use crate::crdt::{self, Change, Kind};
@@ -30,7 +31,7 @@ pub fn parts_are_kept(
     replication: usize,
 ) -> Verdict {
     for (key, places) in judged(history, kind) {
-        let there: BTreeSet<Bytes> = parts(disks, key, kind)?.into_keys().collect();
+        let there = parts(disks, key, kind)?.into_keys().cold_set();
         let removals = Removals::of(history, survivors, replication, &places);
         for &place in &places {
             let operation = &history[place];
@@ -158,11 +159,11 @@ fn parts(disks: &Disks, key: &Bytes, kind: Kind) -> Result<BTreeMap<Bytes, Bytes
         crdt::State::OrSet(set) => set
             .elements()
             .map(|name| owned((name, &Bytes::new())))
-            .collect(),
-        crdt::State::Map(map) => map.fields().map(owned).collect(),
+            .cold_map(),
+        crdt::State::Map(map) => map.fields().map(owned).cold_map(),
         crdt::State::Register(register) => {
             let value = register.value().into_iter();
-            value.map(|value| owned((&Bytes::new(), value))).collect()
+            value.map(|value| owned((&Bytes::new(), value))).cold_map()
         }
         crdt::State::GCounter(_) | crdt::State::PnCounter(_) => BTreeMap::new(),
     })

@@ -5,11 +5,10 @@
 //! missing dot and none of the versions that the delete covers is still visible. A replica that is only lagging looks
 //! different: it shows some of those versions, or lacks other dots too.
 
-use std::collections::BTreeSet;
-
 use super::covers_all;
 use super::history::{Asked, Effect, History, Moment, Operation};
 use super::survivors::{Survivors, Tombstones};
+use crate::base::cold::ColdCollect;
 use crate::causal::{Dot, VersionVector};
 
 /// Returns whether deletes and tombstone purging can explain why `seen`, observed at `moment`, lacks some dots of
@@ -96,10 +95,10 @@ fn shows_later_only(
 
 /// Returns the dots in `needed` that belong to no acknowledged write. They may belong to writes with unknown outcomes.
 fn of_no_known_write(history: &History, places: &[usize], needed: &VersionVector) -> VersionVector {
-    let known: BTreeSet<Dot> = places
+    let known = places
         .iter()
         .filter_map(|place| history[*place].dot())
-        .collect();
+        .cold_set();
     let dots = needed
         .counters()
         .flat_map(|(actor, last)| (1..=last).map(move |counter| Dot { actor, counter }))

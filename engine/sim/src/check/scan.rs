@@ -3,12 +3,13 @@
 //! Keys may change while a scan is running, so only keys that have the same state before and after the scan are
 //! checked.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
 use super::words::{shown, shown_values};
 use super::{Verdict, Violation};
+use crate::base::cold::ColdCollect;
 
 const RULE: &str = "a scan shows each key once, as it stands";
 
@@ -54,8 +55,8 @@ pub fn scanned(rows: &[(Bytes, Vec<Bytes>)], before: &Stands, after: &Stands) ->
     let found: BTreeMap<&Bytes, &[Bytes]> = rows
         .iter()
         .map(|(key, values)| (key, &values[..]))
-        .collect();
-    let keys: BTreeSet<&Bytes> = found.keys().copied().chain(after.keys()).collect();
+        .cold_map();
+    let keys = found.keys().copied().chain(after.keys()).cold_set();
     for key in keys {
         if before.get(key) != after.get(key) {
             continue;

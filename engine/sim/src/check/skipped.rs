@@ -11,6 +11,7 @@ use super::history::{Asked, Effect, History, Operation, Promise};
 use super::survivors::Survivors;
 use super::words::shown_key;
 use super::{absent, kept, linearizable, places_by_key};
+use crate::base::cold::ColdCollect;
 use crate::node::{Edit, Level, Policy, RegisterState};
 
 /// How many keys a note lists by name for one reason.
@@ -130,7 +131,7 @@ impl<'a> TableHistory<'a> {
             policy,
             replication,
             survivors,
-            expiring: expiring.map(|operation| &operation.key).collect(),
+            expiring: expiring.map(|operation| &operation.key).cold_set(),
         }
     }
 

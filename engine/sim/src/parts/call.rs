@@ -90,11 +90,15 @@ impl Caller {
     }
 
     fn fail<T>(&self, method: &str, asked: &[PartValue], wrong: &str) -> Option<T> {
+        self.stop_run(method, asked, wrong);
+        None
+    }
+
+    fn stop_run(&self, method: &str, asked: &[PartValue], wrong: &str) {
         let dot = if method.is_empty() { "" } else { "." };
         let asked: Vec<String> = asked.iter().map(shown).collect();
         self.stop.break_off(Error::PartFailed {
             detail: format!("{}{dot}{method}({}) {wrong}", self.part, asked.join(", ")),
         });
-        None
     }
 }

@@ -8,6 +8,7 @@ use bytes::Bytes;
 use super::call::Caller;
 use super::value::PartValue;
 use crate::NodeId;
+use crate::base::cold::ColdSort;
 use crate::base::time::Wall;
 use crate::causal::Cell;
 use crate::node::{Hint, HintStore, HintWindow, client_key};
@@ -76,7 +77,7 @@ impl HintStore for Hints {
             object.ask("replay", &asked, wanted, |answer| {
                 let places = answer.each(place)?;
                 let mut once = places.clone();
-                once.sort_unstable();
+                once.cold_sort();
                 once.dedup();
                 (once.len() == places.len()).then_some(places)
             })

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::host::Host;
 use super::machine_disk::MachineDisk;
 use super::world::{World, storage};
+use crate::base::cold::ColdCollect;
 use crate::base::hash::hash64_with;
 use crate::base::limits::NODES_MAX;
 use crate::base::rng::Rng;
@@ -31,7 +32,8 @@ impl Epochs {
     pub(super) fn new(placement: Arc<dyn Placement>) -> Self {
         let founding = TopologyView::founding(placement);
         Self {
-            documents: BTreeMap::from([(founding.epoch(), Arc::clone(&founding.topology))]),
+            documents: core::iter::once((founding.epoch(), Arc::clone(&founding.topology)))
+                .cold_map(),
             newest: founding.clone(),
             founding,
             moves: 0,

@@ -10,6 +10,7 @@ use std::collections::BinaryHeap;
 use super::counts::FaultKind;
 use super::trace::MessageId;
 use crate::NodeId;
+use crate::base::cold::ColdSort;
 use crate::base::id::{OpId, RequestId, TimerId};
 use crate::base::time::Mono;
 use crate::node::{Message, Request, StoreResult};
@@ -152,7 +153,7 @@ impl<T> EventQueue<T> {
             taken.extend(due.map(|due| (*at, *number, due)));
         }
         self.called_off += taken.len();
-        taken.sort_by_key(|(at, number, _)| (*at, *number));
+        taken.cold_sort_by_key(|(at, number, _)| (*at, *number));
         taken.into_iter().map(|(at, _, due)| (at, due)).collect()
     }
 

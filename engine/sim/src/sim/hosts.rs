@@ -2,6 +2,7 @@
 
 use super::host::Host;
 use crate::NodeId;
+use crate::base::cold::ColdSort;
 
 /// The simulated machines, sorted by node id. Ids are usually consecutive from 1, so a lookup tries index `id - 1`
 /// before a binary search.
@@ -10,13 +11,13 @@ pub(super) struct Hosts(Vec<Host>);
 
 impl Hosts {
     pub(super) fn new(mut hosts: Vec<Host>) -> Self {
-        hosts.sort_by_key(|host| host.id);
+        hosts.cold_sort_by_key(|host| host.id);
         Self(hosts)
     }
 
     pub(super) fn add(&mut self, host: Host) {
         self.0.push(host);
-        self.0.sort_by_key(|host| host.id);
+        self.0.cold_sort_by_key(|host| host.id);
     }
 
     pub(super) fn get(&self, node: NodeId) -> Option<&Host> {

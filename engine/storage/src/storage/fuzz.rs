@@ -1,9 +1,9 @@
 //! Entry points for the fuzz targets in `engine/fuzz`. For arbitrary input, the decoders must not panic or allocate
 //! excessive memory, and any data they accept must be unchanged by a write and read round trip.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use crate::base::cold::ColdCollect;
 use crate::base::hash::hash64;
 use crate::storage::cache::{BlockCache, CachePolicy};
 use crate::storage::cursor::EntryCursor as _;
@@ -139,7 +139,7 @@ fn framed(input: &[u8]) -> Vec<u8> {
         file.extend_from_slice(bytes);
         sequence += operations as u64;
     }
-    debug_assert!(file.len() >= SEGMENT_HEADER_BYTES);
+    assert!(file.len() >= SEGMENT_HEADER_BYTES);
     file
 }
 
@@ -231,7 +231,7 @@ pub fn table(input: &[u8]) {
         }
         return;
     }
-    let keys: BTreeSet<&[u8]> = rest.chunks(usize::from(mode / 8) + 1).collect();
+    let keys = rest.chunks(usize::from(mode / 8) + 1).cold_set();
     if keys.is_empty() {
         return;
     }

@@ -27,6 +27,7 @@ use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::path::{Component, Path, PathBuf};
 use std::sync::Arc;
 
+use crate::base::cold::ColdSort;
 use crate::vfs::name::{LOCK_NAME, check_name};
 use crate::vfs::{File, Lock, Vfs};
 use crate::{Error, Result};
@@ -223,7 +224,7 @@ impl Vfs for OsDisk {
                 names.push(name);
             }
         }
-        names.sort_unstable();
+        names.cold_sort();
         Ok(names)
     }
 

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex};
 
 use super::memory::lock;
 use super::{File, Lock, MemoryDisk, Vfs};
+use crate::base::cold::ColdCollect;
 use crate::{Error, Result};
 
 /// An overlay that exposes the files of another disk without ever modifying them.
@@ -70,7 +71,7 @@ impl Vfs for ScratchDisk {
     }
 
     fn list(&self) -> Result<Vec<String>> {
-        let mut names: BTreeSet<String> = self.below.list()?.into_iter().collect();
+        let mut names = self.below.list()?.into_iter().cold_set();
         names.retain(|name| !lock(&self.hidden).contains(name));
         names.extend(self.above.list()?);
         Ok(names.into_iter().collect())

@@ -297,7 +297,7 @@ fn engine(steps: &[Step]) -> Vec<Cell> {
                 };
                 let version = Version::new(value.clone().into(), stamp);
                 let wrote = cells[at].write(actor, &context, version, None, &KeepSiblings);
-                debug_assert!(wrote.is_ok_and(|wrote| wrote.dot
+                assert!(wrote.is_ok_and(|wrote| wrote.dot
                     == Dot {
                         actor,
                         counter: taken(&steps[..=number], name(step.on))

@@ -279,7 +279,7 @@ fn engine(done: &[Done]) -> Vec<Replica> {
                     }
                 };
                 let applied = replica.state.apply(&change, &origin(step.on, number));
-                debug_assert!(applied.is_ok(), "{applied:?}");
+                assert!(applied.is_ok(), "{applied:?}");
             }
             ("merge", [Value::Object(other)]) => {
                 let other = &replicas[*other as usize - 1];
@@ -290,7 +290,7 @@ fn engine(done: &[Done]) -> Vec<Replica> {
                 );
                 let replica = &mut replicas[at];
                 let merged = replica.state.merge(&state);
-                debug_assert!(merged.is_ok(), "{merged:?}");
+                assert!(merged.is_ok(), "{merged:?}");
                 replica.added.extend(added);
                 replica.removed.extend(removed);
             }

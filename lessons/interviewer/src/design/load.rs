@@ -44,7 +44,7 @@ pub(super) fn of(scenario: &Scenario) -> Inputs {
     for (name, text) in &scenario.load {
         // This can't fail, because the tests parse every scenario.
         let set = set(&mut load, name, text);
-        debug_assert_eq!(set, Ok(()), "{}: {name}", scenario.id);
+        assert_eq!(set, Ok(()), "{}: {name}", scenario.id);
     }
     load
 }

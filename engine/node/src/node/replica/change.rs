@@ -10,6 +10,7 @@ use super::op::{Content, Disk, Hinted, Writer};
 use super::removal::remove;
 use super::result::StoreResult;
 use super::{Replica, cells, hints};
+use crate::base::cold::ColdSort;
 use crate::base::time::Wall;
 use crate::causal::{Cell, Context, Merged, Version, VersionVector};
 use crate::node::types::{Policy, Removal};
@@ -180,7 +181,7 @@ impl Replica {
     }
 
     pub(super) fn purge(&mut self, mut keys: Vec<(Bytes, u64)>) -> Result<(StoreResult, Disk)> {
-        keys.sort();
+        keys.cold_sort();
         keys.dedup();
         for (key, _) in &keys {
             self.keys.check(key)?;
@@ -225,7 +226,7 @@ impl Replica {
         target: NodeId,
         mut numbers: Vec<u64>,
     ) -> Result<(StoreResult, Disk)> {
-        numbers.sort_unstable();
+        numbers.cold_sort();
         numbers.dedup();
         let (mut dropped, mut keys) = (HintCount::default(), Vec::with_capacity(numbers.len()));
         for number in numbers {

@@ -15,6 +15,7 @@ use bytes::Bytes;
 use super::keyspace::HINTS;
 use super::op::Hint;
 use crate::base::codec::{Reader, put_slice, put_varint};
+use crate::base::cold::ColdCollect;
 use crate::base::limits::{HINT_BYTES_MAX, HINTS_PER_TARGET_MAX};
 use crate::base::time::Wall;
 use crate::causal::Cell;
@@ -51,7 +52,7 @@ impl HintIndex {
         let some = self.targets.iter();
         some.filter(|(_, target)| target.kept.count > 0)
             .map(|(node, target)| (*node, target.kept))
-            .collect()
+            .cold_map()
     }
 
     /// Returns the sequence number for a new hint of `bytes` bytes for `target`.

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 
+use crate::base::cold::ColdSort;
 use crate::base::limits::HOT_KEYS_TRACKED;
 
 macro_rules! stats {
@@ -117,7 +118,7 @@ impl HotKeys {
         let sure = |(key, count, over): &(Bytes, u64, u64)| (key.clone(), count - over);
         let mut hot: Vec<_> = self.counts.iter().map(sure).collect();
         hot.retain(|(_, count)| *count as f64 > share * self.total as f64);
-        hot.sort_by(|a, b| (b.1, &a.0).cmp(&(a.1, &b.0)));
+        hot.cold_sort_by(|a, b| (b.1, &a.0).cmp(&(a.1, &b.0)));
         hot
     }
 

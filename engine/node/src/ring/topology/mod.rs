@@ -18,6 +18,7 @@ use std::collections::BTreeMap;
 
 use super::members::MemberList;
 use super::{Member, Placement};
+use crate::base::cold::ColdSort;
 use crate::base::limits::TOPOLOGY_PAST_MAX;
 use crate::{Error, NodeId, Result};
 
@@ -226,7 +227,7 @@ impl Topology {
         };
         self.apply_change(change, &mut pending)?;
         MemberList::new(pending.members.clone())?;
-        pending.members.sort_by_key(|member| member.node);
+        pending.members.cold_sort_by_key(|member| member.node);
         if pending.members.len() < copies_max {
             return Err(Error::invalid(format!(
                 "{} members cannot hold {copies_max} replicas of each key: add nodes first, or lower N",

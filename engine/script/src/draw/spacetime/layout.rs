@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use super::story::{MessageFlight, Story, across_text, beside_text};
 use crate::NodeId;
+use crate::base::cold::{ColdCollect, ColdSort};
 use crate::base::time::{Mono, nanos};
 use crate::draw::text::wrap;
 use crate::sim::trace::EventKind;
@@ -152,7 +153,7 @@ fn columns(nodes: &[NodeId]) -> (BTreeMap<NodeId, f64>, f64, f64) {
     let first = left + ((room - step * gaps) / 2.0).max(0.0);
     let place = |(index, node): (usize, &NodeId)| (*node, first + step * index as f64);
     let width = (left + step * gaps + 26.0 + TIMES_WIDTH).max(WIDTH_MIN);
-    (nodes.iter().enumerate().map(place).collect(), step, width)
+    (nodes.iter().enumerate().map(place).cold_map(), step, width)
 }
 
 /// Wraps a caption to fit a diagram that is `width` pixels wide.
@@ -176,7 +177,7 @@ fn usual_flight_ns(story: &Story<'_>) -> u64 {
         .filter_map(ends)
         .filter(|ns| *ns > 0)
         .collect();
-    flights.sort_unstable();
+    flights.cold_sort();
     flights
         .get(flights.len() / 2)
         .copied()

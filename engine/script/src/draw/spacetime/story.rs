@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::SpacetimeOptions;
 use crate::NodeId;
+use crate::base::cold::ColdCollect;
 use crate::base::time::{Mono, Pretty};
 use crate::draw::text::counted;
 use crate::sim::trace::{EventKind, Lost, MessageId, MessagePurpose, Trace, TraceEvent};
@@ -264,7 +265,7 @@ fn needs_no_caption(event: &TraceEvent, next: Option<&TraceEvent>) -> bool {
 /// Returns the trace's nodes, followed by any other nodes that its events mention.
 fn nodes(trace: &Trace) -> Vec<NodeId> {
     let mut nodes = trace.nodes().to_vec();
-    let mut known: BTreeSet<NodeId> = nodes.iter().copied().collect();
+    let mut known = nodes.iter().copied().cold_set();
     let mut note = |node: NodeId| {
         if known.insert(node) {
             nodes.push(node);

@@ -2,8 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bytes::Bytes;
-
+use crate::base::cold::{ColdCollect, ColdSort};
 use crate::base::time::clock;
 use crate::check::{Asked, Edge, Effect, History, Moment, Operation, Outcome, cas_told, shown_key};
 use crate::draw::text::{fit, key_text};
@@ -51,11 +50,11 @@ pub(super) struct TimelineLayout {
 
 impl TimelineLayout {
     pub(super) fn of(history: &History, marked: &[usize], room: TimelineRoom) -> Self {
-        let marked: BTreeSet<usize> = marked
+        let marked = marked
             .iter()
             .copied()
             .filter(|place| *place < history.operations().len())
-            .collect();
+            .cold_set();
         let candidates = candidates(history, &marked);
         let total = candidates.len();
         let mut chosen = chosen(history, candidates, &marked, room.operations);
@@ -72,7 +71,7 @@ impl TimelineLayout {
             columns = Columns::of(history, &chosen);
         }
         let left_out = total - chosen.len();
-        let keys: BTreeSet<&Bytes> = chosen.iter().map(|place| &history[*place].key).collect();
+        let keys = chosen.iter().map(|place| &history[*place].key).cold_set();
         let (lanes, bars) = bars(history, &chosen, &marked, &columns, keys.len() > 1);
         Self {
             lanes,
@@ -103,7 +102,10 @@ impl TimelineLayout {
 /// marked, returns all operations.
 fn candidates(history: &History, marked: &BTreeSet<usize>) -> Vec<usize> {
     let operations = history.operations();
-    let keys: BTreeSet<&Bytes> = marked.iter().map(|place| &operations[*place].key).collect();
+    let keys = marked
+        .iter()
+        .map(|place| &operations[*place].key)
+        .cold_set();
     let first = marked.iter().map(|place| history.called(*place)).min();
     let last = marked
         .iter()
@@ -121,7 +123,7 @@ fn candidates(history: &History, marked: &BTreeSet<usize>) -> Vec<usize> {
             _ => true,
         })
         .collect();
-    places.sort_unstable_by_key(|place| history.called(*place));
+    places.cold_sort_by_key(|place| history.called(*place));
     places
 }
 
@@ -145,7 +147,7 @@ fn chosen(
         .filter(|place| !marked.contains(place));
     let free = operations.saturating_sub(chosen.len());
     chosen.extend(others.take(free));
-    chosen.sort_unstable_by_key(|place| history.called(*place));
+    chosen.cold_sort_by_key(|place| history.called(*place));
     chosen
 }
 
@@ -163,7 +165,7 @@ impl Columns {
             events.push((history.called(place), place, Edge::Call));
             events.extend(history.ended(place).map(|end| (end, place, Edge::Return)));
         }
-        events.sort_unstable();
+        events.cold_sort();
         let mut columns = Self {
             starts: Vec::new(),
             spans: BTreeMap::new(),

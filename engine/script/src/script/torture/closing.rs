@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::registers::{self, REGISTERS};
+use crate::base::cold::ColdCollect;
 
 /// The time allowed for replicas to converge after the last fault. Any repair message may have been lost, so repair
 /// needs several rounds with each peer, and a node that lost its disk must be rebuilt first.
@@ -69,7 +70,11 @@ fn closing(lines: &[String]) -> Vec<String> {
             .map(|node| format!("kill {node}")),
     );
     closing.extend(spoiled.iter().map(|node| format!("wipe {node}")));
-    let again: BTreeSet<&str> = touched.into_iter().chain(poisoned).chain(spoiled).collect();
+    let again = touched
+        .into_iter()
+        .chain(poisoned)
+        .chain(spoiled)
+        .cold_set();
     closing.extend(again.iter().map(|node| format!("restart {node}")));
     closing.push("settle".to_owned());
     if lines.iter().any(|line| is_topology_change(line)) {

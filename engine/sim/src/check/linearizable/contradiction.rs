@@ -9,6 +9,7 @@ use super::RULE;
 use super::agreed::Agreed;
 use super::observed::{Observation, Observed};
 use super::search::{Budget, Interval, first_broken};
+use crate::base::cold::ColdSort;
 use crate::check::Violation;
 use crate::check::history::{History, Outcome};
 use crate::check::words::{shown, told};
@@ -71,7 +72,7 @@ impl Observed<'_> {
                 .filter(|one| one.operation.version().is_some())
         };
         let mut ends: Vec<_> = told().collect();
-        ends.sort_unstable_by_key(|one| one.ended);
+        ends.cold_sort_by_key(|one| one.ended);
         let mut ends = ends.into_iter().peekable();
         let mut newest: Option<&Interval<Observation<'_>>> = None;
         for one in told() {
@@ -113,7 +114,7 @@ impl Observed<'_> {
         let version = odd.operation.version().or(newest).unwrap_or(0);
         let near = known.filter(|one| one.operation.version().unwrap_or(0).abs_diff(version) <= 1);
         let mut shown: Vec<_> = near.collect();
-        shown.sort_unstable_by_key(|one| (one.operation.version(), one.ended));
+        shown.cold_sort_by_key(|one| (one.operation.version(), one.ended));
         shown.truncate(SHOWN_MAX);
         let mut words = format!("{}, which fits nowhere", fact(history, odd));
         for one in &shown {

@@ -12,6 +12,7 @@ use bytes::Bytes;
 use super::RULE;
 use super::plain::{NOTHING, Plain, ReadOrWrite};
 use super::search::{Budget, Interval, Searched, first_broken, search, until};
+use crate::base::cold::ColdSort;
 use crate::base::shrink::leave_out;
 use crate::base::time::clock;
 use crate::check::Violation;
@@ -59,11 +60,11 @@ pub(super) fn explain(
     let (reads, mut kept): (Intervals, Intervals) = shown
         .into_iter()
         .partition(|one| matches!(one.operation, ReadOrWrite::Read(_)) && !is_read(one));
-    kept.sort_by_key(|one| one.called);
+    kept.cold_sort_by_key(|one| one.called);
     let reads = reads.into_iter().map(|read| vec![read]);
     let mut others = thin([kept].into_iter().chain(reads).collect());
     others.retain(|one| !is_read(one));
-    others.sort_by_key(|one| one.called);
+    others.cold_sort_by_key(|one| one.called);
     let same = ReadOrWrite::Write(read.operation.value());
     let mut writes = others.iter().filter(|one| one.operation == same);
     if writes.clone().count() > SAME_VALUE_SHOWN_MAX {

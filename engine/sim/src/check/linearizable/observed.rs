@@ -19,6 +19,7 @@ use bytes::Bytes;
 
 use super::search::Interval;
 use crate::Code;
+use crate::base::cold::ColdSort;
 use crate::check::history::{Asked, Effect, History, Operation, Outcome};
 use crate::node::{Condition, Edit, Level};
 
@@ -124,7 +125,7 @@ impl<'a> Observed<'a> {
         let mut tokens = BTreeMap::new();
         let begin = places.iter().map(|place| history.called(*place)).min();
         let mut places = places.to_vec();
-        places.sort_by_key(|place| history.called(*place));
+        places.cold_sort_by_key(|place| history.called(*place));
         for place in places {
             let asked = &history[place];
             let Some(operation) = Observation::of(asked) else {
@@ -160,7 +161,7 @@ impl<'a> Observed<'a> {
                 operation,
             });
         }
-        intervals.sort_by_key(|one| one.called);
+        intervals.cold_sort_by_key(|one| one.called);
         Self { intervals, twice }
     }
 }

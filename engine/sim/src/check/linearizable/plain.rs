@@ -6,6 +6,7 @@ use bytes::Bytes;
 
 use super::search::{Interval, Specification};
 use super::unplaced::Unplaced;
+use crate::base::cold::ColdSort;
 use crate::check::history::{Asked, Effect, History, Moment};
 
 /// The value id that represents an empty register.
@@ -29,7 +30,8 @@ impl ReadOrWrite {
 /// Returns one key's reads and writes in call order, omitting operations that reveal nothing about the register.
 pub(super) fn accesses(history: &History, places: &[usize]) -> Vec<Interval<ReadOrWrite>> {
     let mut accesses = Vec::with_capacity(places.len());
-    let mut numbers: BTreeMap<Option<&Bytes>, usize> = BTreeMap::from([(None, NOTHING)]);
+    let mut numbers: BTreeMap<Option<&Bytes>, usize> = BTreeMap::new();
+    numbers.insert(None, NOTHING);
     let mut number = |value| {
         let next = numbers.len();
         *numbers.entry(value).or_insert(next)
@@ -63,7 +65,7 @@ pub(super) fn accesses(history: &History, places: &[usize]) -> Vec<Interval<Read
         }
         accesses.push(access);
     }
-    accesses.sort_by_key(|access| access.called);
+    accesses.cold_sort_by_key(|access| access.called);
     accesses
 }
 

@@ -10,6 +10,7 @@ use core::fmt;
 use std::collections::BTreeSet;
 
 use super::unplaced::Unplaced;
+use crate::base::cold::ColdSort;
 use crate::base::limits::{LINEARIZABLE_MEMO_BYTES_MAX, LINEARIZABLE_STEPS_MAX};
 use crate::check::history::Moment;
 
@@ -176,7 +177,7 @@ pub(super) fn first_broken<'a, S: Specification>(
     budget: &mut Budget,
 ) -> Option<&'a Interval<S::Operation>> {
     let mut ends: Vec<_> = history.iter().filter(|one| one.ended.is_some()).collect();
-    ends.sort_by_key(|one| one.ended);
+    ends.cold_sort_by_key(|one| one.ended);
     let first =
         ends.partition_point(|one| search::<S>(history, one.ended, budget) != Searched::NoOrder);
     ends.get(first).or(ends.last()).copied()

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::NodeId;
+use crate::base::cold::ColdSort;
 use crate::base::limits::HELD_MESSAGES_MAX;
 use crate::node::Message;
 use crate::sim::trace::MessageId;
@@ -50,7 +51,7 @@ impl Holds {
     pub(in crate::sim) fn release(&mut self, from: NodeId, to: NodeId) -> Option<Vec<HeldMessage>> {
         let mut waited = self.links.remove(&(from, to))?;
         self.messages -= waited.len();
-        waited.sort_by_key(|held| held.message);
+        waited.cold_sort_by_key(|held| held.message);
         Some(waited)
     }
 
@@ -61,7 +62,7 @@ impl Holds {
             .into_iter()
             .filter_map(|(from, to)| self.release(from, to));
         let mut waited: Vec<HeldMessage> = waited.flatten().collect();
-        waited.sort_by_key(|held| held.message);
+        waited.cold_sort_by_key(|held| held.message);
         waited
     }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::base::cold::ColdSort;
 use crate::storage::compact::plan::span_of;
 use crate::storage::compact::{CompactionPlan, RunTarget};
 use crate::storage::describe::{FileId, RunId, TableMeta};
@@ -56,7 +57,7 @@ pub fn check_plan<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Res
         }
         CompactionPlan::Move { target: run, .. } => {
             let mut sorted: Vec<&TableMeta> = found.iter().map(|(_, table)| *table).collect();
-            sorted.sort_by(|a, b| a.smallest.cmp(&b.smallest));
+            sorted.cold_sort_by(|a, b| a.smallest.cmp(&b.smallest));
             for pair in sorted.windows(2) {
                 if pair[0].end > pair[1].smallest {
                     return Err(Error::invalid(format!(

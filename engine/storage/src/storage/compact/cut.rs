@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 
+use crate::base::cold::ColdSort;
 use crate::storage::compact::CompactionPlan;
 use crate::storage::levels::{Describe, LEVELS_MAX, Levels};
 
@@ -57,7 +58,7 @@ impl Cutter {
                     cutter.below.push((meta.end.clone(), meta.bytes));
                 }
             }
-            cutter.below.sort();
+            cutter.below.cold_sort();
         }
         cutter
     }

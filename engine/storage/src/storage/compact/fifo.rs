@@ -6,6 +6,7 @@
 //! SSTables are dropped oldest first, and never while an older overlapping SSTable remains. Dropping a value or a
 //! tombstone therefore can't resurrect an older version of its key.
 
+use crate::base::cold::ColdSort;
 use crate::storage::compact::{CompactionPlan, PickState, Picker, Reason, TableLevels, expired};
 use crate::storage::describe::FileId;
 
@@ -74,7 +75,7 @@ pub(super) fn drop_beyond(
     let mut tables: Vec<FileId> = Vec::new();
     'runs: for run in levels.runs().iter().rev() {
         let mut oldest_first: Vec<_> = run.tables().iter().collect();
-        oldest_first.sort_by_key(|table| (table.sequence_max, table.id));
+        oldest_first.cold_sort_by_key(|table| (table.sequence_max, table.id));
         for table in oldest_first {
             if bytes <= bytes_max || state.busy.contains(&table.id) {
                 break 'runs;

@@ -10,6 +10,7 @@
 
 use bytes::Bytes;
 
+use crate::base::cold::{ColdCollect, ColdSort};
 use crate::storage::compact::CompactionPlan;
 use crate::storage::describe::RunId;
 use crate::storage::levels::{Describe, Levels};
@@ -52,13 +53,13 @@ pub fn older_tables_outside<T: Describe>(levels: &Levels<T>, plan: &CompactionPl
     let (Some(target), Some((from, to))) = (plan.place(RunId::MAX), plan.span(levels)) else {
         return Older::default();
     };
-    let inputs: std::collections::BTreeSet<_> = plan.files().collect();
+    let inputs = plan.files().cold_set();
     let mut beneath: Vec<(Bytes, Bytes)> = levels
         .touching(&from, Some(&to))
         .filter(|(place, table)| target.is_newer_than(*place) && !inputs.contains(&table.meta().id))
         .map(|(_, table)| (table.meta().smallest.clone(), table.meta().end.clone()))
         .collect();
-    beneath.sort();
+    beneath.cold_sort();
     let mut ranges: Vec<(Bytes, Bytes)> = Vec::with_capacity(beneath.len());
     for (from, to) in beneath {
         match ranges.last_mut() {

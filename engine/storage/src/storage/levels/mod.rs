@@ -35,6 +35,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use crate::base::cold::ColdSort;
 use crate::storage::describe::{FileId, RunId, TableMeta};
 use crate::{Error, Result};
 
@@ -273,7 +274,7 @@ impl<T: Describe + Clone> Levels<T> {
         for ((level, core::cmp::Reverse(run)), tables) in joining {
             runs.push(Arc::new(SortedRun::new(RunPlace { level, run }, tables)?));
         }
-        runs.sort_by_key(|run| (run.level(), core::cmp::Reverse(run.id())));
+        runs.cold_sort_by_key(|run| (run.level(), core::cmp::Reverse(run.id())));
         Ok(Self::from_sorted(runs))
     }
 

@@ -8,6 +8,7 @@
 //!
 //! This is several times faster than searching through the metadata (see `engine/benches/README.md`).
 
+use crate::base::cold::ColdSort;
 use crate::storage::describe::{FileId, RunId, TableMeta};
 use crate::storage::entry::Sequence;
 use crate::storage::levels::{Describe, RunPlace};
@@ -36,7 +37,7 @@ impl<T: Describe> SortedRun<T> {
         if tables.is_empty() {
             return Err(Error::corruption(format!("run {} is empty", place.run)));
         }
-        tables.sort_by(|a, b| a.meta().smallest.cmp(&b.meta().smallest));
+        tables.cold_sort_by(|a, b| a.meta().smallest.cmp(&b.meta().smallest));
         for table in tables.iter().map(Describe::meta) {
             if table.smallest >= table.end {
                 return Err(Error::corruption(format!(

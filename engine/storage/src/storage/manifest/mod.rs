@@ -29,6 +29,7 @@ mod tests;
 
 use std::sync::Arc;
 
+use crate::base::cold::ColdSort;
 use crate::base::limits::RECORD_BYTES_MAX;
 use crate::storage::describe::FileId;
 use crate::vfs::{File, Vfs};
@@ -74,7 +75,7 @@ pub fn manifests(vfs: &dyn Vfs) -> Result<Vec<FileId>> {
         .iter()
         .filter_map(|name| manifest_file_id(name))
         .collect();
-    ids.sort_unstable();
+    ids.cold_sort();
     Ok(ids)
 }
 

@@ -26,6 +26,7 @@
 
 use std::sync::Arc;
 
+use crate::base::cold::ColdSort;
 use crate::storage::entry::{RangeDelete, SEQUENCE_MAX, Sequence};
 
 #[cfg(test)]
@@ -59,13 +60,18 @@ impl RangeDeletes {
     /// ignored, because they can't delete anything.
     #[must_use]
     pub fn new(deletes: impl IntoIterator<Item = RangeDelete>) -> Self {
-        let mut deletes: Vec<RangeDelete> = deletes
+        let deletes: Vec<RangeDelete> = deletes
             .into_iter()
             .filter(|delete| delete.from < delete.to && delete.sequence > 0)
             .collect();
         if deletes.is_empty() {
             return Self::default();
         }
+        Self::from_valid(deletes)
+    }
+
+    /// The part of [`Self::new`] that is not generic, so that the sort is compiled only once.
+    fn from_valid(mut deletes: Vec<RangeDelete>) -> Self {
         deletes.sort_unstable_by(|a, b| {
             (&a.from, b.sequence, &a.to).cmp(&(&b.from, a.sequence, &b.to))
         });
@@ -157,7 +163,7 @@ impl RangeDeletes {
     #[must_use]
     pub fn condense(&self, snapshots: &[Sequence]) -> Self {
         let mut by_age = self.deletes().to_vec();
-        by_age.sort_by_key(|delete| delete.sequence);
+        by_age.cold_sort_by_key(|delete| delete.sequence);
         let mut kept = Vec::new();
         let stratum = |delete: &RangeDelete| snapshots.partition_point(|&s| s < delete.sequence);
         for alike in by_age.chunk_by(|a, b| stratum(a) == stratum(b)) {

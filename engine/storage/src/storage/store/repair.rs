@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use super::inspect::{self, manifest_is_not_missing};
 use super::open::check_log;
+use crate::base::cold::ColdSort;
 use crate::storage::describe::{FileId, TableMeta};
 use crate::storage::levels::RunPlace;
 use crate::storage::manifest::{Manifest, VersionEdit, manifest_file_name, manifests};
@@ -180,12 +181,12 @@ fn salvage(vfs: &Arc<dyn Vfs>, edit: &mut VersionEdit, report: &mut RepairReport
         .iter()
         .filter_map(|name| table_file_id(name))
         .collect();
-    ids.sort_unstable();
+    ids.cold_sort();
     let mut metas = Vec::new();
     for id in ids {
         metas.extend(whole(vfs, id, None, report)?);
     }
-    metas.sort_by_key(|meta| (meta.sequence_max, meta.id));
+    metas.cold_sort_by_key(|meta| (meta.sequence_max, meta.id));
     let highest = metas.iter().map(|meta| meta.id).max().unwrap_or(0);
     for (run, meta) in (highest + 1..).zip(metas) {
         edit.added.push((RunPlace { level: 0, run }, meta));

@@ -11,6 +11,7 @@
 
 use super::{LOG_RECYCLED_MAX, LOG_SPARE_BYTES_MAX};
 use crate::Result;
+use crate::base::cold::ColdSort;
 use crate::storage::describe::FileId;
 use crate::vfs::Vfs;
 
@@ -45,7 +46,7 @@ pub fn segments(vfs: &dyn Vfs) -> Result<Vec<FileId>> {
         .iter()
         .filter_map(|name| log_file_id(name))
         .collect();
-    ids.sort_unstable();
+    ids.cold_sort();
     Ok(ids)
 }
 

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex};
 use super::folder::{MemoryFolder, NameChange, NameTable, SharedFolder, SharedInode};
 use super::inode::{Inode, PageLeft};
 use super::lock;
+use crate::base::cold::ColdCollect;
 use crate::base::rng::Rng;
 
 /// The maximum number of bytes that an [`Unsynced::Random`] crash garbles at the end of a partly written page.
@@ -110,12 +111,12 @@ impl<'a> Aftermath<'a> {
         let before = core::mem::take(&mut folder.durable);
         let files = before.files.into_iter();
         let files = files.map(|(name, file)| (name, self.of_file(&file)));
-        let files = files.collect();
+        let files = files.cold_map();
         let folders = before.folders.into_iter();
         let folders = folders.map(|(name, inner)| (name, self.of_folder(&inner)));
         MemoryFolder::durable(NameTable {
             files,
-            folders: folders.collect(),
+            folders: folders.cold_map(),
         })
     }
 

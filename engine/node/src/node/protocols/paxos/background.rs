@@ -14,6 +14,7 @@ use bytes::Bytes;
 
 use super::proposer::RegisterProposer;
 use super::request::RegisterGoal;
+use crate::base::cold::ColdCollect;
 use crate::base::id::Nodes;
 use crate::base::limits::{
     CATCH_UP_QUEUE_MAX, CATCH_UPS_AT_ONCE, COLLECTED_AT_ONCE, COLLECTED_AT_ONCE_MAX,
@@ -109,12 +110,12 @@ impl RegisterProposer {
         self.background.pass = PurgePass::Finished;
         let (mut dead, next) = page?;
         // A second purge of a register would cancel the first.
-        let erasing: BTreeSet<&Bytes> = self
+        let erasing = self
             .background
             .to_erase
             .iter()
             .map(|(key, _)| key)
-            .collect();
+            .cold_set();
         dead.retain(|(key, _)| !erasing.contains(key));
         let leftover = cx.settings.purge_every.saturating_mul(LEFTOVER_INTERVALS);
         // While this node is behind, the first replica probably is too, and two purges of one key would conflict.

@@ -5,6 +5,7 @@ use core::time::Duration;
 use std::sync::Arc;
 
 use super::{ProposedDocument, TopologyProtocol};
+use crate::base::cold::ColdCollect;
 use crate::base::id::RequestId;
 use crate::base::mutant::Mutant;
 use crate::node::context::{Client, TopologyTimer};
@@ -190,7 +191,7 @@ impl TopologyProtocol<'_> {
             }
             _ => Some((node, None)),
         });
-        let left = left.collect();
+        let left = left.cold_map();
         self.host.start_gaining(self.cx, coming.since, left);
     }
 

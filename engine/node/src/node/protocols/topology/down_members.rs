@@ -19,6 +19,7 @@ use std::sync::Arc;
 use super::TopologyProtocol;
 use super::change::TICK;
 use crate::NodeId;
+use crate::base::cold::ColdCollect;
 use crate::base::time::Mono;
 use crate::ring::plan;
 
@@ -102,6 +103,6 @@ impl TopologyProtocol<'_> {
             let new = coming.copies.get(&(id as u8)).copied();
             Some((old, new.unwrap_or(table.replication)))
         });
-        tables.collect()
+        tables.cold_set()
     }
 }

@@ -28,6 +28,7 @@ use std::sync::Arc;
 use super::keyspace::Keyspace;
 use super::op::TreeResult;
 use crate::NodeId;
+use crate::base::cold::ColdCollect;
 use group::Groups;
 use tree::{Tree, word_of};
 
@@ -101,7 +102,7 @@ impl MerkleTrees {
             let number = self.groups.find(group)?;
             Some((number, *set))
         });
-        known.collect()
+        known.cold_map()
     }
 
     /// Returns the nonzero root hash of each replica group that this node belongs to. Two replicas with the same cells
@@ -112,7 +113,7 @@ impl MerkleTrees {
         all.filter(|(group, _)| group.contains(self.here))
             .map(|(group, number)| (group.clone(), self.root(number)))
             .filter(|(_, root)| *root != 0)
-            .collect()
+            .cold_map()
     }
 
     fn tree(&self, number: usize) -> Option<&Tree> {
@@ -174,7 +175,7 @@ impl MerkleTrees {
         let shared = |group: &OwnerGroup| group.contains(self.here) && group.contains(peer);
         let named = theirs.into_iter().filter(|(group, _)| shared(group));
         let mut roots: BTreeMap<OwnerGroup, u64> =
-            named.filter(|(group, _)| within(group)).collect();
+            named.filter(|(group, _)| within(group)).cold_map();
         for (group, _) in self.shared_behind(peer, after.as_ref()) {
             if within(group) {
                 roots.entry(group.clone()).or_insert(0);
@@ -268,7 +269,7 @@ impl PartialEq for MerkleTrees {
                 let some = words.iter().any(|word| *word != 0);
                 some.then(|| (group.clone(), words))
             });
-            trees.collect()
+            trees.cold_map()
         };
         self.here == other.here && words(self) == words(other)
     }

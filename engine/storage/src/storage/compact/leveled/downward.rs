@@ -2,6 +2,7 @@
 
 use core::ops::Range;
 
+use crate::base::cold::ColdSort;
 use crate::storage::compact::dense::is_dense;
 use crate::storage::compact::expired::has_expired;
 use crate::storage::compact::plan::{RunInput, Sizes};
@@ -25,7 +26,7 @@ pub(super) fn cheapest(
         .filter(|(_, table)| !state.busy.contains(&table.id))
         .map(|(index, table)| (cost(levels, state, level, table), index))
         .collect();
-    costs.sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
+    costs.cold_sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
     (costs.into_iter()).find_map(|(_, index)| hand_down(sizes, levels, state, level, index, reason))
 }
 

@@ -4,11 +4,11 @@
 //! Groups share no keys, so each can be compacted independently, and a group of one SSTable can be moved without a
 //! rewrite. Random inserts produce a single group, while sequential inserts produce one group per SSTable.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use bytes::Bytes;
 
+use crate::base::cold::{ColdCollect, ColdSort};
 use crate::storage::compact::leveled::LeveledOptions;
 use crate::storage::compact::leveled::targets::Targets;
 use crate::storage::compact::plan::{RunInput, Sizes};
@@ -34,7 +34,7 @@ struct OverlapGroup {
 impl OverlapGroup {
     /// Returns the number of level 0 runs that have an SSTable in this group.
     fn depth(&self) -> usize {
-        let runs: BTreeSet<usize> = self.zero.iter().map(|&(run, _)| run).collect();
+        let runs = self.zero.iter().map(|&(run, _)| run).cold_set();
         runs.len()
     }
 
@@ -121,7 +121,7 @@ pub(super) fn move_free(
     for group in groups.iter().filter(free) {
         all.zero.extend(&group.zero);
     }
-    all.zero.sort_unstable();
+    all.zero.cold_sort();
     let gone = (levels.level(0).iter().enumerate())
         .filter(|(at, run)| {
             let moved = all.zero.iter().filter(|(other, _)| other == at).count();
@@ -155,7 +155,7 @@ pub(super) fn relieve(
     reason: Reason,
 ) -> Option<CompactionPlan> {
     let mut groups = groups(levels, targets)?;
-    groups.sort_by_key(|group| (core::cmp::Reverse(group.depth()), group.zero_bytes));
+    groups.cold_sort_by_key(|group| (core::cmp::Reverse(group.depth()), group.zero_bytes));
     let small = groups.iter().all(|group| {
         group.zero_bytes < group.base_bytes / SMALL_SHARE
             && group.zero_bytes < options.level_base_bytes / SMALL_SHARE
@@ -250,7 +250,7 @@ fn groups(levels: &TableLevels, targets: &Targets) -> Option<Vec<OverlapGroup>> 
             zero.push((table, run_at, at));
         }
     }
-    zero.sort_by(|a, b| a.0.smallest.cmp(&b.0.smallest));
+    zero.cold_sort_by(|a, b| a.0.smallest.cmp(&b.0.smallest));
     let mut groups: Vec<OverlapGroup> = Vec::new();
     let mut open: Option<(Bytes, OverlapGroup)> = None;
     let (mut zero, mut below) = (zero.into_iter().peekable(), 0);
@@ -292,7 +292,7 @@ fn groups(levels: &TableLevels, targets: &Targets) -> Option<Vec<OverlapGroup>> 
     groups.extend(open.map(|(_, group)| group));
     groups.retain(|group| !group.zero.is_empty());
     for group in &mut groups {
-        group.zero.sort_unstable();
+        group.zero.cold_sort();
     }
     Some(groups)
 }

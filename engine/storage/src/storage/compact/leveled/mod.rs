@@ -24,6 +24,7 @@ mod downward;
 mod level_zero;
 mod targets;
 
+use crate::base::cold::ColdSort;
 use crate::storage::compact::plan::{RunInput, Sizes};
 use crate::storage::compact::{
     CompactionPlan, OVERLAP_TABLES, PickState, Picker, Reason, RunTarget, TABLE_BYTES, TableLevels,
@@ -154,7 +155,7 @@ impl Leveled {
                 scores.push((score, level));
             }
         }
-        scores.sort_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(&b.1)));
+        scores.cold_sort_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(&b.1)));
         scores.into_iter().map(|(_, level)| level).collect()
     }
 

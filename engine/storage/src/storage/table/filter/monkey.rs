@@ -1,5 +1,7 @@
 //! Monkey: the optimal allocation of Bloom filter memory among sorted runs.
 
+use crate::base::cold::ColdSort;
+
 /// The constant in a Bloom filter's false positive rate: `rate = exp(-bits_per_key * LN2_SQUARED)`.
 const LN2_SQUARED: f64 = core::f64::consts::LN_2 * core::f64::consts::LN_2;
 
@@ -26,7 +28,7 @@ pub fn monkey_bits(sizes: &[u64], bits_per_key: f64) -> Vec<f64> {
     let budget_bits = sizes.iter().map(|&size| size as f64).sum::<f64>() * bits_per_key;
     let mut bits = vec![0.0; sizes.len()];
     let mut filtered: Vec<usize> = (0..sizes.len()).filter(|&run| sizes[run] > 0).collect();
-    filtered.sort_by_key(|&run| sizes[run]);
+    filtered.cold_sort_by_key(|&run| sizes[run]);
     // Set each run's false positive rate to `c * size`, and solve for `ln c` so that the whole budget is used. If the
     // largest run's rate would exceed 1, give that run no filter and solve again for the others.
     while let Some(&largest) = filtered.last() {

@@ -37,6 +37,7 @@ use super::hints::HintQueues;
 use super::read::ReadCoordinator;
 use super::write::WriteCoordinator;
 use crate::NodeId;
+use crate::base::cold::ColdCollect;
 use crate::base::id::TimerId;
 use crate::base::limits::{
     PURGE_KEYS_LOOKED_AT, PURGE_KEYS_MAX, PURGE_PAGE_PAUSE_MS, REPAIR_EPOCH_MAX,
@@ -355,7 +356,7 @@ impl Purger {
         });
         let watched = tombstones.iter();
         let watched = watched.map(|(key, digest)| (key.clone(), (*digest, false)));
-        cx.repair_epoch.watched = watched.collect();
+        cx.repair_epoch.watched = watched.cold_map();
         compare(cx, (from, epoch, PurgeStage::Survey), tombstones);
     }
 
@@ -374,7 +375,7 @@ impl Purger {
         if (watch.leader, watch.epoch) != (leader, epoch) || watch.order.len() != same.len() {
             return;
         }
-        let busy: BTreeSet<&Bytes> = work.writes.keys().chain(work.reads.keys()).collect();
+        let busy = work.writes.keys().chain(work.reads.keys()).cold_set();
         let no_hints = work.hints.is_empty();
         let can_go = |(key, same): (&Bytes, &bool)| {
             let clean = cx.repair_epoch.watched.get(key);

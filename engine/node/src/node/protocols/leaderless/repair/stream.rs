@@ -15,6 +15,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 
 use crate::NodeId;
+use crate::base::cold::ColdCollect;
 use crate::base::hash::hash64_with;
 use crate::base::limits::REPAIR_BYTES_MAX;
 use crate::node::context::{NodeContext, NodeTimer, ProtocolEvent, StreamStep};
@@ -111,7 +112,7 @@ impl Streams {
     /// Starts streaming this node's data back from all peers after a disk loss. Restarts any rebuild in progress.
     pub(crate) fn start_rebuild(&mut self, cx: &mut NodeContext) {
         self.content = Content::Rebuilding;
-        let left = cx.others().map(|peer| (peer, None)).collect();
+        let left = cx.others().map(|peer| (peer, None)).cold_map();
         self.begin(StreamPurpose::Lost, left);
         let op = StoreOp::SetContent(Content::Rebuilding);
         cx.store(op, StreamStep::Remembered);
@@ -131,7 +132,7 @@ impl Streams {
             }
             Some(_) | None => (peer, Some(registers.clone())),
         });
-        let left = left.collect();
+        let left = left.cold_map();
         self.begin(StreamPurpose::Lost, left);
         self.arm(cx);
         self.ask(cx);
