@@ -1,20 +1,20 @@
-//! Text for a terminal, written from top to bottom: wrapped, and coloured where the terminal shows colours. For a
-//! screen reader each thing is said in words, and nothing stands there for the eye alone.
+//! Builds wrapped and optionally colored terminal text. The plain mode for screen readers uses words instead of visual
+//! layout.
 
 use std::borrow::Cow;
 
 use anstyle::{AnsiColor, Style};
 
-/// Lines longer than this are hard to read, however wide the terminal.
+/// The maximum line width in columns. Longer lines are hard to read, even in a wide terminal.
 const WIDTH_MAX: usize = 80;
-/// Below this, wrapping would tear words apart.
+/// The minimum line width in columns. Wrapping any narrower would split words.
 const WIDTH_MIN: usize = 30;
 
-/// How far code stands from the left edge, and the rest of a line of it that was broken.
+/// The indentation of a code line, and of its continuation if it has to be wrapped.
 const CODE_INDENT: &str = "    ";
 const CODE_MORE: &str = "        ";
 
-/// What a piece of text is, so that colour always means the same.
+/// The role of a piece of text, which maps to a consistent color.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Tone {
     Strong,
@@ -22,7 +22,7 @@ pub(crate) enum Tone {
     Bad,
 }
 
-/// A text that grows, and how it is laid out.
+/// An output buffer with its layout settings.
 #[derive(Clone, Debug)]
 pub(crate) struct ScreenText {
     width: usize,
@@ -41,7 +41,7 @@ impl ScreenText {
         }
     }
 
-    /// For a screen reader.
+    /// Creates a buffer for screen reader output, without colors or visual layout.
     pub(crate) fn plain(width: usize) -> Self {
         Self {
             is_plain: true,
@@ -61,24 +61,24 @@ impl ScreenText {
         self.text
     }
 
-    /// Text as it stands.
+    /// Appends `text` without wrapping it.
     pub(crate) fn raw(&mut self, text: &str) -> &mut Self {
         self.text.push_str(text);
         self
     }
 
-    /// An empty line, for the eye alone.
+    /// Appends a blank line, except in screen reader mode.
     pub(crate) fn gap(&mut self) -> &mut Self {
         self.raw(if self.is_plain { "" } else { "\n" })
     }
 
-    /// Paragraphs.
+    /// Appends `text`, wrapping each of its lines as a paragraph.
     pub(crate) fn say(&mut self, text: &str) -> &mut Self {
         self.indented("", "", text)
     }
 
-    /// Paragraphs whose first line begins with `first`, and the others with `rest`. A line that begins with four
-    /// spaces is code and stays as it is, where it fits.
+    /// Appends wrapped paragraphs, with `first` before the first line and `rest` before the others. A line that starts
+    /// with four spaces is treated as code, and is wrapped only if it doesn't fit.
     pub(crate) fn indented(&mut self, first: &str, rest: &str, text: &str) -> &mut Self {
         let mut lead = first;
         for line in text.lines() {
@@ -98,7 +98,7 @@ impl ScreenText {
         self.raw(&textwrap::fill(line, options)).raw("\n")
     }
 
-    /// A line of code: set in, and broken only where it does not fit.
+    /// Appends an indented line of code, wrapping it only if it doesn't fit.
     pub(crate) fn code(&mut self, line: &str) -> &mut Self {
         if self.is_plain {
             self.filled("", "", line)
@@ -109,7 +109,7 @@ impl ScreenText {
         }
     }
 
-    /// A command to type.
+    /// Appends a command that the user can run.
     pub(crate) fn command(&mut self, command: &str) -> &mut Self {
         match self.is_plain {
             true => self.say(&format!("Command: {command}")),
@@ -117,22 +117,22 @@ impl ScreenText {
         }
     }
 
-    /// A line that stands out.
+    /// Appends a bold heading.
     pub(crate) fn heading(&mut self, text: &str) -> &mut Self {
         self.toned(Tone::Strong, text)
     }
 
-    /// A line that stands out by its tone.
+    /// Appends a wrapped line in the color of `tone`.
     pub(crate) fn toned(&mut self, tone: Tone, text: &str) -> &mut Self {
         let begin = self.text.len();
         self.say(text);
-        // Coloured after wrapping: the codes have no width on the screen.
+        // Add the color after wrapping, because the escape codes take up no screen width.
         let wrapped = self.text.split_off(begin);
         let toned = self.tone(tone, wrapped.trim_end()).into_owned();
         self.raw(&toned).raw("\n")
     }
 
-    /// `Label: text`.
+    /// Appends `label: text`, with the label in bold and a hanging indent.
     pub(crate) fn labelled(&mut self, label: &str, text: &str) -> &mut Self {
         let begin = self.text.len();
         let rest = if self.is_plain { "" } else { "  " };
@@ -147,7 +147,8 @@ impl ScreenText {
         }
     }
 
-    /// Texts below each other. Each begins with `lead`, whose `#` is its number; read out, with `noun` and its number.
+    /// Appends a list. Each item starts with `lead`, in which `#` is replaced by the item's number. In screen reader
+    /// mode, each item starts with `noun` and its number instead.
     pub(crate) fn listed(
         &mut self,
         noun: &str,
@@ -166,7 +167,7 @@ impl ScreenText {
         self
     }
 
-    /// What is asked of somebody who types right behind it.
+    /// Appends a prompt that ends with a space instead of a newline, so that the user types on the same line.
     pub(crate) fn ask(&mut self, text: &str) -> &mut Self {
         self.say(text);
         self.text.truncate(self.text.trim_end().len());
@@ -186,13 +187,13 @@ impl ScreenText {
     }
 }
 
-/// `1 question`, `2 questions`.
+/// Formats a count with a singular or plural noun, such as `1 question` or `2 questions`.
 pub(crate) fn counted(count: usize, noun: &str) -> String {
     let plural = if count == 1 { "" } else { "s" };
     format!("{count} {noun}{plural}")
 }
 
-/// A share, 0 to 1, in per cent.
+/// Converts a fraction from 0 to 1 into a rounded percentage.
 pub(crate) fn percent(share: f64) -> f64 {
     (100.0 * share).round()
 }

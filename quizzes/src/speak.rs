@@ -1,7 +1,7 @@
-//! Answering aloud: which prompts are worth saying now, and how it went.
+//! Schedules speaking prompts and saves the learner's self-assessed scores.
 //!
-//! The learner is the judge. The record keeps the mark as it keeps the answer to a question: *hard* counts as right
-//! with a hint. So a prompt is forgotten, and comes back, by the same model of memory.
+//! A score is saved like a quiz answer, with *hard* stored as correct with one hint. Prompts therefore come up for
+//! review under the same memory model as questions.
 
 use std::collections::BTreeMap;
 
@@ -12,22 +12,22 @@ use crate::keep::Circumstances;
 use crate::learner::ItemState;
 use crate::record::{Attempt, AttemptKind, Record, RecordError};
 
-/// How an answer went, by the learner's own mark.
+/// The learner's own score for a spoken answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SpokenMark {
-    /// Points that matter were missing.
+    /// The answer missed important points.
     Again,
-    /// They were there, with effort.
+    /// The answer covered the key points, but with difficulty.
     Hard,
-    /// They were there.
+    /// The answer covered the key points.
     Good,
 }
 
 impl SpokenMark {
     const ALL: [Self; 3] = [Self::Again, Self::Hard, Self::Good];
 
-    /// Its name on the screen and in the record.
+    /// Returns the score's name, which is both displayed and stored in the progress database.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -37,7 +37,7 @@ impl SpokenMark {
         }
     }
 
-    /// The mark that somebody types: its name, or how that begins.
+    /// Parses a score from its name or any non-empty prefix of it, ignoring case.
     #[must_use]
     pub fn of(text: &str) -> Option<Self> {
         let text = text.trim().to_lowercase();
@@ -46,21 +46,22 @@ impl SpokenMark {
     }
 }
 
-/// A prompt that was chosen.
+/// A chosen speaking prompt, with the reason for the choice.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PromptPick<'a> {
-    /// The prompt.
+    /// The prompt to ask.
     pub prompt: &'a Prompt,
-    /// Why this one now, in a few words.
+    /// A short explanation of why this prompt is being asked now.
     pub reason: String,
 }
 
-/// The prompts that are worth saying at `now_ms`, `count` at most. What is about to fade comes first, as with
-/// questions. Then comes what is new, from the lessons that the learner has begun in turn, and from the next lesson
-/// once those have none left; at last what is still fresh.
+/// Chooses up to `count` prompts to practice at `now_ms`.
+///
+/// Prompts that are due for review come first. New prompts follow, alternating among the started lessons before moving
+/// on to the other lessons. Prompts that are still fresh come last.
 ///
 /// # Errors
-/// Any [`RecordError`] of a read.
+/// Returns [`RecordError`] if the progress database can't be read.
 pub fn choose<'a>(
     prompts: &'a [Prompt],
     record: &Record,
@@ -115,7 +116,8 @@ pub fn choose<'a>(
         .collect())
 }
 
-/// Prompts of the lessons in `begun` in turn, those with the fewest met first; then the other lessons, one by one.
+/// Orders new prompts round-robin across the lessons in `begun`, starting with the lessons that have the fewest
+/// practiced prompts. The other lessons follow in course order.
 fn in_turn(prompts: Vec<&Prompt>, mut begun: BTreeMap<u8, usize>) -> Vec<&Prompt> {
     let mut turns = Vec::new();
     for prompt in prompts {
@@ -130,10 +132,10 @@ fn in_turn(prompts: Vec<&Prompt>, mut begun: BTreeMap<u8, usize>) -> Vec<&Prompt
     turns.into_iter().map(|(_, _, prompt)| prompt).collect()
 }
 
-/// Keeps how an answer went, and tells in how many days it is worth saying again.
+/// Saves the score for a spoken answer, and returns the number of days until the prompt is due again.
 ///
 /// # Errors
-/// Any [`RecordError`] of a write: then the mark is not kept.
+/// Returns [`RecordError`] if the write fails, in which case the score isn't saved.
 pub fn keep(
     record: &Record,
     prompt: &Prompt,

@@ -1,8 +1,9 @@
-//! Texts with gaps: `from {{nodes}} to {{after}} nodes`.
+//! Fills in text templates such as `from {{nodes}} to {{after}} nodes`, and formats their numbers.
 
 use std::collections::BTreeMap;
 
-/// Fills every gap from `words`; the error is the first name that `words` lacks, or what is malformed.
+/// Replaces every `{{name}}` placeholder in `text` with its value from `words`. Returns an error message for the first
+/// unknown name or unclosed placeholder.
 pub(crate) fn fill(text: &str, words: &BTreeMap<String, String>) -> Result<String, String> {
     let mut filled = String::with_capacity(text.len());
     let mut rest = text;
@@ -24,7 +25,7 @@ pub(crate) fn fill(text: &str, words: &BTreeMap<String, String>) -> Result<Strin
     Ok(filled)
 }
 
-/// A number as a reader wants it: whole ones whole, others with four significant digits.
+/// Formats a number for display. Integers are shown exactly, and other numbers with four significant digits.
 pub(crate) fn number_text(number: f64) -> String {
     const SIGNIFICANT: i32 = 4;
     if number == number.trunc() && number.abs() < 1e15 {
@@ -40,7 +41,7 @@ pub(crate) fn number_text(number: f64) -> String {
     }
 }
 
-/// [`number_text`] with a comma between groups of three digits.
+/// Like [`number_text`], but with commas as thousands separators.
 pub(crate) fn grouped(number: f64) -> String {
     let text = number_text(number);
     let (whole, fraction) = text.split_at(text.find('.').unwrap_or(text.len()));

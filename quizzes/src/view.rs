@@ -1,45 +1,47 @@
-//! A question as a page may show it: everything to ask it, nothing that gives the key away.
+//! The form of a question that is sent to a web page. It has everything needed to ask the question, and nothing that
+//! reveals the answer.
 
 use serde::Serialize;
 
 use crate::bank::{Body, PrintReading};
 use crate::drawn::DrawnQuestion;
 
-/// A question under a seed, without its key. The answer goes back with the same id and seed.
+/// One variant of a question, without its answer key. The page submits an answer together with the same `id` and
+/// `seed`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct QuestionView {
-    /// The question's uuid.
+    /// The question's UUID.
     pub id: String,
-    /// The text's revision.
+    /// A hash that identifies this version of the question's text.
     pub revision: String,
-    /// What its parameters and order were drawn from.
+    /// The seed that chose the parameters and the option order.
     pub seed: u64,
-    /// The lesson, from 1.
+    /// The lesson number, starting at 1.
     pub lesson: u8,
-    /// `single`, `multiple`, `numeric`, `ordering`, `short` or `predict`.
+    /// The question type: `single`, `multiple`, `numeric`, `ordering`, `short` or `predict`.
     pub kind: &'static str,
-    /// 1 to 5.
+    /// The difficulty, from 1 to 5.
     pub difficulty: u8,
-    /// What it is about.
+    /// The question's categories, such as `mechanism` or `failure`.
     pub tags: Vec<String>,
-    /// What is asked.
+    /// The text of the question.
     pub stem: String,
-    /// The script that a prediction is about.
+    /// The scenario script of a prediction question.
     pub script: Option<String>,
-    /// The options, or the items to order; the first has position 1.
+    /// The options or ordering items in display order. Answers refer to the first one as position 1.
     pub options: Vec<String>,
-    /// The unit of a number.
+    /// The unit of a numeric answer.
     pub unit: Option<String>,
-    /// How an answer is sent: `choice`, `number`, `order` or `text`, as [`crate::AnswerInput`] names them.
+    /// The JSON name of the [`crate::AnswerInput`] variant to submit: `choice`, `number`, `order` or `text`.
     pub input: &'static str,
-    /// What an answer looks like.
+    /// A description of the expected answer format.
     pub accepts: String,
-    /// Help that does not give the answer away.
+    /// A hint that doesn't give the answer away.
     pub hint: String,
 }
 
 impl DrawnQuestion<'_> {
-    /// What a page may show.
+    /// Returns the parts of this variant that a web page may show before it is answered.
     #[must_use]
     pub fn view(&self) -> QuestionView {
         let question = self.question();

@@ -1,12 +1,12 @@
 //! The record's schema, as a ladder of migrations: rung `i` leads from version `i` to version `i + 1`.
 //!
 //! A rung that has been released is never edited. What must change later becomes a new rung, so that a
-//! record from any earlier release climbs to today's version, and `tests/record/migrates.rs` proves it
+//! record from any earlier release climbs to today's version, and `tests/suite/record/migrates.rs` proves it
 //! on files that those releases wrote.
 
 use rusqlite::{Connection, Transaction, TransactionBehavior};
 
-/// "KVOR": tells our files from other programs' databases.
+/// The SQLite application id, "KVOR" in ASCII, which distinguishes our files from other programs' databases.
 pub(super) const APPLICATION_ID: i64 = 0x4B56_4F52;
 
 const LADDER: [&str; 3] = [V1, V2, V3];
@@ -14,8 +14,8 @@ const LADDER: [&str; 3] = [V1, V2, V3];
 /// The schema version that this build writes.
 pub(super) const VERSION: i64 = LADDER.len() as i64;
 
-/// One row per answer, kept forever. The triggers hold even against another program's `UPDATE`,
-/// `DELETE` or `INSERT OR REPLACE`.
+/// Schema version 1 stores one row per answer. Triggers keep the table append-only, even against another program's
+/// `UPDATE`, `DELETE` or `INSERT OR REPLACE`.
 const V1: &str = "
 CREATE TABLE attempt (
     id         INTEGER PRIMARY KEY,
@@ -43,8 +43,8 @@ WHEN EXISTS (SELECT 1 FROM attempt WHERE id = NEW.id)
 BEGIN SELECT RAISE(ABORT, 'attempt is append-only: a row is never replaced'); END;
 ";
 
-/// Which misconceptions an answer showed, judged when it was given: later edits of the question must not
-/// change what it meant. The index serves the question "how does this item stand".
+/// Schema version 2 stores the misconceptions that each answer revealed when it was graded, so that later edits to the
+/// question don't change its meaning. The index speeds up looking up an item's answers.
 const V2: &str = "
 ALTER TABLE attempt ADD COLUMN misconceptions TEXT NOT NULL DEFAULT '[]'
     CHECK (json_valid(misconceptions) AND json_type(misconceptions) = 'array');
@@ -52,8 +52,8 @@ ALTER TABLE attempt ADD COLUMN misconceptions TEXT NOT NULL DEFAULT '[]'
 CREATE INDEX attempt_by_item ON attempt (item, id);
 ";
 
-/// What was foretold of an answer; marks, which like answers are only added; and the tables that are folded
-/// from the answers: dropping their rows loses nothing, [`super::derive`] fills them again.
+/// Schema version 3 adds each answer's predicted probability, append-only tables for resets, merges and plans, and the
+/// derived tables. The derived rows can be deleted safely, because [`super::derive`] recomputes them from the answers.
 const V3: &str = "
 ALTER TABLE attempt ADD COLUMN difficulty INTEGER CHECK (difficulty BETWEEN 1 AND 5);
 ALTER TABLE attempt ADD COLUMN guess REAL CHECK (guess BETWEEN 0 AND 1);
@@ -163,20 +163,20 @@ CREATE INDEX IF NOT EXISTS attempt_by_identity ON attempt (item, at_ms, seed, ki
 CREATE INDEX IF NOT EXISTS reset_mark_by_lesson ON reset_mark (lesson, at_ms);
 ";
 
-/// What a file is, judged before anything is written to it.
+/// The classification of a database file, determined before anything is written to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FileOrigin {
-    /// No table in it: a new record.
+    /// The file has no tables, so it can become a new progress database.
     Empty,
-    /// Ours, at a version that this build knows.
+    /// A progress database with a schema version that this build supports.
     Known,
-    /// Ours, from a later release.
+    /// A progress database from a newer release, with its schema version.
     Newer(i64),
-    /// A database of some other program.
+    /// A database that belongs to another program.
     Foreign,
 }
 
-/// Looks at a database without changing it.
+/// Classifies a database by its application id and schema version, without modifying it.
 pub(super) fn standing(connection: &Connection) -> rusqlite::Result<FileOrigin> {
     let tables: i64 =
         connection.query_row("SELECT count(*) FROM sqlite_schema", [], |row| row.get(0))?;
@@ -190,7 +190,7 @@ pub(super) fn standing(connection: &Connection) -> rusqlite::Result<FileOrigin> 
     })
 }
 
-/// Whether a known record needs no climb.
+/// Returns whether the database's schema is up to date, so that it needs no migration.
 pub(super) fn is_current(connection: &Connection) -> rusqlite::Result<bool> {
     // The additions are created in one transaction, so it is enough to look for the newest one.
     let has_addition = "SELECT count(*) FROM sqlite_schema WHERE name = 'reset_mark_by_lesson'";
@@ -198,13 +198,13 @@ pub(super) fn is_current(connection: &Connection) -> rusqlite::Result<bool> {
         && connection.query_row(has_addition, [], |row| row.get(0))?)
 }
 
-/// Climbs from the file's version to [`VERSION`] in one transaction: all rungs or none.
+/// Migrates the database to [`VERSION`] in one transaction, so either all migrations apply or none do.
 pub(super) fn climb(connection: &mut Connection) -> rusqlite::Result<()> {
     if is_current(connection)? {
         return Ok(());
     }
     let transaction = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
-    // Another process may have climbed while this one waited for the lock.
+    // Read the version again, because another process may have migrated the file while we waited for the lock.
     let from = pragma(&transaction, "user_version")?;
     let rungs = LADDER.iter().skip(usize::try_from(from).unwrap_or(0));
     for rung in rungs {

@@ -1,4 +1,4 @@
-//! What follows from the answers.
+//! Read-only queries over the saved answers and the derived tables.
 
 use std::collections::BTreeMap;
 
@@ -11,64 +11,65 @@ use super::{Attempt, AttemptFilter, AttemptKind, Record, RecordError, StoredAtte
 use crate::learner::ability::{Challenge, Rating};
 use crate::learner::{ItemState, Learner};
 
-/// What [`kept`] reads.
+/// The columns of the `attempt` table that [`kept`] decodes.
 pub(super) const ATTEMPT_COLUMNS: &str =
     "id, at_ms, kind, item, revision, lesson, seed, answer, is_right,
     elapsed_ms, hints, confidence, misconceptions, difficulty, guess, forecast, exam";
 
-/// The answers of one lesson, counted.
+/// The answer counts for one lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct LessonCount {
-    /// The lesson.
+    /// The lesson number.
     pub lesson: u8,
-    /// Answers given.
+    /// The total number of answers.
     pub asked: u32,
-    /// Of them right.
+    /// The number of correct answers.
     pub right: u32,
-    /// Different items answered.
+    /// The number of distinct items answered.
     pub distinct: u32,
-    /// Items of which any answer was right.
+    /// The number of items answered correctly at least once.
     pub ever_known: u32,
-    /// When the latest answer was given, milliseconds since 1970 UTC.
+    /// The time of the latest answer, in milliseconds since the Unix epoch.
     pub last_ms: i64,
 }
 
-/// The answers of one day.
+/// The answer counts for one day.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct DayCount {
-    /// Days since 1970, UTC.
+    /// The date, as the number of UTC days since the Unix epoch.
     pub day: i64,
-    /// Answers given.
+    /// The total number of answers.
     pub answers: u32,
-    /// Of them right.
+    /// The number of correct answers.
     pub right: u32,
 }
 
-/// Answers whose forecasts fell into one fifth: how well forecasts held.
+/// One calibration bucket, which compares predicted and actual results. Each bucket covers 20 percentage points of
+/// predicted probability.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Calibration {
-    /// The mean forecast of a right answer, 0 to 1.
+    /// The mean predicted probability of a correct answer, from 0 to 1.
     pub foretold: f64,
-    /// The share that was right, 0 to 1.
+    /// The fraction of the answers that were actually correct.
     pub right: f64,
-    /// Answers.
+    /// The number of answers in this bucket.
     pub answers: u32,
 }
 
-/// A misconception that answers showed.
+/// How often the learner's answers have revealed one misconception.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct MisconceptionCount {
-    /// Its id.
+    /// The misconception's id.
     pub misconception: String,
-    /// In how many answers it showed.
+    /// The total number of answers that revealed the misconception.
     pub shown: u32,
-    /// Items whose latest answer still shows it.
+    /// The number of items whose latest answer still reveals the misconception.
     pub open: u32,
 }
 
-/// A read fails with the [`RecordError`] that says why.
+/// Read-only queries. Each returns a [`RecordError`] if the database can't be read.
 impl Record {
-    /// The answers that pass `filter`, oldest first.
+    /// Returns the attempts that match `filter`, in the order that they were saved.
     pub fn attempts(&self, filter: &AttemptFilter) -> Result<Vec<StoredAttempt>, RecordError> {
         self.rows(
             &format!(
@@ -89,14 +90,14 @@ impl Record {
         )
     }
 
-    /// The answer with this number.
+    /// Returns the attempt with the given id, if it exists.
     pub fn attempt(&self, id: i64) -> Result<Option<Attempt>, RecordError> {
         let sql = format!("SELECT {ATTEMPT_COLUMNS} FROM attempt WHERE id = :id");
         let found = self.rows(&sql, named_params! { ":id": id }, kept)?.pop();
         Ok(found.map(|found| found.attempt))
     }
 
-    /// The answers of `kind`, counted by lesson; lessons without any are left out.
+    /// Returns the counts of attempts of `kind` for each lesson that has any.
     pub fn lesson_counts(&self, kind: AttemptKind) -> Result<Vec<LessonCount>, RecordError> {
         self.rows(
             "WITH counted AS (
@@ -121,7 +122,7 @@ impl Record {
         )
     }
 
-    /// How long a lesson's exercises took so far, milliseconds.
+    /// Returns the total time spent on a lesson's exercises, in milliseconds.
     pub fn exercise_ms(&self, lesson: u8) -> Result<u64, RecordError> {
         let spent = self.rows(
             "SELECT coalesce(sum(elapsed_ms), 0) FROM attempt WHERE kind = 'exercise' AND lesson = :lesson",
@@ -131,7 +132,7 @@ impl Record {
         Ok(spent.first().copied().unwrap_or(0))
     }
 
-    /// The misconceptions that the latest answer to some item still shows, the most frequent first.
+    /// Returns the misconceptions that the latest answer to any item still reveals, most frequent first.
     pub fn weak_misconceptions(&self) -> Result<Vec<MisconceptionCount>, RecordError> {
         self.rows(
             "SELECT misconception, answers, count(*) AS open
@@ -148,7 +149,7 @@ impl Record {
         )
     }
 
-    /// How each item of `kind` stands.
+    /// Returns the state of every answered item of `kind`, keyed by item id.
     pub fn items(&self, kind: AttemptKind) -> Result<BTreeMap<String, ItemState>, RecordError> {
         let items = self.rows(
             "SELECT item, stability, difficulty, last_ms, answers, lapses, last_right
@@ -159,7 +160,7 @@ impl Record {
         Ok(items.into_iter().collect())
     }
 
-    /// The learner, as the answers to the quiz show them.
+    /// Loads the learner model: the ability ratings and the memory state of each quiz question.
     pub fn learner(&self) -> Result<Learner, RecordError> {
         let mut lessons: BTreeMap<u8, Rating> = self
             .rows(
@@ -180,8 +181,8 @@ impl Record {
         ))
     }
 
-    /// The answers of each day, oldest first; days without any are left out. The checks of an exercise are no answers,
-    /// but a day has them.
+    /// Returns the answer counts for each day with any activity, oldest first. Exercise checks make a day appear in the
+    /// list, but aren't counted as answers.
     pub fn days(&self) -> Result<Vec<DayCount>, RecordError> {
         self.rows(
             "SELECT day, sum(iif(kind = 'exercise', 0, answers)), sum(iif(kind = 'exercise', 0, right))
@@ -197,7 +198,7 @@ impl Record {
         )
     }
 
-    /// How well forecasts held, the least likely first.
+    /// Returns the calibration buckets, in order of increasing predicted probability.
     pub fn calibration(&self) -> Result<Vec<Calibration>, RecordError> {
         self.rows(
             "SELECT sum(foretold) / sum(answers), 1.0 * sum(right) / sum(answers), sum(answers)
@@ -213,7 +214,7 @@ impl Record {
         )
     }
 
-    /// How many answers there are; one that was marked again is one.
+    /// Returns the number of saved answers. A regraded answer counts once.
     pub fn count(&self) -> Result<u64, RecordError> {
         let sql = format!("SELECT count(*) FROM attempt WHERE NOT {IS_REPLACED}");
         let counts = self.rows(&sql, &[], |row| row.get(0))?;
@@ -251,7 +252,7 @@ fn challenge(row: &Row<'_>) -> rusqlite::Result<Option<Challenge>> {
         .map(|(difficulty, guess)| Challenge { difficulty, guess }))
 }
 
-/// An answer from a row of [`ATTEMPT_COLUMNS`].
+/// Decodes an attempt from a row with the [`ATTEMPT_COLUMNS`].
 pub(super) fn kept(row: &Row<'_>) -> rusqlite::Result<StoredAttempt> {
     Ok(StoredAttempt {
         id: row.get("id")?,

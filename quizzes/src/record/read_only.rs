@@ -1,4 +1,5 @@
-//! A record for whoever only reads it: on a read-only disk, from a backup, as another user.
+//! Opens the progress database without write access, for example from a read-only disk, a backup or another user's
+//! account.
 
 use std::fs;
 use std::io;
@@ -11,15 +12,15 @@ use super::home::{Home, LockPurpose};
 use super::inspect::{COMPANIONS, beside};
 use super::{Record, RecordError, home, migrate};
 
-/// The name of a copied record in its folder.
+/// The file name of the database copy inside its temporary folder.
 pub(super) const COPY: &str = "record.sqlite";
 
 impl Record {
-    /// Opens the record at `path` to read it. One that an earlier release wrote is brought up to date; where it may
-    /// not be written, in a copy. Where there is none, an empty one stands in, and no file is made.
+    /// Opens the database at `path` for reading. An older schema is migrated, in a temporary copy if the file isn't
+    /// writable. If the file doesn't exist, returns an empty in-memory database without creating a file.
     ///
     /// # Errors
-    /// Any [`RecordError`].
+    /// Returns [`RecordError`] if the file can't be read or isn't a healthy progress database.
     pub fn open_to_read(path: &Path) -> Result<Self, RecordError> {
         let path = home::resolved(path);
         let home = Home::of(&path);
@@ -34,7 +35,7 @@ impl Record {
     }
 }
 
-/// A record without answers that refuses to keep any: it would forget them.
+/// Returns an empty in-memory database. It rejects writes, because they would be lost.
 fn stand_in(path: &Path) -> Result<Record, RecordError> {
     let fail = |source| RecordError::from_sqlite(path, source);
     let mut connection = Connection::open_in_memory().map_err(fail)?;
@@ -45,8 +46,8 @@ fn stand_in(path: &Path) -> Result<Record, RecordError> {
     Ok(Record::of(connection, path))
 }
 
-/// What SQLite has to write before it can read, it writes in a copy: the index of a log, what a kill left half
-/// done, an older schema.
+/// Opens a temporary copy of a read-only database. SQLite may have to write before it can read, to build the WAL index,
+/// recover from a crash or migrate the schema.
 fn copied(path: &Path) -> Result<Record, RecordError> {
     let folder = copy_of(path).map_err(|source| RecordError::NotReadable {
         path: path.to_path_buf(),
@@ -66,7 +67,8 @@ fn copied(path: &Path) -> Result<Record, RecordError> {
     })
 }
 
-/// A copy of a record and its companions, gone with the value that is returned.
+/// Copies a database and its WAL and journal files into a temporary folder, which is deleted when the result is
+/// dropped.
 pub(super) fn copy_of(path: &Path) -> io::Result<TempDir> {
     let folder = tempfile::Builder::new()
         .prefix("kvorum-record-")

@@ -1,7 +1,7 @@
-//! A record as JSON Lines, out and in: for a backup, another machine, or another program.
+//! Exports and imports the progress database in JSON Lines format, for backups, other machines and other programs.
 //!
-//! Each line is one object with one field: `attempt`, `plan` or `reset`. What comes in is joined with what
-//! is there; an answer that is there already is not taken twice.
+//! Each line is an object with a single field, which is `attempt`, `plan` or `reset`. An import is merged with the
+//! existing data, and duplicate answers are skipped.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, Write};
@@ -14,13 +14,14 @@ use super::{
     AT_MS_MAX, Attempt, AttemptFilter, InterviewPlan, Record, RecordError, Reset, derive, marks,
 };
 
-/// Bytes of one line that are taken in.
+/// The maximum length of an imported line, in bytes.
 const LINE_BYTES_MAX: usize = 64 * 1024;
 
-/// Lines of one import: they are held in memory until all are known to be sound.
+/// The maximum number of lines in one import. There is a limit because all lines are parsed into memory before any is
+/// saved.
 pub const IMPORT_LINES_MAX: usize = 1_000_000;
 
-/// One line.
+/// One line of an export.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub(super) enum RecordLine {
@@ -30,7 +31,7 @@ pub(super) enum RecordLine {
 }
 
 impl RecordLine {
-    /// The latest time that it names, milliseconds since 1970 UTC.
+    /// Returns the latest timestamp in this line, in milliseconds since the Unix epoch.
     fn latest_ms(&self) -> i64 {
         match self {
             Self::Attempt(attempt) => attempt.at_ms,
@@ -40,20 +41,21 @@ impl RecordLine {
     }
 }
 
-/// What an import did.
+/// A summary of the changes made by an import.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Imported {
-    /// Answers that were taken in.
+    /// The number of answers added.
     pub answers: u64,
-    /// Answers that were there already.
+    /// The number of answers skipped because they were already in the database.
     pub known: u64,
-    /// Plans and resets that were taken in.
+    /// The number of plans and resets added.
     pub marks: u64,
-    /// Lessons that had begun anew since, and whose earlier answers count again.
+    /// The lessons whose reset was undone by the import, so that their earlier answers count again.
     pub restored: Vec<u8>,
 }
 
-/// Answers that are the same, marked alike: nobody answers one item twice in one millisecond.
+/// The key for detecting duplicate attempts: timestamp, kind, item, seed, correctness and answer text. Nobody answers
+/// an item twice in one millisecond, so equal keys mean the same answer with the same grade.
 type Sameness = (i64, &'static str, String, u64, bool, String);
 
 fn sameness(attempt: &Attempt) -> Sameness {
@@ -68,10 +70,11 @@ fn sameness(attempt: &Attempt) -> Sameness {
 }
 
 impl Record {
-    /// Writes everything that was kept, oldest first; returns the number of lines.
+    /// Writes all attempts, plans and resets to `out`, each group oldest first. Returns the number of lines written.
     ///
     /// # Errors
-    /// Any [`RecordError`] of a read; [`RecordError::NotExported`] when `out` does not take it.
+    /// Returns [`RecordError::NotExported`] if writing to `out` fails, or another [`RecordError`] if the database can't
+    /// be read.
     pub fn export(&self, out: &mut dyn Write) -> Result<u64, RecordError> {
         let attempts = self.attempts(&AttemptFilter::default())?;
         let attempts = attempts
@@ -89,11 +92,12 @@ impl Record {
         Ok(lines)
     }
 
-    /// Takes in what [`Record::export`] wrote: all of it or, after an error, nothing. What counted there counts
-    /// here: a reset of a lesson since then is taken back.
+    /// Atomically imports the output of [`Record::export`]. Answers that counted in the export also count afterward, so
+    /// any later reset of their lesson is undone.
     ///
     /// # Errors
-    /// [`RecordError::Transfer`] names the first line that is none; any other of a write.
+    /// Returns [`RecordError::Transfer`] with the number of the first invalid line, or another error if the write
+    /// fails. In both cases, nothing is imported.
     pub fn import(&self, lines: &mut dyn BufRead) -> Result<Imported, RecordError> {
         let parsed = self.parse(lines)?;
         self.take(&parsed, |number, broken| {
@@ -101,13 +105,15 @@ impl Record {
         })
     }
 
-    /// Takes in lines, each with its number. What is to become of one that breaks a rule, `refused` says.
+    /// Merges numbered lines into the database in one transaction. If a line violates a constraint, `refused` decides
+    /// whether to skip it or abort.
     pub(super) fn take(
         &self,
         lines: &[(u64, RecordLine)],
         refused: impl Fn(u64, rusqlite::Error) -> Result<(), RecordError>,
     ) -> Result<Imported, RecordError> {
-        // What is there is read under the lock, so that another process adds nothing in between.
+        // Read the existing rows inside the write transaction, so that another process can't add a duplicate in
+        // between.
         self.write(|transaction| {
             let mut there: BTreeSet<Sameness> = self
                 .attempts(&AttemptFilter::default())?
@@ -200,7 +206,8 @@ impl Record {
     }
 }
 
-/// The time of the first answer of each lesson that counts where the lines come from.
+/// Returns, for each lesson, the timestamp of the earliest imported answer that isn't hidden by a reset in the same
+/// import.
 fn counting_from(lines: &[(u64, RecordLine)]) -> BTreeMap<u8, i64> {
     let mut resets = BTreeMap::new();
     for (_, line) in lines {
@@ -221,7 +228,8 @@ fn counting_from(lines: &[(u64, RecordLine)]) -> BTreeMap<u8, i64> {
     first
 }
 
-/// From now on the answers count in the order of their times.
+/// Marks all existing answers as merged and rebuilds the derived tables. Merged answers are replayed in timestamp order
+/// instead of insertion order.
 fn merged(connection: &Connection) -> rusqlite::Result<()> {
     connection.execute(
         "INSERT OR IGNORE INTO merge_mark SELECT max(id) FROM attempt HAVING max(id) IS NOT NULL",

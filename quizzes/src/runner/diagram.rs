@@ -1,4 +1,4 @@
-//! The run of a prediction, drawn or told.
+//! Shows the run of a prediction question's script, as a diagram or as sentences.
 
 use kvorum::base::time::clock;
 use kvorum::draw::{SpacetimeOptions, spacetime_text};
@@ -7,12 +7,14 @@ use kvorum::sim::trace::{EventKind, MessagePurpose};
 
 use crate::screen_text::ScreenText;
 
-/// Lines of the picture, with its title and the line after it at most 40.
+/// The maximum number of lines in the diagram. With its title and the line after it, the output fits in 40 rows.
 const LINES_MAX: usize = 37;
-/// A picture that is cut to its last lines may begin with more messages than it can show.
+/// The maximum number of messages to lay out. It far exceeds `LINES_MAX`, because the diagram is then cut to its last
+/// lines.
 const MESSAGES_MAX: usize = 2000;
 
-/// The script's run: time down the page, a column a node; in sentences where pictures are no help.
+/// Runs `script` and draws a space-time diagram with one column per node. In screen reader mode, describes the run in
+/// sentences instead.
 pub(super) fn draw(text: &mut ScreenText, script: &str) {
     let report = match run("predict.kv", script, &RunOptions::default()) {
         Ok(report) => report,
@@ -45,7 +47,7 @@ pub(super) fn draw(text: &mut ScreenText, script: &str) {
     };
 }
 
-/// The steps and what they printed, then the events that belong to requests.
+/// Describes a run in sentences: each script step with its output, followed by the events related to requests.
 fn tell(text: &mut ScreenText, report: &Report) {
     text.raw("The run, step by step.\n");
     for step in &report.steps {

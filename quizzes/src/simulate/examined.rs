@@ -1,5 +1,5 @@
-//! Does readiness mean what it says? Simulated learners practise, are told how ready they are, and are examined at that
-//! moment.
+//! Checks the accuracy of the readiness estimate. Simulated learners practice, and their estimate is compared with
+//! their true expected exam score at the same moment.
 
 use kvorum::base::hash::hash64_with;
 use kvorum::base::rng::Rng;
@@ -10,25 +10,27 @@ use crate::learner::memory::DAY_MS;
 use crate::learner::{Learner, usual_ms};
 use crate::progress::Readiness;
 
-/// Days of practice.
+/// The number of simulated days of practice.
 const DAYS: i64 = 21;
-/// Days after which a learner is examined, from 0.
+/// The zero-based days at whose end the learner is examined.
 const EXAM_DAYS: [i64; 6] = [0, 1, 3, 7, 13, 20];
-/// Minutes of practice a day: at least, and how many more at most.
+/// The minimum daily practice time, and the range of the random extra time, in minutes.
 const MINUTES: (i64, u64) = (8, 45);
-/// One learner in so many practises as the quiz chooses, which takes long to reckon; the others by boxes.
+/// One in this many learners uses the adaptive schedule, which is slow to simulate. The others use Leitner boxes.
 const ADAPTIVE_EVERY: u32 = 6;
 
-/// What a learner was told at one moment, and what came of an exam then.
+/// A learner's estimated readiness and true exam score at the same moment.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Examined {
-    /// What the learner was told.
+    /// The readiness estimate that Kvorum would show.
     pub told: Readiness,
-    /// The true chance of a right answer, over all questions of the exam: none of them was seen before.
+    /// The true probability of a correct answer, averaged over the exam's questions, none of which the learner has
+    /// seen.
     pub right: f64,
 }
 
-/// One learner, who carries over what was learnt to questions that are new.
+/// Simulates one learner whose practice partly transfers to new questions, and returns a measurement for each of the
+/// `EXAM_DAYS`.
 #[must_use]
 pub fn examined(bank: &Bank, law: Law, number: u32, seed: u64) -> Vec<Examined> {
     let questions: Vec<&Question> = bank.questions().iter().collect();

@@ -1,9 +1,11 @@
-//! Does adapting help? Simulated learners, one month, several schedules, and what is recalled on the day.
+//! Compares review schedules by simulating learners and measuring their recall on the day of the interview.
 //!
-//! Each learner is drawn from a seed and lives the same month once under every schedule. Nobody sees into
-//! a learner: a schedule knows only which answers were right. What is measured is the true chance of recall,
-//! guesses left out, over all questions on the day of the interview. [`examined`] asks something else of them: whether
-//! the readiness that they are told is what an exam would come to.
+//! Each learner is generated from a seed, and studies for the same period once under every schedule. A schedule sees
+//! only which answers were correct. The result is the true probability of recall, excluding guesses, averaged over all
+//! practice questions.
+//!
+//! [`examined`] uses the same learners for a different purpose, to check that the readiness estimate predicts their
+//! exam scores.
 
 mod examined;
 mod mind;
@@ -22,21 +24,21 @@ use crate::bank::{Bank, Question};
 use crate::learner::memory::DAY_MS;
 use crate::learner::usual_ms;
 
-/// Learners at most, so that a mistyped number comes to an end.
+/// The maximum number of learners, so that a mistyped number can't make the simulation run forever.
 pub const LEARNERS_MAX: u32 = 10_000;
-/// Days at most.
+/// The maximum number of days to simulate.
 pub const DAYS_MAX: u32 = 365;
 
-/// What to simulate.
+/// The parameters of a simulation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SimulationOptions {
-    /// Learners of each law of forgetting, 2 to [`LEARNERS_MAX`].
+    /// The number of learners per forgetting model, from 2 to [`LEARNERS_MAX`].
     pub learners: u32,
-    /// Days until the interview, 1 to [`DAYS_MAX`].
+    /// The number of days until the interview, from 1 to [`DAYS_MAX`].
     pub days: u32,
-    /// Minutes a day.
+    /// The daily study time, in minutes.
     pub minutes: u32,
-    /// What everything is drawn from.
+    /// The seed for all random choices.
     pub seed: u64,
 }
 
@@ -51,10 +53,11 @@ impl Default for SimulationOptions {
     }
 }
 
-/// When every simulated month begins, milliseconds since 1970: any time does.
+/// The arbitrary start time of every simulation, in milliseconds since the Unix epoch.
 const START_MS: i64 = 1_700_000_000_000;
 
-/// The recall of one learner on the day, under each schedule in the order of [`ScheduleKind::ALL`].
+/// Simulates one learner under every schedule. Returns their recall on the day of the interview, in the order of
+/// [`ScheduleKind::ALL`].
 #[must_use]
 pub fn one_learner(bank: &Bank, law: Law, number: u32, options: &SimulationOptions) -> Vec<f64> {
     let questions: Vec<&Question> = bank
@@ -80,7 +83,7 @@ fn month(
     let interview_ms = START_MS + i64::from(options.days) * DAY_MS;
     let budget_ms = i64::from(options.minutes) * 60_000;
     let mut schedule = Schedule::new(kind, questions, interview_ms, seed);
-    // The same luck for every schedule, as far as they ask alike.
+    // Use the same random sequence for every schedule, so that they differ only when they ask different questions.
     let mut luck = Rng::from_seed(seed ^ 1);
     for day in 0..options.days {
         let morning_ms = START_MS + i64::from(day) * DAY_MS;

@@ -1,4 +1,4 @@
-//! What came of a simulation, as numbers, as a table and as a picture.
+//! Summarizes the results of a simulation as statistics, a text table and an SVG chart.
 
 use kvorum::draw::{IntervalPanel, IntervalRow, intervals_svg};
 use serde::{Deserialize, Serialize};
@@ -6,45 +6,47 @@ use serde::{Deserialize, Serialize};
 use super::{Law, ScheduleKind, SimulationOptions};
 use crate::screen_text::ScreenText;
 
-/// Standard errors on either side that hold 95%.
+/// The half-width of a 95% confidence interval, in standard errors.
 const ERRORS_95: f64 = 1.96;
 
-/// One schedule under one law of forgetting.
+/// The results for one schedule under one forgetting model.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ScheduleOutcome {
-    /// The law.
+    /// The name of the forgetting model.
     pub law: String,
-    /// The schedule.
+    /// The name of the schedule.
     pub schedule: String,
-    /// Mean recall on the day, 0 to 1.
+    /// The mean recall on the day of the interview, from 0 to 1.
     pub recall: f64,
-    /// Half the width of its 95% interval.
+    /// The half-width of the 95% confidence interval for `recall`.
     pub recall_error: f64,
-    /// How far the adaptive schedule is ahead, learner by learner; 0 for itself.
+    /// The mean amount by which the adaptive schedule's recall exceeds this schedule's, paired by learner. It is 0 for
+    /// the adaptive schedule.
     pub behind: f64,
-    /// Half the width of that difference's 95% interval.
+    /// The half-width of the 95% confidence interval for `behind`.
     pub behind_error: f64,
 }
 
-/// Everything that came of a simulation.
+/// The parameters and results of a simulation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SimulationReport {
-    /// Learners of each law.
+    /// The number of learners per forgetting model.
     pub learners: u32,
-    /// Days until the interview.
+    /// The number of days until the interview.
     pub days: u32,
-    /// Minutes a day.
+    /// The daily study time, in minutes.
     pub minutes: u32,
-    /// The seed.
+    /// The random seed of the simulation.
     pub seed: u64,
-    /// Law by law, schedule by schedule.
+    /// The results for every schedule, grouped by forgetting model.
     pub outcomes: Vec<ScheduleOutcome>,
 }
 
 impl SimulationReport {
-    /// The report on `recalls`: for each law, the recalls of each learner under each schedule.
+    /// Builds a report from `recalls`, which has one list of learners per forgetting model. Each learner has one recall
+    /// value per schedule.
     #[must_use]
     pub fn of(options: &SimulationOptions, recalls: &[(Law, Vec<Vec<f64>>)]) -> Self {
         let mut outcomes = Vec::new();
@@ -73,7 +75,7 @@ impl SimulationReport {
         }
     }
 
-    /// A picture: one panel a law, the adaptive schedule on top.
+    /// Draws the results as an SVG chart, with one panel per forgetting model and the adaptive schedule first.
     #[must_use]
     pub fn svg(&self) -> String {
         let panels: Vec<IntervalPanel> = self
@@ -98,7 +100,7 @@ impl SimulationReport {
         intervals_svg(&title, &panels)
     }
 
-    /// A table for a terminal of `width` columns.
+    /// Renders the results as a table for a terminal that is `width` columns wide.
     #[must_use]
     pub fn render(&self, width: usize, colour: bool) -> String {
         let mut text = ScreenText::new(width, colour);
@@ -131,7 +133,7 @@ impl SimulationReport {
     }
 
     /// The figures that the book tells, as `kvorum quiz simulate --json` printed them;
-    /// `quizzes/tests/adapting_helps.rs` runs it again.
+    /// `quizzes/tests/suite/adapting_helps.rs` runs it again.
     ///
     /// # Panics
     /// Never: a test reads the file that is part of the program.
@@ -142,7 +144,7 @@ impl SimulationReport {
     }
 }
 
-/// The mean and half the width of its 95% interval.
+/// Returns the mean of `values` and the half-width of its 95% confidence interval.
 fn mean(values: &[f64]) -> (f64, f64) {
     let count = values.len() as f64;
     let mean = values.iter().sum::<f64>() / count;

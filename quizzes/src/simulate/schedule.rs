@@ -1,7 +1,7 @@
-//! Schedules that compete: what each would ask next, from the answers that it has seen.
+//! The review schedules that the simulation compares. Each chooses the next question from the answers so far.
 //!
-//! All get the same minutes a day, ask no question twice on a day that was right, and ask on when nothing is
-//! due, the earliest due first: no schedule wastes its time.
+//! All schedules get the same daily study time, and none repeats a question on the day that it was answered correctly.
+//! When nothing is due, they continue with the question that is due soonest, so no schedule leaves time unused.
 
 use kvorum::base::rng::Rng;
 
@@ -9,25 +9,26 @@ use crate::bank::Question;
 use crate::choose::{Chooser, QuestionPool};
 use crate::learner::Learner;
 
-/// A schedule by name.
+/// The available review schedules.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ScheduleKind {
-    /// What `kvorum quiz` does.
+    /// The schedule that `kvorum quiz` uses.
     Adaptive,
-    /// The same, but every miss comes back in the same session.
+    /// The adaptive schedule, except that every missed question is repeated in the same session.
     BringingBack,
-    /// Any question, with the same chance.
+    /// Picks questions uniformly at random.
     Random,
     /// SuperMemo 2 (Wozniak 1990), as Anki used it.
     Sm2,
-    /// Five boxes: a right answer moves a card one box on, a miss back to the first (Leitner 1972).
+    /// Five Leitner boxes (Leitner 1972). A correct answer moves a card to the next box, and a wrong one moves it back
+    /// to the first.
     Leitner,
-    /// After 1, 2, 4, 7 and 16 days, whatever was answered.
+    /// Fixed review intervals of 1, 2, 4, 7 and 16 days, regardless of the answers.
     Ladder,
 }
 
 impl ScheduleKind {
-    /// All of them.
+    /// All the schedules, with the adaptive one first.
     pub const ALL: [Self; 6] = [
         Self::Adaptive,
         Self::BringingBack,
@@ -37,7 +38,7 @@ impl ScheduleKind {
         Self::Ladder,
     ];
 
-    /// Its name in reports.
+    /// Returns the schedule's name for reports.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -51,23 +52,23 @@ impl ScheduleKind {
     }
 }
 
-/// Days between the answers, box by box.
+/// The review interval of each Leitner box, in days.
 const LEITNER_DAYS: [f64; 5] = [1.0, 2.0, 4.0, 8.0, 16.0];
-/// Days between the answers, step by step.
+/// The successive review intervals of the fixed schedule, in days.
 const LADDER_DAYS: [f64; 5] = [1.0, 2.0, 4.0, 7.0, 16.0];
 const SM2_EASE: f64 = 2.5;
 const SM2_EASE_MIN: f64 = 1.3;
 
-/// A schedule at work.
+/// The state of a schedule during a simulation.
 #[derive(Debug)]
 pub enum Schedule<'a> {
-    /// The quiz's own chooser.
+    /// An adaptive schedule, which uses the quiz's own `Chooser` over these questions.
     Adaptive(Box<Chooser<'a>>, Vec<&'a Question>),
-    /// Any other: cards, each with the day on which it is due.
+    /// A flashcard schedule, in which each question has a due day.
     Cards(Cards),
 }
 
-/// Cards with due days.
+/// The state of a flashcard schedule, with one card per question.
 #[derive(Debug)]
 pub struct Cards {
     kind: ScheduleKind,
@@ -78,18 +79,19 @@ pub struct Cards {
 
 #[derive(Clone, Debug)]
 struct Flashcard {
-    /// `None` before the first answer.
+    /// The day on which the card is next due, or `None` before its first answer.
     due: Option<f64>,
-    /// Answers in a row that were right: box, or step.
+    /// The number of consecutive correct answers, which selects the review interval. The fixed schedule counts every
+    /// answer.
     streak: usize,
     ease: f64,
     interval: f64,
-    /// The latest day on which it was asked, and whether it was right.
+    /// The latest day on which the card was asked, and whether the answer was correct.
     asked: Option<(u32, bool)>,
 }
 
 impl<'a> Schedule<'a> {
-    /// A schedule over `questions`, for an interview at `interview_ms`.
+    /// Creates a schedule over `questions` for an interview at the timestamp `interview_ms`.
     #[must_use]
     pub fn new(
         kind: ScheduleKind,
@@ -126,7 +128,7 @@ impl<'a> Schedule<'a> {
         })
     }
 
-    /// The place of the next question.
+    /// Returns the index of the next question to ask, or `None` if none is left for today.
     pub fn next(&mut self, now_ms: i64) -> Option<usize> {
         match self {
             Self::Adaptive(chooser, questions) => {
@@ -139,7 +141,7 @@ impl<'a> Schedule<'a> {
         }
     }
 
-    /// Takes in the answer to the question at `index`.
+    /// Updates the schedule with the answer to the question at `index`.
     pub fn answered(&mut self, index: usize, right: bool, now_ms: i64) {
         match self {
             Self::Adaptive(chooser, questions) => {
@@ -149,7 +151,7 @@ impl<'a> Schedule<'a> {
         }
     }
 
-    /// Goes on to the next day.
+    /// Advances the schedule to the next day.
     pub fn next_day(&mut self) {
         match self {
             Self::Adaptive(chooser, _) => chooser.next_day(),
@@ -161,7 +163,7 @@ impl<'a> Schedule<'a> {
 impl Cards {
     fn next(&mut self) -> Option<usize> {
         let today = self.today;
-        // A miss may come again on the same day, when nothing else is left.
+        // A missed card stays eligible on the same day, in case nothing else is left to ask.
         let open = |card: &Flashcard| card.asked.is_none_or(|(day, right)| day < today || !right);
         let left: Vec<usize> = (0..self.cards.len())
             .filter(|&index| open(&self.cards[index]))
@@ -205,8 +207,9 @@ impl Cards {
     }
 }
 
-/// SuperMemo 2: intervals of 1 and 6 days, then times the ease, which a miss lowers. A right answer counts as
-/// quality 4, a miss as 2: there are only two.
+/// Updates a card with SuperMemo 2 and returns its next interval in days. The intervals are 1 and 6 days, and then grow
+/// by the ease factor, which a wrong answer lowers. Answers here are only right or wrong, so they map to SM-2 qualities
+/// 4 and 2.
 fn sm2(card: &mut Flashcard, right: bool) -> f64 {
     let quality = if right { 4.0 } else { 2.0 };
     let missed: f64 = 5.0 - quality;

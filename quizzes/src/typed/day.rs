@@ -1,4 +1,4 @@
-//! Days: `2027-1-9`, `31.12.2026`, `Jan 5`, `5 January 2027`, `tomorrow`, `Friday`, `in 3 weeks`.
+//! Parses dates such as `2027-1-9`, `31.12.2026`, `Jan 5`, `5 January 2027`, `tomorrow`, `Friday` and `in 3 weeks`.
 
 use jiff::civil::{Date, Weekday};
 use jiff::tz::TimeZone;
@@ -9,20 +9,20 @@ use super::number::small_number;
 const MONTHS: &str =
     "january february march april may june july august september october november december";
 const WEEKDAYS: &str = "monday tuesday wednesday thursday friday saturday sunday";
-/// Letters that name a month or a weekday at least.
+/// The minimum length of an abbreviated month or weekday name.
 const LETTERS_MIN: usize = 3;
 
-/// Which day `at_ms`, milliseconds since 1970 UTC, is where this program runs.
+/// Returns the date in the system's time zone at `at_ms`, which is in milliseconds since the Unix epoch.
 #[must_use]
 pub fn today(at_ms: i64) -> Date {
     let moment = Timestamp::from_millisecond(at_ms).unwrap_or(Timestamp::UNIX_EPOCH);
     moment.to_zoned(TimeZone::system()).date()
 }
 
-/// The day that `text` names. Without a year it is the next such day, `today` included.
+/// Parses a date. A date without a year means its next occurrence, which may be `today`.
 ///
 /// # Errors
-/// What is wrong with it and how a day is written; for a form with two readings, both.
+/// Returns a message with example formats if the text isn't a valid date, or with both meanings if it is ambiguous.
 pub fn day(text: &str, today: Date) -> Result<Date, String> {
     let told = text.trim();
     let lower = told.to_lowercase();
@@ -69,17 +69,18 @@ pub fn day(text: &str, today: Date) -> Result<Date, String> {
     })
 }
 
-/// A date read, or what is wrong with it; nothing where it is no date at all.
+/// A parsed date or an error message. `None` means that the text doesn't match this date format.
 type DateReading = Option<Result<Date, String>>;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum DatePart {
-    /// With the number of its digits.
+    /// A number and its digit count.
     Number(i16, usize),
     Month(i16),
 }
 
-/// The numbers and the month of a date; empty where something else stands there. A weekday says nothing more.
+/// Splits a date into numbers and month names, ignoring any weekday. Returns an empty list if the text contains
+/// anything else.
 fn parts(words: &[&str]) -> Vec<DatePart> {
     let words = words.iter().filter(|word| weekday(word).is_none());
     let pieces = words.flat_map(|word| word.split(['-', '/', '.']));
@@ -98,7 +99,7 @@ fn parts(words: &[&str]) -> Vec<DatePart> {
     read.collect::<Option<Vec<_>>>().unwrap_or_default()
 }
 
-/// Which of `names` begins with `word`.
+/// Returns the index of the first of the space-separated `names` that `word` abbreviates.
 fn named(word: &str, names: &str) -> Option<usize> {
     let is_it = |name: &str| name.starts_with(word) || word == "sept" && name == "september";
     names
@@ -110,7 +111,7 @@ fn weekday(word: &str) -> Option<Weekday> {
     Weekday::from_monday_zero_offset(i8::try_from(named(word, WEEKDAYS)?).ok()?).ok()
 }
 
-/// `tomorrow`, `in 3 weeks`, `friday`.
+/// Parses a date relative to today, such as `tomorrow`, `in 3 weeks` or `friday`.
 fn relative(words: &[&str], today: Date) -> DateReading {
     let after = |span: Span| today.checked_add(span).map_err(|error| error.to_string());
     Some(match words {
@@ -135,7 +136,7 @@ fn relative(words: &[&str], today: Date) -> DateReading {
                     .map(i64::from)
                     .or_else(|| word.parse().ok())?,
             };
-            // Longer than any plan, and short enough for every unit.
+            // This limit exceeds any study plan, and keeps the span within the date library's range.
             let count = count.clamp(0, 10_000);
             match *unit {
                 "day" | "days" => after(count.days()),
@@ -149,12 +150,12 @@ fn relative(words: &[&str], today: Date) -> DateReading {
     })
 }
 
-/// The first such weekday after `today`.
+/// Returns the first date after `today` that falls on `weekday`.
 fn next(today: Date, weekday: Weekday) -> Date {
     today.nth_weekday(1, weekday).unwrap_or(today)
 }
 
-/// The date of this year that was given, or the next one where none was.
+/// Builds a date in the given `year`. If `year` is empty, uses the next occurrence of that month and day.
 fn given_or_next(year: &[DatePart], month: i16, date: i16, today: Date) -> DateReading {
     match year {
         [] => {
@@ -171,7 +172,8 @@ fn given_or_next(year: &[DatePart], month: i16, date: i16, today: Date) -> DateR
     }
 }
 
-/// `01/02/2027`: the first is the day in most of the world, the month in the United States.
+/// Parses a date such as `01/02/2027`, which starts with the month in the US and with the day in most other countries.
+/// Returns an error if both orders give valid but different dates.
 fn day_or_month_first(
     told: &str,
     first: i16,

@@ -1,8 +1,8 @@
-//! What people type: numbers, sizes, shares, times and days. Every command, question and page reads them here,
-//! so that one form means the same everywhere.
+//! Parses the numbers, sizes, fractions, durations and dates that people type. All commands, questions and web pages
+//! use these parsers, so the same input means the same thing everywhere.
 //!
-//! A form with two meanings is refused, and the error names both. Scripts have stricter values of their own,
-//! which the engine reads.
+//! Ambiguous input is rejected with an error that gives both meanings. Scenario scripts use the engine's stricter
+//! parsers instead.
 
 #[cfg(feature = "record")]
 mod day;

@@ -1,19 +1,19 @@
-//! Numerals: `6,900`, `83.3`, `83,3`, `200 000 000`, `1e6`, and what is computed from them.
+//! Parses numerals such as `6,900`, `83.3`, `83,3`, `200 000 000` and `1e6`, and simple arithmetic on them.
 
 use std::collections::BTreeMap;
 
 use crate::formula;
 
-/// Signs that may stand between groups of three digits, besides the comma and the point.
+/// The accepted thousands separators other than the comma and the period.
 const SPACERS: [char; 6] = ['_', '\'', '’', ' ', '\u{a0}', '\u{202f}'];
 
-/// Small numbers that are also said as words, from 0.
+/// The number words that are accepted, indexed by their value.
 const WORDS: [&str; 13] = [
     "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten",
     "eleven", "twelve",
 ];
 
-/// The number that this word says.
+/// Parses a number word from "zero" to "twelve", ignoring case.
 pub(crate) fn small_number(word: &str) -> Option<u8> {
     let at = WORDS
         .iter()
@@ -21,8 +21,8 @@ pub(crate) fn small_number(word: &str) -> Option<u8> {
     u8::try_from(at).ok()
 }
 
-/// The numeral that `text` begins with, and what stands after it. A comma or a point before one group of three
-/// digits is read as in English: `6,900` is six thousand nine hundred, `6.900` less than seven.
+/// Parses the numeral at the start of `text`, and returns it with the remaining text. A single comma or period before
+/// three digits follows the English convention, so `6,900` is 6900 and `6.900` is 6.9.
 pub(crate) fn numeral(text: &str) -> Option<(f64, &str)> {
     let (sign, unsigned) = match text.strip_prefix(['-', '\u{2212}']) {
         Some(rest) => (-1.0, rest),
@@ -34,7 +34,7 @@ pub(crate) fn numeral(text: &str) -> Option<(f64, &str)> {
     Some((sign * value, rest))
 }
 
-/// How far the digits go, with the signs between them.
+/// Returns the length in bytes of the leading digits of `text`, including any separators between them.
 fn body_length(text: &str) -> usize {
     let digits =
         |text: &str| text.len() - text.trim_start_matches(|c: char| c.is_ascii_digit()).len();
@@ -57,7 +57,7 @@ fn body_length(text: &str) -> usize {
     }
 }
 
-/// `e6` as it stands after digits, and the rest.
+/// Splits a leading exponent such as `e6` from the rest of `text`. The first part is empty if there is no exponent.
 fn exponent(text: &str) -> (&str, &str) {
     let digits = text
         .strip_prefix(['e', 'E'])
@@ -70,7 +70,8 @@ fn exponent(text: &str) -> (&str, &str) {
     text.split_at(text.len() - after.len())
 }
 
-/// Digits with at most a point among them.
+/// Removes the thousands separators from a numeral and normalizes its decimal separator to a period. Returns `None` if
+/// the separators are inconsistent.
 fn plain(body: &str) -> Option<String> {
     let body: String = body.chars().filter(|c| !SPACERS.contains(c)).collect();
     let marks: Vec<char> = body.chars().filter(|c| !c.is_ascii_digit()).collect();
@@ -97,8 +98,8 @@ fn plain(body: &str) -> Option<String> {
     text.contains(|c: char| c.is_ascii_digit()).then_some(text)
 }
 
-/// The value of what is computed: `5/6`, `20 million * 5 / 86,400`, `2x10^6`. `factor` reads the ending of a
-/// numeral, such as that of a million.
+/// Evaluates arithmetic such as `5/6`, `20 million * 5 / 86,400` or `2x10^6`. `factor` parses a multiplier after a
+/// numeral, such as `million`.
 pub(super) fn arithmetic(text: &str, factor: impl Fn(&str) -> Option<(f64, &str)>) -> Option<f64> {
     let mut formula = String::new();
     let mut rest = text.trim();

@@ -1,14 +1,14 @@
-//! Numbers with their units: `2KB`, `1.5 TB`, `20%`, `200m`, `6.9k writes/s`, `90 min`.
+//! Parses numbers with units, such as `2KB`, `1.5 TB`, `20%`, `200m`, `6.9k writes/s` and `90 min`.
 
 use super::number::{arithmetic, numeral, small_number};
 
-/// What people say around a number and mean nothing by.
+/// Filler phrases that are ignored before a number, separated by `|`. `AFTER` lists those ignored after it.
 const BEFORE: &str = "~|\u{2248}|=|it prints|it will print|it returns|it is|it's|it takes|that is|that's|i think|i guess|\
                       i say|the answer is|answer:|about|approximately|approx.|approx|around|roughly|circa|ca.|nearly|\
                       almost";
 const AFTER: [&str; 4] = ["or so", ".", "!", "?"];
 
-/// The words and letters for each power of a thousand, from the first. A single letter is enough after a count.
+/// The words and one-letter suffixes for each power of 1,000, starting with 1,000 itself.
 const THOUSANDS: [&str; 5] = [
     "k thousand grand",
     "m million millions mio mn mil",
@@ -17,7 +17,7 @@ const THOUSANDS: [&str; 5] = [
     "p",
 ];
 
-/// Units of time, in seconds.
+/// The names of each time unit, with its length in seconds.
 const TIMES: [(&str, f64); 8] = [
     ("ns", 1e-9),
     ("us \u{b5}s \u{3bc}s microsecond", 1e-6),
@@ -29,22 +29,22 @@ const TIMES: [(&str, f64); 8] = [
     ("w wk week", 604_800.0),
 ];
 
-/// The letters of the powers of a thousand before a `B`.
+/// The prefixes of byte units, in order of increasing powers of 1,000.
 const POWERS: &str = "kMGTP";
 
 const BITS_PER_BYTE: f64 = 8.0;
 
-/// An amount of bytes, and whether it is told in powers of 1,000 or of 1,024.
+/// A size in bytes, which remembers whether it was written in decimal or binary units.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Size {
-    /// How many.
+    /// The number of bytes.
     pub bytes: f64,
-    /// 1,000 or 1,024.
+    /// The base of the units: 1,000 for `kB` and `MB`, or 1,024 for `KiB` and `MiB`.
     pub base: f64,
 }
 
 impl Size {
-    /// A share of it, in the largest unit that leaves a digit before the point.
+    /// Formats the fraction `share` of this size, in the largest unit that gives a value of at least 1.
     #[must_use]
     pub fn share(self, share: f64) -> String {
         let mut amount = self.bytes * share;
@@ -66,10 +66,10 @@ impl Size {
     }
 }
 
-/// A plain number: `6,900`, `6.9k`, `200m`, `1e6`, `2 million`, `3x`.
+/// Parses a number without a unit, such as `6,900`, `6.9k`, `200m`, `1e6`, `2 million` or `3x`.
 ///
 /// # Errors
-/// Says how such a number is written.
+/// Returns a message with examples of valid numbers.
 pub fn count(text: &str) -> Result<f64, String> {
     read(text, |rest| match rest {
         "" | "x" | "times" => Some(1.0),
@@ -85,10 +85,11 @@ pub fn count(text: &str) -> Result<f64, String> {
     })
 }
 
-/// A part of a whole, 0 to 1: `20%`, `0.2`, `1/5`, `20 percent`.
+/// Parses a fraction from 0 to 1, such as `20%`, `0.2`, `1/5` or `20 percent`.
 ///
 /// # Errors
-/// Says how a share is written; for `20`, which may be meant as either, names both readings.
+/// Returns a message with examples of valid fractions. For a bare number such as `20`, it suggests both `20%` and
+/// `0.2`.
 pub fn share(text: &str) -> Result<f64, String> {
     let told = text.trim();
     let value = read(text, |rest| match rest {
@@ -105,10 +106,10 @@ pub fn share(text: &str) -> Result<f64, String> {
     }
 }
 
-/// Bytes: `2KB`, `1.5 TB`, `100GiB`, `200m`, `4096`, `2,000 bytes`.
+/// Parses a size such as `2KB`, `1.5 TB`, `100GiB`, `200m`, `4096` or `2,000 bytes`.
 ///
 /// # Errors
-/// Says how a size is written.
+/// Returns a message with examples of valid sizes.
 pub fn size(text: &str) -> Result<Size, String> {
     let plain = unhedged(text);
     let refused = || {
@@ -165,7 +166,7 @@ pub fn is_bit_rate(text: &str) -> bool {
 enum DataUnit {
     Bytes,
     Bits,
-    /// The whole unit is in lowercase or in uppercase, so the case of its `b` says nothing.
+    /// The unit is all lowercase or all uppercase, so the case of its `b` doesn't distinguish bits from bytes.
     Ambiguous,
 }
 
@@ -200,10 +201,10 @@ fn data_rate(text: &str) -> (String, DataUnit) {
     (amount, data_unit)
 }
 
-/// A time in seconds: `90 min`, `1h 30m`, `250ms`, `3 days`.
+/// Parses a duration such as `90 min`, `1h 30m`, `250ms` or `3 days`, and returns it in seconds.
 ///
 /// # Errors
-/// Says how a time is written.
+/// Returns a message with examples of valid durations.
 pub fn seconds(text: &str) -> Result<f64, String> {
     let refused = || {
         format!(
@@ -229,11 +230,12 @@ pub fn seconds(text: &str) -> Result<f64, String> {
     }
 }
 
-/// A number of `unit`: as it is, in words, or in another unit of the same kind, as `90 min` for hours. A
-/// quotient below one is a share where the unit is per cent.
+/// Parses a quantity and returns it in `unit`. The text may be a bare number, a number word, or a value in a compatible
+/// unit, such as `90 min` when `unit` is hours. If `unit` is `%`, a fraction such as `1/2` is converted to a
+/// percentage.
 ///
 /// # Errors
-/// Says that it is no number, or that its unit is another one.
+/// Returns a message if the text isn't a number or has an incompatible unit.
 pub fn in_unit(text: &str, unit: &str) -> Result<f64, String> {
     let plain = unhedged(text);
     if unit == "%"
@@ -266,24 +268,25 @@ pub fn in_unit(text: &str, unit: &str) -> Result<f64, String> {
     })
 }
 
-/// Whether something stands after the number, or it is a quotient: then the learner has said what it counts.
+/// Returns whether `text` is more than a bare number, for example because it has a unit or is a fraction.
 pub(crate) fn has_unit(text: &str) -> bool {
     !matches!(numeral(unhedged(text)), Some((_, "")))
 }
 
-/// Whether two units are the same in other words: `percent` and `%`, `writes per second` and `writes/s`.
+/// Returns whether two unit names are equivalent, such as `percent` and `%`, or `writes per second` and `writes/s`.
 pub(crate) fn same_unit(one: &str, other: &str) -> bool {
     unit(one) == unit(other)
 }
 
-/// A number, or what is computed from numbers, times the factor of what stands after it.
+/// Parses a number or an arithmetic expression, and multiplies it by the value that `factor` returns for the unit after
+/// it.
 fn read(text: &str, factor: impl Fn(&str) -> Option<f64>) -> Option<f64> {
     let plain = unhedged(text);
     if let Some(word) = small_number(plain) {
         return Some(f64::from(word));
     }
     let simple = numeral(plain).and_then(|(number, rest)| Some(number * factor(rest.trim())?));
-    // The unit of a computed number stands after all of it.
+    // In an arithmetic expression, the unit follows the whole expression.
     let computed = || {
         let end = plain.rfind(|c: char| c.is_ascii_digit() || c == ')')? + 1;
         let (formula, after) = plain.split_at(end);
@@ -292,12 +295,12 @@ fn read(text: &str, factor: impl Fn(&str) -> Option<f64>) -> Option<f64> {
     simple.or_else(computed).filter(|value| value.is_finite())
 }
 
-/// What one of `rest` is in `wanted`.
+/// Returns the factor that converts the typed unit `rest` to the unit `wanted`, or `None` if they are incompatible.
 fn factor(rest: &str, wanted: &str) -> Option<f64> {
     let (told, wanted) = (unit(rest), unit(wanted));
     let (told_plain, told_rate) = without_rate(&told);
     let (wanted_plain, wanted_rate) = without_rate(&wanted);
-    // Who leaves out "a second" or the thing counted has said nothing else.
+    // The learner may omit "per second" or the name of the thing being counted.
     let fits = |told: &str| told.is_empty() || told == wanted || told == wanted_plain;
     if fits(&told) || (told_rate && wanted_rate && told_plain.is_empty()) {
         return Some(1.0);
@@ -315,7 +318,7 @@ fn factor(rest: &str, wanted: &str) -> Option<f64> {
         return None;
     }
     if wanted.is_empty() && thousands(&told_plain).is_none_or(|(_, rest)| !rest.is_empty()) {
-        // A count of things may name them; where they are times or sizes, it is no count.
+        // A plain count may be followed by a noun, such as "nodes", but not by a unit of time or size.
         let is_thing = told.chars().all(|c| c.is_alphabetic() || c == ' ') && time(&told).is_none();
         return (is_thing && bytes_of(&told).is_none()).then_some(1.0);
     }
@@ -323,7 +326,7 @@ fn factor(rest: &str, wanted: &str) -> Option<f64> {
     (thing.is_empty() || thing == wanted_plain).then_some(factor)
 }
 
-/// The power of a thousand that `text` begins with, and the rest.
+/// Parses a leading multiplier such as `k` or `million`, and returns its value with the remaining text.
 fn thousands(text: &str) -> Option<(f64, &str)> {
     let end = text
         .find(|c: char| !c.is_alphabetic())
@@ -338,7 +341,7 @@ fn is_among(names: &str, name: &str) -> bool {
     names.split(' ').any(|known| known == name)
 }
 
-/// Bytes of one `KB`, `gib`, `m` or `byte`.
+/// Returns the number of bytes in a unit such as `KB`, `gib`, `m` or `byte`.
 fn bytes_of(name: &str) -> Option<f64> {
     let name = name.trim().to_lowercase();
     let long = ["kilo", "mega", "giga", "tera", "peta"]
@@ -366,7 +369,7 @@ fn bytes_of(name: &str) -> Option<f64> {
     }
 }
 
-/// Seconds of one `min` or `hours`.
+/// Returns the number of seconds in a unit such as `min` or `hours`.
 fn time(name: &str) -> Option<f64> {
     let name = name.trim().to_lowercase();
     let one = |name: &str| {
@@ -378,7 +381,7 @@ fn time(name: &str) -> Option<f64> {
     one(&name).or_else(|| one(name.strip_suffix('s').filter(|one| one.len() > 1)?))
 }
 
-/// A unit in one spelling: lower case, `/s` for every "per second", `%`, and one thing for many.
+/// Normalizes a unit name to lowercase and singular, with `/s` for "per second" and `%` for "percent".
 fn unit(text: &str) -> String {
     let mut text = text.trim().to_lowercase();
     for (long, short) in [
@@ -409,7 +412,7 @@ fn without_rate(unit: &str) -> (String, bool) {
     }
 }
 
-/// The text without what is only said around a number.
+/// Strips filler phrases such as "about" and "or so" from both ends of `text`.
 fn unhedged(text: &str) -> &str {
     let mut plain = text.trim();
     loop {

@@ -197,7 +197,7 @@ impl Ring {
     /// | Weights of 1 to 4, three zones | 4% | 5% |
     /// | Weights of 1 to 4, one zone, 8 or more nodes | 3% | 5% |
     ///
-    /// `engine/tests/ring_allocation.rs` measures this with three seeds and checks that it stays below 10%. A node's
+    /// `engine/tests/suite/ring_allocation.rs` measures this with three seeds and checks that it stays below 10%. A node's
     /// fair share is proportional to its weight, within the constraints of [`fair_shares`](Self::fair_shares). A single
     /// zone with four to seven nodes of mixed weights leaves the allocator few choices, so it may deviate more. To
     /// measure how long a join takes, run `cargo bench -p kvorum --bench ring`.

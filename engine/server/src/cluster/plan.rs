@@ -1,10 +1,14 @@
 //! Parses and validates a live cluster's settings, which are given as pairs such as `nodes=3`.
+//!
+//! [`LIVE_SETTINGS`] is generated from `engine/sim/src/blocking/settings.rs` by
+//! `BLESS=1 cargo test --release -p kvorum --test suite generated_settings`.
 
 use core::fmt;
 use core::time::Duration;
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
+use kvorum::base::cold::ColdCollect;
 use kvorum::base::time::Pretty;
 use kvorum::blocking::{ClusterConfig, Conflict};
 use kvorum::node::Level;
@@ -16,8 +20,8 @@ use crate::limits::{PROCESSES_MAX, TIMEOUT_MAX};
 /// The settings of the scenario language that a live cluster also accepts.
 #[rustfmt::skip]
 pub const LIVE_SETTINGS: [&str; 15] = [
-    "replication", "read", "write", "timeout", "sloppy", "readrepair", "hedge", "hints", "hintwindow", "hintrate",
-    "repair", "repairrate", "purgeevery", "grace", "gossip",
+    "replication", "read", "write", "timeout", "sloppy", "readrepair", "hedge", "hints", "hintwindow",
+    "hintrate", "repair", "repairrate", "purgeevery", "grace", "gossip",
 ];
 /// The settings that can't change after the first start, because the stored data depends on them.
 const FOUNDING: [&str; 5] = ["format", "id", "nodes", "replication", "table"];
@@ -90,7 +94,7 @@ impl LivePlan {
         Self::of(
             words
                 .map(|(name, value)| (name.into(), value.into()))
-                .collect(),
+                .cold_map(),
         )
     }
 

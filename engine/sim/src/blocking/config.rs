@@ -27,9 +27,9 @@ pub enum PlacementKind {
     Partitions,
     /// 16,384 hash slots, with hash tags.
     Slots,
-    /// Rendezvous hashing, also called highest random weight (HRW) hashing.
+    /// The hash of the key, modulo the number of nodes.
     Modulo,
-    /// Highest random weight.
+    /// Rendezvous hashing, also called highest random weight (HRW) hashing.
     Rendezvous,
     /// Jump consistent hash.
     Jump,

@@ -1,7 +1,7 @@
 //! Measures the network load and detection time of the failure detectors.
 //!
-//! The tables use the default settings (a period of 1 s) and come from this command: `cargo test --release -p kvorum
-//! --lib membership -- --nocapture`. The cluster has 50 nodes unless a row lists other sizes.
+//! The tables use the default settings (a period of 1 s) and come from this command: `cargo test --release -p
+//! kvorum-node --lib membership -- --nocapture`. The cluster has 50 nodes unless a row lists other sizes.
 //!
 //! | Measurement | SWIM | Phi accrual |
 //! |---|---|---|
@@ -228,8 +228,8 @@ fn the_messages_of_phi_are_as_many_but_carry_the_whole_cluster() {
     }
 }
 
-/// Measures the real time spent per message. Run it manually with `cargo test --release -p kvorum --lib membership --
-/// --ignored --nocapture`.
+/// Measures the real time spent per message. Run it manually with `cargo test --release -p kvorum-node --lib
+/// membership -- --ignored --nocapture`.
 #[test]
 #[ignore = "a figure, not a rule"]
 #[expect(clippy::disallowed_methods, reason = "it measures real time")]

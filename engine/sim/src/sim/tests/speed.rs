@@ -1,5 +1,5 @@
-//! A throughput benchmark for the simulator. Run it with `cargo test --release -p kvorum --lib sim::tests::speed --
-//! --ignored --nocapture`.
+//! A throughput benchmark for the simulator. Run it with `cargo test --release -p kvorum-sim --lib sim::tests::speed
+//! -- --ignored --nocapture`.
 
 use std::collections::{BTreeMap, VecDeque};
 

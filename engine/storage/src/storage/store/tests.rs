@@ -1,5 +1,5 @@
 //! Tests that compaction reclaims the space of deleted and expired values. The public behavior of the store is tested
-//! in `engine/tests/store_*`.
+//! in `engine/tests/suite/store_*`.
 
 use core::ops::Bound;
 use std::collections::BTreeMap;
