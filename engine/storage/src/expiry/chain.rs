@@ -96,7 +96,7 @@ impl<T: Copy + Default> Chain<T> {
     #[inline]
     pub(super) fn push(&mut self, list: &mut List, slot: Slot) {
         let node = &mut self.nodes[slot as usize];
-        assert_eq!(node.newer, UNLINKED, "slot {slot} stands in a list");
+        assert_eq!(node.newer, UNLINKED, "slot {slot} is already in a list");
         node.newer = NONE;
         node.older = list.newest;
         match list.newest {
@@ -112,7 +112,7 @@ impl<T: Copy + Default> Chain<T> {
     pub(super) fn unlink(&mut self, list: &mut List, slot: Slot) {
         let node = &mut self.nodes[slot as usize];
         let (newer, older) = (node.newer, node.older);
-        assert_ne!(newer, UNLINKED, "slot {slot} stands in no list");
+        assert_ne!(newer, UNLINKED, "slot {slot} is not in a list");
         node.newer = UNLINKED;
         node.older = UNLINKED;
         match newer {

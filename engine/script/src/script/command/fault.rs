@@ -69,7 +69,7 @@ pub(super) fn fault(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
             let (node, fault) = (words.node()?, disk(words)?);
             done(move |cluster| cluster.disk(node, fault))
         }
-        other => unreachable!("'{other}' stands in the table of verbs"),
+        other => unreachable!("'{other}' is in the table of verbs, but has no parser"),
     })
 }
 

@@ -57,7 +57,7 @@ pub(super) fn topology_change(words: &mut LineWords<'_>) -> Parsed<TopologyChang
                 })
             }
             "cancel" => Box::new(|_| Ok(TopologyChange::Cancel)),
-            other => unreachable!("'{other}' stands in the table of verbs"),
+            other => unreachable!("'{other}' is in the table of verbs, but has no parser"),
         },
         via: words.via()?,
         timeout: words.setting("timeout", duration)?,

@@ -144,7 +144,7 @@ fn single(key: Vec<u8>, words: &mut LineWords<'_>) -> Parsed<Action> {
         },
         "incr" if !words.goes_on() => Change::Add(1),
         "incr" => Change::Add(words.read("a whole number", count::<i64>)?),
-        other => unreachable!("'{other}' stands in the table of verbs"),
+        other => unreachable!("'{other}' is in the table of verbs, but has no parser"),
     };
     Ok(Action::Update(key, change))
 }

@@ -51,7 +51,7 @@ pub(super) fn show(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
         "stats" => text(|cluster| Ok(stats(cluster))),
         "faults" => text(|cluster| Ok(faults(cluster))),
         "tree" => text(tree),
-        other => unreachable!("'{other}' stands in the table of verbs"),
+        other => unreachable!("'{other}' is in the table of verbs, but has no parser"),
     })
 }
 

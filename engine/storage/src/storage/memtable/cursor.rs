@@ -85,7 +85,7 @@ impl EntryCursor for MemtableCursor {
 
     #[inline]
     fn next(&mut self) -> Result<()> {
-        assert!(self.version != 0, "it stands on an entry");
+        assert!(self.version != 0, "the cursor must be on an entry");
         let records = &self.table.records;
         self.version = records.older(self.version);
         if self.version == 0 {
@@ -97,7 +97,7 @@ impl EntryCursor for MemtableCursor {
 
     #[inline]
     fn prev(&mut self) -> Result<()> {
-        assert!(self.version != 0, "it stands on an entry");
+        assert!(self.version != 0, "the cursor must be on an entry");
         let records = &self.table.records;
         self.version = records.newer(self.walk.record(), self.version);
         if self.version == 0 {

@@ -42,6 +42,10 @@ const QUERY_TIMEOUT: Duration = Duration::from_millis(20);
 const READ_AT_ONCE: usize = 16;
 
 /// What a read does next, given the replies so far.
+#[expect(
+    clippy::large_enum_variant,
+    reason = "it is returned and matched at once, so a box would only add an allocation"
+)]
 enum ReadProgress {
     Wait,
     /// Ask this node, which isn't an acceptor, whether it has abandoned a proposal.
