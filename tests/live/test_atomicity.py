@@ -221,13 +221,17 @@ def test_watching_a_missing_key_is_invisible_to_other_clients(cluster: Served) -
 
 
 def test_watch_detects_only_the_expiration_of_a_watched_key(cluster: Served) -> None:
-    first, second, neighbor = (cluster.node(1) for _ in range(3))
-    assert (first("set {user}name kept"), first("set {user}quota 5 px 2000")) == ("+OK", "+OK")
-    assert {first("watch {user}quota"), second("watch {user}name"), second("watch {user}quota")} == {"+OK"}
-    assert neighbor("watch {user}name") == "+OK"
-    eventually(lambda: first("exists {user}quota") == ":0")
-    commands = [["multi"], ["get", "{user}name"], ["exec"]]
-    assert [node.pipeline(commands)[-1] for node in (first, second, neighbor)] == ["_*", "_*", ["*", "$kept"]]
+    # Each client has its own hash tag, because the first command that finds a key expired writes its removal.
+    watched = {"{a}": ["quota"], "{b}": ["name", "quota"], "{c}": ["name"]}
+    clients = {tag: cluster.node(1) for tag in watched}
+    for tag, client in clients.items():
+        assert (client(f"set {tag}name kept"), client(f"set {tag}quota 5 px 2000")) == ("+OK", "+OK")
+        assert {client(f"watch {tag}{key}") for key in watched[tag]} == {"+OK"}
+    timer = cluster.node(1)
+    timer("set timer 1 px 2000")
+    eventually(lambda: timer("exists timer") == ":0")
+    replies = [client.pipeline([["multi"], ["get", f"{tag}name"], ["exec"]])[-1] for tag, client in clients.items()]
+    assert replies == ["_*", "_*", ["*", "$kept"]]
 
 
 def test_renaming_a_key_as_it_expires_never_destroys_a_later_write(cluster: Served) -> None:
