@@ -84,14 +84,18 @@ impl Rehearsal<'_> {
         } else {
             WantedAnswer::Conflict
         };
-        let again = self.do_one(take, Client::Far, want)?;
-        if is_success(&again) {
-            return Ok(match fenced && again != told {
-                true => format!(
-                    "Client {second} has fencing token {again}, so the resource rejects client {first}'s token {told}."
-                ),
-                false => both(),
-            });
+        // A rejected attempt writes to the replicas too, which can push the first client's write to disk. So half of the
+        // seeds make no attempt until the fault has ended.
+        if lease || self.cluster().config().seed % 2 == 1 {
+            let again = self.do_one(take, Client::Far, want)?;
+            if is_success(&again) {
+                return Ok(match fenced && again != told {
+                    true => format!(
+                        "Client {second} has fencing token {again}, so the resource rejects client {first}'s token {told}."
+                    ),
+                    false => both(),
+                });
+            }
         }
         // A lease eventually expires. Anything acquired without a lease must still be held after the fault ends.
         if !lease {
