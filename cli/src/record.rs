@@ -41,7 +41,7 @@ pub fn reconcile(
 }
 
 /// Opens the progress database, creating it if necessary. A damaged database is moved aside unchanged, and its readable
-/// answers are copied into a new one. The user is told about a recovery, and about creating a file named by `db`.
+/// answers are copied into a new one. It prints a note after a recovery, or if it creates the file that `db` names.
 ///
 /// # Errors
 /// Returns [`Stop::Environment`] if the file is locked, comes from a newer release, or isn't a progress database.

@@ -203,7 +203,8 @@ impl TortureRun {
         }
     }
 
-    /// A `GET` or a `SET`, written down as one of a plain register: clients are told no versions. True where it succeeds.
+    /// Sends a `GET` or a `SET` and returns whether it succeeded. The history records it without a version, because
+    /// Redis clients never see versions.
     fn recorded(
         &self,
         client: u32,
