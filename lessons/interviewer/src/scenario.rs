@@ -7,9 +7,9 @@ use serde::Deserialize;
 
 use super::fault::InterviewFault;
 
-/// The scenario ids, in the order in which they are offered.
+/// The scenario ids, in the order in which they are offered. The first is the default.
 const IDS: &[&str] = &[
-    "cart", "session", "locks", "likes", "flags", "limiter", "chat", "payments",
+    "kv", "cache", "cart", "session", "locks", "likes", "flags", "limiter", "chat", "payments",
 ];
 
 macro_rules! texts {
@@ -20,6 +20,7 @@ macro_rules! texts {
 
 /// The path and contents of every embedded scenario, design and fault file.
 const TEXTS: &[(&str, &str)] = texts![
+    "cache/scenario.toml",
     "cart/burn.kv",
     "cart/designs/alone.toml",
     "cart/designs/latest.toml",
@@ -49,6 +50,7 @@ const TEXTS: &[(&str, &str)] = texts![
     "flags/designs/quorum.toml",
     "flags/designs/three.toml",
     "flags/scenario.toml",
+    "kv/scenario.toml",
     "likes/designs/counter.toml",
     "likes/designs/exact.toml",
     "likes/designs/hot.toml",
@@ -121,6 +123,7 @@ pub struct Scenario {
     /// The deep dive questions for each seniority level.
     pub probes: Probes,
     /// Sample designs, both correct and flawed.
+    #[serde(default)]
     pub designs: Vec<Sample>,
     /// The names of the faults to inject, which can be shared or defined in this scenario's folder.
     #[serde(rename = "faults")]
