@@ -249,6 +249,8 @@ interface PlayerParts {
 }
 
 interface Kvorum extends PlayerParts {
+  /** Loads scripts and style sheets once each. The scripts run in order. */
+  load(...paths: string[]): Promise<void>;
   live: boolean;
   plain: boolean;
   hasEngine: boolean;

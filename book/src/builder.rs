@@ -72,6 +72,11 @@ fn render(
     book.build().map_err(BookError::from_mdbook)?;
     let mut files = Files::new();
     gather(&book.config.build.build_dir, "", &mut files)?;
+    let apps = sources.book().join("apps");
+    if apps.is_dir() {
+        gather(&apps, "apps/", &mut files)?;
+        files.retain(|path, _| !path.ends_with(".d.ts"));
+    }
     // If the output directory is inside the book's source directory, don't copy the old output into the new site.
     let texts = std::path::absolute(book.source_dir()).unwrap_or_default();
     if let Ok(inside) = out_dir.strip_prefix(texts) {

@@ -32,12 +32,16 @@ const SCRIPTS: [&str; 16] = [
     "player/sandbox.js",
 ];
 
-/// Wraps the engine in a JavaScript file, because a page opened from disk can load scripts but can't read other local
-/// files.
 pub(crate) fn engine_script() -> String {
+    module_script("engine", ENGINE)
+}
+
+/// Wraps a WebAssembly module in a JavaScript file, because a page opened from disk can load scripts but can't read
+/// other local files.
+pub(crate) fn module_script(name: &str, gzipped: &[u8]) -> String {
     format!(
-        "kvorum.files.engine = \"{}\";\n",
-        BASE64_STANDARD.encode(ENGINE)
+        "kvorum.files.{name} = \"{}\";\n",
+        BASE64_STANDARD.encode(gzipped)
     )
 }
 

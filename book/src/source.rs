@@ -15,100 +15,11 @@ pub enum BookSource {
 }
 
 macro_rules! embedded {
-    ($($path:literal),* $(,)?) => { &[$(($path, include_str!(concat!("../", $path)))),*] };
+    ($($path:literal),* $(,)?) => { &[$(($path, include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/", $path)))),*] };
 }
 
 /// The path and contents of each file in `book/` that is needed to build the site.
-const FILES: &[(&str, &str)] = embedded![
-    "book.toml",
-    "predictions.toml",
-    "text/01-cheatsheet.md",
-    "text/01-single-node.md",
-    "text/02-cheatsheet.md",
-    "text/02-consistent-hashing.md",
-    "text/03-cheatsheet.md",
-    "text/03-replication.md",
-    "text/04-cheatsheet.md",
-    "text/04-consistency.md",
-    "text/05-cheatsheet.md",
-    "text/05-lsm-tree.md",
-    "text/06-cheatsheet.md",
-    "text/06-gossip.md",
-    "text/07-cheatsheet.md",
-    "text/07-conflicts.md",
-    "text/08-anti-entropy.md",
-    "text/08-cheatsheet.md",
-    "text/09-cheatsheet.md",
-    "text/09-expiry.md",
-    "text/10-cheatsheet.md",
-    "text/10-mock-interview.md",
-    "text/SUMMARY.md",
-    "text/architectures.md",
-    "text/cheatsheet.md",
-    "text/corrections.md",
-    "text/dynamodb.md",
-    "text/elsewhere.md",
-    "text/engine.md",
-    "text/five-minutes.md",
-    "text/glossary.md",
-    "text/interview.md",
-    "text/introduction.md",
-    "text/language.md",
-    "text/latency.md",
-    "text/live.md",
-    "text/next.md",
-    "text/plain.js",
-    "text/play.md",
-    "text/quiz.md",
-    "text/ring.md",
-    "text/tree.md",
-    "theme/diagrams.css",
-    "theme/diagrams.js",
-    "theme/draft.js",
-    "theme/engine.js",
-    "theme/exercises.css",
-    "theme/exercises.js",
-    "theme/fit.js",
-    "theme/install.js",
-    "theme/interview.css",
-    "theme/interview.js",
-    "theme/kvorum.css",
-    "theme/labs.js",
-    "theme/ledger.js",
-    "theme/page.js",
-    "theme/player/bench.js",
-    "theme/player/diagram.js",
-    "theme/player/film.js",
-    "theme/player/fork.js",
-    "theme/player/inspector.js",
-    "theme/player/knobs.js",
-    "theme/player/logs.js",
-    "theme/player/player.css",
-    "theme/player/player.js",
-    "theme/player/replicas.js",
-    "theme/player/sandbox.js",
-    "theme/player/screen.js",
-    "theme/player/stage.js",
-    "theme/player/track.js",
-    "theme/player/words.js",
-    "theme/playground.js",
-    "theme/polls.js",
-    "theme/predictions.js",
-    "theme/questions.js",
-    "theme/sheet.js",
-    "theme/shell.js",
-    "theme/site/alone.css",
-    "theme/site/icon.svg",
-    "theme/site/manifest.json",
-    "theme/site/offline.js",
-    "theme/tabs.js",
-    "theme/toys/compare.js",
-    "theme/toys/curve.js",
-    "theme/toys/ring.js",
-    "theme/toys/toys.css",
-    "theme/toys/tree.js",
-    "theme/toys/wheel.js",
-];
+const FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
 
 /// Returns the contents of an embedded file from `book/theme`.
 pub(crate) fn theme_file(name: &str) -> &'static str {
@@ -176,29 +87,4 @@ fn write(path: &Path, text: &str) -> Result<(), BookError> {
         std::fs::create_dir_all(folder).map_err(|source| BookError::file(folder, source))?;
     }
     std::fs::write(path, text).map_err(|source| BookError::file(path, source))
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-
-    use super::*;
-
-    #[test]
-    fn every_file_of_the_book_is_embedded() {
-        let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-        let mut on_disk = BTreeSet::new();
-        let mut left =
-            Vec::from(["book.toml", "predictions.toml", "text", "theme"].map(str::to_owned));
-        while let Some(path) = left.pop() {
-            match std::fs::read_dir(root.join(&path)) {
-                Ok(entries) => left.extend(
-                    entries.map(|it| format!("{path}/{}", it.unwrap().file_name().display())),
-                ),
-                Err(_) => drop(on_disk.insert(path)),
-            }
-        }
-        let embedded: BTreeSet<String> = FILES.iter().map(|(path, _)| (*path).to_owned()).collect();
-        assert_eq!(embedded, on_disk);
-    }
 }

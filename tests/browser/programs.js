@@ -10,6 +10,16 @@ export const { KVORUM = "kvorum", CHROMIUM = "chromium" } = process.env;
 
 export const kvorum = (...words) => execFileSync(KVORUM, words, { encoding: "utf8" });
 
+// BOOK names a book folder to serve instead of the embedded one, for example a copy with fewer pages.
+export const bookOption = process.env.BOOK ? ["--book", process.env.BOOK] : [];
+
+// Returns the folder of the static site, which is built inside `folder` unless SITE names an existing build.
+export const staticSite = (folder) => {
+  if (process.env.SITE) return process.env.SITE;
+  kvorum("book", "build", "--out", join(folder, "site"), ...bookOption);
+  return join(folder, "site");
+};
+
 export const launch = () =>
   chromium.launch({
     executablePath: CHROMIUM,

@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before } from "node:test";
-import { KVORUM, launch } from "./programs.js";
+import { bookOption, KVORUM, launch } from "./programs.js";
 
 export { KVORUM };
 
@@ -18,7 +18,7 @@ let server, browser, home, token;
 export const learn = (env = {}, port = "0") =>
   new Promise((resolve, reject) => {
     // The learner's exercises are in the directory where the command starts.
-    const child = spawn(KVORUM, ["learn", "--no-open", "--port", port, "--db", record], {
+    const child = spawn(KVORUM, ["learn", "--no-open", "--port", port, "--db", record, ...bookOption], {
       cwd: folder,
       env: { ...process.env, ...env },
     });

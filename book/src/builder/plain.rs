@@ -7,8 +7,11 @@ use kvorum_stage::AskedLine;
 use serde_json::json;
 
 use super::Files;
-use crate::player::engine_script;
+use crate::player::{engine_script, module_script};
 use crate::source::theme_file;
+
+/// The `kvorum-study` crate as gzipped WebAssembly, produced by `book/wasm/build`.
+const STUDY: &[u8] = include_bytes!("../../wasm/study.wasm.gz");
 
 /// Files that the service worker doesn't cache. `print.html` duplicates the whole book, and some hosts don't serve the
 /// other two.
@@ -27,6 +30,7 @@ pub(super) fn complete(files: &mut Files, asked: &[AskedLine]) {
         format!("kvorum.files.bank = {bank};\n").into(),
     );
     files.insert("engine.js".into(), engine_script().into());
+    files.insert("study.js".into(), module_script("study", STUDY).into());
     files.insert(
         "plain.js".into(),
         "document.body.id = \"kvorum-plain\";\n".into(),

@@ -11,13 +11,14 @@
 //! | `compare` | the results of one workload and one fault in each replication mode |
 //! | `answer`, `mark`, `vote`, `predict`, `recall` | the result that the [`Examiner`] computes and stores |
 
+pub mod buffer;
 mod chart;
 mod compare;
 mod curve;
 mod examiner;
 pub mod guesses;
 pub mod html;
-#[cfg(any(target_arch = "wasm32", test))]
+#[cfg(any(feature = "exports", test))]
 mod page;
 mod ring;
 mod run;
@@ -46,20 +47,27 @@ pub struct Declined {
 }
 
 impl Declined {
-    const MALFORMED: u16 = 400;
-    const UNKNOWN: u16 = 404;
-    const TOO_LARGE: u16 = 413;
-    const IMPOSSIBLE: u16 = 422;
-    const BROKEN: u16 = 500;
+    /// The request has the wrong shape.
+    pub const MALFORMED: u16 = 400;
+    /// The call, or something that it names, doesn't exist.
+    pub const UNKNOWN: u16 = 404;
+    /// The request exceeds a size limit.
+    pub const TOO_LARGE: u16 = 413;
+    /// The request is well formed, but can't be carried out.
+    pub const IMPOSSIBLE: u16 = 422;
+    /// The call failed through no fault of the caller.
+    pub const BROKEN: u16 = 500;
 
-    fn new(status: u16, message: impl ToString) -> Self {
+    /// Creates an error with one of the status codes above.
+    pub fn new(status: u16, message: impl ToString) -> Self {
         Self {
             status,
             message: message.to_string(),
         }
     }
 
-    fn impossible(message: impl ToString) -> Self {
+    /// Creates an error with the status [`Self::IMPOSSIBLE`].
+    pub fn impossible(message: impl ToString) -> Self {
         Self::new(Self::IMPOSSIBLE, message)
     }
 }
@@ -89,7 +97,11 @@ pub fn perform(call: &str, sent: &Value, stop: &Stop) -> Result<Value, Declined>
     }
 }
 
-fn read<T: DeserializeOwned>(sent: &Value) -> Result<T, Declined> {
+/// Deserializes a request.
+///
+/// # Errors
+/// Returns [`Declined::MALFORMED`] if the request has the wrong shape.
+pub fn read<T: DeserializeOwned>(sent: &Value) -> Result<T, Declined> {
     T::deserialize(sent).map_err(|wrong| Declined::new(Declined::MALFORMED, wrong))
 }
 

@@ -1,5 +1,4 @@
-//! The WebAssembly entry points. The page allocates a buffer, writes a JSON request into it, and reads the response
-//! from the same buffer.
+//! The entry points of the WebAssembly module that lessons load.
 #![expect(unsafe_code, reason = "a page finds functions by their names")]
 
 use std::cell::RefCell;
@@ -9,10 +8,9 @@ use kvorum_quiz::{Attempt, Bank, BankFile, MemoryAnswerStore};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::{AskedLine, Declined, Examiner, PERFORMED, perform, read};
+use crate::{AskedLine, Declined, Examiner, PERFORMED, buffer, perform, read};
 
 thread_local! {
-    static BYTES: RefCell<Vec<u8>> = RefCell::default();
     static EXAMINER: RefCell<Option<Examiner>> = RefCell::default();
 }
 
@@ -26,23 +24,14 @@ struct BankTexts {
     asked: Vec<AskedLine>,
 }
 
-/// Resizes the shared buffer to `bytes` bytes, preserving its contents, and returns a pointer to it.
 #[unsafe(no_mangle)]
 extern "C" fn stage_room(bytes: usize) -> *mut u8 {
-    BYTES.with_borrow_mut(|room| {
-        room.resize(bytes, 0);
-        room.as_mut_ptr()
-    })
+    buffer::resize(bytes)
 }
 
-/// Handles the request in the shared buffer, replaces it with the response, and returns the response's length in bytes.
 #[unsafe(no_mangle)]
 extern "C" fn stage_call() -> usize {
-    let asked = serde_json::from_slice(&BYTES.take()).map_err(Declined::impossible);
-    let answer = asked.and_then(|asked| answer(&asked));
-    let answer = answer.unwrap_or_else(|declined| json!({ "error": declined.message }));
-    BYTES.set(answer.to_string().into_bytes());
-    BYTES.with_borrow(Vec::len)
+    buffer::respond(answer)
 }
 
 fn answer(asked: &Value) -> Result<Value, Declined> {
@@ -86,6 +75,7 @@ fn examiner(texts: BankTexts) -> Result<Examiner, Declined> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::buffer::BYTES;
 
     #[test]
     fn what_is_no_call_is_answered_with_an_error() {

@@ -1,0 +1,25 @@
+//! The WebAssembly entry points. A request names its call as `GROUP/NAME`, such as `study/next`.
+#![expect(unsafe_code, reason = "a page finds functions by their names")]
+
+use kvorum_stage::{Declined, buffer};
+use serde_json::Value;
+
+#[unsafe(no_mangle)]
+extern "C" fn stage_room(bytes: usize) -> *mut u8 {
+    buffer::resize(bytes)
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn stage_call() -> usize {
+    buffer::respond(answer)
+}
+
+fn answer(request: &Value) -> Result<Value, Declined> {
+    let call = request["call"].as_str().unwrap_or_default();
+    match call.split_once('/') {
+        _ => Err(Declined::new(
+            Declined::UNKNOWN,
+            format!("unknown call {call}"),
+        )),
+    }
+}

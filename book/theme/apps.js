@@ -1,0 +1,36 @@
+// Loads code that only some pages need. A page asks for the folder apps/NAME with `<div data-app="NAME">`.
+"use strict";
+
+(({ element, hasEngine }) => {
+  /** @type {Map<string, Promise<unknown>>} */
+  const requested = new Map();
+
+  /** @param {string} path */
+  const request = (path) =>
+    new Promise((onload, reject) => {
+      const onerror = () => {
+        requested.delete(path);
+        reject(new Error(`Could not load ${path}. Check your network connection, and then reload the page.`));
+      };
+      // Scripts with `async: false` download in parallel, and run in the order in which they were added.
+      document.head.append(
+        path.endsWith(".css")
+          ? element("link", { rel: "stylesheet", href: path, onload, onerror })
+          : element("script", { src: path, async: false, onload, onerror }),
+      );
+    });
+
+  window.kvorum.load = async (...paths) => {
+    for (const path of paths) if (!requested.has(path)) requested.set(path, request(path));
+    await Promise.all(paths.map((path) => requested.get(path)));
+  };
+
+  // The page for printing contains every other page, and shows only their text.
+  if (!hasEngine || /\/print(\.html)?$/.test(location.pathname)) return;
+  for (const place of document.querySelectorAll("[data-app]")) {
+    const folder = `apps/${place.getAttribute("data-app")}`;
+    window.kvorum.load(`${folder}/main.css`, `${folder}/main.js`).catch((error) => {
+      place.prepend(element("p", { className: "refused", role: "alert" }, error.message));
+    });
+  }
+})(window.kvorum);
