@@ -13,9 +13,10 @@ mod sources;
 
 pub use kvorum_estimator as estimate;
 pub use kvorum_exercise_runner as exercise;
-pub use kvorum_exercise_runner::{
-    Existing, WholeFile, adapters, call, examples, properties, record,
-};
+#[cfg(feature = "live")]
+pub use kvorum_exercise_runner::{Existing, WholeFile};
+pub use kvorum_exercise_runner::{adapters, call, examples, properties, record};
+#[cfg(feature = "live")]
 pub use kvorum_interviewer as interview;
 
 pub use catalogue::{

@@ -123,6 +123,7 @@ pub struct Exercise {
     pub front: Option<Front>,
     /// The fault scenarios, if the learner implements a whole node.
     pub ordeal: Option<NodeFaultProfile>,
+    needs_threads: bool,
     task: Cow<'static, str>,
     starters: [Cow<'static, str>; 2],
     solutions: [Cow<'static, str>; 2],
@@ -134,12 +135,14 @@ impl Exercise {
         texts: [Cow<'static, str>; TEXTS.len()],
     ) -> Result<Self, ExerciseError> {
         let [card, task, python, python_solved, java, java_solved] = texts;
+        let (card, needs_threads) = read_card(&card).map_err(|wrong| ExerciseError::Malformed {
+            exercise: folder.path.to_owned(),
+            what: format!("{}: {wrong}", TEXTS[0]),
+        })?;
         Ok(Self {
             path: folder.path,
-            card: toml::from_str(&card).map_err(|wrong| ExerciseError::Malformed {
-                exercise: folder.path.to_owned(),
-                what: format!("{}: {wrong}", TEXTS[0]),
-            })?,
+            card,
+            needs_threads,
             checks: folder.checks,
             part: folder.part,
             front: folder.front,
@@ -148,6 +151,13 @@ impl Exercise {
             starters: [python, java],
             solutions: [python_solved, java_solved],
         })
+    }
+
+    /// Returns whether the checks run the solution on real threads, which Python in the browser doesn't have. An
+    /// exercise declares this with `threads = true` in its `exercise.toml`.
+    #[must_use]
+    pub fn needs_threads(&self) -> bool {
+        self.needs_threads
     }
 
     /// Returns the exercise's cluster test (`front` or `part`), if it has one.
@@ -199,6 +209,14 @@ impl Exercise {
     pub fn revision(&self) -> String {
         format!("{:016x}", hash64(self.task.as_bytes()))
     }
+}
+
+/// Parses an `exercise.toml` into its [`Card`] and its `threads` setting.
+fn read_card(text: &str) -> Result<(Card, bool), toml::de::Error> {
+    let mut table: toml::Table = toml::from_str(text)?;
+    let needs_threads = table.remove("threads").map(toml::Value::try_into);
+    let needs_threads = needs_threads.transpose()?.unwrap_or(false);
+    Ok((table.try_into()?, needs_threads))
 }
 
 fn of<'a>(texts: &'a [Cow<'static, str>; 2], language: Language) -> &'a str {
@@ -285,4 +303,19 @@ pub fn find(name: &str) -> Option<&'static Exercise> {
     let number = name.trim_start_matches(['E', 'e']);
     let mut all = exercises().iter();
     all.find(|exercise| exercise.card.number == number || exercise.card.id == name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_exercise_can_declare_that_it_needs_threads() {
+        let card = FOLDERS[0][0].texts[0];
+        let with = |line: &str| read_card(&format!("{line}\n{card}")).map(|(_, threads)| threads);
+        assert_eq!(with("").ok(), Some(false));
+        assert_eq!(with("threads = true").ok(), Some(true));
+        assert!(with("threads = 4").is_err());
+        assert!(with("thread = true").is_err());
+    }
 }

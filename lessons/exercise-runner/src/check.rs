@@ -1,19 +1,17 @@
 //! Runs an exercise's checks on the learner's file, one test layer at a time, and stops at the first failure.
-#![expect(
-    clippy::disallowed_methods,
-    reason = "this reads the learner's file, draws a picture beside it, and keeps to a learner's patience"
-)]
+#![expect(clippy::disallowed_methods, reason = "this reads the learner's file")]
 
 mod telling;
 
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use kvorum::base::hash::hash64_with;
 use kvorum::base::rng::Rng;
 use kvorum::base::shrink::leave_out;
 
+use super::budget::TimeBudget;
 use super::catalogue::Exercise;
 use super::error::ExerciseError;
 use super::failure::Failure;
@@ -86,6 +84,22 @@ pub fn check(
     trial.check_from(first, file, seed)
 }
 
+/// Checks a solution that is not on disk, with a harness from [`Harness::embedded`]. Otherwise the same as [`check`].
+///
+/// # Errors
+/// Returns [`ExerciseError::NoLanguage`] if the interpreter crashed.
+pub fn check_text(
+    exercise: &Exercise,
+    harness: &Arc<Mutex<Harness>>,
+    text: &str,
+    seed: u64,
+    tell: &mut dyn FnMut(&str),
+) -> Result<Checked, ExerciseError> {
+    let trial = Trial::of_text(exercise, harness, text, Reader::Learner, tell);
+    let file = trial.file();
+    trial.check_from(Layer::Examples, Path::new(&file), seed)
+}
+
 pub(super) fn locked(harness: &Mutex<Harness>) -> MutexGuard<'_, Harness> {
     // Ignore lock poisoning. At worst a panic leaves the harness without a process, and it then starts a new one.
     harness.lock().unwrap_or_else(PoisonError::into_inner)
@@ -128,15 +142,26 @@ impl<'a> Trial<'a> {
         tell: &'a mut dyn FnMut(&str),
     ) -> Result<Self, ExerciseError> {
         let source = std::fs::read(file).map_err(ExerciseError::file(file))?;
-        Ok(Self {
+        let text = String::from_utf8_lossy(&source);
+        Ok(Self::of_text(exercise, harness, &text, reader, tell))
+    }
+
+    pub(super) fn of_text(
+        exercise: &'a Exercise,
+        harness: &'a Arc<Mutex<Harness>>,
+        text: &str,
+        reader: Reader,
+        tell: &'a mut dyn FnMut(&str),
+    ) -> Self {
+        Self {
             exercise,
             harness,
             language: locked(harness).language(),
-            source: String::from_utf8_lossy(&source).into_owned(),
+            source: text.to_owned(),
             reader,
             tell,
             tests: Vec::new(),
-        })
+        }
     }
 
     /// Loads the learner's file and runs the tests, skipping the layers before `first`.
@@ -170,7 +195,11 @@ impl<'a> Trial<'a> {
             Language::Python => adapters.python,
             Language::Java => adapters.java,
         });
-        let loaded = harness.load(file, self.exercise.card.class.as_deref(), adapter)?;
+        let class = self.exercise.card.class.as_deref();
+        let loaded = match harness.is_embedded() {
+            true => harness.load_text(&self.file(), &self.source, class, adapter)?,
+            false => harness.load(file, class, adapter)?,
+        };
         Ok(loaded.answer.is_err().then(|| self.not_loaded(loaded)))
     }
 
@@ -198,7 +227,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Returns the deadline after which a test that starts now stops generating random cases.
-    pub(super) fn drawing_ends(&self) -> Instant {
+    pub(super) fn drawing_ends(&self) -> TimeBudget {
         let exercise = self.exercise;
         let span = match (self.reader, &exercise.ordeal) {
             (Reader::Author | Reader::Nobody, _) => PATIENT_DRAWING,
@@ -209,12 +238,12 @@ impl<'a> Trial<'a> {
                 DRAWING / tests.max(1) as u32
             }
         };
-        Instant::now() + span
+        TimeBudget::of(span * locked(self.harness).slowdown())
     }
 
     /// Returns the deadline for shrinking, which is `span` from now, or `None` if failures shouldn't be shrunk.
-    pub(super) fn shrinking_ends(&self, span: Duration) -> Option<Instant> {
-        (self.reader != Reader::Nobody).then(|| Instant::now() + span)
+    pub(super) fn shrinking_ends(&self, span: Duration) -> Option<TimeBudget> {
+        (self.reader != Reader::Nobody).then(|| TimeBudget::of(span))
     }
 
     fn example(&mut self, example: &Example) -> Result<Option<Failure>, ExerciseError> {
@@ -246,7 +275,7 @@ impl<'a> Trial<'a> {
         let end = self.drawing_ends();
         let mut cases = 0;
         let mut miss = None;
-        let goes_on = |cases| cases < CASES_MIN || Instant::now() < end;
+        let goes_on = |cases| cases < CASES_MIN || !end.is_spent();
         while miss.is_none() && cases < property.cases && goes_on(cases) {
             cases += 1;
             miss = self.carry_out(&(property.draw)(&mut rng), &property.judge)?;
@@ -305,7 +334,7 @@ impl<'a> Trial<'a> {
         let mut steps = miss.steps.clone();
         let mut smallest = miss;
         let mut fails = |steps: &[Step]| -> Result<bool, ExerciseError> {
-            if Instant::now() > end || !(self.exercise.checks.fits)(steps) {
+            if end.is_spent() || !(self.exercise.checks.fits)(steps) {
                 return Ok(false);
             }
             let Some(found) = self.carry_out(steps, judge)? else {

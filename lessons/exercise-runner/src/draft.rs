@@ -12,6 +12,7 @@ use std::path::Path;
 use kvorum::base::hash::hash64;
 
 use super::error::ExerciseError;
+#[cfg(feature = "live")]
 use crate::WholeFile;
 
 /// The maximum size of an editable file, in bytes. The longest reference solution has about 8,000 bytes.
@@ -65,6 +66,7 @@ impl Draft {
     /// # Errors
     /// Returns the same errors as [`read`](Self::read), and [`ExerciseError::File`] if the write fails. The file is
     /// unchanged after an error.
+    #[cfg(feature = "live")]
     pub fn save(path: &Path, text: &str, version: Option<&str>) -> Result<Saved, ExerciseError> {
         fits(path, text)?;
         let there = Self::read(path)?;

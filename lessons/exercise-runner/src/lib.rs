@@ -8,7 +8,9 @@
 //!
 //! - [`Exercise`] holds an exercise's metadata, task and [`Checks`], plus a starter and a solution for each
 //!   [`Language`]. [`exercises`] lists them all.
-//! - [`Harness`] runs the learner's file in a child process, so that the learner's code can't crash this one.
+//! - [`Harness`] runs the learner's file in a child process, so that the learner's code can't crash this one. In the
+//!   browser, this crate is compiled to WebAssembly and the harness calls an [`EmbeddedPython`] instead, so checks must
+//!   not use files, threads or the system clock.
 //! - [`check()`] runs the test layers in order: the task's examples, property tests, comparisons with the engine, and a
 //!   cluster that uses the learner's [`Part`]. It reports only the first failure, shrunk to a minimal case.
 //! - [`whole`] simulates a faulty network for exercises in which the learner implements a whole node.
@@ -16,7 +18,10 @@
 //! - [`lint()`](lint::lint) validates the exercises themselves.
 //!
 //! `lessons/README.md` explains how to add an exercise.
+// Without the `live` feature, the code that supports writing result files is unused.
+#![cfg_attr(not(feature = "live"), allow(dead_code, unused_imports))]
 
+mod budget;
 mod card;
 mod catalogue;
 mod check;
@@ -37,21 +42,24 @@ mod sheet;
 mod suite;
 mod value;
 pub mod whole;
+#[cfg(feature = "live")]
 mod whole_file;
 mod workshop;
 
 pub use card::{Card, Mutant};
 pub use catalogue::{Exercise, exercises, exercises_in, find, overview, tests_out};
-pub use check::{Checked, Tested, check};
+pub use check::{Checked, Tested, check, check_text};
 pub use cluster::{Front, Object, Part, Stage};
 pub use draft::{DRAFT_BYTES_MAX, Draft, Saved};
 pub use error::ExerciseError;
 pub use failure::{Failure, Frame, Happened, Run};
 pub use form::{Adapters, Checks, Done, Example, Layer, Property, Step, Wrong};
-pub use harness::{Harness, Raised, Ran, Reply};
+pub use harness::{EmbeddedPython, Harness, Raised, Ran, Reply};
 pub use host::on_path;
 pub use language::Language;
+pub use playground::playground_starter;
 pub use sheet::Sheet;
 pub use value::Value;
+#[cfg(feature = "live")]
 pub use whole_file::{Existing, WholeFile};
 pub use workshop::{Settings, WORKSHOP, Work, Workshop};

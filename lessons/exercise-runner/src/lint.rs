@@ -133,6 +133,31 @@ pub fn lint(
     Ok(all)
 }
 
+/// Lints one exercise with a harness from [`Harness::embedded`]: the starter must fail, the solution must pass, and each
+/// mutant that `is_chosen` accepts must be caught by the same test layer as in a child process.
+///
+/// # Errors
+/// Returns [`ExerciseError::NoLanguage`] if the interpreter crashed.
+pub fn lint_embedded(
+    exercise: &Exercise,
+    harness: &Arc<Mutex<Harness>>,
+    is_chosen: &dyn Fn(usize) -> bool,
+) -> Result<Report, ExerciseError> {
+    let bench = LintBench {
+        exercise,
+        harness,
+        language: Language::Python,
+    };
+    let mut report = bench.starter()?;
+    report.add(bench.solution()?);
+    for (index, mutant) in exercise.card.mutants.iter().enumerate() {
+        if is_chosen(index) {
+            report.add(bench.mutant(mutant)?);
+        }
+    }
+    Ok(report)
+}
+
 /// Runs jobs until none are left or the receiver is dropped.
 fn work(
     processes: &Processes,
@@ -301,11 +326,16 @@ impl LintBench<'_> {
         reader: Reader,
         code: &str,
     ) -> Result<Option<Failure>, ExerciseError> {
-        let folder = tempfile::tempdir().map_err(ExerciseError::file(std::env::temp_dir()))?;
-        let file = folder.path().join(self.exercise.card.file(self.language));
-        std::fs::write(&file, code).map_err(ExerciseError::file(&file))?;
         let quiet = &mut |_: &str| ();
-        let trial = Trial::new(self.exercise, self.harness, &file, reader, quiet)?;
+        let trial = Trial::of_text(self.exercise, self.harness, code, reader, quiet);
+        let name = std::path::Path::new(self.exercise.card.file(self.language));
+        if super::check::locked(self.harness).is_embedded() {
+            return Ok(trial.check_from(first, name, SEED)?.failure);
+        }
+        let folder = tempfile::tempdir()
+            .map_err(|error| ExerciseError::file(std::env::temp_dir())(error))?;
+        let file = folder.path().join(name);
+        std::fs::write(&file, code).map_err(ExerciseError::file(&file))?;
         Ok(trial.check_from(first, &file, SEED)?.failure)
     }
 }

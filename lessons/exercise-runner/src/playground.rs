@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use super::error::ExerciseError;
-use super::harness::Ran;
+use super::harness::{Harness, Ran};
 use super::host::jar;
 use super::language::Language;
 use super::workshop::{Workshop, write_new};
@@ -12,6 +12,17 @@ use super::workshop::{Workshop, write_new};
 const FOLDER: &str = "playground";
 /// The path of the built JAR in a clone of this repository.
 const LIBRARY: &str = "bindings/java/target/kvorum.jar";
+
+/// Returns the playground's first program, which uses the Kvorum bindings only if `has_bindings` is true.
+#[must_use]
+pub fn playground_starter(language: Language, has_bindings: bool) -> &'static str {
+    match (language, has_bindings) {
+        (Language::Python, true) => include_str!("project/playground.py"),
+        (Language::Java, true) => include_str!("project/Playground.java"),
+        (Language::Python, false) => include_str!("project/standalone/playground.py"),
+        (Language::Java, false) => include_str!("project/standalone/Playground.java"),
+    }
+}
 
 impl Workshop {
     /// Returns the path of the playground file for `language`.
@@ -24,18 +35,35 @@ impl Workshop {
         self.root().join(FOLDER).join(name)
     }
 
-    /// Creates the playground file if it is missing, and returns its path.
+    /// Creates the playground file if it is missing, and returns its path. The first program uses the Kvorum bindings
+    /// if they are installed, and otherwise only the standard library, so that it runs either way.
     ///
     /// # Errors
     /// Returns [`ExerciseError::File`] if the file can't be written.
     pub fn start_playground(&self, language: Language) -> Result<PathBuf, ExerciseError> {
         let file = self.playground(language);
-        let text = match language {
-            Language::Python => include_str!("project/playground.py"),
-            Language::Java => include_str!("project/Playground.java"),
-        };
-        write_new(&file, text)?;
+        if !file.exists() {
+            write_new(
+                &file,
+                playground_starter(language, self.has_bindings(language)),
+            )?;
+        }
         Ok(file)
+    }
+
+    fn has_bindings(&self, language: Language) -> bool {
+        if language == Language::Java {
+            return self.library().is_some();
+        }
+        // Only the interpreter that will run the program knows whether the package is there and works.
+        let try_starter = || {
+            let folder = tempfile::tempdir().ok()?;
+            let file = folder.path().join("playground.py");
+            write_new(&file, playground_starter(language, true)).ok()?;
+            let harness = Harness::start(language, folder.path()).ok()?;
+            harness.run(&file, None).ok()
+        };
+        try_starter().is_some_and(|ran| ran.failure.is_none())
     }
 
     /// The JAR of the bindings: the one that started this command, or else the one built in an enclosing clone.
@@ -60,5 +88,23 @@ impl Ran {
         self.printed.contains(missing).then(|| {
             format!("The Kvorum bindings are missing. To build them, run `{build}` in a clone of the repository.")
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_program_runs_whether_or_not_the_bindings_are_installed() {
+        let folder = tempfile::tempdir().unwrap();
+        let workshop = Workshop::around(folder.path(), 1).unwrap();
+        for language in Language::ALL {
+            let file = workshop.start_playground(language).unwrap();
+            let harness = Harness::start(language, &workshop.kept()).unwrap();
+            let ran = harness.run(&file, workshop.library().as_deref()).unwrap();
+            assert_eq!(ran.failure, None, "{}", ran.printed);
+            assert!(!ran.printed.is_empty());
+        }
     }
 }

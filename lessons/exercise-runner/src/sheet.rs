@@ -12,6 +12,7 @@ use super::failure::{Failure, PICTURE};
 use super::language::Language;
 use super::results::results;
 use super::workshop::Workshop;
+#[cfg(feature = "live")]
 use crate::WholeFile;
 
 /// The inputs to a check: the exercise, the learner's file and the random seed.
@@ -27,6 +28,7 @@ pub struct Sheet {
     pub seed: u64,
 }
 
+#[cfg(feature = "live")]
 impl Sheet {
     /// Writes the result files for other tools, and returns the attempt to store in the progress database. Returns
     /// `None` if the file is an unmodified starter or the outcome is the same as last time. After storing the attempt,
@@ -51,41 +53,38 @@ impl Sheet {
         {
             WholeFile::write(&picture, &run.picture).map_err(ExerciseError::file(picture))?;
         }
-        let id = &self.exercise.card.id;
-        let work = workshop.settings.work.entry(id.clone()).or_default();
-        let failing = checked.failure.as_ref();
-        let outcome = failing.map_or("passed", |failure| failure.test.as_str());
         let starter = self.exercise.starter(self.language);
-        let is_untouched = std::fs::read_to_string(&self.file).is_ok_and(|text| text == starter);
-        if is_untouched {
-            work.go_on(now_ms);
-            return Ok(None);
-        }
-        let Some(elapsed_ms) = work.conclude(now_ms, outcome) else {
-            return Ok(None);
-        };
-        let hints = match checked.failure {
-            Some(_) => workshop.settings.hints.get(id).copied(),
-            None => workshop.settings.hints.remove(id),
-        };
-        Ok(Some(Attempt {
-            hints: hints.unwrap_or(0),
-            elapsed_ms,
-            ..self.attempt(checked, now_ms)
-        }))
+        let is_starter = std::fs::read_to_string(&self.file).is_ok_and(|text| text == starter);
+        let attempt = self.exercise.attempt(checked, self.seed, now_ms);
+        Ok(workshop
+            .settings
+            .conclude(attempt, checked.outcome(), is_starter))
     }
+}
 
-    fn attempt(&self, checked: &Checked, now_ms: i64) -> Attempt {
-        let card = &self.exercise.card;
+impl Checked {
+    /// Returns the name of the failed test, or `passed`.
+    #[must_use]
+    pub fn outcome(&self) -> &str {
+        let failure = self.failure.as_ref();
+        failure.map_or("passed", |failure| &failure.test)
+    }
+}
+
+impl Exercise {
+    /// Describes a check as an attempt. [`Settings::conclude`](crate::Settings::conclude) adds the hints and the time.
+    #[must_use]
+    pub fn attempt(&self, checked: &Checked, seed: u64, now_ms: i64) -> Attempt {
+        let card = &self.card;
         let headline = checked.failure.as_ref().map(Failure::headline);
         Attempt {
             at_ms: now_ms,
             kind: AttemptKind::Exercise,
             item: card.id.clone(),
-            revision: self.exercise.revision(),
+            revision: self.revision(),
             lesson: card.lesson(),
             // The progress database stores signed 64-bit integers, so clear the top bit.
-            seed: self.seed & i64::MAX.unsigned_abs(),
+            seed: seed & i64::MAX.unsigned_abs(),
             answer: headline.unwrap_or_else(|| "passed".to_owned()),
             right: checked.failure.is_none(),
             elapsed_ms: 0,

@@ -21,6 +21,7 @@ use std::fs::OpenOptions;
 use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
+use kvorum_quiz::Attempt;
 use kvorum_quiz::learner::ItemState;
 use serde::{Deserialize, Serialize};
 
@@ -117,6 +118,59 @@ impl Work {
     }
 }
 
+impl Settings {
+    /// Returns the settings of a new learner, whose test cases are derived from `seed`.
+    #[must_use]
+    pub fn seeded(seed: u64) -> Self {
+        Self {
+            seed: seed % SEEDS,
+            ..Self::default()
+        }
+    }
+
+    /// Counts one more hint for `item`, and returns all of `hints` that have been revealed.
+    pub fn reveal_hint<'a>(&mut self, item: &str, hints: &'a [String]) -> &'a [String] {
+        let taken = self.hints.entry(item.to_owned()).or_default();
+        let shown = hints.len().min((*taken as usize).saturating_add(1));
+        *taken = (*taken).max(shown as u32);
+        &hints[..shown]
+    }
+
+    /// Does the work of [`Workshop::reconcile`].
+    pub fn reconcile(&mut self, item: &str, recorded: Option<&ItemState>, passed: bool) {
+        if recorded.is_none_or(|state| state.last_right != passed)
+            && let Some(work) = self.work.get_mut(item)
+        {
+            work.outcome = None;
+        }
+    }
+
+    /// Adds the hints taken and the working time to `attempt`, and returns it if it should be recorded. It shouldn't be
+    /// if the learner checked the unmodified starter, or if `outcome` is the same as last time.
+    pub fn conclude(
+        &mut self,
+        attempt: Attempt,
+        outcome: &str,
+        is_starter: bool,
+    ) -> Option<Attempt> {
+        let work = self.work.entry(attempt.item.clone()).or_default();
+        if is_starter {
+            work.go_on(attempt.at_ms);
+            return None;
+        }
+        let elapsed_ms = work.conclude(attempt.at_ms, outcome)?;
+        let hints = match attempt.right {
+            true => self.hints.remove(&attempt.item),
+            false => self.hints.get(&attempt.item).copied(),
+        };
+        Some(Attempt {
+            hints: hints.unwrap_or(0),
+            elapsed_ms,
+            ..attempt
+        })
+    }
+}
+
 impl Workshop {
     /// Finds the exercise folder in `from` or one of its ancestors. If there is none, returns a workshop to be created
     /// in `from`, whose test cases use `seed`.
@@ -145,10 +199,7 @@ impl Workshop {
         let path = root.join(KEPT).join("settings.toml");
         let settings = match std::fs::read_to_string(&path) {
             Ok(text) => toml::from_str(&text).unwrap_or_default(),
-            Err(error) if error.kind() == ErrorKind::NotFound => Settings {
-                seed: seed % SEEDS,
-                ..Settings::default()
-            },
+            Err(error) if error.kind() == ErrorKind::NotFound => Settings::seeded(seed),
             Err(error) => return Err(ExerciseError::file(path)(error)),
         };
         Ok(Self { root, settings })
@@ -207,11 +258,9 @@ impl Workshop {
         id: &str,
         hints: &'a [String],
     ) -> Result<&'a [String], ExerciseError> {
-        let taken = self.settings.hints.entry(id.to_owned()).or_default();
-        let shown = hints.len().min(*taken as usize + 1);
-        *taken = (*taken).max(shown as u32);
+        let shown = self.settings.reveal_hint(id, hints);
         self.keep()?;
-        Ok(&hints[..shown])
+        Ok(shown)
     }
 
     /// Makes sure that the result of a check is recorded if the progress database doesn't have it.
@@ -220,11 +269,7 @@ impl Workshop {
     /// previous result, for example after `kvorum progress reset`. Call this before concluding a check. `recorded` is
     /// the item's state in the database, and `passed` is the new result.
     pub fn reconcile(&mut self, item: &str, recorded: Option<&ItemState>, passed: bool) {
-        if recorded.is_none_or(|state| state.last_right != passed)
-            && let Some(work) = self.settings.work.get_mut(item)
-        {
-            work.outcome = None;
-        }
+        self.settings.reconcile(item, recorded, passed);
     }
 
     /// Returns the path of the exercise's subfolder.

@@ -126,7 +126,7 @@ impl Hunt {
         let mut causes: Vec<_> = wrong
             .map(|wrong| (wrong.cause.as_str(), Some(wrong.but.as_str())))
             .collect();
-        let place = hash64(self.id.as_bytes()) as usize % (causes.len() + 1);
+        let place = (hash64(self.id.as_bytes()) % (causes.len() as u64 + 1)) as usize;
         causes.insert(place, (&self.cause, None));
         causes
     }

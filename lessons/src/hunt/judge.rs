@@ -1,6 +1,7 @@
 //! Judges a bug hunt script by running it on a buggy cluster and on a healthy one.
 
 use kvorum::base::mutant::Mutant;
+use kvorum::base::stop::Stop;
 use kvorum::base::time::Mono;
 use kvorum::blocking::Cluster;
 use kvorum::draw::{SpacetimeOptions, spacetime_svg, spacetime_text};
@@ -120,7 +121,20 @@ impl Played {
 /// Returns [`ScriptError`] if a line is invalid or tries to inject its own bug, or if the script doesn't use the hunt's
 /// replication mode.
 pub fn judge(hunt: &Hunt, file: &str, text: &str) -> Result<Judged, ScriptError> {
-    let sound = play(file, text, None, None)?;
+    judge_until(hunt, file, text, &Stop::default())
+}
+
+/// Does the same as [`judge`], but gives up once `stop` is set. The verdict is then meaningless.
+///
+/// # Errors
+/// Returns the same errors as [`judge`].
+pub fn judge_until(
+    hunt: &Hunt,
+    file: &str,
+    text: &str,
+    stop: &Stop,
+) -> Result<Judged, ScriptError> {
+    let sound = play_until(file, text, None, None, stop)?;
     // Check the mode before injecting the bug, because the engine's own error would name the bug.
     let mode = hunt.mode();
     if sound.mode() != mode {
@@ -133,12 +147,12 @@ pub fn judge(hunt: &Hunt, file: &str, text: &str) -> Result<Judged, ScriptError>
             message: format!("this hunt needs a `cluster` line with mode={mode}"),
         });
     }
-    let broken = play(file, text, Some(hunt.mutant), None)?;
+    let broken = play_until(file, text, Some(hunt.mutant), None, stop)?;
     let verdict = match (broken.failed().next(), sound.failed().next()) {
         (_, Some(_)) => Verdict::Overclaims,
-        (None, None) if sound.copies_are_everywhere() => nearly(hunt, file, text)?,
+        (None, None) if sound.copies_are_everywhere() => nearly(hunt, file, text, stop)?,
         (None, None) => Verdict::Nothing,
-        (Some(_), None) if sound.copies_are_everywhere() => luck(file, text)?,
+        (Some(_), None) if sound.copies_are_everywhere() => luck(file, text, stop)?,
         (Some(_), None) => Verdict::Found,
     };
     Ok(Judged {
@@ -150,12 +164,12 @@ pub fn judge(hunt: &Hunt, file: &str, text: &str) -> Result<Judged, ScriptError>
 
 /// Retries a passing script with other seeds. Coordinators choose replicas at random, and election timeouts are random,
 /// so a correct script can miss the bug by chance.
-fn nearly(hunt: &Hunt, file: &str, text: &str) -> Result<Verdict, ScriptError> {
+fn nearly(hunt: &Hunt, file: &str, text: &str, stop: &Stop) -> Result<Verdict, ScriptError> {
     for seed in OTHER_SEEDS {
-        let broken = play(file, text, Some(hunt.mutant), Some(seed))?;
+        let broken = play_until(file, text, Some(hunt.mutant), Some(seed), stop)?;
         let fails = broken.failed().next().is_some();
         if fails
-            && play(file, text, None, Some(seed))?
+            && play_until(file, text, None, Some(seed), stop)?
                 .failed()
                 .next()
                 .is_none()
@@ -168,9 +182,9 @@ fn nearly(hunt: &Hunt, file: &str, text: &str) -> Result<Verdict, ScriptError> {
 
 /// Runs the script on the healthy cluster with other seeds. If it fails there, its failure on the buggy cluster may
 /// have nothing to do with the bug.
-fn luck(file: &str, text: &str) -> Result<Verdict, ScriptError> {
+fn luck(file: &str, text: &str, stop: &Stop) -> Result<Verdict, ScriptError> {
     for seed in OTHER_SEEDS {
-        let played = play(file, text, None, Some(seed))?;
+        let played = play_until(file, text, None, Some(seed), stop)?;
         if played.failed().next().is_some() {
             return Ok(Verdict::Luck(seed, Box::new(played)));
         }
@@ -196,6 +210,16 @@ pub fn play(
     mutant: Option<Mutant>,
     seed: Option<u64>,
 ) -> Result<Played, ScriptError> {
+    play_until(file, text, mutant, seed, &Stop::default())
+}
+
+fn play_until(
+    file: &str,
+    text: &str,
+    mutant: Option<Mutant>,
+    seed: Option<u64>,
+    stop: &Stop,
+) -> Result<Played, ScriptError> {
     let text = check(file, text)?;
     let refused = |line: usize, column: usize, message: String| ScriptError {
         file: file.to_owned(),
@@ -206,6 +230,7 @@ pub fn play(
     let mut session = Session::new(&RunOptions {
         mutant,
         seed,
+        stop: stop.clone(),
         ..RunOptions::default()
     });
     let (mut steps, mut acted_until, mut failed_at) = (Vec::new(), Mono(0), None);

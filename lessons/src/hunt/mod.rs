@@ -13,6 +13,8 @@
 
 mod catalogue;
 mod judge;
+mod report;
 
 pub use catalogue::{HUNTS, Hunt, Wrong, find, hunts, overview};
-pub use judge::{Judged, Played, Verdict, incident, judge, play};
+pub use judge::{Judged, Played, Verdict, incident, judge, judge_until, play};
+pub use report::HuntReport;

@@ -1,10 +1,6 @@
 //! Runs random cluster scenarios with the learner's code until one fails, then shrinks the failing scenario.
-#![expect(
-    clippy::disallowed_methods,
-    reason = "this keeps to a learner's patience"
-)]
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use kvorum::base::hash::hash64_with;
 use kvorum::base::rng::Rng;
@@ -52,7 +48,7 @@ impl Trial<'_> {
         let end = self.drawing_ends();
         let mut cases = 0;
         let mut fall = None;
-        while fall.is_none() && cases < play.cases() && Instant::now() < end {
+        while fall.is_none() && cases < play.cases() && !end.is_spent() {
             cases += 1;
             // Keep the seed short, because it appears in the script that the learner sees.
             fall = self.fall(play, play.lines(rng.below(1_000)))?;
@@ -103,7 +99,7 @@ impl Trial<'_> {
             return Ok(smallest);
         }
         let mut fails = |lines: &[String]| -> Result<bool, ExerciseError> {
-            if Instant::now() > end {
+            if end.is_spent() {
                 return Ok(false);
             }
             let Some(found) = self.fall(play, lines.to_vec())? else {

@@ -247,6 +247,35 @@ def follow(order: dict[str, Any], learner: Learner) -> Any:
     return learner.call(order["call"], order["on"], order["with"])
 
 
+class Responder:
+    """Follows batches of orders, and collects their answers."""
+
+    def __init__(self) -> None:
+        self.learner = Learner()
+        self.printed = Printed()
+        self.answers: list[str] = []
+
+    def add(self, answer: dict[str, Any]) -> None:
+        self.answers.append(json.dumps({**answer, "printed": self.printed.text, "more": self.printed.more}))
+
+    def take(self) -> str:
+        """Returns the collected answers as one line of JSON, and forgets them."""
+        line = f"[{','.join(self.answers)}]"
+        self.answers.clear()
+        return line
+
+    def respond(self, orders: list[dict[str, Any]], timer: Alarm | Watchdog) -> str:
+        end = time.monotonic() + timer.limit_s
+        for order in orders:
+            sys.stdout = sys.stderr = self.printed = Printed()
+            answer = guarded(partial(follow, order, self.learner), self.learner, timer)
+            self.add(answer)
+            goes_on = "value" in answer or ("raised" in answer and order.get("may_raise"))
+            if not goes_on or time.monotonic() > end or sum(map(len, self.answers)) > LINE_MAX:
+                break
+        return self.take()
+
+
 def limit_memory(memory_bytes: int) -> None:
     """Limits writable memory on Linux. Other systems don't enforce this limit."""
     if sys.platform != "linux":
@@ -268,33 +297,19 @@ def main() -> None:
     for stream in (0, 1):
         os.dup2(nothing, stream)
     limit_s, memory_bytes = float(sys.argv[1]), int(sys.argv[2])
-    learner, printed, answers = Learner(), Printed(), list[str]()
-
-    def add(answer: dict[str, Any]) -> None:
-        answers.append(json.dumps({**answer, "printed": printed.text, "more": printed.more}))
-
-    def send() -> None:
-        print(f"[{','.join(answers)}]", file=told, flush=True)
-        answers.clear()
+    responder = Responder()
 
     def report_stuck(stack: list[Location]) -> None:
-        add({"stuck": frames(stack, learner.folder), "restart": True})
-        send()
+        responder.add({"stuck": frames(stack, responder.learner.folder), "restart": True})
+        print(responder.take(), file=told, flush=True)
 
     limit_memory(memory_bytes)
     timer = Alarm(limit_s) if hasattr(signal, "setitimer") else Watchdog(limit_s, report_stuck)
     # The version is sent after all setup, because any failure after this line is blamed on the learner's code.
     print(json.dumps({"version": sys.version_info[:2]}), file=told, flush=True)
     for line in asked:
-        end = time.monotonic() + limit_s
-        for order in json.loads(line):
-            sys.stdout = sys.stderr = printed = Printed()
-            answer = guarded(partial(follow, order, learner), learner, timer)
-            add(answer)
-            goes_on = "value" in answer or ("raised" in answer and order.get("may_raise"))
-            if not goes_on or time.monotonic() > end or sum(map(len, answers)) > LINE_MAX:
-                break
-        send()
+        print(responder.respond(json.loads(line), timer), file=told, flush=True)
 
 
-main()
+if __name__ == "__main__":
+    main()

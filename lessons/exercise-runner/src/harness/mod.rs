@@ -1,8 +1,9 @@
-//! Runs a learner's file in a child process.
+//! Runs a learner's file in a child process or, in the browser, in an [`EmbeddedPython`].
 //!
 //! Each call has a time limit, the process has a memory limit, and output is truncated. If the process exits for any
 //! reason, the next call starts a new one and reloads the file.
 
+mod embedded;
 mod jdk;
 mod process;
 mod program;
@@ -13,6 +14,7 @@ use std::path::{Path, PathBuf};
 use kvorum::base::stop::Stop;
 use serde_json::{Value as Json, json};
 
+pub use self::embedded::EmbeddedPython;
 use self::jdk::Jdk;
 use self::process::{Process, Silence};
 pub use self::program::Ran;
@@ -31,15 +33,27 @@ pub const MEMORY_MIB_MAX: u32 = 512;
 /// A Python or Java child process that loads a learner's file and runs calls on it.
 #[derive(Debug)]
 pub struct Harness {
-    runtime: Runtime,
-    process: Option<Process>,
+    transport: HarnessTransport,
     source: Option<Source>,
     stop: Stop,
+}
+
+/// How requests reach the learner's code. Both transports carry the same JSON.
+#[derive(Debug)]
+enum HarnessTransport {
+    Child {
+        runtime: Runtime,
+        /// The running process, or `None` if it has exited.
+        process: Option<Process>,
+    },
+    Embedded(EmbeddedPython),
 }
 
 #[derive(Clone, Debug)]
 struct Source {
     file: PathBuf,
+    /// The file's contents, for an interpreter that can't read the disk.
+    text: Option<String>,
     class: Option<String>,
     adapter: Option<&'static str>,
 }
@@ -88,11 +102,36 @@ impl Harness {
     pub fn start(language: Language, cache: &Path) -> Result<Self, ExerciseError> {
         let (runtime, process) = Runtime::find(language, cache)?;
         Ok(Self {
-            runtime,
-            process: Some(process),
+            transport: HarnessTransport::Child {
+                runtime,
+                process: Some(process),
+            },
             source: None,
             stop: Stop::default(),
         })
+    }
+
+    /// Creates a harness that needs no process, disk or system clock. Use it with [`check_text`](crate::check_text).
+    #[must_use]
+    pub fn embedded(python: EmbeddedPython) -> Self {
+        crate::budget::set_clock(python.clock);
+        Self {
+            transport: HarnessTransport::Embedded(python),
+            source: None,
+            stop: Stop::default(),
+        }
+    }
+
+    pub(crate) fn is_embedded(&self) -> bool {
+        matches!(self.transport, HarnessTransport::Embedded(_))
+    }
+
+    /// Returns the factor by which a check's time budgets are extended for this harness.
+    pub(crate) fn slowdown(&self) -> u32 {
+        match self.transport {
+            HarnessTransport::Child { .. } => 1,
+            HarnessTransport::Embedded(_) => embedded::SLOWDOWN,
+        }
     }
 
     /// Does the slow one-time setup, such as compiling the Java harness, and stores the result in `cache`.
@@ -109,7 +148,10 @@ impl Harness {
     /// Returns the language that this harness runs.
     #[must_use]
     pub fn language(&self) -> Language {
-        self.runtime.language
+        match &self.transport {
+            HarnessTransport::Child { runtime, .. } => runtime.language,
+            HarnessTransport::Embedded(_) => Language::Python,
+        }
     }
 
     /// Returns a cancellation flag for use by another thread. Setting it aborts the current call and rejects further
@@ -145,12 +187,33 @@ impl Harness {
         class: Option<&str>,
         adapter: Option<&'static str>,
     ) -> Result<Reply, ExerciseError> {
-        self.source = Some(Source {
+        self.load_source(Source {
             // Use an absolute path, because the process may have a different working directory.
             file: std::path::absolute(file).map_err(ExerciseError::file(file))?,
+            text: None,
             class: class.map(str::to_owned),
             adapter,
-        });
+        })
+    }
+
+    /// Loads `text` into an embedded interpreter, as a file called `name`.
+    pub(crate) fn load_text(
+        &mut self,
+        name: &str,
+        text: &str,
+        class: Option<&str>,
+        adapter: Option<&'static str>,
+    ) -> Result<Reply, ExerciseError> {
+        self.load_source(Source {
+            file: name.into(),
+            text: Some(text.to_owned()),
+            class: class.map(str::to_owned),
+            adapter,
+        })
+    }
+
+    fn load_source(&mut self, source: Source) -> Result<Reply, ExerciseError> {
+        self.source = Some(source);
         // If the process had exited, restarting it also loads the file.
         match self.revive()? {
             Some(loaded) => Ok(loaded),
@@ -230,24 +293,36 @@ impl Harness {
 
     /// Starts a process and loads the file if no process is running. Returns the load's reply if it did so.
     fn revive(&mut self) -> Result<Option<Reply>, ExerciseError> {
-        if self.process.is_some() {
+        let HarnessTransport::Child {
+            runtime,
+            process: process @ None,
+        } = &mut self.transport
+        else {
             return Ok(None);
-        }
-        self.process = Some(self.runtime.start()?);
+        };
+        *process = Some(runtime.start()?);
         self.load_again().map(Some)
     }
 
     fn load_again(&mut self) -> Result<Reply, ExerciseError> {
         let Some(Source {
             file,
+            text,
             class,
             adapter,
         }) = &self.source
         else {
             return Ok(Reply::of(Ok(Value::Nothing)));
         };
-        let order = json!({ "load": { "file": file.to_string_lossy(), "make": class, "adapter": adapter } });
-        let replies = self.ask(vec![order], self.runtime.compile_seconds_max())?;
+        let mut load = json!({ "file": file.to_string_lossy(), "make": class, "adapter": adapter });
+        if let Some(text) = text {
+            load["text"] = text.as_str().into();
+        }
+        let compile_seconds_max = match &self.transport {
+            HarnessTransport::Child { runtime, .. } => runtime.compile_seconds_max(),
+            HarnessTransport::Embedded(_) => 0,
+        };
+        let replies = self.ask(vec![json!({ "load": load })], compile_seconds_max)?;
         Ok(match replies {
             Ok(mut replies) => replies.remove(0),
             Err(silent) => silent,
@@ -264,35 +339,38 @@ impl Harness {
         if self.stop.is_stopped() {
             return Err(ExerciseError::Stopped);
         }
-        let Some(process) = &mut self.process else {
+        let orders = Json::Array(orders);
+        let (runtime, running) = match &mut self.transport {
+            HarnessTransport::Child { runtime, process } => (runtime, process),
+            HarnessTransport::Embedded(python) => {
+                return Ok(Reply::read_all(&python.ask(&orders)?));
+            }
+        };
+        let Some(process) = running else {
             return Ok(Err(Reply::gone("it did not start")));
         };
         // The child enforces the per-call timeout and reports the line. This longer timeout is a backstop for a child
         // that can't. It allows for the last call starting just as the batch's time runs out.
         let seconds_max = 6 * CALL_SECONDS_MAX + more_seconds;
         let mut must_restart = false;
-        let replies = match process.ask(&Json::Array(orders), seconds_max, &self.stop) {
-            Ok(answers) => {
-                let answers = answers.as_array().map_or(&[][..], Vec::as_slice);
+        let replies = match process.ask(&orders, seconds_max, &self.stop) {
+            Ok(response) => {
+                let answers = response.as_array().map_or(&[][..], Vec::as_slice);
                 let setup_failure =
                     |answer: &Json| answer["setup_failed"].as_str().map(str::to_owned);
                 if let Some(cause) = answers.iter().find_map(setup_failure) {
-                    self.process = None;
-                    return Err(self.runtime.start_error(&cause));
+                    *running = None;
+                    return Err(runtime.start_error(&cause));
                 }
                 // A harness asks for a new process when it can't stop a call that timed out.
                 must_restart = answers.iter().any(|answer| answer["restart"] == true);
-                let replies: Vec<Reply> = answers.iter().map(Reply::read).collect();
-                match replies.is_empty() {
-                    true => Err(Reply::gone("it did not respond")),
-                    false => Ok(replies),
-                }
+                Reply::read_all(&response)
             }
             Err(Silence::Late) => Err(Reply::of(Err(Raised::Stuck { frames: Vec::new() }))),
             Err(silence) => Err(Reply::gone(&silence.to_string())),
         };
         if must_restart || replies.is_err() {
-            self.process = None;
+            *running = None;
         }
         match self.stop.is_stopped() {
             true => Err(ExerciseError::Stopped),
@@ -314,6 +392,14 @@ impl Reply {
         Self::of(Err(Raised::Gone {
             text: how.to_owned(),
         }))
+    }
+
+    /// Parses the response to a batch, which must have at least one answer.
+    fn read_all(response: &Json) -> Result<Vec<Self>, Self> {
+        match response.as_array().filter(|answers| !answers.is_empty()) {
+            Some(answers) => Ok(answers.iter().map(Self::read).collect()),
+            None => Err(Self::gone("it did not respond")),
+        }
     }
 
     fn read(answer: &Json) -> Self {

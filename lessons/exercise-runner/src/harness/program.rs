@@ -10,7 +10,7 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::sync::mpsc::{Receiver, channel};
 use std::time::{Duration, Instant};
 
-use super::{Harness, MEMORY_MIB_MAX};
+use super::{Harness, HarnessTransport, MEMORY_MIB_MAX};
 use crate::error::ExerciseError;
 use crate::language::Language;
 
@@ -57,9 +57,12 @@ impl Harness {
     /// started.
     pub fn run(&self, file: &Path, library: Option<&Path>) -> Result<Ran, ExerciseError> {
         let failed = |error| ExerciseError::file(file)(error);
+        let HarnessTransport::Child { runtime, .. } = &self.transport else {
+            return Err(failed(std::io::ErrorKind::Unsupported.into()));
+        };
         let (told, tell) = std::io::pipe().map_err(failed)?;
-        let mut command = Command::new(&self.runtime.program);
-        match self.runtime.language {
+        let mut command = Command::new(&runtime.program);
+        match runtime.language {
             Language::Python => {
                 // Only Linux enforces the limit, and Windows can't replace a process.
                 if cfg!(target_os = "linux") {
@@ -76,7 +79,7 @@ impl Harness {
                 }
             }
         }
-        command.args(&self.runtime.options);
+        command.args(&runtime.options);
         // Pass only the file name, because the program's error messages repeat the path as given.
         command.arg(file.file_name().unwrap_or(file.as_os_str()));
         command.current_dir(file.parent().unwrap_or(Path::new(".")));
@@ -115,10 +118,12 @@ fn failure(status: Option<ExitStatus>) -> Option<String> {
     match status {
         Some(status) if status.success() => None,
         Some(status) => Some(format!("The program failed with {status}.")),
-        None => Some(format!(
-            "The program timed out after {PROGRAM_SECONDS_MAX} seconds."
-        )),
+        None => Some(timed_out()),
     }
+}
+
+pub(super) fn timed_out() -> String {
+    format!("The program timed out after {PROGRAM_SECONDS_MAX} seconds.")
 }
 
 /// Reads the program's output on a new thread and sends it in chunks. Output beyond the size limit is only counted.

@@ -12,7 +12,7 @@ use crate::error::ExerciseError;
 use crate::host::{below, named, on_path};
 use crate::language::Language;
 
-const PYTHON_HARNESS: &str = include_str!("harness.py");
+pub(super) const PYTHON_HARNESS: &str = include_str!("harness.py");
 
 /// Runs the harness, which is the first argument. Python 2 can run this too, so that it can report its version.
 ///

@@ -1,12 +1,7 @@
 //! Runs a whole-node scenario to completion, and shrinks a scenario that fails.
-#![expect(
-    clippy::disallowed_methods,
-    reason = "a learner's patience is kept to by the clock"
-)]
 
 use core::time::Duration;
 use std::sync::Mutex;
-use std::time::Instant;
 
 use kvorum::NodeId;
 use kvorum::base::shrink::leave_out;
@@ -17,6 +12,7 @@ use super::NodeFaultProfile;
 use super::history::Ended;
 use super::scene::{Act, Scene, told};
 use super::world::{Halt, NodeWorld, USUAL};
+use crate::budget::TimeBudget;
 use crate::check::locked;
 use crate::error::ExerciseError;
 use crate::form::Step;
@@ -215,13 +211,13 @@ pub(crate) fn smallest(
     harness: &Mutex<Harness>,
     scene: &Scene,
     miss: BrokenPromise,
-    end: Instant,
+    end: TimeBudget,
 ) -> Result<BrokenPromise, ExerciseError> {
     let acts = scene.acts[..miss.acts.min(scene.acts.len())].to_vec();
     let then = miss.then;
     let mut smallest = miss;
     let fails = |acts: &[Act]| -> Result<bool, ExerciseError> {
-        if Instant::now() > end {
+        if end.is_spent() {
             return Ok(false);
         }
         let fewer = Scene {

@@ -1,10 +1,6 @@
 //! Runs the test stages of a whole-node exercise and builds the failure report.
-#![expect(
-    clippy::disallowed_methods,
-    reason = "a learner's patience is kept to by the clock"
-)]
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use kvorum::draw::{SpacetimeOptions, spacetime_svg, spacetime_text};
 
@@ -51,7 +47,7 @@ impl Trial<'_> {
         let end = self.drawing_ends();
         let mut cases = 0;
         let mut found = None;
-        while found.is_none() && cases < cases_max && (cases == 0 || Instant::now() < end) {
+        while found.is_none() && cases < cases_max && (cases == 0 || !end.is_spent()) {
             cases += 1;
             let scene = (stage.draw)(&mut rng);
             found = play(profile, self.harness, &scene, Then::Settle)?.map(|miss| (scene, miss));

@@ -1,32 +1,37 @@
 """Replicas that respond in simulated time. The event loop's clock jumps directly to the next event."""
 
 import asyncio
-import selectors
 
 AFTERWARDS_S = 10
 
 
-class Clock(selectors.SelectSelector):
-    """Advances the simulated time instead of blocking the event loop."""
+class Clock:
+    """Takes the place of the event loop's selector, and advances the simulated time instead of blocking."""
 
     now = 0.0
 
-    def select(self, timeout=None):
-        ready = super().select(0)
-        if not ready and timeout is None:
+    def select(self, timeout):
+        if timeout is None:
             raise RuntimeError("your code is waiting for an event that will never happen")
-        self.now += 0 if ready else timeout
-        return ready
+        self.now += timeout
 
 
-class Loop(asyncio.SelectorEventLoop):
+class Loop(asyncio.BaseEventLoop):
+    """An event loop without sockets, so that it also works in the browser."""
+
     def __init__(self):
-        self.clock = Clock()
-        super().__init__(self.clock)
+        super().__init__()
+        self._selector = Clock()
         self.set_exception_handler(lambda *_: None)
 
     def time(self):
-        return self.clock.now
+        return self._selector.now
+
+    def _process_events(self, events):
+        pass
+
+    def _write_to_self(self):
+        pass
 
 
 class Replica:
