@@ -19,7 +19,8 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/rust
-      - run: cargo run --release --locked -- book build --out dist/site
+      - run: npm ci --workspace book/pyodide
+      - run: cargo run --release --locked -- book build --out dist/site --pyodide node_modules/pyodide
       - uses: actions/upload-pages-artifact@v4
         with:
           path: dist/site

@@ -1,13 +1,27 @@
-// The editor of the served book: what its pages use of CodeMirror. `npm install && npm run build` makes editor.js of it.
+// The book's code editor, based on CodeMirror. `npm run build` bundles it into editor.js, which sets `kvorum.editor`.
 import { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirror/commands";
 import { javaLanguage } from "@codemirror/lang-java";
 import { pythonLanguage } from "@codemirror/lang-python";
-import { bracketMatching, indentOnInput, indentUnit, syntaxHighlighting } from "@codemirror/language";
+import { bracketMatching, indentOnInput, indentUnit, StreamLanguage, syntaxHighlighting } from "@codemirror/language";
 import { EditorState, StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { tagHighlighter, tags } from "@lezer/highlight";
 
-const LANGUAGES = { python: pythonLanguage, java: javaLanguage };
+// The scenario language: a command at the start of each line, then settings, an expected result and a comment.
+const scriptLanguage = StreamLanguage.define({
+  token(stream) {
+    const isFirst = stream.string.slice(0, stream.pos).trim() === "";
+    if (stream.eatSpace()) return null;
+    if (stream.match(/^#.*/)) return "comment";
+    if (stream.match(/^->[^#]*/)) return "string";
+    if (stream.match(/^[\w-]+=\S*/)) return "number";
+    stream.match(/^\S+/);
+    return isFirst ? "keyword" : null;
+  },
+  languageData: { commentTokens: { line: "#" } },
+});
+
+const LANGUAGES = { python: pythonLanguage, java: javaLanguage, script: scriptLanguage };
 
 // The classes of the book's own code blocks: each theme of the book colours both alike.
 const colours = tagHighlighter(

@@ -2,6 +2,7 @@
 
 mod place;
 mod plain;
+mod pyodide;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -11,8 +12,12 @@ use std::rc::Rc;
 use kvorum_stage::AskedLine;
 use mdbook_driver::MDBook;
 
+pub use self::pyodide::PyodidePackage;
 use crate::preprocess::{Face, KvorumPreprocessor, Tally};
 use crate::{BookError, BookSource};
+
+/// The code editor's JavaScript bundle, which pages load on demand. It is built in `book/editor`.
+const EDITOR: &[u8] = include_bytes!("../editor/editor.js");
 
 /// Statistics about a finished build.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,9 +42,22 @@ type Files = BTreeMap<String, Vec<u8>>;
 /// Returns [`BookError::Page`], with the file and line, if a lab's `->` assertion fails. Returns [`BookError::Render`]
 /// if the build would overwrite a user's files. Nothing is written in either case.
 pub fn build(source: &BookSource, out_dir: &Path) -> Result<BuildReport, BookError> {
+    build_with(source, out_dir, None)
+}
+
+/// Does the same as [`build`], and includes `pyodide`. Without it, the site can't run Python exercises.
+///
+/// # Errors
+/// Returns the same errors as [`build`].
+pub fn build_with(
+    source: &BookSource,
+    out_dir: &Path,
+    pyodide: Option<&PyodidePackage>,
+) -> Result<BuildReport, BookError> {
     let out_dir = std::path::absolute(out_dir).map_err(|wrong| BookError::file(out_dir, wrong))?;
     let before = place::written(&out_dir)?;
     let (mut files, asked, report) = render(source, &out_dir, Face::Plain)?;
+    pyodide::add(&mut files, pyodide);
     plain::complete(&mut files, &asked);
     for step in place::steps(&files, before, &out_dir)? {
         step.take(&out_dir)?;
@@ -72,6 +90,7 @@ fn render(
     book.build().map_err(BookError::from_mdbook)?;
     let mut files = Files::new();
     gather(&book.config.build.build_dir, "", &mut files)?;
+    files.insert("editor.js".into(), EDITOR.into());
     let apps = sources.book().join("apps");
     if apps.is_dir() {
         gather(&apps, "apps/", &mut files)?;

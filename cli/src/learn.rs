@@ -3,7 +3,7 @@
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use kvorum_book::{BookError, BookSource, ServeOptions};
+use kvorum_book::{BookError, BookSource, PyodidePackage, ServeOptions};
 use tempfile::NamedTempFile;
 
 use crate::args::{BookAction, BookArgs, LearnArgs, PreprocessArgs};
@@ -29,7 +29,7 @@ pub fn learn(
         None => BookSource::Embedded,
     };
     if let Some(folder) = &args.out {
-        return write_pages(&source, folder, terminal);
+        return write_pages(&source, folder, None, terminal);
     }
     let options = ServeOptions {
         port: Some(args.port),
@@ -58,16 +58,26 @@ pub fn learn(
 /// # Errors
 /// Returns the same errors as [`learn`].
 pub fn book(args: &BookArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
-    let BookAction::Build { out, book } = &args.action;
+    let BookAction::Build { out, book, pyodide } = &args.action;
     let source = match book {
         Some(folder) => BookSource::Folder(folder.clone()),
         None => BookSource::Embedded,
     };
-    write_pages(&source, out, terminal)
+    write_pages(&source, out, pyodide.as_deref(), terminal)
 }
 
-fn write_pages(source: &BookSource, folder: &Path, terminal: &mut Terminal) -> Result<Exit, Stop> {
-    let report = kvorum_book::build(source, folder).map_err(refused)?;
+fn write_pages(
+    source: &BookSource,
+    folder: &Path,
+    pyodide: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<Exit, Stop> {
+    // A folder that the user named must be usable. One that was merely found doesn't stop the build.
+    let pyodide = match pyodide {
+        Some(named) => Ok(PyodidePackage::read(named).map_err(refused)?),
+        None => nearest_pyodide(source),
+    };
+    let report = kvorum_book::build_with(source, folder, pyodide.as_ref().ok()).map_err(refused)?;
     writeln!(
         terminal,
         "{} pages in {}: {} labs ran, {} expectations passed.",
@@ -76,7 +86,29 @@ fn write_pages(source: &BookSource, folder: &Path, terminal: &mut Terminal) -> R
         report.labs,
         report.expectations
     )?;
+    if let Err(problem) = pyodide {
+        terminal.prose(&format!(
+            "This site can't run Python exercises: {problem}. Then build the site again. If the package is in another \
+             folder, use `kvorum book build --pyodide FOLDER`."
+        ))?;
+    }
     Ok(Exit::Done)
+}
+
+/// Reads the Pyodide package that is nearest to the current folder or to the book's sources. The error says how to get
+/// the package.
+fn nearest_pyodide(source: &BookSource) -> Result<PyodidePackage, String> {
+    let folder = PyodidePackage::locate(Path::new(".")).or_else(|| match source {
+        BookSource::Folder(book) => PyodidePackage::locate(book),
+        BookSource::Embedded => None,
+    });
+    let folder = folder.ok_or_else(|| {
+        let version = PyodidePackage::version();
+        format!(
+            "Pyodide was not found. To get it, run `npm install pyodide@{version}` in this folder"
+        )
+    })?;
+    PyodidePackage::read(&folder).map_err(|error| error.to_string())
 }
 
 /// Prints the link and opens it. Returns the redirect file, if the browser was given one.

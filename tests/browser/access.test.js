@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { learn, open } from "./served.js";
 
 const UNVERIFIED = { KVORUM_REQUIRE_TOKEN: "1" };
-const LESSON = "/02-consistent-hashing.html";
+const PAGE = "/exercises.html";
 
 const start = async (context, port = "0") => {
   const started = await learn(UNVERIFIED, port);
@@ -22,23 +22,23 @@ const listen = async (context, server) => {
 };
 
 const runsCode = async (page) => {
-  await page.getByRole("button", { name: "Open the playground" }).click();
-  await page.locator("section.exercise").getByRole("textbox").click();
+  await page.getByRole("link", { name: "playground" }).click();
+  await page.locator(".workspace").getByRole("textbox").click();
   await page.keyboard.press("Control+a");
   await page.keyboard.insertText("print(6 * 7)");
-  await page.locator("section.exercise").getByRole("button", { name: "Run", exact: true }).click();
-  await page.locator("section.exercise .outcome", { hasText: "42" }).waitFor();
+  await page.locator(".workspace").getByRole("button", { name: "Run", exact: true }).click();
+  await page.locator(".workspace .outcome", { hasText: "42" }).waitFor();
 };
 
 const isRefused = async (page) => {
-  await page.getByRole("button", { name: "Open the playground" }).click();
-  await page.locator(".exercises .refused", { hasText: "open the link that kvorum learn printed" }).waitFor();
+  await page.getByRole("link", { name: "playground" }).click();
+  await page.locator(".refused", { hasText: /Could not open.*open the link that kvorum learn printed/ }).waitFor();
 };
 
 test("only the link of the current run lets a browser run code, in all of its tabs", async (context) => {
   const { child, link } = await start(context);
   assert.match(link, /\/\?token=[0-9a-f]{48}$/);
-  const { page, close } = await open(new URL(LESSON, link).href);
+  const { page, close } = await open(new URL(PAGE, link).href);
   context.after(close);
   await isRefused(page);
 
@@ -65,7 +65,7 @@ test("a forwarded port works, and another local website cannot use it even with 
     far.on("error", () => near.destroy()).pipe(near);
   });
   const forwarded = `http://127.0.0.1:${await listen(context, forwarder)}`;
-  const { page, wrong, close } = await open(forwarded + LESSON + link.search);
+  const { page, wrong, close } = await open(forwarded + PAGE + link.search);
   context.after(close);
   await runsCode(page);
   assert.deepEqual(wrong, []);

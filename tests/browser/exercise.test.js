@@ -1,125 +1,281 @@
-// An exercise as a learner solves it in the page, with the Python of this machine.
+// The exercises page, under `kvorum learn` with this machine's Python, and in the static site with Pyodide.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { test } from "node:test";
-import { folder, KVORUM, open, record, violations } from "./served.js";
+import { after, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { host, kvorum, staticSite } from "./programs.js";
+import { folder, open, record, violations } from "./served.js";
 
-const LESSON = "02-consistent-hashing.html";
-const FILE = join(folder, "kvorum-exercises/2.2-jump-hash/jump_hash.py");
-const SOLUTION = readFileSync(
-  new URL("../../lessons/02-consistent-hashing/exercises/jump-hash/python/solution.py", import.meta.url),
-  "utf8",
-);
+const lessonFile = (path) => readFileSync(new URL(`../../lessons/${path}`, import.meta.url), "utf8");
+const SOLUTION = lessonFile("02-consistent-hashing/exercises/jump-hash/python/solution.py");
+const HUNT_SOLUTION = lessonFile("02-consistent-hashing/hunts/one-of-five.toml")
+  .split('solution = """\n')[1]
+  .split('"""')[0];
+const PHONE = { width: 360, height: 800 };
 
-// The editor of an exercise, and a way to write a whole file in it.
-const opened = async (page, number) => {
-  await page.getByRole("button", { name: `Open exercise ${number}` }).click();
-  const section = page.locator("section.exercise");
-  const code = section.getByRole("textbox");
-  await code.waitFor();
-  const write = async (text) => {
-    await code.click();
-    await page.keyboard.press("Control+a");
-    await page.keyboard.insertText(text);
-    await section.locator(".where", { hasText: "Saved" }).waitFor();
-  };
-  return { section, code, write };
+const site = staticSite(folder);
+const hosted = await host(site);
+after(() => hosted.close());
+const STATIC = `${hosted.home}exercises.html`;
+const SERVED = "exercises.html";
+
+// Runs a test on one page, on which nothing may go wrong.
+const onPage = (title, address, body, settings = {}) =>
+  test(title, async () => {
+    const { page, wrong, close } = await open(address, { serviceWorkers: "block", ...settings });
+    try {
+      await body(page);
+      assert.deepEqual(wrong, []);
+    } finally {
+      await close();
+    }
+  });
+
+const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+const shows = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
+const editorOf = (page) => page.locator(".workspace").getByRole("textbox");
+const type = async (page, text) => {
+  await editorOf(page).click();
+  await page.keyboard.press("Control+a");
+  await page.keyboard.insertText(text);
+};
+const write = async (page, text) => {
+  await type(page, text);
+  await shows(page, ".where", /Saved$/);
+};
+const go = async (page, anchor, title) => {
+  await page.evaluate((hash) => Object.assign(location, { hash }) && undefined, anchor);
+  await shows(page, ".workspace h1", title);
 };
 
-test("a learner opens an exercise, fails, takes a hint, passes, and finds it in the progress", async () => {
-  const { page, wrong, close } = await open(LESSON);
-  const { section, write } = await opened(page, "2.2");
-  await write(`${readFileSync(FILE, "utf8")}\n# Begun.\n`);
-  const check = section.getByRole("button", { name: "Check" });
-  await check.click();
-  await section.locator(".verdict.is-wrong").waitFor();
-  const told = await section.locator(".outcome").innerText();
-  assert.match(told, /jump_hash\.py:\d+ +jump_hash returned the wrong result/);
-  assert.match(told, /jump_hash\(42, 57\)\s+expected 43\s+got +0/);
-  await section.getByRole("button", { name: "Hint" }).click();
-  await section.locator(".hints li").waitFor();
-  assert.equal(await section.locator(".hints li").count(), 1);
+// Returns the attempts at an item as [is right, hints], from the export of either mode.
+const attemptsAt = async (page, item) => {
+  const { text } = await page.evaluate(() => window.kvorum.study("export"));
+  const attempts = text.split("\n").flatMap((line) => (line ? (JSON.parse(line).attempt ?? []) : []));
+  return attempts.filter((attempt) => attempt.item === item).map(({ right, hints }) => [right, hints]);
+};
 
-  await write(SOLUTION);
-  assert.equal(readFileSync(FILE, "utf8"), SOLUTION);
-  await check.click();
-  await section.locator(".verdict.is-right").waitFor();
-  assert.match(await section.locator(".outcome").innerText(), /A strong answer goes further/);
+for (const [mode, address] of [
+  ["served", SERVED],
+  ["static", STATIC],
+]) {
+  onPage(`${mode}: a learner fails, takes a hint, passes, and finds it recorded`, address, async (page) => {
+    await shows(page, ".tally", /^0 of \d+ passed/);
+    await page.getByRole("link", { name: /^2\.2/ }).click();
+    await write(page, "def jump_hash(key, buckets):\n    print('<b>', key)\n    return 0\n");
+    await press(page, "Check");
+    await shows(page, ".verdict.is-wrong", /jump_hash\.py:1 +jump_hash returned the wrong result/);
+    assert.match(await page.locator(".outcome").innerText(), /jump_hash\(42, 57\)\s+expected 43\s+got +0[\s\S]*<b> 42/);
+    await press(page, "Hint (3 left)");
+    await shows(page, ".hints li", "");
+
+    await write(page, SOLUTION);
+    await page.keyboard.press("Control+Enter");
+    await shows(page, ".verdict.is-right", "passed");
+    assert.match(await page.locator(".outcome").innerText(), /A strong answer goes further[\s\S]*Next: 2\.3/);
+    assert.deepEqual(await attemptsAt(page, "jump-hash"), [
+      [false, 0],
+      [true, 1],
+    ]);
+    if (mode === "served") {
+      assert.equal(readFileSync(join(folder, "kvorum-exercises/2.2-jump-hash/jump_hash.py"), "utf8"), SOLUTION);
+      assert.match(kvorum("progress", "--db", record), /2 Consistent Hashing.*\n +exercises: 1 passed, 1 attempted/);
+    }
+
+    await page.reload();
+    await shows(page, ".editor", SOLUTION.trimEnd().split("\n").at(-1));
+    await page.getByRole("link", { name: "All exercises" }).click();
+    await shows(page, '[id="2.2"] .passed', "Passed");
+    await shows(page, ".tally", /^1 of/);
+  });
+
+  onPage(`${mode}: a hunt is solved and explained`, `${address}#hunt-one-of-five`, async (page) => {
+    await press(page, "Incident trace");
+    await shows(page, ".task .picture svg", "cart-7");
+    await press(page, "Check");
+    await shows(page, ".verdict.is-wrong", "passes on the broken cluster too");
+    await write(page, "cluster nodes=5\nkil n1\n");
+    await press(page, "Check");
+    await shows(page, ".verdict.is-wrong", /one-of-five\.kv:2:1/);
+    await write(page, "cluster nodes=5\nrun 1000h\n");
+    await press(page, "Check");
+    await press(page, "Stop");
+    await shows(page, ".outcome", "Stopped.");
+    await press(page, "Solution");
+    await press(page, "Show the solution");
+    await shows(page, ".solution", "kill n1");
+    await write(page, HUNT_SOLUTION);
+    await press(page, "Check");
+    await shows(page, ".verdict.is-right", "found");
+    await press(page, "The node that went down had the only copy of the cart.");
+    await shows(page, ".outcome", "No. Try the read");
+    await press(page, "The same node is counted as two of a cart's three replicas.");
+    await shows(page, ".outcome", "In real systems:");
+    assert.deepEqual(await attemptsAt(page, "hunt-one-of-five"), [[true, 3]]);
+    assert.deepEqual(await violations(page), []);
+  });
+
+  onPage(`${mode}: the playground's first Run succeeds`, `${address}#playground`, async (page) => {
+    await press(page, "Run");
+    await shows(page, ".outcome pre", /milk|of the keys move/);
+    assert.equal(await page.locator(".verdict").count(), 0);
+    await type(page, "print('<b>', 6 * 7)");
+    await page.keyboard.press("Control+Enter");
+    await shows(page, ".outcome", "<b> 42");
+  });
+}
+
+onPage("static: an endless loop is stopped, and the next check works", `${STATIC}#2.2`, async (page) => {
+  await write(page, "def jump_hash(key, buckets):\n    while True: pass\n");
+  await press(page, "Check");
+  await shows(page, ".verdict", /jump_hash\.py:2 +jump_hash did not finish within 2 s/);
+
+  // Python can't interrupt this loop, because it runs in C. The test's clock speeds up the page's watchdog.
+  await page.clock.install();
+  await write(page, "import itertools\ndef jump_hash(key, buckets):\n    return sum(itertools.repeat(0))\n");
+  await press(page, "Check");
+  await shows(page, ".status", "now checking");
+  while (await page.getByRole("button", { name: "Stop" }).count()) await page.clock.runFor(13_000);
+  await shows(page, ".outcome", "Your code was stopped after 12 seconds");
+  await press(page, "Check");
+  await press(page, "Stop");
+  await shows(page, ".outcome", "Stopped.");
+
+  await write(page, SOLUTION);
+  await press(page, "Check");
+  await shows(page, ".verdict.is-right", "passed");
+});
+
+onPage("static: Pyodide loads only for an exercise, and Java says what it needs", STATIC, async (page) => {
+  const requested = [];
+  page.context().on("request", (request) => requested.push(request.url()));
   await page.reload();
-  await page.locator(".exercises tr", { hasText: "2.2" }).locator(".passed").waitFor();
-  assert.deepEqual(wrong, []);
-  await close();
-  const progress = execFileSync(KVORUM, ["progress", "--db", record], { encoding: "utf8" });
-  assert.match(progress, /2 Consistent Hashing.*\n +exercises: 1 passed, 1 attempted/);
+  await shows(page, ".tally", "passed");
+  await go(page, "hunt-1", "Hunt 1");
+  assert.deepEqual(
+    requested.filter((url) => url.includes("pyodide")),
+    [],
+  );
+  assert.ok(!readFileSync(join(site, "offline.js"), "utf8").split("\n")[0].includes("pyodide/"));
+  await page.goto(`${STATIC}#nothing`);
+  await shows(page, ".refused", "unknown exercise 'nothing'");
+  await go(page, "ring", "2.1");
+  await press(page, "Java");
+  await shows(page, ".obstacle", /Java can't run in a browser.*kvorum learn/);
 });
 
-test("what another editor writes is read, and not overwritten unasked", async () => {
-  const { page, wrong, close } = await open(LESSON);
-  const { section, code, write } = await opened(page, "2.3");
-  const file = join(folder, "kvorum-exercises/2.3-plan-moves/plan_moves.py");
-  await write("# mine\n");
-  writeFileSync(file, "# theirs\n");
-  await code.filter({ hasText: "theirs" }).waitFor();
-  // Both at once: what is typed here meets a file that the page has not seen.
-  await page.route("**/api/exercise/look", (route) => route.fulfill({ json: {} }));
-  writeFileSync(file, "# theirs again\n");
-  await code.press("Control+a");
-  await page.keyboard.insertText("# mine again\n");
-  await section.getByRole("alert").getByText("Nothing is saved until you choose").waitFor();
-  assert.equal(readFileSync(file, "utf8"), "# theirs again\n");
-  await section.getByRole("button", { name: "Keep the editor's version" }).click();
-  await section.locator(".where", { hasText: "Saved" }).waitFor();
-  assert.equal(readFileSync(file, "utf8"), "# mine again\n");
-  assert.deepEqual(wrong, []);
-  await close();
+onPage("static: a site without Pyodide says how to get it", STATIC, async (page) => {
+  const body = readFileSync(join(site, "python.js"), "utf8").replace("true", "false");
+  await page.route("**/python.js", (route) => route.fulfill({ body, contentType: "text/javascript" }));
+  await page.reload();
+  await go(page, "2.1", "2.1");
+  await shows(page, ".obstacle", /npm install pyodide@\d+/);
 });
 
-test("Tab passes an editor by, and indents once something was typed", async () => {
-  const { page, close } = await open(LESSON);
-  const { section, code } = await opened(page, "2.1");
-  const isInside = () => code.evaluate((box) => box.contains(document.activeElement));
-  await code.focus();
-  await page.keyboard.press("Tab");
-  assert.ok(!(await isInside()), "Tab moves on");
-  await code.focus();
-  await page.keyboard.press("Control+a");
-  await page.keyboard.type("x");
-  await page.keyboard.press("Tab");
-  assert.equal((await code.innerText()).trim(), "x");
-  assert.ok(await isInside(), "Tab indents");
-  await page.keyboard.press("Escape");
-  await page.keyboard.press("Tab");
-  assert.ok(!(await isInside()), "after Escape it moves on");
-  await section.getByRole("button", { name: "Close" }).click();
-  await section.waitFor({ state: "detached" });
-  await close();
+onPage(
+  "a site in a folder runs hunts, and explains why it can't run Python",
+  `${pathToFileURL(site)}/exercises.html#hunt-2`,
+  async (page) => {
+    await press(page, "Check");
+    await shows(page, ".verdict", "Not found");
+    await go(page, "2.1", "2.1");
+    await shows(page, ".obstacle", "python3 -m http.server");
+  },
+);
+
+onPage("static: two tabs share a draft, and neither overwrites the other", `${STATIC}#hunt-3`, async (page) => {
+  const other = await page.context().newPage();
+  await other.goto(`${STATIC}#hunt-3`);
+  await write(other, "# theirs\n");
+  await shows(page, ".editor", "theirs");
+  // Keep this tab from noticing the next change, as if it were in the background.
+  await page.evaluate(() => Object.defineProperty(document, "hidden", { value: true }) && undefined);
+  await write(other, "# theirs again\n");
+  await type(page, "# mine\n");
+  await shows(page, ".conflict", "The file changed both in another tab and in this editor");
+  await press(page, "Keep the editor's version");
+  await shows(other, ".editor", "mine");
+
+  await press(page, "Reset");
+  await press(page, "Replace my code");
+  await shows(other, ".editor", "cluster nodes=");
 });
 
-test("the playground runs a program as it is", async () => {
-  const { page, wrong, close } = await open(LESSON);
-  await page.getByRole("button", { name: "Open the playground" }).click();
-  const section = page.locator("section.exercise");
-  await section.getByRole("textbox").filter({ hasText: "import kvorum" }).click();
-  await page.keyboard.press("Control+a");
-  await page.keyboard.insertText("print('<b>', 6 * 7)");
-  await page.keyboard.press("Control+Enter");
-  await section.locator(".outcome", { hasText: "<b> 42" }).waitFor();
-  assert.deepEqual(wrong, []);
-  await close();
-});
+onPage(
+  "served: what another editor writes is shown, and not overwritten unasked",
+  `${SERVED}?exercise=plan-moves`,
+  async (page) => {
+    const file = join(folder, "kvorum-exercises/2.3-plan-moves/plan_moves.py");
+    await write(page, "# mine\n");
+    writeFileSync(file, "# theirs\n");
+    await shows(page, ".editor", "theirs");
+    // What is typed here now meets a file that the page has not seen.
+    await page.route("**/api/exercise/look", (route) => route.fulfill({ json: {} }));
+    writeFileSync(file, "# theirs again\n");
+    await type(page, "# mine again\n");
+    await shows(page, ".conflict", "Nothing is saved until you choose");
+    assert.equal(readFileSync(file, "utf8"), "# theirs again\n");
+    await press(page, "Keep the editor's version");
+    await shows(page, ".where", "Saved");
+    assert.equal(readFileSync(file, "utf8"), "# mine again\n");
+  },
+);
+
+onPage(
+  "a lesson links to the editor, where Tab indents only after typing",
+  "02-consistent-hashing.html",
+  async (page) => {
+    await page.locator(".exercises").getByRole("link", { name: /^2\.1/ }).click();
+    const code = editorOf(page);
+    const isInside = () => code.evaluate((box) => box.contains(document.activeElement));
+    await code.focus();
+    await page.keyboard.press("Tab");
+    assert.ok(!(await isInside()), "Tab moves on");
+    await code.focus();
+    await page.keyboard.press("Control+a");
+    await page.keyboard.type("x");
+    await page.keyboard.press("Tab");
+    assert.equal((await code.innerText()).trim(), "x");
+    assert.ok(await isInside(), "Tab indents");
+    await page.keyboard.press("Escape");
+    await page.keyboard.press("Tab");
+    assert.ok(!(await isInside()), "after Escape it moves on");
+  },
+);
 
 for (const colorScheme of ["light", "dark"]) {
-  test(`an open exercise fits a phone and breaks no rule of accessibility, ${colorScheme}`, async () => {
-    const { page, wrong, close } = await open(LESSON, { viewport: { width: 360, height: 800 }, colorScheme });
-    const { section } = await opened(page, "2.1");
-    await section.getByRole("button", { name: "Check" }).click();
-    await section.locator(".verdict").waitFor();
+  const check = async (page) => {
+    await shows(page, ".tally", "passed");
+    assert.deepEqual(await violations(page), []);
+    await go(page, "1.1", "1.1");
+    await press(page, "Check");
+    await shows(page, ".verdict", "");
     assert.deepEqual(await violations(page), []);
     const [page_px, screen_px] = await page.evaluate(() => [document.documentElement.scrollWidth, innerWidth]);
     assert.ok(page_px <= screen_px, `${page_px} px on ${screen_px} px`);
-    assert.deepEqual(wrong, []);
-    await close();
+  };
+  onPage(`the list and the workspace fit a phone and pass axe, ${colorScheme}`, SERVED, check, {
+    viewport: PHONE,
+    colorScheme,
   });
 }
+
+// This test must be the last one, because it stops the web server.
+onPage(
+  "static: after one exercise, Python works offline",
+  STATIC,
+  async (page) => {
+    await page.evaluate(() => navigator.serviceWorker.register("offline.js").then(() => undefined));
+    await page.waitForFunction(() => navigator.serviceWorker.controller);
+    for (const isOffline of [false, true]) {
+      await go(page, "2.2", "2.2");
+      await press(page, "Check");
+      await shows(page, ".verdict", "returned the wrong result");
+      if (isOffline) return;
+      hosted.close();
+      await page.reload();
+    }
+  },
+  { serviceWorkers: "allow" },
+);

@@ -1,4 +1,5 @@
-// Serves a built static site on 127.0.0.1 and runs one lab in it. tests/release calls this as `node release.js SITE`.
+// Serves a built static site on 127.0.0.1 and runs a lab and a Python exercise in it. tests/release calls this as
+// `node release.js SITE`.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { host, KVORUM, launch } from "./programs.js";
@@ -24,6 +25,10 @@ try {
   const inPage = await page.evaluate((script) => window.kvorum.ask("run", { script, still: false }), script);
   const native = JSON.parse(execFileSync(KVORUM, ["run", "-", "--json"], { input: script, encoding: "utf8" }));
   assert.equal(inPage.trace_hash, native.trace_hash, "the site's engine is out of date; run book/wasm/build");
+
+  await page.goto(`${server.home}exercises.html#2.2`);
+  await page.getByRole("button", { name: "Check", exact: true }).click();
+  await page.locator(".verdict", { hasText: "jump_hash returned the wrong result" }).waitFor();
   assert.deepEqual(errors, []);
   console.log(`The lab ran in the browser with trace hash ${inPage.trace_hash}.`);
 } finally {

@@ -24,6 +24,8 @@ pub(super) fn complete(files: &mut Files, asked: &[AskedLine]) {
         "misconceptions": misconceptions.text,
         "polls": polls.text,
         "asked": asked,
+        "prompts": kvorum_quiz::Prompt::embedded_file().text,
+        "exercises": crate::exercise_outlines(),
     });
     files.insert(
         "bank.js".into(),
@@ -42,6 +44,8 @@ pub(super) fn complete(files: &mut Files, asked: &[AskedLine]) {
     let kept: Vec<_> = files
         .keys()
         .filter(|name| !NOT_KEPT.contains(&name.as_str()))
+        // Pyodide is cached when the first exercise is opened.
+        .filter(|name| !name.starts_with(super::pyodide::FOLDER))
         .collect();
     let site = json!({ "version": format!("{version:016x}"), "files": kept });
     let worker = format!("self.site = {site};\n{}", theme_file("site/offline.js"));

@@ -1,36 +1,114 @@
-//! Expands `{{#exercises 2}}` into tables of the lesson's exercises and bug hunts.
+//! Expands `{{#exercises 2}}` into lists of the lesson's exercises and bug hunts, and `{{#exercises all}}` into the lists
+//! of every lesson. Each entry links to its workspace on the exercises page.
 
-use kvorum_lessons::exercise::overview;
-use kvorum_lessons::hunt;
+use kvorum_lessons::exercise::{exercises, tests_out};
+use kvorum_lessons::hunt::hunts;
+use kvorum_lessons::lessons;
+use kvorum_stage::html::escape;
 
 use super::place::Place;
 use crate::BookError;
 
-/// Renders a lesson's exercises and bug hunts, with their difficulty, duration and start commands.
+const PAGE: &str = "exercises.html";
+
 pub(crate) fn of_lesson(place: Place<'_>, words: &[String]) -> Result<String, BookError> {
     let lesson: u8 = match words {
+        [all] if all == "all" => return Ok(of_course()),
         [lesson] => lesson.parse().ok(),
         _ => None,
     }
     .ok_or_else(|| place.error("expected a lesson number, as in {{#exercises 2}}"))?;
-    let exercises = match overview(lesson) {
-        None => {
-            "This lesson has no exercises. Run `kvorum exercise list` to see the others.".to_owned()
-        }
-        // When `kvorum learn` serves the page, its JavaScript lets the reader open each exercise from this table.
-        Some(table) => format!(
-            "<div class=\"exercises\">\n\n{table}\n\
-             To work in a terminal, run `kvorum exercise start {lesson}.1` to create a starter file. Add \
-             `--lang java` to use Java. Then run `kvorum exercise watch`, which checks your solution each time you \
-             save.\n\n</div>"
+    let mut text = match exercise_entries(lesson, PAGE).as_str() {
+        "" => format!("This lesson has no exercises. See [the other exercises]({PAGE})."),
+        entries => format!(
+            "{}\n\nOpen an exercise to solve it in your browser, or try out an idea in the \
+             [playground]({PAGE}#playground). To work in a terminal, run `kvorum exercise start {lesson}.1` to create \
+             a starter file. Add `--lang java` to use Java. Then run `kvorum exercise watch`, which checks your \
+             solution each time you save.",
+            list(entries)
         ),
     };
-    let hunts = hunt::overview(lesson).map_or_else(String::new, |table| {
-        format!(
+    if let Some(hardest) = tests_out(lesson) {
+        text += &format!(
+            "\n\nIf you pass exercise {} without a hint, you test out of this lesson, and its quiz questions count as \
+             known.",
+            hardest.card.number
+        );
+    }
+    if let Some(first) = hunts().iter().find(|hunt| hunt.lesson == lesson) {
+        text += &format!(
             "\n\nIn a bug hunt, you get a cluster with a hidden bug and an incident report from the on-call engineer. \
-             Your task is to write a script that reproduces the bug.\n\n{table}\n`kvorum hunt check` runs your script \
-             on both the buggy cluster and a healthy one."
+             Your task is to write a script that reproduces the bug. In a terminal, run `kvorum hunt start {}`.\n\n{}\n",
+            first.number,
+            list(&hunt_entries(lesson, PAGE))
+        );
+    }
+    Ok(text)
+}
+
+fn of_course() -> String {
+    let sections = lessons().iter().map(|lesson| {
+        let (number, title) = (lesson.number, lesson.title);
+        let entries = exercise_entries(number, "") + &hunt_entries(number, "");
+        format!("## {number}. {title}\n\n{}\n\n", list(&entries))
+    });
+    sections.collect()
+}
+
+fn list(entries: &str) -> String {
+    format!("<ul class=\"exercises\">\n{entries}</ul>")
+}
+
+fn exercise_entries(lesson: u8, page: &str) -> String {
+    let cards = exercises().iter().map(|exercise| &exercise.card);
+    let entries = cards.filter(|card| card.lesson() == lesson).map(|card| {
+        let number = &card.number;
+        entry(
+            page,
+            number,
+            number,
+            &card.title,
+            card.difficulty,
+            card.minutes,
         )
     });
-    Ok(exercises + &hunts)
+    entries.collect()
+}
+
+fn hunt_entries(lesson: u8, page: &str) -> String {
+    let entries = hunts()
+        .iter()
+        .filter(|hunt| hunt.lesson == lesson)
+        .map(|hunt| {
+            let label = format!("Hunt {}", hunt.number);
+            entry(
+                page,
+                &hunt.item(),
+                &label,
+                &hunt.title,
+                hunt.difficulty,
+                hunt.minutes,
+            )
+        });
+    entries.collect()
+}
+
+/// Renders one entry. `page` is empty on the exercises page itself, where the entry is also the link's target.
+fn entry(
+    page: &str,
+    anchor: &str,
+    label: &str,
+    title: &str,
+    difficulty: u8,
+    minutes: u32,
+) -> String {
+    let id = match page {
+        "" => format!(" id=\"{anchor}\""),
+        _ => String::new(),
+    };
+    format!(
+        "<li{id}><a href=\"{page}#{anchor}\"><b>{label}</b> <span>{}</span> <small>Difficulty {difficulty} of 5 · \
+         {minutes} min</small></a></li>\n",
+        escape(title)
+    )
 }

@@ -7,12 +7,15 @@
 //! | `look` | `exercise`, `language`, `version` | the `version`, or the current file in `found` if it has changed |
 //! | `save` | as for `look`, plus `text` | as for `look`; the file is written only if `version` still matches |
 //! | `hint` | `exercise`, `language` | the next hint and all earlier ones |
+//! | `solution` | `exercise`, `language` | the reference solution |
+//! | `incident` | `exercise` | a diagram of a hunt's incident |
 //! | `check` | `exercise`, `language` | the tests that passed, or the first failure; see `check.rs` |
 //! | `doing` | empty | the progress of the running check |
-//! | `passed` | empty | the numbers of the exercises that were passed |
+//! | `passed` | empty | the exercises and hunts that were passed |
 //! | `run` | `exercise`, `language` | the output of the playground program |
 //!
-//! `"exercise": "playground"` selects a scratch file that doesn't belong to any exercise.
+//! `"exercise": "playground"` selects a scratch file that doesn't belong to any exercise, and `"exercise":
+//! "hunt-ID"` selects a bug hunt.
 
 mod check;
 
@@ -25,9 +28,13 @@ use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use axum::routing::{MethodRouter, post};
-use kvorum_lessons::exercise::{Draft, Exercise, ExerciseError, Language, Saved, Workshop, find};
-use kvorum_quiz::{Clock as _, SystemClock};
-use pulldown_cmark::{Parser, html};
+use kvorum_lessons::exercise::{
+    Draft, ExerciseError, Language, Saved, Settings, WORKSHOP, Workshop,
+};
+use kvorum_lessons::hunt::HUNTS;
+use kvorum_quiz::{AttemptKind, Clock as _, SystemClock};
+use kvorum_stage::Declined;
+use kvorum_study::exercise::{PageTask, passed_tasks};
 use serde_json::{Value, json};
 
 use self::check::Bench;
@@ -45,76 +52,55 @@ pub(crate) struct Exercises {
     bench: Bench,
 }
 
-/// The exercise and language that a request names.
+/// The task and language that a request names.
 #[derive(Clone, Copy, Debug)]
 struct Wanted {
-    /// The exercise, or `None` for the playground.
-    exercise: Option<&'static Exercise>,
+    task: PageTask,
     /// The language, or `None` for the one that the learner last used.
     language: Option<Language>,
 }
 
-/// The exercise name that selects the playground.
-const PLAYGROUND: &str = "playground";
-
 impl Wanted {
     fn read(sent: &Value) -> Result<Self, Refusal> {
-        let missing = |what: &str, name: &str| {
-            refuse(StatusCode::NOT_FOUND, format!("unknown {what} '{name}'"))
-        };
-        let exercise = match text(sent, "exercise") {
-            None => {
-                let wanted = "send {\"exercise\": \"2.1\", \"language\": \"python\"}";
-                return Err(refuse(StatusCode::BAD_REQUEST, wanted));
-            }
-            Some(PLAYGROUND) => None,
-            Some(name) => Some(find(name).ok_or_else(|| missing("exercise", name))?),
-        };
-        let language = text(sent, "language").map(|name| {
-            let mut all = Language::ALL.into_iter();
-            let found = all.find(|language| language.name() == name);
-            found.ok_or_else(|| missing("language", name))
-        });
-        Ok(Self {
-            exercise,
-            language: language.transpose()?,
-        })
-    }
-
-    /// Returns the exercise, or a 404 error if the request names the playground.
-    fn exercise(&self) -> Result<&'static Exercise, Refusal> {
-        let none = "the playground has no checks and no hints";
-        self.exercise
-            .ok_or_else(|| refuse(StatusCode::NOT_FOUND, none))
+        let (task, language) = PageTask::requested(sent)?;
+        Ok(Self { task, language })
     }
 
     fn language(&self, workshop: &Workshop) -> Language {
-        let usual = || match self.exercise {
-            Some(exercise) => workshop.language(exercise),
-            None => workshop.settings.language,
+        let usual = || match self.task {
+            PageTask::Exercise(exercise) => workshop.language(exercise),
+            _ => workshop.settings.language,
         };
         self.language.unwrap_or_else(usual)
     }
 
-    /// Returns the path of the learner's source file.
+    /// Returns the path of the learner's file.
     fn file(&self, workshop: &Workshop) -> PathBuf {
         let language = self.language(workshop);
-        match self.exercise {
-            Some(exercise) => workshop.file(exercise, language),
-            None => workshop.playground(language),
+        match self.task {
+            PageTask::Exercise(exercise) => workshop.file(exercise, language),
+            PageTask::Hunt(hunt) => workshop.root().join(hunt.file()),
+            PageTask::Playground => workshop.playground(language),
         }
     }
 
-    /// Returns the path of the learner's source file, creating it from the starter if it is missing.
+    /// Saves the settings and returns the path of the learner's file, creating it from the starter if it is missing.
     fn begun(&self, workshop: &mut Workshop) -> Result<PathBuf, ExerciseError> {
         let language = self.language(workshop);
-        let Some(exercise) = self.exercise else {
-            return workshop.start_playground(language);
-        };
-        let id = exercise.card.id.clone();
-        let work = workshop.settings.work.entry(id).or_default();
-        work.go_on(SystemClock.now_ms());
-        workshop.start(exercise, language).map(|(file, _)| file)
+        match self.task {
+            PageTask::Exercise(exercise) => {
+                workshop.start(exercise, language).map(|(file, _)| file)
+            }
+            PageTask::Playground => workshop.start_playground(language),
+            PageTask::Hunt(hunt) => {
+                workshop.settings.exercise = Some(hunt.item());
+                workshop.keep()?;
+                let file = self.file(workshop);
+                // Without a version, this leaves an existing file unchanged.
+                Draft::save(&file, &self.task.starter(language), None)?;
+                Ok(file)
+            }
+        }
     }
 }
 
@@ -128,44 +114,37 @@ impl Exercises {
         }
     }
 
-    fn workshop(&self) -> Result<Workshop, Refusal> {
-        Workshop::around(&self.from, SystemClock.now_ms().unsigned_abs()).map_err(unusable)
+    /// Returns the folder that the command uses for this kind of task.
+    fn workshop(&self, wanted: &Wanted) -> Result<Workshop, Refusal> {
+        let folder = match wanted.task {
+            PageTask::Hunt(_) => HUNTS,
+            _ => WORKSHOP,
+        };
+        Workshop::named(folder, &self.from, SystemClock.now_ms().unsigned_abs()).map_err(unusable)
     }
 
-    /// Runs `handler` while holding the lock on the exercise folder.
+    /// Runs `handler` while holding the lock on the task's folder.
     fn in_folder<T>(
         &self,
+        wanted: &Wanted,
         handler: impl FnOnce(&mut Workshop) -> Result<T, Refusal>,
     ) -> Result<T, Refusal> {
         let _held = self.folder.lock().unwrap_or_else(PoisonError::into_inner);
-        handler(&mut self.workshop()?)
+        handler(&mut self.workshop(wanted)?)
     }
 
     fn open(&self, sent: &Value) -> Result<Value, Refusal> {
         let wanted = Wanted::read(sent)?;
-        let (language, file) = self.in_folder(|workshop| {
-            let file = wanted.begun(workshop).map_err(unusable)?;
-            Ok((wanted.language(workshop), file))
+        let (mut told, file) = self.in_folder(&wanted, |workshop| {
+            let (language, now_ms) = (wanted.language(workshop), SystemClock.now_ms());
+            let told = wanted.task.open(language, &mut workshop.settings, now_ms);
+            Ok((told, wanted.begun(workshop).map_err(unusable)?))
         })?;
-        let draft = Draft::read(&file).map_err(unusable)?.ok_or_else(|| {
-            let gone = format!("{} was removed; open it again", file.display());
-            refuse(StatusCode::NOT_FOUND, gone)
-        })?;
-        let task = wanted.exercise.map(|exercise| {
-            let mut task = String::new();
-            html::push_html(&mut task, Parser::new(&exercise.task(language)));
-            task
-        });
-        let card = wanted.exercise.map(|exercise| &exercise.card);
-        Ok(json!({
-            "exercise": card.map_or(PLAYGROUND, |card| &card.number),
-            "title": card.map(|card| &card.title),
-            "task": task,
-            "language": language.name(),
-            "file": self.shown(&file),
-            "text": draft.text,
-            "version": draft.version,
-        }))
+        let draft = read_draft(&file)?;
+        told["file"] = self.shown(&file).into();
+        told["text"] = draft.text.into();
+        told["version"] = draft.version.into();
+        Ok(told)
     }
 
     /// Formats a path relative to the directory in which the server was started, if possible.
@@ -175,7 +154,8 @@ impl Exercises {
     }
 
     fn look(&self, sent: &Value) -> Result<Value, Refusal> {
-        let file = Wanted::read(sent)?.file(&self.workshop()?);
+        let wanted = Wanted::read(sent)?;
+        let file = wanted.file(&self.workshop(&wanted)?);
         let there = Draft::read(&file).map_err(unusable)?;
         let version = there.as_ref().map(|draft| draft.version.as_str());
         Ok(match version == text(sent, "version") {
@@ -192,7 +172,7 @@ impl Exercises {
                 "the request is missing \"text\"",
             ));
         };
-        self.in_folder(|workshop| {
+        self.in_folder(&wanted, |workshop| {
             let file = wanted.file(workshop);
             let saved = Draft::save(&file, typed, text(sent, "version")).map_err(unusable)?;
             Ok(match saved {
@@ -202,24 +182,48 @@ impl Exercises {
         })
     }
 
-    /// Lists the exercises that were passed, either in the browser or in a terminal.
+    /// Lists the exercises and hunts that were passed, either in the browser or in a terminal.
     fn passed(&self, _: &Value) -> Result<Value, Refusal> {
-        let passed = self.answers.passed_exercises()?;
-        let numbers = passed.iter().filter_map(|id| Some(&find(id)?.card.number));
-        Ok(json!({ "passed": numbers.collect::<Vec<_>>() }))
+        let items = self
+            .answers
+            .in_record(|record| record.items(AttemptKind::Exercise));
+        let unreadable = |error| refuse(StatusCode::SERVICE_UNAVAILABLE, format!("{error}"));
+        Ok(passed_tasks(&items.map_err(unreadable)?))
     }
 
     fn hint(&self, sent: &Value) -> Result<Value, Refusal> {
+        self.reveal(sent, PageTask::hint)
+    }
+
+    fn solution(&self, sent: &Value) -> Result<Value, Refusal> {
+        self.reveal(sent, PageTask::solution)
+    }
+
+    /// Returns a hint or the solution, and saves that the learner saw it.
+    fn reveal(
+        &self,
+        sent: &Value,
+        aid: fn(PageTask, Language, &mut Settings) -> Result<Value, Declined>,
+    ) -> Result<Value, Refusal> {
         let wanted = Wanted::read(sent)?;
-        let exercise = wanted.exercise()?;
-        self.in_folder(|workshop| {
+        self.in_folder(&wanted, |workshop| {
             let language = wanted.language(workshop);
-            let hints = workshop.hint(exercise).map_err(unusable)?;
-            let told: Vec<String> = hints.iter().map(|hint| language.told(hint)).collect();
-            let left = exercise.card.hints.len() - hints.len();
-            Ok(json!({ "hints": told, "left": left }))
+            let told = aid(wanted.task, language, &mut workshop.settings)?;
+            workshop.keep().map_err(unusable)?;
+            Ok(told)
         })
     }
+
+    fn incident(&self, sent: &Value) -> Result<Value, Refusal> {
+        Ok(Wanted::read(sent)?.task.incident()?)
+    }
+}
+
+fn read_draft(file: &Path) -> Result<Draft, Refusal> {
+    Draft::read(file).map_err(unusable)?.ok_or_else(|| {
+        let gone = format!("{} was removed; open it again", file.display());
+        refuse(StatusCode::NOT_FOUND, gone)
+    })
 }
 
 /// Builds the response for a file that differs from the page's version. The text and version are null if the file was
@@ -253,6 +257,14 @@ pub(crate) fn routes<S: Clone + Send + Sync + 'static>(exercises: &Arc<Exercises
         .route("/api/exercise/open", post_route(exercises, Exercises::open))
         .route("/api/exercise/look", post_route(exercises, Exercises::look))
         .route("/api/exercise/save", post_route(exercises, Exercises::save))
+        .route(
+            "/api/exercise/solution",
+            post_route(exercises, Exercises::solution),
+        )
+        .route(
+            "/api/exercise/incident",
+            post_route(exercises, Exercises::incident),
+        )
         .route("/api/exercise/hint", post_route(exercises, Exercises::hint))
         .route(
             "/api/exercise/passed",

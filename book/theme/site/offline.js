@@ -46,7 +46,17 @@
     const cached = (name) => caches.match(name, { cacheName: kept });
     const found = (await cached(path)) ?? (await cached(`${path}.html`));
     // Made anew: some hosts redirect from x.html to x, and a page may not be answered with that.
-    return found ? new Response(found.body, found) : fetch(request);
+    if (found) return new Response(found.body, found);
+    const response = await fetch(request);
+    // Pyodide is too large to download for every reader, so it is cached when an exercise first needs it.
+    if (response.ok && path.startsWith(`${scope}pyodide/`)) {
+      const copy = response.clone();
+      caches
+        .open(kept)
+        .then((cache) => cache.put(path, copy))
+        .catch(() => {});
+    }
+    return response;
   };
 
   worker.oninstall = (event) => event.waitUntil(keep());

@@ -335,6 +335,10 @@ pub enum BookAction {
         /// Build the course from this source folder instead of the built-in one
         #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
         book: Option<PathBuf>,
+        /// The folder of Pyodide's npm package, which runs Python exercises in the browser. The default is the nearest
+        /// `node_modules/pyodide`
+        #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
+        pyodide: Option<PathBuf>,
     },
 }
 

@@ -28,9 +28,14 @@ fn pages(folder: &Path) -> BTreeMap<String, Vec<u8>> {
 fn mdbook_build_and_kvorum_book_build_give_the_same_pages() {
     let place = Place::new();
     place
+        .run(&["book", "build", "--out", "ours", "--pyodide", "nowhere"])
+        .ends_with(2)
+        .complains("nowhere is not Pyodide");
+    place
         .run(&["book", "build", "--out", "ours"])
         .ends_with(0)
-        .says("pages in");
+        .says("pages in")
+        .says("This site can't run Python exercises");
     let book = Path::new(env!("CARGO_MANIFEST_DIR")).join("../book");
     let mut stock = MDBook::load(&book).unwrap();
     // This is equivalent to `mdbook build --dest-dir`.

@@ -109,6 +109,7 @@ pub(super) struct Trial<'a> {
     pub(super) exercise: &'a Exercise,
     pub(super) harness: &'a Arc<Mutex<Harness>>,
     pub(super) language: Language,
+    is_embedded: bool,
     source: String,
     reader: Reader,
     pub(super) tell: &'a mut dyn FnMut(&str),
@@ -153,10 +154,15 @@ impl<'a> Trial<'a> {
         reader: Reader,
         tell: &'a mut dyn FnMut(&str),
     ) -> Self {
+        let (language, is_embedded) = {
+            let harness = locked(harness);
+            (harness.language(), harness.is_embedded())
+        };
         Self {
             exercise,
             harness,
-            language: locked(harness).language(),
+            language,
+            is_embedded,
             source: text.to_owned(),
             reader,
             tell,
@@ -196,7 +202,7 @@ impl<'a> Trial<'a> {
             Language::Java => adapters.java,
         });
         let class = self.exercise.card.class.as_deref();
-        let loaded = match harness.is_embedded() {
+        let loaded = match self.is_embedded {
             true => harness.load_text(&self.file(), &self.source, class, adapter)?,
             false => harness.load(file, class, adapter)?,
         };

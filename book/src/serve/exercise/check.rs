@@ -14,12 +14,13 @@ use axum::response::Response;
 use axum::routing::{self, MethodRouter};
 use kvorum::base::stop::Stop;
 use kvorum_lessons::exercise::{Checked, ExerciseError, Harness, Language, Sheet, check as run};
+use kvorum_lessons::hunt::Hunt;
 use kvorum_quiz::{AttemptKind, Clock as _, SystemClock};
-use kvorum_stage::html::embed_svg;
+use kvorum_study::exercise::{PageCheck, PageTask};
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
-use super::{Exercises, Wanted, unusable};
+use super::{Exercises, Wanted, read_draft, unusable};
 use crate::serve::live::{Refusal, StopOnDrop, body, refuse, reply};
 
 /// How long a request waits for the previous one to finish, which may have just been canceled.
@@ -106,11 +107,11 @@ impl Exercises {
 
     /// Runs the playground's file.
     pub(super) fn run(&self, wanted: &Wanted, stop: Stop) -> Result<Value, Refusal> {
-        if wanted.exercise.is_some() {
+        if !matches!(wanted.task, PageTask::Playground) {
             let wanted = "only the playground can be run; use Check for an exercise";
             return Err(refuse(StatusCode::NOT_FOUND, wanted));
         }
-        let workshop = self.workshop()?;
+        let workshop = self.workshop(wanted)?;
         let (language, file) = (wanted.language(&workshop), wanted.file(&workshop));
         let library = workshop.library();
         let ran = self
@@ -129,8 +130,12 @@ impl Exercises {
 
     /// Checks the learner's file as it is saved on disk, and records the result.
     pub(super) fn check(&self, wanted: &Wanted, stop: Stop) -> Result<Value, Refusal> {
-        let exercise = wanted.exercise()?;
-        let (sheet, cache) = self.in_folder(|workshop| {
+        let exercise = match wanted.task {
+            PageTask::Exercise(exercise) => exercise,
+            PageTask::Hunt(hunt) => return self.check_hunt(wanted, hunt, &stop),
+            PageTask::Playground => return Err(PageTask::not_graded().into()),
+        };
+        let (sheet, cache) = self.in_folder(wanted, |workshop| {
             let (language, file) = (wanted.language(workshop), wanted.file(workshop));
             workshop.settings.language = language;
             workshop.settings.exercise = Some(exercise.card.id.clone());
@@ -145,7 +150,7 @@ impl Exercises {
             Ok((sheet, workshop.kept()))
         })?;
         let checked = self.bench.check(&sheet, &cache, stop).map_err(unusable)?;
-        self.in_folder(|workshop| {
+        self.in_folder(wanted, |workshop| {
             // A database that can't be read counts as empty here. Appending to it then reports the problem.
             let recorded = self
                 .answers
@@ -162,32 +167,28 @@ impl Exercises {
             }
             workshop.keep().map_err(unusable)
         })?;
-        Ok(told(&sheet, &checked))
+        Ok(PageCheck::describe(exercise, &checked))
     }
-}
 
-/// Converts a check's result to JSON, with the same content that the terminal shows.
-fn told(sheet: &Sheet, checked: &Checked) -> Value {
-    let card = &sheet.exercise.card;
-    let Some(failure) = &checked.failure else {
-        let held = checked.tests.iter();
-        let held = held.map(|test| json!({ "name": test.name, "cases": test.cases }));
-        let beyond = card.beyond();
-        let beyond = beyond.map(|(title, text)| json!({ "title": title, "text": text }));
-        return json!({
-            "passed": true,
-            "headline": format!("{} {}: passed", card.number, card.title),
-            "held": held.collect::<Vec<_>>(),
-            "beyond": beyond,
-        });
-    };
-    let picture = failure.run.as_ref().map(|run| embed_svg(&run.picture));
-    json!({
-        "passed": false,
-        "headline": failure.headline(),
-        "details": failure.details(),
-        "picture": picture,
-    })
+    fn check_hunt(&self, wanted: &Wanted, hunt: &Hunt, stop: &Stop) -> Result<Value, Refusal> {
+        *locked(&self.bench.doing) = (0, String::new());
+        let script = read_draft(&wanted.file(&self.workshop(wanted)?))?.text;
+        let check = PageCheck::of_hunt(hunt, &script, stop, SystemClock.now_ms());
+        if stop.is_stopped() {
+            return Err(unusable(ExerciseError::Stopped));
+        }
+        self.in_folder(wanted, |workshop| {
+            let recorded = self
+                .answers
+                .in_record(|record| record.items(AttemptKind::Exercise));
+            let attempt = check.conclude(&mut workshop.settings, &recorded.unwrap_or_default());
+            if let Some(attempt) = attempt {
+                self.answers.keep(&attempt)?;
+            }
+            workshop.keep().map_err(unusable)
+        })?;
+        Ok(check.told)
+    }
 }
 
 /// Creates a POST route for a handler that runs the learner's code.

@@ -207,7 +207,9 @@ fn the_playground_runs_as_it_is() {
     let server = server();
     let (told, file) = server.opened("playground");
     assert_eq!(told["file"], "kvorum-exercises/playground/playground.py");
-    assert!(told["text"].as_str().unwrap().starts_with("import kvorum"));
+    let (_, first) = server.exercise("run", &about("playground"));
+    assert_eq!(first["failure"], Value::Null, "{first}");
+    assert_ne!(first["printed"], "");
     fs::write(
         &file,
         "import sys\nprint('<b>', __name__)\nsys.exit('no')\n",

@@ -37,10 +37,16 @@ impl Trial<'_> {
             Ok(_) => String::new(),
         };
         let words = missing.map_or(words, |class| {
+            let reset = match self.is_embedded {
+                true => "the Reset button".to_owned(),
+                false => format!(
+                    "`kvorum exercise reset {}`, which keeps a backup of this file",
+                    card.number
+                ),
+            };
             format!(
-                "{}  has no class {class}, which the checks need. Give your class that name, or start over with `kvorum exercise reset {}`, which keeps a backup of this file.",
+                "{}  has no class {class}, which the checks need. Give your class that name, or start over with {reset}.",
                 self.file(),
-                card.number,
             )
         });
         Failure {

@@ -1,0 +1,138 @@
+// The exercises page. It shows the list, or the workspace for the task in the address: `#2.1`, `#hunt-ID`,
+// `#playground` or `?exercise=ID`.
+"use strict";
+
+(async ({ live, element, load }) => {
+  const list = /** @type {HTMLElement} */ (document.querySelector('[data-app="exercises"]'));
+  const entries = [...list.querySelectorAll(".exercises li")];
+  const problem = element("p", { className: "refused", role: "alert" });
+  const loading = element("p", { className: "note", role: "status" }, "Loading…");
+  const listTitle = document.title;
+  list.before(problem);
+
+  const exercises = /** @type {ExercisesApp} */ ({});
+  window.kvorum.exercises = exercises;
+  const scripts = (...names) => names.map((name) => `apps/exercises/${name}.js`);
+  const loadBackend = () => load(...(live ? scripts("served") : ["python.js", ...scripts("checker", "static")]));
+
+  /** @type {Set<string>} */
+  let passed = new Set();
+  const tally = element("p", { className: "tally", hidden: true });
+  list.querySelector("h2")?.before(tally);
+  const showMarks = () => {
+    for (const entry of entries) {
+      entry.querySelector(".passed")?.remove();
+      if (passed.has(entry.id)) entry.querySelector("a")?.append(element("em", { className: "passed" }, "Passed"));
+    }
+    const done = entries.filter(({ id }) => passed.has(id)).length;
+    const meter = element("progress", { max: entries.length, value: done, ariaLabel: "Exercises and hunts passed" });
+    tally.replaceChildren(meter, `${done} of ${entries.length} passed`);
+    tally.hidden = false;
+  };
+  const refreshMarks = async () => {
+    await loadBackend();
+    passed = new Set(await exercises.backend.passed());
+    showMarks();
+  };
+
+  /** @param {string} anchor */
+  const nextAfter = (anchor) => {
+    const later = entries.slice(entries.findIndex(({ id }) => id === anchor) + 1);
+    const next = later.find(({ id }) => !passed.has(id));
+    const words = ["b", "span"].map((part) => next?.querySelector(part)?.textContent);
+    return next && { href: `#${next.id}`, title: words.join(next.id.startsWith("hunt-") ? ": " : " ") };
+  };
+
+  // Returns the task that the address names. Other fragments belong to the list and its headings.
+  const wanted = () => {
+    const anchor = location.hash.slice(1);
+    const isHeading = anchor === "all" || document.getElementById(anchor)?.matches("h1, h2");
+    return isHeading ? "" : anchor;
+  };
+
+  /** @type {ReturnType<ExercisesApp["workspace"]> | undefined} */
+  let workspace;
+  let openAnchor = "";
+  /** @type {Language | undefined} */
+  let language;
+
+  /** @param {boolean} isShown */
+  const showList = (isShown) => {
+    list.hidden = !isShown;
+    document.body.classList.toggle("has-workspace", !isShown);
+  };
+
+  /** @param {string} exercise */
+  const openWorkspace = async (exercise) => {
+    showList(false);
+    list.after(loading);
+    await loadBackend();
+    const [task] = await Promise.all([
+      exercises.backend.open({ exercise, language }),
+      load("editor.js", ...scripts("draft", "results", "task", "workspace")),
+    ]);
+    if (wanted() !== exercise) return;
+    openAnchor = task.exercise;
+    history.replaceState(history.state, "", `#${openAnchor}`);
+    workspace = exercises.workspace(task, {
+      hasPassed: () => passed.has(task.exercise),
+      onPass: () => passed.add(task.exercise),
+      get next() {
+        return nextAfter(task.exercise);
+      },
+      switchTo(other) {
+        language = other;
+        route();
+      },
+    });
+    loading.replaceWith(workspace.section);
+    document.title = listTitle.replace("Exercises", workspace.title);
+    scrollTo(0, 0);
+    workspace.open();
+  };
+
+  const route = window.kvorum.coalesced(async () => {
+    if (workspace && !(await workspace.settle()) && !confirm("Your latest changes are not saved. Discard them?")) {
+      history.replaceState(history.state, "", `#${openAnchor}`);
+      return;
+    }
+    workspace?.close();
+    workspace = undefined;
+    problem.textContent = "";
+    const exercise = wanted();
+    try {
+      if (exercise) await openWorkspace(exercise);
+    } catch (error) {
+      problem.textContent = `Could not open ${exercise}: ${error.message}`;
+    }
+    loading.remove();
+    if (workspace) return;
+    const wasHidden = list.hidden;
+    showList(true);
+    document.title = listTitle;
+    if (!wasHidden || problem.textContent) return;
+    showMarks();
+    const heading = document.getElementById(location.hash.slice(1));
+    if (heading) heading.scrollIntoView();
+    else document.getElementById(openAnchor)?.querySelector("a")?.focus();
+  });
+
+  const address = new URL(location.href);
+  if (address.searchParams.has("exercise")) {
+    address.hash ||= address.searchParams.get("exercise") ?? "";
+    address.searchParams.delete("exercise");
+    history.replaceState(history.state, "", address);
+  }
+  addEventListener("hashchange", route);
+  // After a task failed to open, its link doesn't change the address, but must try again.
+  list.addEventListener("click", ({ target }) => {
+    if (/** @type {Element} */ (target).closest("a")?.href === location.href) route();
+  });
+  const reportMarks = () =>
+    refreshMarks().catch((error) => {
+      problem.textContent ||= `Could not load your results: ${error.message}`;
+    });
+  // A check may have passed in a terminal or in another tab.
+  document.addEventListener("visibilitychange", () => document.hidden || reportMarks());
+  await Promise.all([route(), reportMarks()]);
+})(window.kvorum);

@@ -1,0 +1,103 @@
+// Renders the result of a check or of a playground run.
+"use strict";
+
+(({ element, button, prose, exercises }) => {
+  /** @type {(text: string, isRight: boolean) => HTMLElement} */
+  const verdict = (text, isRight) =>
+    // A compiler's message has several lines.
+    element(text.includes("\n") ? "pre" : "p", { className: `verdict ${isRight ? "is-right" : "is-wrong"}` }, text);
+
+  /** @param {{ title: string, text: string }[]} notes */
+  const notesOf = (notes) =>
+    notes.map(({ title, text }) => element("p", {}, element("strong", {}, title), " ", ...prose(text)));
+
+  /**
+   * Groups a report's lines. Indented lines are preformatted, and the others are prose.
+   * @param {string[]} lines
+   */
+  const detailsOf = (lines) => {
+    /** @type {{ tag: "pre" | "p", text: string }[]} */
+    const blocks = [];
+    for (const line of lines) {
+      const tag = line === "" || line.startsWith(" ") ? "pre" : "p";
+      const previous = blocks.at(-1);
+      if (previous?.tag === tag) previous.text += `\n${line}`;
+      else blocks.push({ tag, text: line });
+    }
+    return blocks
+      .map(({ tag, text }) => ({ tag, text: text.replace(/^\n+|\s+$/g, "") }))
+      .filter(({ text }) => text)
+      .map(({ tag, text }) => element(tag, {}, ...(tag === "p" ? prose(text) : [text])));
+  };
+
+  // The engine draws the diagram, and escapes all text in it.
+  exercises.picture = (svg) => element("figure", { className: "picture", innerHTML: svg });
+
+  const failure = ({ headline, test, passed_count, details, picture }) => [
+    verdict(headline, false),
+    ...(test ? [element("p", { className: "note" }, `Check ${passed_count + 1} failed: ${test}`)] : []),
+    ...detailsOf(details),
+    ...(picture ? [exercises.picture(picture)] : []),
+  ];
+
+  const pass = ({ headline, held, beyond }) => [
+    verdict(headline, true),
+    element(
+      "details",
+      {},
+      element("summary", {}, `${held.length} checks passed`),
+      element(
+        "ul",
+        {},
+        ...held.map(({ name, cases }) => element("li", {}, cases > 1 ? `${name} (${cases} cases)` : name)),
+      ),
+    ),
+    ...notesOf(beyond),
+  ];
+
+  // Asks for the root cause until the learner picks the right one.
+  const rootCause = ({ causes, bug, beyond }) => {
+    const reply = element("div", {});
+    const choices = causes.map(({ text, but }) => {
+      const choose = () => {
+        choice.classList.add(but ? "is-wrong" : "is-right");
+        const lead = element("strong", {}, but ? "No." : "Yes.");
+        reply.replaceChildren(element("p", {}, lead, " ", ...prose(but ?? bug)), ...(but ? [] : notesOf(beyond)));
+        reply.scrollIntoView({ block: "nearest" });
+      };
+      const choice = button("", choose);
+      choice.append(...prose(text));
+      return choice;
+    });
+    const legend = element("legend", {}, "What is wrong with this cluster?");
+    return [element("fieldset", { className: "causes" }, legend, ...choices), reply];
+  };
+
+  const hunt = (told) => [
+    verdict(told.headline, told.passed),
+    ...told.failed.map(({ line, source, expected, result }) =>
+      element("pre", {}, `line ${line}: ${source}${expected ? ` -> ${expected}` : ""}\n  ${result}`),
+    ),
+    element("p", {}, ...prose(told.advice)),
+    element(
+      "details",
+      { open: !told.passed },
+      element("summary", {}, "Last events"),
+      element("pre", {}, told.events.trimEnd()),
+    ),
+    ...(told.causes ? rootCause(told) : []),
+  ];
+
+  const program = ({ printed, more, failure, advice }) => [
+    element("pre", {}, printed || "The program printed nothing."),
+    ...(more > 0 ? [element("p", {}, `... and ${more} more bytes`)] : []),
+    ...(failure ? [verdict(failure, false)] : []),
+    ...(advice ? [element("p", {}, ...prose(advice))] : []),
+  ];
+
+  exercises.result = (told) => {
+    if ("printed" in told) return program(told);
+    if ("events" in told) return hunt(told);
+    return told.passed ? pass(told) : failure(told);
+  };
+})(window.kvorum);

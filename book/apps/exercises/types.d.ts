@@ -1,0 +1,133 @@
+// The types that the scripts of the exercises page share.
+
+type Language = "python" | "java";
+
+/** A stored draft. The text is null if the file was deleted. */
+interface DraftVersion {
+  text: string | null;
+  version: unknown;
+}
+
+/** An open exercise, hunt or playground. See `PageTask::open` in `book/study`. */
+interface ExerciseTask {
+  kind: "exercise" | "hunt" | "playground";
+  /** The fragment that opens it. */
+  exercise: string;
+  /** Its id in the answer log. */
+  item?: string;
+  number: string;
+  title: string;
+  /** HTML. */
+  task: string;
+  language: Language;
+  file: string;
+  starter: string;
+  text: string;
+  version: unknown;
+  revealed: { hints: string[]; left: number };
+  needs_threads?: boolean;
+  /** Why this site can't run it. */
+  obstacle?: string;
+}
+
+interface ExerciseBackend {
+  /** Where else a draft can be changed, such as "on disk". */
+  elsewhere: string;
+  call(name: string, sent: object): Promise<any>;
+  open(wanted: { exercise: string; language?: Language }): Promise<ExerciseTask>;
+  passed(): Promise<string[]>;
+  /** `found` is the stored draft, if it no longer has `version`. */
+  look(task: ExerciseTask, version: unknown): Promise<{ version?: unknown; found?: DraftVersion }>;
+  save(
+    task: ExerciseTask,
+    text: string,
+    version: unknown,
+  ): Promise<{ version?: unknown; found?: DraftVersion; isVolatile?: boolean }>;
+  prepare(task: ExerciseTask): Promise<void>;
+  /** Checks the draft and records the result, or runs the playground. */
+  execute(task: ExerciseTask, text: string, signal: AbortSignal, onProgress: (text: string) => void): Promise<any>;
+}
+
+interface ExerciseChecker {
+  /** Without a request, this only starts the worker. */
+  exchange(
+    request: { call: string } | undefined,
+    options: { needsPython: boolean; signal?: AbortSignal; onProgress?(text: string): void },
+  ): Promise<any>;
+}
+
+interface ExerciseRunner {
+  setup: any;
+  exchange(request: object): any;
+  startPython(): Promise<void>;
+  hasCrashed(): boolean;
+}
+
+type StartRunner = (host: {
+  wasm: BufferSource;
+  loadPyodide(options: object): Promise<any>;
+  onTest(name: string): void;
+  onCall(): void;
+}) => Promise<ExerciseRunner>;
+declare var startRunner: StartRunner;
+
+interface Editor {
+  text(): string;
+  replace(other: string): void;
+  mark(line: number): void;
+  scrollTo(line: number): void;
+  focus(): void;
+  close(): void;
+}
+
+interface WorkspaceLifetime {
+  /** Saves the draft, and returns whether that worked. */
+  settle(): Promise<boolean>;
+  close(): void;
+}
+
+interface WorkspaceHost {
+  hasPassed(): boolean;
+  onPass(): void;
+  readonly next?: { href: string; title: string };
+  switchTo(language: Language): void;
+}
+
+interface ExercisesApp {
+  backend: ExerciseBackend;
+  checker: ExerciseChecker;
+  draft(
+    task: ExerciseTask,
+    describedBy: string,
+  ): WorkspaceLifetime & {
+    box: HTMLElement;
+    note: HTMLElement;
+    question: HTMLElement;
+    editor: Editor;
+    replace(text: string): void;
+  };
+  picture(svg: string): HTMLElement;
+  result(told: any): HTMLElement[];
+  /** Asks a question in `place`, and calls `act` if the learner presses `answer`. */
+  confirm(place: HTMLElement, question: string, answer: string, act: () => void): void;
+  taskPanel(task: ExerciseTask, hasPassed: () => boolean): HTMLElement;
+  workspace(
+    task: ExerciseTask,
+    host: WorkspaceHost,
+  ): WorkspaceLifetime & { section: HTMLElement; title: string; open(): void };
+}
+
+interface Kvorum {
+  exercises: ExercisesApp;
+  /** Set by `editor.js`. */
+  editor: {
+    edit(settings: {
+      parent: HTMLElement;
+      text: string;
+      language: Language | "script";
+      label: string;
+      describedBy: string;
+      changed(): void;
+    }): Editor;
+  };
+}

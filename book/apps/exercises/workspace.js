@@ -1,0 +1,164 @@
+// The workspace: a task, its editor and its results.
+"use strict";
+
+(({ element, button, prose, makeReachable, exercises }) => {
+  const LANGUAGES = { python: "Python", java: "Java" };
+  const KEYS_ID = "editor-keys";
+
+  /** @param {ExerciseTask} task */
+  const titleOf = ({ kind, number, title }) =>
+    kind === "playground" ? "Playground" : `${kind === "hunt" ? `Hunt ${number}:` : number} ${title}`;
+
+  /** @type {(task: ExerciseTask, host: WorkspaceHost) => { parts: HTMLElement[], open(): void } & WorkspaceLifetime} */
+  const workbench = (task, host) => {
+    const { backend } = exercises;
+    const verb = task.kind === "playground" ? "Run" : "Check";
+    const draft = exercises.draft(task, KEYS_ID);
+    const status = element("span", { className: "note status" });
+    const placeholder = task.kind === "playground" ? "Your program's output" : "The results of the checks";
+    const outcome = element(
+      "div",
+      { className: "outcome", role: "region", ariaLabel: "Results", ariaLive: "polite", tabIndex: 0 },
+      element("p", { className: "note" }, `${placeholder} will appear here.`),
+    );
+    /** @param {Error} error */
+    const refusal = (error) => element("p", { className: "refused" }, ...prose(error.message));
+
+    /** @param {any} told */
+    const show = (told) => {
+      outcome.replaceChildren(...exercises.result(told));
+      const line = Number(told.headline?.match(/^[^\s:]+:(\d+)/)?.[1] ?? told.failed?.[0]?.line);
+      if (line && !told.passed) {
+        draft.editor.mark(line);
+        draft.editor.scrollTo(line);
+      }
+      if (!told.passed) return;
+      host.onPass();
+      if (host.next)
+        outcome.append(element("p", {}, "Next: ", element("a", { href: host.next.href }, host.next.title)));
+    };
+
+    /** @type {AbortController | undefined} */
+    let running;
+    const execute = async () => {
+      if (running) {
+        running.abort();
+        return;
+      }
+      const current = new AbortController();
+      running = current;
+      start.textContent = "Stop";
+      status.textContent = "Running…";
+      outcome.ariaBusy = "true";
+      /** @param {string} text */
+      const onProgress = (text) => {
+        if (running === current) status.textContent = text;
+      };
+      try {
+        if (!(await draft.settle())) throw new Error("The file is not saved yet.");
+        show(await backend.execute(task, draft.editor.text(), current.signal, onProgress));
+      } catch (error) {
+        outcome.replaceChildren(refusal(error));
+      }
+      running = undefined;
+      start.textContent = verb;
+      status.textContent = "";
+      outcome.ariaBusy = "false";
+      outcome.scrollTop = 0;
+      makeReachable(outcome);
+      outcome.firstElementChild?.scrollIntoView({ block: "nearest" });
+    };
+    const start = button(verb, execute, { className: "" });
+
+    const question = element("div", { className: "conflict", role: "alert" });
+    const reset = button("Reset", () =>
+      exercises.confirm(
+        question,
+        "Replace your code with the starter? Ctrl+Z brings it back.",
+        "Replace my code",
+        () => {
+          draft.replace(task.starter);
+          showCode();
+        },
+      ),
+    );
+    // A starter begins with a copy of the task.
+    const showCode = () => {
+      const lines = draft.editor.text().split("\n");
+      const first = lines.findIndex((line) =>
+        /^(public |final |abstract |async )*(class|def|record|interface) /.test(line),
+      );
+      if (task.kind === "exercise") draft.editor.scrollTo(Math.max(first, 0) + 1);
+    };
+
+    const keys = `Tab indents, and Esc and then Tab leaves the editor. Ctrl+Enter ${verb.toLowerCase()}s your code.`;
+    const code = element(
+      "div",
+      { className: "code" },
+      element("p", { className: "where" }, element("code", {}, task.file), " ", draft.note),
+      draft.question,
+      draft.box,
+      element("p", { className: "keys", id: KEYS_ID }, keys),
+      element("div", { className: "workspace-bar" }, start, reset, status),
+      question,
+    );
+    /** @param {KeyboardEvent} event */
+    const onKey = (event) => {
+      if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
+      event.preventDefault();
+      event.stopPropagation();
+      if (!event.repeat) execute();
+    };
+    code.addEventListener("keydown", onKey, true);
+
+    return {
+      parts: [code, outcome],
+      open() {
+        showCode();
+        // Python loads while the learner reads the task. If that fails, the first check tries again and reports it.
+        backend.prepare(task).catch(() => {});
+      },
+      settle: draft.settle,
+      close() {
+        running?.abort();
+        draft.close();
+      },
+    };
+  };
+
+  exercises.workspace = (task, host) => {
+    const title = element("h1", { tabIndex: -1 }, titleOf(task));
+    const languages = Object.entries(LANGUAGES).map(([language, name]) =>
+      button(name, () => host.switchTo(/** @type {Language} */ (language)), {
+        ariaPressed: String(language === task.language),
+      }),
+    );
+    const header = element(
+      "header",
+      {},
+      element("a", { className: "back", href: "#all" }, "All exercises"),
+      title,
+      ...(task.kind === "hunt" ? [] : [element("div", { role: "group", ariaLabel: "Language" }, ...languages)]),
+    );
+    const bench = task.obstacle ? undefined : workbench(task, host);
+    const parts = bench?.parts ?? [element("p", { className: "obstacle" }, ...prose(task.obstacle ?? ""))];
+    const panel = exercises.taskPanel(task, host.hasPassed);
+    const section = element("section", { className: "workspace kv-controls" }, header, panel, ...parts);
+    // mdBook turns the page on an arrow key, and opens its search on others.
+    section.addEventListener("keydown", (event) => event.stopPropagation());
+    return {
+      section,
+      title: titleOf(task),
+      open() {
+        bench?.open();
+        makeReachable(panel);
+        title.focus({ preventScroll: true });
+      },
+      settle: async () => (await bench?.settle()) ?? true,
+      close() {
+        bench?.close();
+        section.remove();
+      },
+    };
+  };
+})(window.kvorum);

@@ -1,0 +1,26 @@
+//! The calls behind `exercises.html`. `kvorum learn` uses [`PageTask`] and [`PageCheck`] with the learner's files. The
+//! static site keeps drafts and settings in the browser, and sends them with each call:
+//!
+//! | Call | Request | Response |
+//! |---|---|---|
+//! | `open`, `hint`, `solution`, `incident` | `exercise`, `language`, `settings` | `told`, and the new `settings` |
+//! | `check` | `exercise`, `text`, `settings` | a [`PageCheck`] |
+//! | `record` | `check`, `settings`, the answer log | the new `settings`, and the attempt to append |
+//! | `passed` | the answer log | the tasks that were passed |
+//! | `setup` | empty | the harness's Python modules and limits |
+//! | `run` | `text` | the output of a playground program |
+//! | `lint` | `exercise`, `mutant` | what `kvorum exercise lint` finds with Pyodide |
+//!
+//! `run`, `lint` and the `check` of a Python exercise work only in the worker that also holds Pyodide.
+
+mod check;
+#[cfg(any(target_arch = "wasm32", test))]
+mod in_page;
+#[cfg(any(target_arch = "wasm32", test))]
+mod python;
+mod task;
+
+pub use check::PageCheck;
+#[cfg(any(target_arch = "wasm32", test))]
+pub(crate) use in_page::in_page;
+pub use task::{PageTask, passed_tasks};

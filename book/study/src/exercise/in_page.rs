@@ -1,0 +1,133 @@
+//! Handles the static site's `exercise/...` calls.
+
+use std::sync::{Arc, Mutex};
+
+use kvorum::base::stop::Stop;
+use kvorum_lessons::exercise::lint::lint_embedded;
+use kvorum_lessons::exercise::{
+    DRAFT_BYTES_MAX, EmbeddedPython, Exercise, Harness, Language, Settings, check_text,
+};
+use kvorum_quiz::AttemptKind;
+use kvorum_stage::{Declined, read};
+use serde_json::{Value, json};
+
+use super::python::{PYODIDE, test_started};
+use super::{PageCheck, PageTask, passed_tasks};
+use crate::quiz::with_log;
+
+pub(crate) fn in_page(name: &str, request: &Value) -> Result<Value, Declined> {
+    let sent = &request["sent"];
+    let now_ms = request["now_ms"].as_i64().unwrap_or_default();
+    // As in the terminal, unreadable settings are replaced. They hold only the seed, hint counts and working times.
+    let stored = read::<Settings>(&sent["settings"]);
+    let mut settings = stored.unwrap_or_else(|_| Settings::seeded(now_ms.unsigned_abs()));
+    let task = || {
+        let (task, language) = PageTask::requested(sent)?;
+        Ok::<_, Declined>((task, language.unwrap_or(Language::Python)))
+    };
+    let told = match name {
+        "setup" => return Ok(EmbeddedPython::setup()),
+        "run" => return run(text(sent)?),
+        "lint" => return lint(task()?.0, sent),
+        "check" => return Ok(json!(check(task()?.0, text(sent)?, settings.seed, now_ms)?)),
+        "passed" => {
+            return with_log(request, |store, _| {
+                let items = store.items(AttemptKind::Exercise);
+                Ok(passed_tasks(&items.map_err(Declined::impossible)?))
+            });
+        }
+        "record" => {
+            let check: PageCheck = read(&sent["check"])?;
+            return with_log(request, |store, _| {
+                let mut settings = settings.clone();
+                let items = store.items(AttemptKind::Exercise);
+                let items = items.map_err(Declined::impossible)?;
+                if let Some(attempt) = check.conclude(&mut settings, &items) {
+                    store.append(&attempt).map_err(Declined::impossible)?;
+                }
+                Ok(json!({ "settings": settings }))
+            });
+        }
+        "open" => task().map(|(task, language)| task.open(language, &mut settings, now_ms)),
+        "hint" => task().and_then(|(task, language)| task.hint(language, &mut settings)),
+        "solution" => task().and_then(|(task, language)| task.solution(language, &mut settings)),
+        "incident" => task()?.0.incident(),
+        _ => Err(Declined::new(
+            Declined::UNKNOWN,
+            format!("unknown call exercise/{name}"),
+        )),
+    }?;
+    Ok(json!({ "told": told, "settings": settings }))
+}
+
+fn text(sent: &Value) -> Result<&str, Declined> {
+    match sent["text"].as_str() {
+        Some(text) if text.len() <= DRAFT_BYTES_MAX => Ok(text),
+        Some(_) => Err(Declined::new(
+            Declined::TOO_LARGE,
+            format!("Your code is larger than {DRAFT_BYTES_MAX} bytes. Shorten it, and try again."),
+        )),
+        None => Err(Declined::new(
+            Declined::MALFORMED,
+            "the request is missing \"text\"",
+        )),
+    }
+}
+
+fn harness_for(exercise: &Exercise) -> Result<Arc<Mutex<Harness>>, Declined> {
+    match exercise.needs_threads() {
+        true => Err(Declined::impossible(
+            "This exercise uses real threads, so it needs kvorum learn.",
+        )),
+        false => Ok(Arc::new(Mutex::new(Harness::embedded(PYODIDE)))),
+    }
+}
+
+fn check(task: PageTask, text: &str, seed: u64, now_ms: i64) -> Result<PageCheck, Declined> {
+    let exercise = match task {
+        PageTask::Exercise(exercise) => exercise,
+        PageTask::Hunt(hunt) => {
+            return Ok(PageCheck::of_hunt(hunt, text, &Stop::default(), now_ms));
+        }
+        PageTask::Playground => return Err(PageTask::not_graded()),
+    };
+    let harness = harness_for(exercise)?;
+    let checked = check_text(exercise, &harness, text, seed, &mut test_started);
+    let checked = checked.map_err(Declined::impossible)?;
+    let is_starter = text == exercise.starter(Language::Python);
+    let mut check = PageCheck::of_exercise(exercise, &checked, is_starter, seed, now_ms);
+    // The report names the file to which the command saves the diagram. Here there is no such file.
+    let run = checked.failure.and_then(|failure| failure.run);
+    if let (Some(run), Some(details)) = (run, check.told["details"].as_array_mut()) {
+        details.retain(|line| !line.as_str().is_some_and(|line| line.ends_with(&run.kept)));
+    }
+    Ok(check)
+}
+
+fn run(text: &str) -> Result<Value, Declined> {
+    let ran = PYODIDE.run("playground.py", text);
+    let ran = ran.map_err(Declined::impossible)?;
+    let advice = ran.advice(Language::Python).map(|_| {
+        "The `kvorum` package isn't available in the browser. To use it, install it with pip and run `kvorum learn`. \
+         To experiment with a cluster here, use the cluster player."
+    });
+    Ok(
+        json!({ "printed": ran.printed, "more": ran.more, "failure": ran.failure, "advice": advice }),
+    )
+}
+
+/// Lints an exercise with all of its mutants or, if `mutant` is a number, with the one that it selects.
+fn lint(task: PageTask, sent: &Value) -> Result<Value, Declined> {
+    let PageTask::Exercise(exercise) = task else {
+        return Err(Declined::impossible("only an exercise can be linted"));
+    };
+    let count = exercise.card.mutants.len() as u64;
+    let is_chosen = |index: usize| {
+        let chosen = sent["mutant"].as_u64();
+        chosen.is_none_or(|chosen| chosen % count == index as u64)
+    };
+    let report = lint_embedded(exercise, &harness_for(exercise)?, &is_chosen);
+    let report = report.map_err(Declined::impossible)?;
+    let caught: usize = report.caught.values().sum();
+    Ok(json!({ "findings": report.findings, "mutants": report.mutants, "caught": caught }))
+}

@@ -1,0 +1,197 @@
+//! What the exercises page shows about an exercise, a bug hunt or the playground.
+
+use std::collections::BTreeMap;
+
+use kvorum_lessons::exercise::{self, Exercise, Language, Settings};
+use kvorum_lessons::hunt::{self, Hunt};
+use kvorum_quiz::learner::ItemState;
+use kvorum_stage::Declined;
+use kvorum_stage::html::{embed_svg, prose};
+use pulldown_cmark::{Parser, html};
+use serde_json::{Value, json};
+
+const PLAYGROUND: &str = "playground";
+const HUNT_PREFIX: &str = "hunt-";
+
+/// Something that can be opened in the workspace.
+#[derive(Clone, Copy, Debug)]
+pub enum PageTask {
+    /// A coding exercise.
+    Exercise(&'static Exercise),
+    /// A bug hunt.
+    Hunt(&'static Hunt),
+    /// A scratch program that isn't graded.
+    Playground,
+}
+
+impl PageTask {
+    /// Reads the `exercise` and the optional `language` of a request. An exercise is named by its number or id, and a
+    /// hunt by `hunt-` and its number or id.
+    ///
+    /// # Errors
+    /// Returns [`Declined`] if the request names no task, or an unknown task or language.
+    pub fn requested(sent: &Value) -> Result<(Self, Option<Language>), Declined> {
+        let unknown = |what: &str, name: &str| {
+            Declined::new(Declined::UNKNOWN, format!("unknown {what} '{name}'"))
+        };
+        let Some(name) = sent["exercise"].as_str() else {
+            let usage = "send {\"exercise\": \"2.1\", \"language\": \"python\"}";
+            return Err(Declined::new(Declined::MALFORMED, usage));
+        };
+        let task = Self::find(name).ok_or_else(|| unknown("exercise", name))?;
+        let language = sent["language"].as_str().map(|name| {
+            let mut all = Language::ALL.into_iter();
+            let found = all.find(|language| language.name() == name);
+            found.ok_or_else(|| unknown("language", name))
+        });
+        Ok((task, language.transpose()?))
+    }
+
+    fn find(name: &str) -> Option<Self> {
+        match name.strip_prefix(HUNT_PREFIX) {
+            Some(name) => hunt::find(name).map(Self::Hunt),
+            None if name == PLAYGROUND => Some(Self::Playground),
+            None => exercise::find(name).map(Self::Exercise),
+        }
+    }
+
+    /// Returns the fragment that opens this task, as in `exercises.html#2.1`.
+    #[must_use]
+    pub fn anchor(self) -> String {
+        match self {
+            Self::Exercise(exercise) => exercise.card.number.clone(),
+            Self::Hunt(hunt) => hunt.item(),
+            Self::Playground => PLAYGROUND.to_owned(),
+        }
+    }
+
+    /// Returns the task's id in the answer log.
+    ///
+    /// # Errors
+    /// Returns [`Declined::UNKNOWN`] for the playground.
+    pub fn item(self) -> Result<String, Declined> {
+        match self {
+            Self::Exercise(exercise) => Ok(exercise.card.id.clone()),
+            Self::Hunt(hunt) => Ok(hunt.item()),
+            Self::Playground => Err(Self::not_graded()),
+        }
+    }
+
+    /// Returns the error for a check, hint or solution in the playground.
+    #[must_use]
+    pub fn not_graded() -> Declined {
+        Declined::new(
+            Declined::UNKNOWN,
+            "the playground has no checks and no hints",
+        )
+    }
+
+    /// Returns the text that the learner starts from. For the playground, it needs only the standard library.
+    #[must_use]
+    pub fn starter(self, language: Language) -> String {
+        match self {
+            Self::Exercise(exercise) => exercise.starter(language),
+            Self::Hunt(hunt) => format!("# {} {}\n\n{}", hunt.number, hunt.title, hunt.first),
+            Self::Playground => exercise::playground_starter(language, false).to_owned(),
+        }
+    }
+
+    fn hints(self) -> &'static [String] {
+        match self {
+            Self::Exercise(exercise) => &exercise.card.hints,
+            Self::Hunt(hunt) => &hunt.hints,
+            Self::Playground => &[],
+        }
+    }
+
+    /// Starts counting the learner's working time, and returns everything about the task except the learner's file.
+    pub fn open(self, language: Language, settings: &mut Settings, now_ms: i64) -> Value {
+        let mut told = match self {
+            Self::Exercise(exercise) => {
+                let mut task = String::new();
+                html::push_html(&mut task, Parser::new(&exercise.task(language)));
+                json!({
+                    "kind": "exercise",
+                    "number": exercise.card.number,
+                    "title": exercise.card.title,
+                    "task": task,
+                    "file": exercise.card.file(language),
+                    "needs_threads": exercise.needs_threads(),
+                })
+            }
+            Self::Hunt(hunt) => json!({
+                "kind": "hunt",
+                "number": hunt.number.to_string(),
+                "title": hunt.title,
+                "task": format!("<blockquote><p>{}</p></blockquote>", prose(hunt.symptom.trim())),
+                "file": hunt.file(),
+            }),
+            Self::Playground => json!({ "kind": PLAYGROUND, "file": "playground.py" }),
+        };
+        told["exercise"] = self.anchor().into();
+        told["language"] = language.name().into();
+        told["starter"] = self.starter(language).into();
+        if let Ok(item) = self.item() {
+            let taken = settings.hints.get(&item).copied().unwrap_or(0);
+            told["revealed"] = self.revealed(taken as usize, language);
+            told["item"] = item.as_str().into();
+            settings.work.entry(item).or_default().go_on(now_ms);
+        }
+        told
+    }
+
+    fn revealed(self, count: usize, language: Language) -> Value {
+        let all = self.hints();
+        let told = |hint: &String| match self {
+            Self::Exercise(_) => language.told(hint),
+            _ => hint.clone(),
+        };
+        let hints: Vec<String> = all.iter().take(count).map(told).collect();
+        json!({ "hints": hints, "left": all.len().saturating_sub(count) })
+    }
+
+    /// Reveals the next hint. Returns all revealed hints, and how many are left.
+    ///
+    /// # Errors
+    /// Returns [`Declined::UNKNOWN`] for the playground.
+    pub fn hint(self, language: Language, settings: &mut Settings) -> Result<Value, Declined> {
+        let count = settings.reveal_hint(&self.item()?, self.hints()).len();
+        Ok(self.revealed(count, language))
+    }
+
+    /// Returns the reference solution. As in the terminal, seeing it counts as taking every hint.
+    ///
+    /// # Errors
+    /// Returns [`Declined::UNKNOWN`] for the playground.
+    pub fn solution(self, language: Language, settings: &mut Settings) -> Result<Value, Declined> {
+        let solution = match self {
+            Self::Exercise(exercise) => exercise.solution(language),
+            Self::Hunt(hunt) => &hunt.solution,
+            Self::Playground => return Err(Self::not_graded()),
+        };
+        let count = self.hints().len() as u32;
+        settings.hints.insert(self.item()?, count);
+        Ok(json!({ "solution": solution }))
+    }
+
+    /// Returns a diagram of the incident that a hunt's report describes.
+    ///
+    /// # Errors
+    /// Returns [`Declined::UNKNOWN`] unless the task is a hunt.
+    pub fn incident(self) -> Result<Value, Declined> {
+        let Self::Hunt(hunt) = self else {
+            let message = "only a bug hunt has an incident";
+            return Err(Declined::new(Declined::UNKNOWN, message));
+        };
+        let played = hunt::incident(hunt).map_err(Declined::impossible)?;
+        Ok(json!({ "picture": embed_svg(&played.picture()) }))
+    }
+}
+
+/// Lists the [anchors](PageTask::anchor) of the tasks that were ever passed, given the exercise items in the answer log.
+#[must_use]
+pub fn passed_tasks(items: &BTreeMap<String, ItemState>) -> Value {
+    let passed = items.iter().filter(|(_, state)| state.was_right());
+    let anchors = passed.filter_map(|(item, _)| PageTask::find(item).map(PageTask::anchor));
+    json!({ "passed": anchors.collect::<Vec<_>>() })
+}
