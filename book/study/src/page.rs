@@ -17,6 +17,9 @@ extern "C" fn stage_call() -> usize {
 fn answer(request: &Value) -> Result<Value, Declined> {
     let call = request["call"].as_str().unwrap_or_default();
     match call.split_once('/') {
+        Some(("exercise", name)) => crate::exercise::in_page(name, request),
+        Some(("interview", name)) => crate::interview::in_page(name, request),
+        Some(("study", name)) => crate::quiz::in_page(name, request),
         _ => Err(Declined::new(
             Declined::UNKNOWN,
             format!("unknown call {call}"),

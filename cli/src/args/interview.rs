@@ -13,7 +13,7 @@ use crate::exit::EXIT_CODES_HELP;
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXIT_CODES_HELP, after_long_help = INTERVIEW_HELP)]
 pub struct InterviewArgs {
-    /// The system to design, such as `cart`. To list all scenarios, use --partner without other options
+    /// The system to design, such as `kv` or `cart`. To list all scenarios, use --partner without other options
     #[arg(long, value_name = "NAME")]
     pub scenario: Option<String>,
     /// The length of the interview in minutes
@@ -34,6 +34,9 @@ pub struct InterviewArgs {
     /// List your past interviews and show how your scores have changed
     #[arg(long, conflicts_with_all = ["scenario", "minutes", "level", "phase", "design", "new"])]
     pub review: bool,
+    /// Show the report of a past interview, or continue an unfinished one. --review lists the ids
+    #[arg(long, value_name = "ID", conflicts_with_all = ["scenario", "minutes", "level", "phase", "design", "new", "review", "partner"])]
+    pub(crate) open: Option<String>,
     /// Print a guide that a friend can use to interview you
     #[arg(long, conflicts_with_all = ["phase", "design", "new", "review"])]
     pub partner: bool,
@@ -43,23 +46,27 @@ pub struct InterviewArgs {
 }
 
 const INTERVIEW_HELP: &str = "\
-The interviewer asks questions and follows up on your answers. Type each answer
+The interviewer asks questions and follows up on your design. Type each answer
 as you would say it, and finish it with an empty line. To answer aloud, press
 Enter first. You can ask clarifying questions to learn the requirements. You
 can also type these commands:
   /next    skip to the next phase
+  /topics  list the topics that you can ask about
   /pause   pause the timer until you press Enter
   /edit    write the answer in your editor (VISUAL or EDITOR)
   /stop    save and quit (Ctrl-C does the same, with exit code 130)
+  /end     end the interview now and see the report
 
 In the high-level design phase, you describe your design in a file and list the
-guarantees that you claim. In the failure phase, the simulator injects failures
-and tests each claim. The timer never interrupts an answer. Every answer is
-saved immediately, so you can run the same command later to resume.
+guarantees that you claim. In the failure phase, you predict what it will do,
+and the simulator tests each claim. Your estimates, predictions and claims are
+checked. For the rest, you compare your answers with a model answer after each
+phase. The timer never interrupts an answer. Every answer is saved immediately,
+so you can run the same command later to resume.
 
 Exit codes:
   0    finished, or stopped by /stop or the end of the input
-  2    unknown scenario or invalid design file
+  2    unknown scenario or interview, or invalid design file
   3    a file or the progress database could not be read or written
   130  interrupted";
 

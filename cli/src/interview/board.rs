@@ -7,27 +7,25 @@ use std::time::Duration;
 use anstyle::Style;
 use kvorum::live::read_text;
 use kvorum_lessons::interview::design::{Design, Problem, template};
-use kvorum_lessons::interview::phase::{Length, Phase};
+use kvorum_lessons::interview::drawing;
+use kvorum_lessons::interview::journal::DESIGN;
+use kvorum_lessons::interview::measure::{self, RecordedRun};
 use kvorum_lessons::interview::scenario::Scenario;
-use kvorum_lessons::interview::transcript::{Change, Event};
-use kvorum_lessons::interview::trial::ClaimOutcome;
-use kvorum_lessons::interview::{drawing, run};
+use kvorum_lessons::interview::transcript::{Change, Claimed};
 use kvorum_quiz::{Ending, Line};
 
-use super::room::{Room, gone};
+use super::room::{Room, gone, now_ms};
 use crate::exit::Stop;
 use crate::files::write_file;
 use crate::name::quoted;
-use crate::terminal::{ASIDE, BAD, COMMAND, GOOD, TITLE, wrapped};
+use crate::terminal::{ASIDE, BAD, COMMAND, GOOD, TITLE};
 
-/// The name of the design file.
-pub(super) const DESIGN: &str = "design.toml";
 /// The maximum size of a design file, in bytes.
 pub(super) const DESIGN_BYTES_MAX: usize = 64 * 1024;
 /// The polling interval for changes to the design file.
 const LOOK: Duration = Duration::from_millis(300);
-/// The indentation of a claim's text in the test results, in columns.
-const INDENT: usize = 8;
+/// The indentation of the explanation below a claim.
+const INDENT: &str = "        ";
 
 /// Parses a design. If `meant` is given, the design must be for that scenario.
 ///
@@ -58,19 +56,7 @@ impl Room<'_> {
 
     /// Asks the candidate to fill in the design file, and waits until they submit a valid design.
     pub(super) fn design(&mut self) -> Result<Option<Ending>, Stop> {
-        let path = self.design_file();
-        if !path.exists() {
-            write_file(&path, &template(self.session.scenario))?;
-        }
-        let say = match self.session.length {
-            Length::Drill(Phase::Failures) => {
-                "This file contains a starting design. Edit it to match your own, and list the guarantees that you claim."
-            }
-            _ => {
-                "Write your design in this file, and list the guarantees that you claim. I'll test them later."
-            }
-        };
-        self.interviewer(say)?;
+        self.interviewer("Write your design in this file, and list the guarantees that you claim. I'll test them.")?;
         self.edited()
     }
 
@@ -86,6 +72,14 @@ impl Room<'_> {
     /// is unchanged.
     fn edited(&mut self) -> Result<Option<Ending>, Stop> {
         let path = self.design_file();
+        // The design may have been drawn in the browser instead.
+        let submitted = self.session.transcript.design();
+        if !path.exists() {
+            write_file(
+                &path,
+                &submitted.map_or_else(|| template(self.session.scenario), str::to_owned),
+            )?;
+        }
         self.styled(COMMAND, &path.display().to_string())?;
         if self.terminal.has_keys() {
             let keys = "The file is checked each time you save it. Press e to open your editor, d to draw the design, or Enter to continue.";
@@ -113,8 +107,9 @@ impl Room<'_> {
                     ("e", _) => drop(self.edit(&path)?),
                     ("d", Ok(design)) => self.draw(&design)?,
                     ("q" | "/stop", _) => return Ok(Some(Ending::Stopped)),
+                    ("/end", _) => return self.end(),
                     (_, Ok(_)) => {
-                        self.settle(text)?;
+                        self.act(|session, now_ms| session.submit_design(now_ms, Some(&text)))?;
                         return Ok(None);
                     }
                     (_, Err(_)) if self.terminal.is_typed_into() => {
@@ -149,13 +144,6 @@ impl Room<'_> {
         }
     }
 
-    fn settle(&mut self, text: String) -> Result<(), Stop> {
-        match self.session.transcript.design() == Some(&text) {
-            true => self.note(Event::Kept),
-            false => self.note(Event::Designed { text }),
-        }
-    }
-
     /// Prints a whiteboard diagram of the design with the paths of a put and a get, and saves it as SVG.
     fn draw(&mut self, design: &Design) -> Result<(), Stop> {
         let drawing = drawing::text(design);
@@ -165,55 +153,100 @@ impl Room<'_> {
         self.styled(ASIDE, &format!("Diagram saved to {}", svg.display()))
     }
 
-    /// Simulates the design under the interviewer's faults, and prints whether each claim passed.
-    pub(super) fn run(&mut self) -> Result<(), Stop> {
+    /// Asks for the candidate's predictions, simulates the design, and prints the results.
+    pub(super) fn run(&mut self) -> Result<Option<Ending>, Stop> {
+        let stopped = self.predict()?;
+        if stopped.is_some() || self.session.has_ended() {
+            return Ok(stopped);
+        }
         self.write("\n")?;
         self.styled(TITLE, "Testing your design under failures")?;
-        let session = self.session.clone();
-        let (mut told, mut fell) = (Ok(()), 0);
-        let ran = run::run(&session, &mut |outcome| {
-            if told.is_ok() {
-                fell += usize::from(!outcome.held);
-                told = self.tell(outcome, fell);
+        let from = self.session.transcript.entries.len();
+        let (terminal, is_plain) = (&mut *self.terminal, self.is_plain);
+        let ran = self.session.run_design(&now_ms, &mut |progress| {
+            if !is_plain {
+                // A closed terminal is reported by the next write.
+                let _ = terminal.write_footer(&format!("Run {}", progress.runs));
             }
         });
-        told?;
-        // A design saved by an earlier release may use settings that are no longer valid.
-        let Some(ran) = ran else {
-            return self.note(Event::Kept);
-        };
-        if let Event::Tried { changes, .. } = &ran.event {
-            self.show_changes(changes)?;
-        }
-        for claim in &ran.unclaimed {
-            let text = format!("Your design is missing a required claim: {claim}.");
-            self.block("  ", BAD, &text)?;
-        }
-        self.note(ran.event)
+        self.save(from)?;
+        self.terminal.write_footer("").map_err(gone)?;
+        ran.map_err(|refusal| Stop::Usage(refusal.message))?;
+        let session = self.session.clone();
+        let runs = measure::runs(&session);
+        runs.last()
+            .map_or(Ok(()), |run| self.show_run(run))
+            .map(|()| None)
     }
 
-    /// Prints PASS or FAIL for a claim. For a failure, also prints and saves a script that reproduces it.
-    fn tell(&mut self, outcome: &ClaimOutcome, fell: usize) -> Result<(), Stop> {
-        let (style, came) = match outcome.held {
-            true => (GOOD, "PASS"),
-            false => (BAD, "FAIL"),
-        };
-        let text = wrapped(&outcome.claim.to_string(), self.columns - INDENT).join("\n        ");
-        let came = self.painted(style, came);
-        self.write(&format!("\n  {came}  {text}\n"))?;
-        let why = format!("{} {}", outcome.under.title, outcome.why);
-        for line in wrapped(&why, self.columns - INDENT) {
-            self.write(&format!("{:INDENT$}{line}\n", ""))?;
+    fn show_run(&mut self, run: &RecordedRun<'_>) -> Result<(), Stop> {
+        let mut fell = 0;
+        for claim in run.claims {
+            let (style, word) = match claim.fell() {
+                true => (BAD, "FELL"),
+                false => (if claim.held { GOOD } else { ASIDE }, claim.outcome()),
+            };
+            self.write("\n")?;
+            self.labeled(style, word, &claim.claim)?;
+            self.block(INDENT, Style::new(), &claim.why)?;
+            if claim.fell() {
+                fell += 1;
+                self.show_script(
+                    claim,
+                    run.search(claim).and_then(|search| search.step),
+                    fell,
+                )?;
+            }
         }
-        if outcome.held {
-            return Ok(());
+        for claim in measure::unclaimed(self.session.scenario, run.claims) {
+            self.write("\n")?;
+            self.block(
+                "  ",
+                BAD,
+                &format!("Your design is missing a required claim: {claim}."),
+            )?;
         }
-        let lead = "This script reproduces the problem. The marked line failed:";
-        self.block("        ", ASIDE, lead)?;
+        if !run.predictions.is_empty() {
+            self.write("\n")?;
+            self.styled(TITLE, "Your predictions")?;
+        }
+        for prediction in &run.predictions {
+            self.checked_line(
+                prediction.given.map(|_| prediction.right),
+                &prediction.sentence(),
+            )?;
+            if !prediction.right {
+                self.block("         ", ASIDE, &prediction.posed.why)?;
+            }
+        }
+        if let Some(details) = run.details.filter(|_| run.changes.is_empty()) {
+            let costs: Vec<String> = details
+                .costs
+                .iter()
+                .map(|cost| format!("{} {}", cost.what, cost.value))
+                .collect();
+            self.write("\n")?;
+            self.styled(ASIDE, &format!("Costs: {}.", costs.join(", ")))?;
+        }
+        self.show_changes(run.changes)
+    }
+
+    /// Prints and saves the script in which a claim fell at the line `step`.
+    fn show_script(
+        &mut self,
+        claim: &Claimed,
+        step: Option<usize>,
+        fell: usize,
+    ) -> Result<(), Stop> {
+        self.block(
+            INDENT,
+            ASIDE,
+            "This script reproduces the problem. The marked line failed:",
+        )?;
         let path = self.journal.path(&format!("fell-{fell}.kv"));
-        write_file(&path, &outcome.script)?;
-        for (number, line) in (1..).zip(outcome.script.trim_end().lines()) {
-            let (sign, style) = match Some(number) == outcome.step {
+        write_file(&path, &claim.script)?;
+        for (number, line) in (1..).zip(claim.script.trim_end().lines()) {
+            let (sign, style) = match Some(number) == step {
                 true => ('>', BAD),
                 false => (' ', ASIDE),
             };
@@ -222,16 +255,16 @@ impl Room<'_> {
         }
         let command = format!("kvorum run {}", quoted(&path.to_string_lossy()));
         let command = self.painted(COMMAND, &command);
-        self.write(&format!("{:INDENT$}{command}\n", ""))
+        self.write(&format!("{INDENT}{command}\n"))
     }
 
-    /// Prints a possible fix for each claim that failed in the last run. This is called after the candidate has
-    /// commented on the failure.
-    pub(super) fn show_remedies(&mut self) -> Result<(), Stop> {
+    /// Prints a possible fix for each claim that fell in the last run, once the candidate has explained the failure or
+    /// skipped the question.
+    pub(super) fn show_cures(&mut self) -> Result<(), Stop> {
         let trials = self.session.transcript.trials();
         let fell = trials.last().into_iter().flat_map(|claims| claims.iter());
         let remedies: Vec<String> = fell
-            .filter(|claim| !claim.held)
+            .filter(|claim| claim.fell())
             .map(|claim| match &claim.instead {
                 Some(instead) => format!("{}: {instead}", claim.claim),
                 None => format!("{}: No single change fixes this claim.", claim.claim),

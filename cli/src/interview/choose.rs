@@ -65,7 +65,7 @@ pub(super) fn choose(
     }))
 }
 
-/// Asks the user to pick a scenario. For a drill or with piped input, picks the least practiced scenario instead.
+/// Asks the user to pick a scenario. Enter, a drill and piped input all get the default, which is the first.
 fn scenario(
     length: Length,
     record: &Record,
@@ -79,7 +79,7 @@ fn scenario(
             .count()
     };
     if matches!(length, Length::Drill(_)) || !terminal.is_typed_into() {
-        return Ok(scenario::all().iter().min_by_key(|one| times(one)));
+        return Ok(scenario::all().first());
     }
     let titles: Vec<String> = scenario::all()
         .iter()
@@ -104,19 +104,29 @@ fn pick(
     let mut text = format!("{question}\n");
     for (number, option) in (1..).zip(options) {
         let lines = wrapped(option, columns - 5).join("\n     ");
-        text.push_str(&format!("  {number}  {lines}\n"));
+        text.push_str(&format!("{number:>3}  {lines}\n"));
     }
     terminal.write(&text).map_err(gone)?;
     loop {
-        let prompt = format!("1 to {}: ", options.len());
+        let prompt = format!("1 to {} (Enter: 1): ", options.len());
         terminal.write(&prompt).map_err(gone)?;
-        match terminal.read_key().map_err(gone)? {
+        // A single key can't choose among ten or more options.
+        let line = if options.len() < 10 {
+            terminal.read_key()
+        } else {
+            terminal.read_line()
+        };
+        match line.map_err(gone)? {
             Line::Interrupted => return Err(Stop::Interrupted),
             Line::End => return Ok(None),
             Line::TooLong => {}
             Line::Text(key) => match key.trim() {
                 "q" => return Ok(None),
-                key => match key.parse::<usize>() {
+                key => match if key.is_empty() {
+                    Ok(1)
+                } else {
+                    key.parse::<usize>()
+                } {
                     Ok(number) if (1..=options.len()).contains(&number) => {
                         terminal.write("\n").map_err(gone)?;
                         return Ok(Some(number - 1));

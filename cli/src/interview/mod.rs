@@ -1,27 +1,28 @@
 //! `kvorum interview`: runs a mock interview in the terminal.
 //!
 //! ```text
-//!   Session::step --> Room (question, design, test run, score) --> Session::note --> Journal (on disk)
+//!   Session::step --> Room (question, design, test run, review) --> an action    --> Journal (on disk)
 //!         ^                                                              |
 //!         '--------------------------------------------------------------'
 //! ```
 
+mod assess;
 mod board;
+mod checked;
 mod choose;
-mod marks;
 mod partner;
+mod report;
 mod review;
 mod room;
 
 use std::path::Path;
 
 use kvorum::live::read_text;
-use kvorum_lessons::interview::journal::{FOLDER, Journal};
-use kvorum_lessons::interview::phase::{Length, Level, Phase};
+use kvorum_lessons::interview::journal::{DESIGN, FOLDER, Journal};
+use kvorum_lessons::interview::phase::{Length, Level};
 use kvorum_lessons::interview::scenario::{self, Scenario};
 use kvorum_lessons::interview::session::{Session, Step};
-use kvorum_lessons::interview::transcript::Event;
-use kvorum_quiz::{Ending, Record};
+use kvorum_quiz::Ending;
 
 use crate::args::InterviewArgs;
 use crate::exit::{Exit, Stop};
@@ -29,7 +30,7 @@ use crate::files::{unwritable, write_file};
 use crate::quiz::{exit, face_to_face};
 use crate::record;
 use crate::terminal::{ASIDE, TITLE, Terminal};
-use board::{DESIGN, DESIGN_BYTES_MAX, read_design};
+use board::{DESIGN_BYTES_MAX, read_design};
 use room::{Room, now_ms};
 
 /// The default seniority level.
@@ -62,14 +63,19 @@ pub fn interview(
     let design = args.design.as_deref().map(|path| design(path, named));
     let design = design.transpose()?;
     let named = named.or(design.as_ref().map(|(scenario, _)| *scenario));
+    let reopened = args
+        .open
+        .as_deref()
+        .map(|id| reopen(&root, id))
+        .transpose()?;
     let record = record::open(db, terminal)?;
     let columns = terminal.columns();
     let ending = face_to_face(terminal, true, |terminal| {
-        let open = Journal::open(&root).filter(|(_, session)| {
+        let unfinished = Journal::open(&root).filter(|(_, session)| {
             let is_it = named.is_none_or(|scenario| scenario.id == session.scenario.id);
             !args.new && is_it && fits(args, session)
         });
-        let (journal, session, is_new) = match open {
+        let (journal, session, is_new) = match reopened.or(unfinished) {
             Some((journal, session)) => (journal, session, false),
             None => {
                 let Some(wish) = choose::choose(args, named, &record, columns, terminal)? else {
@@ -87,13 +93,26 @@ pub fn interview(
             terminal,
             session,
             journal,
+            record: &record,
+            compared: None,
             is_plain: args.plain,
             columns,
         };
         room.welcome(is_new)?;
-        room.hold(&record)
+        room.hold()
     })?;
     Ok(exit(ending))
+}
+
+fn reopen(root: &Path, id: &str) -> Result<(Journal, Session), Stop> {
+    let found = Journal::all(root)
+        .into_iter()
+        .find(|(journal, _)| journal.id() == id);
+    found.ok_or_else(|| {
+        Stop::Usage(format!(
+            "no interview '{id}'; to list them, run: kvorum interview --review"
+        ))
+    })
 }
 
 /// Returns whether an unfinished interview matches the length and level given on the command line.
@@ -136,10 +155,20 @@ impl Room<'_> {
         let level = self.session.level.name();
         let title = format!("{}, {level}, {length}", self.session.scenario.title);
         self.styled(TITLE, &title)?;
+        if self.session.has_ended() {
+            return Ok(());
+        }
         if !is_new {
-            self.note(Event::Resumed)?;
             let text = "Resuming the interview and its timer where you left off. To start over, run: kvorum interview --new";
-            return self.styled(ASIDE, text);
+            self.styled(ASIDE, text)?;
+            self.show_phase()?;
+            if let Some(say) = self.session.pending().map(str::to_owned) {
+                self.interviewer(&say)?;
+            }
+            return self.act(|session, now_ms| {
+                session.resume_after_absence(now_ms);
+                Ok(())
+            });
         }
         let how = match self.terminal.has_keys() {
             true => {
@@ -148,50 +177,80 @@ impl Room<'_> {
             false => "Type your answer and finish it with an empty line.",
         };
         self.styled(ASIDE, how)?;
-        match self.session.length {
-            Length::Drill(phase) if phase != Phase::Requirements => {
-                let scenario = self.session.scenario;
-                let text = format!(
-                    "The task: {} Agreed so far: {}",
-                    scenario.prompt, scenario.deciding
-                );
-                self.write("\n")?;
-                self.say(&text)
+        if let Some(settled) = self.session.settled() {
+            self.write("\n")?;
+            self.say(&format!(
+                "The task: {} Agreed so far: {settled}",
+                self.session.scenario.prompt
+            ))?;
+        }
+        Ok(())
+    }
+
+    /// Runs the interview until it ends or the candidate stops, and prints the report if it has ended.
+    fn hold(&mut self) -> Result<Ending, Stop> {
+        let was_over = self.session.has_ended();
+        let stopped = if was_over {
+            self.assess_skipped()?
+        } else {
+            self.converse()?
+        };
+        let Some(ending) = stopped else {
+            self.report()?;
+            return Ok(Ending::Done);
+        };
+        let is_newest = Journal::open(&self.journal.path(".."))
+            .is_some_and(|(newest, _)| newest.id() == self.journal.id());
+        let option = if is_newest {
+            String::new()
+        } else {
+            format!(" --open {}", self.journal.id())
+        };
+        self.write("\n")?;
+        self.say(&format!(
+            "Everything is saved. To continue, run: kvorum interview{option}"
+        ))?;
+        Ok(ending)
+    }
+
+    /// Runs the interview's steps. Returns `None` at its end.
+    fn converse(&mut self) -> Result<Option<Ending>, Stop> {
+        loop {
+            self.act(|session, now_ms| {
+                session.advance(now_ms);
+                Ok(())
+            })?;
+            let stopped = match self.session.step(now_ms()) {
+                Step::Begin(_) => None,
+                Step::Ask(_) if self.session.wants_estimates() => self.estimate()?,
+                Step::Ask(say) => self.ask(&say)?,
+                Step::Design => self.design()?,
+                Step::Run => self.run()?,
+                Step::Mend => self.mend()?,
+                Step::Mark(dimension) => self.assess(dimension)?,
+                Step::OwnLimit => self.own_limit()?,
+                Step::Over => return Ok(None),
+            };
+            if stopped.is_some() {
+                return Ok(stopped);
             }
-            _ => Ok(()),
         }
     }
 
-    /// Runs the interview's steps until it ends or the candidate stops.
-    fn hold(&mut self, record: &Record) -> Result<Ending, Stop> {
-        loop {
-            let stopped = match self.session.step(now_ms()) {
-                Step::Begin(phase) => {
-                    self.begin(phase)?;
-                    None
-                }
-                Step::Ask(say) => self.ask(&say)?,
-                Step::Design => self.design()?,
-                Step::Run => {
-                    self.run()?;
-                    None
-                }
-                Step::Mend => {
-                    self.show_remedies()?;
-                    self.mend()?
-                }
-                Step::Mark(dimension) => self.mark(dimension, record)?,
-                Step::OwnLimit => self.own_limit()?,
-                Step::Over => {
-                    self.verdict(record)?;
-                    return Ok(Ending::Done);
-                }
-            };
-            if let Some(ending) = stopped {
-                self.write("\n")?;
-                self.say("Everything is saved. To continue, run: kvorum interview")?;
-                return Ok(ending);
+    /// Offers the self-assessments that a finished interview still lacks.
+    fn assess_skipped(&mut self) -> Result<Option<Ending>, Stop> {
+        let report = kvorum_lessons::interview::report::of(&self.session);
+        let skipped = report
+            .reviews
+            .iter()
+            .filter(|review| review.score.is_none() && !report.legacy);
+        for review in skipped {
+            match self.assess(review.dimension)? {
+                None => {}
+                Some(Ending::Interrupted) => return Ok(Some(Ending::Interrupted)),
+                Some(_) => break,
             }
         }
+        Ok(None)
     }
 }

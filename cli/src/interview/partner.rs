@@ -7,7 +7,7 @@ use kvorum_lessons::interview::phase::{Length, Level, Phase};
 use kvorum_lessons::interview::probe::main_line;
 use kvorum_lessons::interview::rubric::rubric;
 use kvorum_lessons::interview::scenario::Scenario;
-use kvorum_lessons::interview::talk::{self, Ask, Shown, shared};
+use kvorum_lessons::interview::{facts, follow_up, model_answer, talk};
 
 use crate::exit::{Exit, Stop};
 use crate::terminal::{ASIDE, Terminal, wrapped};
@@ -29,7 +29,7 @@ pub(super) fn sheet(
         length.told(),
         level.name()
     ))?;
-    let intro = "Ask the questions in this order, and follow up on what the candidate says. Tell the candidate when the \
+    let intro = "Ask the questions in this order, and follow up on the candidate's design. Tell the candidate when the \
                  time for a phase is up, but don't interrupt an answer. Share a requirement only when the candidate asks \
                  for it. A strong answer is shown below each question.";
     prose("", intro, terminal)?;
@@ -44,30 +44,32 @@ pub(super) fn sheet(
             terminal,
         )?;
         for ask in main_line(talk, phase).filter(|ask| ask.from <= level) {
-            question(ask, terminal)?;
+            question(&ask.say, &ask.strong, terminal)?;
+        }
+        let follow_ups =
+            follow_up::all(scenario).filter(|one| one.phase == phase && one.from <= level);
+        for (at, follow_up) in follow_ups.enumerate() {
+            if at == 0 {
+                prose(
+                    "",
+                    "Follow-up questions. Ask one only if it fits the design:",
+                    terminal,
+                )?;
+            }
+            question(&follow_up.say, &follow_up.strong, terminal)?;
+        }
+        prose("", "Key points, in the candidate's words:", terminal)?;
+        for point in &model_answer::of(scenario, phase).points {
+            prose("  [ ] ", &point.text, terminal)?;
         }
         minute = end;
     }
     writeln!(terminal)?;
-    terminal.title("Follow-up questions")?;
-    let follow_ups = talk.asks.iter().chain(&shared().asks);
-    for ask in follow_ups.filter(|ask| ask.phase.is_none() && ask.from <= level) {
-        let heard = match ask.when.run {
-            Some(Shown::Fell) => "If a claim failed".to_owned(),
-            Some(Shown::Held) => "If all claims passed".to_owned(),
-            Some(Shown::Mended) => "If all claims pass after a change".to_owned(),
-            None => format!("If you hear \"{}\"", ask.when.says.join("\", \"")),
-        };
-        writeln!(terminal)?;
-        prose("", &format!("{heard}:"), terminal)?;
-        question(ask, terminal)?;
-    }
-    writeln!(terminal)?;
     terminal.title("If the candidate asks")?;
-    for answer in &scenario.answers {
+    for fact in facts::sheet(scenario) {
         prose(
             "  - ",
-            &format!("{} {}", answer.asked, answer.said),
+            &format!("About {}: {}", fact.topic, fact.say),
             terminal,
         )?;
     }
@@ -87,9 +89,9 @@ pub(super) fn sheet(
     Ok(Exit::Done)
 }
 
-fn question(ask: &Ask, terminal: &mut Terminal) -> Result<(), Stop> {
-    prose("  ? ", &ask.say, terminal)?;
-    for line in wrapped(&ask.strong, terminal.columns() - INDENT) {
+fn question(say: &str, strong: &str, terminal: &mut Terminal) -> Result<(), Stop> {
+    prose("  ? ", say, terminal)?;
+    for line in wrapped(strong, terminal.columns() - INDENT) {
         writeln!(terminal, "{:INDENT$}{ASIDE}{line}{ASIDE:#}", "")?;
     }
     Ok(())

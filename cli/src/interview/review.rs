@@ -7,97 +7,174 @@ use kvorum_lessons::interview::journal::Journal;
 use kvorum_lessons::interview::phase::Length;
 use kvorum_lessons::interview::rubric::rubric;
 use kvorum_lessons::interview::scenario;
-use kvorum_lessons::interview::verdict::verdict;
+use kvorum_lessons::interview::score::{self, ScoreSource};
+use kvorum_lessons::interview::session::Session;
 use kvorum_quiz::interview::{Held, held};
 use kvorum_quiz::plan::day_text;
 
-use super::marks::PAGE;
+use super::report::NAME_COLUMNS;
 use crate::exit::{Exit, Stop};
 use crate::name::typed;
 use crate::record;
-use crate::terminal::{ASIDE, COMMAND, Terminal};
+use crate::terminal::{ASIDE, COMMAND, Terminal, wrapped};
 
-/// The maximum number of recent interviews to show. Older ones remain in the progress database.
+/// The maximum number of recent interviews to show. Older ones can still be opened.
 const SHOWN_MAX: usize = 8;
-/// The width of a rubric dimension's name, in columns.
-const NAME_COLUMNS: usize = 18;
+/// Explains the letter after each score.
+const LEGEND: &str = "c: checked. s: self-assessed. m: assessed by a language model. k: keyword match from an earlier \
+                      version. ?: imported without its transcript.";
 
-/// Prints past interviews and their scores, using the progress database and the saved interview journals.
+/// One interview in the list.
+struct ListedInterview {
+    begun_ms: i64,
+    id: Option<String>,
+    about: String,
+    /// Each dimension's id, its score, and the letter for the score's source.
+    scores: Vec<(String, u8, char)>,
+}
+
+impl ListedInterview {
+    fn of(journal: &Journal, session: &Session) -> Self {
+        let card = score::card(session);
+        let length = match session.length {
+            Length::Drill(phase) => format!("{} drill", phase.name()),
+            length => format!("{} min", length.total()),
+        };
+        let outcome = match card.verdict {
+            _ if !session.has_ended() => ": unfinished".to_owned(),
+            Some(verdict) if session.is_legacy() => format!(": {verdict} (by keywords)"),
+            Some(verdict) => format!(": {verdict}"),
+            None if session.is_drill() => String::new(),
+            None => ": no verdict".to_owned(),
+        };
+        let scores = card.scores.iter().filter_map(|one| {
+            let letter = match one.source? {
+                ScoreSource::Checked => 'c',
+                ScoreSource::SelfAssessed => 's',
+                ScoreSource::Model => 'm',
+                ScoreSource::Keywords => 'k',
+            };
+            Some((one.dimension.to_owned(), one.score?, letter))
+        });
+        Self {
+            begun_ms: session.begun_ms(),
+            id: Some(journal.id()),
+            about: format!(
+                "{}, {}, {length}{outcome}",
+                session.scenario.title,
+                session.level.name()
+            ),
+            scores: scores.collect(),
+        }
+    }
+
+    /// Lists an interview that only the progress database knows, for example after an import.
+    fn imported(held: Held) -> Self {
+        Self {
+            begun_ms: held.begun_ms,
+            id: None,
+            about: scenario::find(&held.scenario).map_or(held.scenario, |one| one.title.clone()),
+            scores: held
+                .marks
+                .into_iter()
+                .map(|(id, score)| (id, score, '?'))
+                .collect(),
+        }
+    }
+}
+
+/// Prints past interviews and their scores, using the saved interview journals and the progress database.
 pub(super) fn review(
     root: &Path,
     db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     let record = record::open_to_read(db, terminal)?;
-    let all = held(&record).map_err(record::unusable)?;
+    let sessions = Journal::all(root);
+    let mut all: Vec<ListedInterview> = sessions
+        .iter()
+        .map(|(journal, session)| ListedInterview::of(journal, session))
+        .collect();
+    let mut imported = held(&record).map_err(record::unusable)?;
+    imported.retain(|held| all.iter().all(|one| one.begun_ms != held.begun_ms));
+    all.extend(imported.into_iter().map(ListedInterview::imported));
+    all.sort_by_key(|one| one.begun_ms);
     if all.is_empty() {
         let begin = typed("kvorum interview --phase requirements");
         writeln!(
             terminal,
-            "You have no scored interviews yet. Start with a 10-minute drill:"
+            "You have no interviews yet. Start with a 10-minute drill:"
         )?;
         writeln!(terminal, "  {COMMAND}{begin}{COMMAND:#}")?;
         return Ok(Exit::Done);
     }
-    let sessions = Journal::all(root);
-    let shown = &all[all.len().saturating_sub(SHOWN_MAX)..];
+    let (older, shown) = all.split_at(all.len().saturating_sub(SHOWN_MAX));
     terminal.title("Your interviews")?;
-    for (number, held) in (1..).zip(shown) {
-        let session = sessions
-            .iter()
-            .find(|(_, one)| one.begun_ms() == held.begun_ms);
-        let title = scenario::find(&held.scenario).map_or(held.scenario.as_str(), |one| &one.title);
-        let about = session.map_or(String::new(), |(_, session)| {
-            let limit = session.own_limit() == Some(true);
-            let given = verdict(session, &session.marks(), limit);
-            let length = match session.length {
-                Length::Drill(phase) => format!("{} drill", phase.name()),
-                length => format!("{} min", length.total()),
-            };
-            let level = session.level.name();
-            match given.filter(|_| held.marks.len() == rubric().dimensions.len()) {
-                Some(given) => format!(", {level}, {length}: {given}"),
-                None => format!(", {level}, {length}"),
-            }
-        });
-        writeln!(
-            terminal,
-            "{number:>3}  {}  {title}{about}",
-            day_text(held.begun_ms)
-        )?;
+    for (number, one) in (1..).zip(shown) {
+        let id = one.id.as_deref().unwrap_or("imported");
+        writeln!(terminal, "{number:>3}  {id}, {}", day_text(one.begun_ms))?;
+        for line in wrapped(&one.about, terminal.columns() - 5) {
+            writeln!(terminal, "     {line}")?;
+        }
+    }
+    let older: Vec<&str> = older.iter().filter_map(|one| one.id.as_deref()).collect();
+    if !older.is_empty() {
+        aside(&format!("Earlier: {}.", older.join(", ")), terminal)?;
     }
     writeln!(terminal)?;
     terminal.title("Your scores over time")?;
     let numbers: String = (1..=shown.len())
-        .map(|number| format!("{number:>4}"))
+        .map(|number| format!("{number:>4} "))
         .collect();
-    writeln!(terminal, "{ASIDE}  {:NAME_COLUMNS$}{numbers}{ASIDE:#}", "")?;
+    writeln!(
+        terminal,
+        "{ASIDE}  {:NAME_COLUMNS$}{}{ASIDE:#}",
+        "",
+        numbers.trim_end()
+    )?;
     for dimension in &rubric().dimensions {
-        let marks: Vec<Option<u8>> = shown.iter().map(|held| mark(held, &dimension.id)).collect();
-        let row: String = marks
+        let scores = shown
             .iter()
-            .map(|mark| mark.map_or("   .".to_owned(), |mark| format!("{mark:>4}")))
+            .map(|one| one.scores.iter().find(|(id, ..)| *id == dimension.id));
+        let cell = |score: Option<&(String, u8, char)>| {
+            score.map_or("   . ".to_owned(), |(_, score, letter)| {
+                format!("{score:>4}{letter}")
+            })
+        };
+        let row: String = scores.clone().map(cell).collect();
+        // Keyword scores can't be compared with the others.
+        let known: Vec<u8> = scores
+            .flatten()
+            .filter(|(.., letter)| *letter != 'k')
+            .map(|(_, score, _)| *score)
             .collect();
-        let known: Vec<u8> = marks.into_iter().flatten().collect();
         let moved = match (known.first(), known.last()) {
             (Some(first), Some(last)) if first < last => "  up",
             (Some(first), Some(last)) if first > last => "  down",
             _ => "",
         };
-        writeln!(terminal, "  {:NAME_COLUMNS$}{row}{moved}", dimension.name)?;
-    }
-    let last = sessions.last().map(|(journal, _)| journal.path(PAGE));
-    if let Some(page) = last.filter(|page| page.exists()) {
         writeln!(
             terminal,
-            "\nFull report of your last interview: {}",
-            page.display()
+            "  {:NAME_COLUMNS$}{}",
+            dimension.name,
+            (row + moved).trim_end()
+        )?;
+    }
+    aside(LEGEND, terminal)?;
+    if let Some((journal, _)) = sessions.last() {
+        let open = format!("kvorum interview --open {}", journal.id());
+        let open = typed(&open);
+        writeln!(
+            terminal,
+            "\nTo see a report or continue an interview:\n  {COMMAND}{open}{COMMAND:#}"
         )?;
     }
     Ok(Exit::Done)
 }
 
-fn mark(held: &Held, dimension: &str) -> Option<u8> {
-    let mut marks = held.marks.iter();
-    marks.find(|(id, _)| id == dimension).map(|(_, mark)| *mark)
+fn aside(text: &str, terminal: &mut Terminal) -> Result<(), Stop> {
+    for line in wrapped(text, terminal.columns()) {
+        writeln!(terminal, "{ASIDE}{line}{ASIDE:#}")?;
+    }
+    Ok(())
 }

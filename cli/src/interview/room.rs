@@ -7,21 +7,21 @@ use std::time::Duration;
 
 use anstyle::Style;
 use kvorum::live::read_text;
-use kvorum_lessons::interview::journal::Journal;
+use kvorum_lessons::interview::actions::{InterviewRefusal, TEXT_BYTES_MAX};
+use kvorum_lessons::interview::journal::{Journal, REPORT};
+use kvorum_lessons::interview::keep::InterviewProgress;
 use kvorum_lessons::interview::phase::Phase;
-use kvorum_lessons::interview::probe::replies;
-use kvorum_lessons::interview::session::Session;
+use kvorum_lessons::interview::session::{Session, Step};
 use kvorum_lessons::interview::transcript::Event;
-use kvorum_quiz::{Clock as _, Ending, Line, SystemClock, Terminal};
+use kvorum_lessons::interview::{facts, report};
+use kvorum_quiz::{Clock as _, Ending, Line, Record, SystemClock, Terminal};
 
 use crate::exit::Stop;
 use crate::files::{unwritable, write_file};
 use crate::name::quoted;
-use crate::record::refused;
-use crate::terminal::{ASIDE, TITLE, printable, wrapped};
+use crate::record::{refused, unusable};
+use crate::terminal::{ASIDE, BAD, GOOD, TITLE, printable, wrapped};
 
-/// The maximum size of an answer written in an editor, in bytes.
-const ANSWER_BYTES_MAX: usize = 64 * 1024;
 /// The interval between timer updates while the candidate is speaking.
 const TICK: Duration = Duration::from_secs(1);
 
@@ -29,26 +29,34 @@ const TICK: Duration = Duration::from_secs(1);
 const SPEECH_MS_MIN: i64 = 2000;
 
 /// The help text that lists the commands available while answering.
-const HELP: &str = "Finish an answer with an empty line. Type /next to skip to the next phase, /pause to pause the \
-                    timer, /edit to open your editor, or /stop to save and quit.";
+const HELP: &str = "Finish an answer with an empty line. Type /next to skip to the next phase, /topics to list what you \
+                    can ask about, /pause to pause the timer, /edit to open your editor, /stop to save and quit, or \
+                    /end to end the interview and see the report.";
 
 /// An interview in progress, with its terminal, session state and on-disk journal.
 pub(super) struct Room<'r> {
     pub(super) terminal: &'r mut dyn Terminal,
     pub(super) session: Session,
     pub(super) journal: Journal,
+    pub(super) record: &'r Record,
+    /// The phase whose model answer was shown last.
+    pub(super) compared: Option<Phase>,
     /// Whether to use plain output for a screen reader.
     pub(super) is_plain: bool,
     pub(super) columns: usize,
 }
 
-/// The candidate's response to a question.
-pub(super) enum Heard {
-    /// The answer's text. It is empty if the candidate skipped the question.
-    Said(String),
-    /// The candidate asked to skip to the next phase.
+/// One line of input.
+pub(super) enum Entered {
+    /// The trimmed line, which may be empty.
+    Text(String),
+    /// The candidate asked to skip ahead.
     Next,
-    /// The candidate stopped the interview.
+    /// The candidate asked to end the interview.
+    Quit,
+    /// Piped input has run out.
+    Exhausted,
+    /// The candidate stopped, and can continue later.
     Stopped(Ending),
 }
 
@@ -69,11 +77,82 @@ pub(super) fn minutes(ms: i64) -> String {
 }
 
 impl Room<'_> {
-    /// Adds an event to the session and appends it to the journal.
-    pub(super) fn note(&mut self, event: Event) -> Result<(), Stop> {
-        let entry = self.session.note(now_ms(), event);
-        let kept = self.journal.keep(entry);
-        kept.map_err(|error| unwritable(&self.journal.path(""), &error))
+    /// Carries out an action, saves the entries that it appends, and shows them. A refusal is shown as well.
+    pub(super) fn act(
+        &mut self,
+        action: impl FnOnce(&mut Session, i64) -> Result<(), InterviewRefusal>,
+    ) -> Result<(), Stop> {
+        let (from, hid_cures) = (
+            self.session.transcript.entries.len(),
+            self.session.hides_cures(),
+        );
+        if let Err(refusal) = action(&mut self.session, now_ms()) {
+            self.styled(BAD, &format!("That wasn't recorded: {refusal}."))?;
+        }
+        self.save(from)?;
+        if hid_cures && !self.session.hides_cures() {
+            self.show_cures()?;
+        }
+        let entries = self.session.transcript.entries[from..].to_vec();
+        entries.iter().try_for_each(|entry| self.show(&entry.event))
+    }
+
+    /// Saves the entries from index `from` on. For a finished interview, also saves the scores and the report.
+    pub(super) fn save(&mut self, from: usize) -> Result<(), Stop> {
+        let entries = &self.session.transcript.entries[from..];
+        InterviewProgress::since(&self.session, from)
+            .save(self.record)
+            .map_err(unusable)?;
+        self.journal
+            .append(entries)
+            .map_err(|error| unwritable(&self.journal.path(""), &error))?;
+        if self.session.has_ended() && !entries.is_empty() {
+            write_file(&self.journal.path(REPORT), &report::markdown(&self.session))?;
+        }
+        Ok(())
+    }
+
+    fn show(&mut self, event: &Event) -> Result<(), Stop> {
+        match event {
+            Event::Phase { .. } => self.show_phase(),
+            Event::Asked { say } | Event::Told { say } | Event::ModelSaid { say, .. } => {
+                self.interviewer(say)
+            }
+            Event::Offered { .. } => self.styled(
+                ASIDE,
+                "Type a number to choose a topic, or go on with your answer.",
+            ),
+            Event::Estimated { estimates } => self.show_estimates(estimates),
+            Event::Reviewing => self.warn(),
+            _ => Ok(()),
+        }
+    }
+
+    /// Ends the interview, so that the report follows.
+    pub(super) fn end(&mut self) -> Result<Option<Ending>, Stop> {
+        match self.session.has_ended() {
+            true => Ok(Some(Ending::Stopped)),
+            false => self.act(Session::end).map(|()| None),
+        }
+    }
+
+    /// Prints whether an estimate or a prediction was right. `None` means that the candidate left it blank.
+    pub(super) fn checked_line(&mut self, is_right: Option<bool>, text: &str) -> Result<(), Stop> {
+        let (style, word) = match is_right {
+            Some(true) => (GOOD, "right"),
+            Some(false) => (BAD, "wrong"),
+            None => (ASIDE, "blank"),
+        };
+        self.labeled(style, word, text)
+    }
+
+    /// Prints a styled word, followed by wrapped text with a hanging indent.
+    pub(super) fn labeled(&mut self, style: Style, word: &str, text: &str) -> Result<(), Stop> {
+        let indent = word.len() + 4;
+        let margin = format!("\n{:1$}", "", if self.is_plain { 0 } else { indent });
+        let text = wrapped(&printable(text), self.columns - indent).join(&margin);
+        let word = self.painted(style, word);
+        self.write(&format!("  {word}  {text}\n"))
     }
 
     pub(super) fn write(&mut self, text: &str) -> Result<(), Stop> {
@@ -117,9 +196,11 @@ impl Room<'_> {
         }
     }
 
-    /// Starts a phase, and prints its title, time limit and goal.
-    pub(super) fn begin(&mut self, phase: Phase) -> Result<(), Stop> {
-        self.note(Event::Phase { phase })?;
+    /// Prints the current phase's title, time limit and goal.
+    pub(super) fn show_phase(&mut self) -> Result<(), Stop> {
+        let Some(phase) = self.session.transcript.phase() else {
+            return Ok(());
+        };
         let phases = self.session.length.phases();
         let number = phases.iter().position(|one| *one == phase).unwrap_or(0) + 1;
         let whole = self.session.length.minutes(phase);
@@ -144,7 +225,7 @@ impl Room<'_> {
     pub(super) fn interviewer(&mut self, say: &str) -> Result<(), Stop> {
         self.write("\n")?;
         let lead = "Interviewer: ";
-        let lines = wrapped(&format!("{lead}{say}"), self.columns);
+        let lines = wrapped(&format!("{lead}{}", printable(say)), self.columns);
         let first = self.painted(TITLE, lead.trim_end());
         let rest = lines[0].strip_prefix(lead.trim_end()).unwrap_or_default();
         let mut out = format!("{first}{rest}\n");
@@ -154,33 +235,66 @@ impl Room<'_> {
         self.write(&out)
     }
 
-    /// Asks a question and records the answer. If the candidate asks a clarifying question, the interviewer replies and
-    /// the candidate continues.
-    pub(super) fn ask(&mut self, say: &str) -> Result<Option<Ending>, Stop> {
-        self.interviewer(say)?;
-        if self.session.pending().is_none() {
-            self.note(Event::Asked {
-                say: say.to_owned(),
-            })?;
-        }
-        loop {
-            let text = match self.hear(say)? {
-                Heard::Stopped(ending) => return Ok(Some(ending)),
-                Heard::Next => {
-                    self.note(Event::Passed)?;
-                    return Ok(None);
-                }
-                Heard::Said(text) => text,
+    /// Reads and records the candidate's response to the open question: an answer, a clarifying question or a topic.
+    pub(super) fn ask(&mut self, question: &str) -> Result<Option<Ending>, Stop> {
+        let mut lines: Vec<String> = Vec::new();
+        let after = loop {
+            let line = match self.enter(if lines.is_empty() { "Your answer" } else { "" })? {
+                Entered::Text(line) => line,
+                other => break other,
             };
-            let replies = replies(self.session.scenario, &text);
-            self.note(Event::Said { text })?;
-            for say in replies.say {
-                self.interviewer(&say)?;
-                self.note(Event::Told { say })?;
+            let offered = self.session.offered_topics();
+            let topic = line
+                .parse::<usize>()
+                .ok()
+                .and_then(|number| offered.get(number.checked_sub(1)?));
+            if let Some(fact) = topic.filter(|_| lines.is_empty()) {
+                return self
+                    .act(|session, now_ms| session.choose_topic(now_ms, &fact.id))
+                    .map(|()| None);
             }
-            if !replies.waits {
-                return self.warn().map(|()| None);
+            match line.as_str() {
+                "" if lines.is_empty() && self.terminal.has_keys() => {
+                    let begin_ms = now_ms();
+                    if let Some(ending) = self.listen()? {
+                        return Ok(Some(ending));
+                    }
+                    // Pressing Enter twice in quick succession doesn't count as a spoken answer.
+                    if now_ms() - begin_ms >= SPEECH_MS_MIN {
+                        self.styled(ASIDE, "Now type your main points, one per line, to compare with the model answer.")?;
+                        lines.push("(said aloud)".to_owned());
+                    }
+                }
+                "" => break Entered::Text(line),
+                "/edit" => match self.written(question)? {
+                    text if text.is_empty() => {
+                        self.say("The file was empty, so no answer was recorded.")?
+                    }
+                    text => {
+                        lines.push(text);
+                        break Entered::Text(line);
+                    }
+                },
+                command if command.starts_with('/') && !command.contains(' ') => {
+                    self.say(&format!("Unknown command {command}. {HELP}"))?;
+                }
+                _ => lines.push(line),
             }
+        };
+        // Whatever was typed before a command is kept as the answer.
+        let has_answer = !lines.is_empty();
+        if has_answer || matches!(after, Entered::Text(_)) {
+            self.act(|session, now_ms| session.say(now_ms, &lines.join("\n")))?;
+        }
+        match after {
+            Entered::Text(_) => Ok(None),
+            Entered::Next if has_answer && matches!(self.session.step(now_ms()), Step::Mark(_)) => {
+                Ok(None)
+            }
+            Entered::Next => self.act(Session::skip).map(|()| None),
+            Entered::Quit => self.end(),
+            Entered::Exhausted => Ok((!has_answer).then_some(Ending::Stopped)),
+            Entered::Stopped(ending) => Ok(Some(ending)),
         }
     }
 
@@ -196,15 +310,16 @@ impl Room<'_> {
         self.styled(ASIDE, &text)
     }
 
-    /// Reads an answer, which is either typed and ended with an empty line, or spoken aloud.
-    pub(super) fn hear(&mut self, question: &str) -> Result<Heard, Stop> {
-        let mut lines: Vec<String> = Vec::new();
+    /// Reads one line at the timer's prompt, and handles the commands that work everywhere. Plain output prompts with
+    /// `label` instead, or not at all if that is empty.
+    pub(super) fn enter(&mut self, label: &str) -> Result<Entered, Stop> {
         loop {
             let left = minutes(self.session.left_ms(now_ms()));
-            let prompt = match (self.is_plain, lines.is_empty()) {
-                (true, true) => format!("Your answer, {left} left: "),
-                (true, false) => String::new(),
-                (false, _) => format!("{left:>6} > "),
+            let prompt = match self.is_plain {
+                true if label.is_empty() => String::new(),
+                true if self.session.transcript.clock_runs() => format!("{label}, {left} left: "),
+                true => format!("{label}: "),
+                false => format!("{left:>6} > "),
             };
             self.write(&prompt)?;
             let line = match self.terminal.read_line().map_err(gone)? {
@@ -213,42 +328,32 @@ impl Room<'_> {
                     self.say("That line is too long, so it was ignored.")?;
                     continue;
                 }
-                Line::End if !lines.is_empty() => return Ok(Heard::Said(lines.join("\n"))),
-                Line::End => return Ok(Heard::Stopped(Ending::Stopped)),
-                Line::Interrupted => return Ok(Heard::Stopped(Ending::Interrupted)),
+                Line::End if self.terminal.is_typed_into() => {
+                    return Ok(Entered::Stopped(Ending::Stopped));
+                }
+                Line::End => return Ok(Entered::Exhausted),
+                Line::Interrupted => return Ok(Entered::Stopped(Ending::Interrupted)),
             };
             match line.trim() {
-                "" if lines.is_empty() && self.terminal.has_keys() => {
-                    let begin_ms = now_ms();
-                    if let Some(ending) = self.listen()? {
-                        return Ok(Heard::Stopped(ending));
-                    }
-                    // Pressing Enter twice in quick succession doesn't count as a spoken answer.
-                    if now_ms() - begin_ms >= SPEECH_MS_MIN {
-                        let text = "Now type your main points, one per line. Your scores are based on what you type.";
-                        self.styled(ASIDE, text)?;
-                        lines.push("(said aloud)".to_owned());
-                    }
-                }
-                "" => return Ok(Heard::Said(lines.join("\n"))),
-                "/stop" | "q" => return Ok(Heard::Stopped(Ending::Stopped)),
-                "/next" => return Ok(Heard::Next),
+                "/stop" | "q" => return Ok(Entered::Stopped(Ending::Stopped)),
+                "/next" => return Ok(Entered::Next),
+                "/end" => return Ok(Entered::Quit),
                 "/pause" => {
                     if let Some(ending) = self.pause()? {
-                        return Ok(Heard::Stopped(ending));
+                        return Ok(Entered::Stopped(ending));
                     }
                 }
-                "/edit" => match self.written(question)? {
-                    text if text.is_empty() => {
-                        self.say("The file was empty, so no answer was recorded.")?
-                    }
-                    text => return Ok(Heard::Said(text)),
-                },
+                "/topics" => {
+                    let topics = facts::sheet(self.session.scenario)
+                        .iter()
+                        .map(|fact| fact.topic.as_str());
+                    self.say(&format!(
+                        "You can ask about: {}.",
+                        topics.collect::<Vec<_>>().join("; ")
+                    ))?;
+                }
                 "/help" | "?" => self.styled(ASIDE, HELP)?,
-                command if command.starts_with('/') && !command.contains(' ') => {
-                    self.say(&format!("Unknown command {command}. {HELP}"))?;
-                }
-                line => lines.push(line.to_owned()),
+                line => return Ok(Entered::Text(line.to_owned())),
             }
         }
     }
@@ -276,10 +381,10 @@ impl Room<'_> {
 
     /// Pauses the timer until the candidate presses Enter.
     fn pause(&mut self) -> Result<Option<Ending>, Stop> {
-        self.note(Event::Paused)?;
+        self.act(|session, now_ms| session.set_paused(now_ms, true))?;
         self.write("The timer is paused. Press Enter to continue. ")?;
         let line = self.terminal.read_line().map_err(gone)?;
-        self.note(Event::Resumed)?;
+        self.act(|session, now_ms| session.set_paused(now_ms, false))?;
         Ok(match line {
             Line::End => Some(Ending::Stopped),
             Line::Interrupted => Some(Ending::Interrupted),
@@ -293,7 +398,7 @@ impl Room<'_> {
         let head = wrapped(question, 76).join("\n# ");
         write_file(&path, &format!("# {head}\n\n"))?;
         self.edit(&path)?;
-        let text = read_text(&path, ANSWER_BYTES_MAX);
+        let text = read_text(&path, TEXT_BYTES_MAX);
         let text = text.map_err(|error| Stop::Usage(format!("{}: {error}", path.display())))?;
         let said = text.lines().filter(|line| !line.starts_with('#'));
         Ok(said.collect::<Vec<_>>().join("\n").trim().to_owned())

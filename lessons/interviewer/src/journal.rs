@@ -2,7 +2,7 @@
 //! fsynced before the interview continues.
 
 use std::fs::{self, OpenOptions};
-use std::io::{self, Write as _};
+use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 
 use kvorum::live::read_text;
@@ -16,6 +16,10 @@ use super::transcript::{Entry, Event};
 pub const FOLDER: &str = "interviews";
 /// The file name of an interview's journal, which has one JSON entry per line.
 const ENTRIES: &str = "answers.jsonl";
+/// The file name of the design that the candidate edits.
+pub const DESIGN: &str = "design.toml";
+/// The file name of a finished interview's report.
+pub const REPORT: &str = "verdict.md";
 /// The maximum size of a journal in bytes, which allows for hours of typing.
 const BYTES_MAX: usize = 16 << 20;
 
@@ -59,21 +63,38 @@ impl Journal {
         Ok((journal, session))
     }
 
+    /// Creates the folder of a new interview with the given id.
+    ///
+    /// # Errors
+    /// Returns an I/O error if the folder exists or can't be created.
+    pub fn create(root: &Path, id: &str) -> io::Result<Self> {
+        fs::create_dir_all(root)?;
+        let folder = root.join(id);
+        fs::create_dir(&folder)?;
+        Ok(Self { folder })
+    }
+
+    /// Returns everything under `root` with its entries, which are empty if the journal can't be read.
+    #[must_use]
+    pub fn stored(root: &Path) -> Vec<(Self, Vec<Entry>)> {
+        let folders = fs::read_dir(root).into_iter().flatten().flatten();
+        let read = |folder: PathBuf| {
+            let text = read_text(&folder.join(ENTRIES), BYTES_MAX).unwrap_or_default();
+            // Skip invalid lines, because a crash may have left a torn write.
+            let entries = text
+                .lines()
+                .filter_map(|line| serde_json::from_str(line).ok());
+            (Self { folder }, entries.collect())
+        };
+        folders.map(|folder| read(folder.path())).collect()
+    }
+
     /// Loads every readable interview under `root`, oldest first.
     #[must_use]
     pub fn all(root: &Path) -> Vec<(Self, Session)> {
-        let folders = fs::read_dir(root).into_iter().flatten().flatten();
-        let interview = |folder: PathBuf| {
-            let text = read_text(&folder.join(ENTRIES), BYTES_MAX).ok()?;
-            // Stop at the first invalid line, because a crash may have left a torn write at the end.
-            let entries: Vec<Entry> = text
-                .lines()
-                .map_while(|line| serde_json::from_str(line).ok())
-                .collect();
-            Some((Self { folder }, Session::of(entries)?))
-        };
-        let mut all: Vec<(Self, Session)> = folders
-            .filter_map(|folder| interview(folder.path()))
+        let stored = Self::stored(root).into_iter();
+        let mut all: Vec<(Self, Session)> = stored
+            .filter_map(|(journal, entries)| Some((journal, Session::of(entries)?)))
             .collect();
         all.sort_by_key(|(_, session)| session.begun_ms());
         all
@@ -82,13 +103,19 @@ impl Journal {
     /// Returns the most recently started interview, unless it has ended.
     #[must_use]
     pub fn open(root: &Path) -> Option<(Self, Session)> {
-        let last = Self::all(root).pop()?;
-        let is_over = last
-            .1
-            .transcript
-            .events()
-            .any(|event| *event == Event::Ended);
-        (!is_over).then_some(last)
+        Self::all(root)
+            .pop()
+            .filter(|(_, session)| !session.has_ended())
+    }
+
+    /// Returns the interview's id, which is the name of its folder, such as `cart-2`.
+    #[must_use]
+    pub fn id(&self) -> String {
+        self.folder
+            .file_name()
+            .unwrap_or_default()
+            .to_string_lossy()
+            .into_owned()
     }
 
     /// Appends an entry to the journal and fsyncs it, so that it survives a crash or a power failure.
@@ -96,12 +123,40 @@ impl Journal {
     /// # Errors
     /// Returns an I/O error if the write or the fsync fails.
     pub fn keep(&self, entry: &Entry) -> io::Result<()> {
-        let line = format!("{}\n", serde_json::json!(entry));
-        let mut file = OpenOptions::new()
+        self.append(std::slice::from_ref(entry))
+    }
+
+    /// Appends entries to the journal with one write and one fsync.
+    ///
+    /// # Errors
+    /// Returns an I/O error if the write or the fsync fails, or if the journal would grow too large to be read.
+    pub fn append(&self, entries: &[Entry]) -> io::Result<()> {
+        if entries.is_empty() {
+            return Ok(());
+        }
+        let mut options = OpenOptions::new();
+        let mut file = options
             .create(true)
+            .read(true)
             .append(true)
             .open(self.path(ENTRIES))?;
-        file.write_all(line.as_bytes())?;
+        let bytes = file.metadata()?.len();
+        let mut last = [b'\n'];
+        if bytes > 0 {
+            file.seek(SeekFrom::End(-1))?;
+            file.read_exact(&mut last)?;
+        }
+        // End a torn line, so that it doesn't swallow the first new entry.
+        let mut lines = String::from(if last == [b'\n'] { "" } else { "\n" });
+        for entry in entries {
+            lines += &format!("{}\n", serde_json::json!(entry));
+        }
+        if bytes + lines.len() as u64 > BYTES_MAX as u64 {
+            return Err(io::Error::other(format!(
+                "the interview has reached its limit of {BYTES_MAX} bytes; start a new one"
+            )));
+        }
+        file.write_all(lines.as_bytes())?;
         kvorum::vfs::sync_data(&file)
     }
 

@@ -1,20 +1,105 @@
-//! Converts an interview score to the form that the progress database stores.
+//! Converts an interview's scores to the form that the progress database stores.
 
 use kvorum_quiz::interview::Mark;
+use kvorum_quiz::store::{RecordError, StudyStore};
+use kvorum_quiz::{Attempt, mock_completed};
 
 use super::phase::Level;
+use super::score;
 use super::session::Session;
-use super::verdict::Proposal;
+use super::transcript::Event;
 
-/// Builds the database entry for one dimension's score, with the first supporting quote.
+/// What an interview adds to the progress database.
+#[derive(Clone, Debug, Default)]
+pub struct InterviewProgress {
+    marks: Vec<Mark>,
+    /// Tells the study plan that the interview was completed, even if nothing was scored.
+    completed: Option<Attempt>,
+    at_ms: i64,
+}
+
+impl InterviewProgress {
+    /// Returns what the entries from index `from` on have added or changed. Scores are saved once the interview has
+    /// ended, because the checked ones can change until then.
+    #[must_use]
+    pub fn since(session: &Session, from: usize) -> Self {
+        let (old, new) = session
+            .transcript
+            .entries
+            .split_at(from.min(session.transcript.entries.len()));
+        let Some(last) = new.last().filter(|_| session.has_ended()) else {
+            return Self::default();
+        };
+        let before = Session::of(old.to_vec()).filter(Session::has_ended);
+        let is_completed = before.is_none() && !session.transcript.has(&Event::EndedEarly);
+        let before = before.as_ref().map(marks).unwrap_or_default();
+        Self {
+            marks: marks(session)
+                .into_iter()
+                .filter(|mark| !before.contains(mark))
+                .collect(),
+            completed: is_completed.then(|| {
+                mock_completed(
+                    &session.scenario.id,
+                    session.is_drill(),
+                    session.begun_ms(),
+                    last.at_ms,
+                )
+            }),
+            at_ms: last.at_ms,
+        }
+    }
+
+    /// Returns whether there is nothing to save.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.marks.is_empty() && self.completed.is_none()
+    }
+
+    /// Saves the scores.
+    ///
+    /// # Errors
+    /// Returns [`RecordError`] if a write fails.
+    pub fn save(&self, store: &dyn StudyStore) -> Result<(), RecordError> {
+        for mark in &self.marks {
+            kvorum_quiz::interview::keep(store, mark, self.at_ms)?;
+        }
+        self.completed
+            .iter()
+            .try_for_each(|attempt| store.append(attempt).map(drop))
+    }
+}
+
+/// Returns the database entry for each score. Its text names the score's source.
+fn marks(session: &Session) -> Vec<Mark> {
+    let scores = score::card(session).scores.into_iter();
+    let scores = scores.filter(|one| one.source != Some(score::ScoreSource::Keywords));
+    scores
+        .filter_map(|one| {
+            let text = format!(
+                "({}) {}",
+                one.source_label,
+                one.quote.unwrap_or(one.summary)
+            );
+            Some(entry(session, one.dimension, one.score?, text))
+        })
+        .collect()
+}
+
+/// Builds the database entry for one dimension's score.
+#[deprecated(note = "use `InterviewProgress::since`")]
+#[allow(deprecated)]
 #[must_use]
-pub fn mark(session: &Session, proposal: &Proposal, mark: u8) -> Mark {
-    let quotes = proposal.grounds.iter().map(|ground| &ground.quote);
-    let mut quotes = quotes.chain(proposal.slips.iter().map(|(_, quote)| quote));
+pub fn mark(session: &Session, proposal: &super::verdict::Proposal, mark: u8) -> Mark {
+    let quote = proposal.grounds.first().map(|ground| ground.quote.clone());
+    entry(session, proposal.dimension, mark, quote.unwrap_or_default())
+}
+
+fn entry(session: &Session, dimension: &str, mark: u8, quote: String) -> Mark {
     Mark {
         begun_ms: session.begun_ms(),
         scenario: session.scenario.id.clone(),
-        dimension: proposal.dimension.to_owned(),
+        dimension: dimension.to_owned(),
         mark,
         // Map the interview level to the quiz's difficulty scale of 1 to 5.
         difficulty: match session.level {
@@ -22,6 +107,6 @@ pub fn mark(session: &Session, proposal: &Proposal, mark: u8) -> Mark {
             Level::Senior => 3,
             Level::Staff => 4,
         },
-        quote: quotes.next().cloned().unwrap_or_default(),
+        quote,
     }
 }

@@ -10,27 +10,44 @@
 //! - [`design`] parses and validates the file that the candidate fills in. Claims use a few fixed sentence forms.
 //! - [`trial`] simulates a design. Each claim is judged by the responses that clients get, in a script that `kvorum
 //!   run` can replay.
-//! - [`cost`] computes a design's node count, storage size and latencies.
+//! - [`predict`] asks the candidate what their design will do, and gets the answers from the simulator.
+//! - [`cost`] computes a design's node count, storage size and latencies, and checks the candidate's estimates.
 //! - [`drawing`] draws a design as it would appear on a whiteboard.
 //!
 //! The remaining modules run the interview itself:
 //!
 //! - [`phase`] defines the seven timed phases. [`rubric`] defines the eight scored dimensions and the verdicts.
-//! - [`talk`] holds the interviewer's questions and the phrases to listen for. [`probe`] picks the next question.
-//! - [`session`] derives the next step from the [`transcript`] of events.
-//! - [`verdict`] proposes a score for each dimension, with supporting quotes. [`keep`] converts scores for the progress
-//!   database.
-//! - [`journal`] stores an interview on disk. [`run`] tests the current design under the interviewer's faults.
+//! - [`talk`] holds the interviewer's questions and the study material. [`probe`] picks the next question.
+//! - [`facts`] answers clarifying questions. [`follow_up`] picks questions from the design and its results.
+//!   [`model_answer`] has each phase's model answer and key points.
+//! - [`session`] derives the next step from the [`transcript`] of events, and [`actions`] appends to it.
+//! - [`estimates`] records the candidate's numbers, and [`measure`] records the runs of their design.
+//! - [`score`] scores each dimension and names the score's source. [`review`] prepares self-assessment, and [`report`]
+//!   sums up. [`keep`] converts scores for the progress database.
+//! - [`calls`] is the JSON interface for the interview page. `journal` stores an interview on disk.
 //!
 //! `lessons/README.md` explains how to add a scenario.
 
+pub mod actions;
+pub mod calls;
 pub mod cost;
+mod deprecated;
+pub mod estimates;
+pub mod measure;
+pub mod report;
+pub mod review;
+pub mod score;
 pub mod design;
 pub mod drawing;
+pub mod model_answer;
+pub mod follow_up;
+pub mod facts;
 pub mod fault;
+#[cfg(feature = "files")]
 pub mod journal;
 pub mod keep;
 pub mod phase;
+pub mod predict;
 pub mod probe;
 pub mod rubric;
 pub mod run;

@@ -1,4 +1,4 @@
-//! Runs the candidate's latest design under the interviewer's faults.
+//! The API of version 0.1.0 for running a design, which [`Session::run_design`] replaces.
 
 use super::design::Design;
 use super::session::Session;
@@ -16,6 +16,7 @@ pub struct Ran {
 
 /// Simulates the latest design and calls `told` with each claim's outcome. Returns `None` if there is no design or it
 /// no longer parses, for example because an earlier release had different settings.
+#[deprecated(note = "use `Session::run_design`")]
 #[must_use]
 pub fn run(session: &Session, told: &mut dyn FnMut(&ClaimOutcome)) -> Option<Ran> {
     let designs = session.transcript.events().filter_map(|event| match event {

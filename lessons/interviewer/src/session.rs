@@ -1,11 +1,12 @@
 //! The state machine of an interview, which derives the next step from the transcript.
 
+use super::design::Design;
 use super::phase::{Length, Level, Phase};
-use super::probe;
 use super::rubric::{Dimension, rubric};
 use super::scenario::{self, Scenario};
 use super::talk::{self, Talk};
-use super::transcript::{Entry, Event, Transcript};
+use super::transcript::{Claimed, Entry, Event, Transcript};
+use super::{estimates, measure, probe, score};
 
 /// The maximum number of simulation runs per interview, counting the first run and one after each revision.
 const RUNS_MAX: usize = 3;
@@ -13,7 +14,7 @@ const RUNS_MAX: usize = 3;
 /// The state of an interview.
 #[derive(Clone, Debug)]
 pub struct Session {
-    /// The interviewer's questions and scoring phrases for this scenario.
+    /// The interviewer's questions for this scenario.
     pub talk: &'static Talk,
     /// The design problem being discussed.
     pub scenario: &'static Scenario,
@@ -30,19 +31,19 @@ pub struct Session {
 pub enum Step {
     /// This phase begins.
     Begin(Phase),
-    /// The interviewer asks this question.
+    /// The interviewer asks this question. If [`Session::wants_estimates`], the answer is a set of numbers.
     Ask(String),
     /// The candidate fills in the design file.
     Design,
-    /// The simulator tests the design under the interviewer's faults.
+    /// The candidate makes any [`Session::open_predictions`], and the simulator tests the design.
     Run,
     /// The candidate may revise the design or keep it unchanged.
     Mend,
-    /// The candidate scores their own performance on this dimension.
+    /// The candidate compares their answers with the model answer for this dimension.
     Mark(&'static str),
     /// The candidate says whether they volunteered a real limitation of the design.
     OwnLimit,
-    /// All dimensions are scored, and the interview is over.
+    /// The interview is over.
     Over,
 }
 
@@ -101,14 +102,19 @@ impl Session {
     /// candidate can finish the current answer.
     #[must_use]
     pub fn step(&self, now_ms: i64) -> Step {
-        let phases = self.length.phases();
+        if self.has_ended() {
+            return Step::Over;
+        }
         let Some(phase) = self.transcript.phase() else {
-            return Step::Begin(phases[0]);
+            return Step::Begin(self.length.phases()[0]);
         };
+        if self.is_reviewing() {
+            return self.after(phase);
+        }
         if let Some(say) = self.pending() {
             return Step::Ask(say.to_owned());
         }
-        let is_passed = self.is_passed();
+        let is_passed = self.in_phase(|event| *event == Event::Passed);
         // Run the design even if the candidate skips ahead, so that they still see the results for their claims.
         let owes_run = phase == Phase::Failures && self.transcript.trials().is_empty();
         if (!is_passed || owes_run)
@@ -116,134 +122,235 @@ impl Session {
         {
             return action;
         }
-        if !is_passed {
-            let ask = || probe::next(self.talk, &self.transcript, phase, self.level);
-            if self.left_ms(now_ms) > 0
-                && let Some(ask) = ask()
-            {
-                return Step::Ask(ask.say.clone());
-            }
+        if !is_passed
+            && self.left_ms(now_ms) > 0
+            && let Some(say) = probe::question(self, phase)
+        {
+            return Step::Ask(say.to_owned());
         }
-        let next = phases.iter().skip_while(|one| **one != phase).nth(1);
-        match next {
-            Some(next) => Step::Begin(*next),
-            None => self.marking(),
-        }
+        self.after(phase)
     }
 
-    /// Returns the question that is still unanswered, for example after the program was killed.
+    /// Returns the question that is still unanswered. A clarifying question and its reply leave it open.
     #[must_use]
     pub fn pending(&self) -> Option<&str> {
-        let since = self.transcript.of_phase().iter().rev();
-        let mut last = since
-            .map(|entry| &entry.event)
-            .filter(|event| !matches!(event, Event::Paused | Event::Resumed));
-        match last.next() {
-            Some(Event::Asked { say }) => Some(say),
-            _ => None,
+        for entry in self.transcript.of_phase().iter().rev() {
+            match &entry.event {
+                Event::Asked { say }
+                | Event::ModelSaid {
+                    say, asks: true, ..
+                } => return Some(say),
+                Event::Paused
+                | Event::Resumed
+                | Event::Inquired { .. }
+                | Event::Told { .. }
+                | Event::Offered { .. }
+                | Event::Designed { .. }
+                | Event::Assessed { .. }
+                | Event::ModelSaid { .. }
+                | Event::ModelScored { .. } => {}
+                _ => return None,
+            }
         }
+        None
     }
 
-    /// Returns whether the candidate has skipped the rest of this phase or has started scoring.
-    fn is_passed(&self) -> bool {
-        let mut events = self.transcript.of_phase().iter().map(|entry| &entry.event);
-        events.any(|event| {
+    /// Returns whether the open question asks for the numbers of the capacity estimate.
+    #[must_use]
+    pub fn wants_estimates(&self) -> bool {
+        self.pending() == Some(estimates::PROMPT)
+    }
+
+    /// Returns whether the interview has ended, early or not.
+    #[must_use]
+    pub fn has_ended(&self) -> bool {
+        self.transcript.has(&Event::Ended)
+    }
+
+    /// Returns whether this is a drill of a single phase.
+    #[must_use]
+    pub fn is_drill(&self) -> bool {
+        matches!(self.length, Length::Drill(_))
+    }
+
+    /// Returns whether version 0.1.0 finished this interview, so that all of its scores rest on keyword matching.
+    #[must_use]
+    pub fn is_legacy(&self) -> bool {
+        let mut events = self.transcript.events();
+        let is_new = events.any(|event| {
             matches!(
                 event,
-                Event::Passed | Event::Marked { .. } | Event::OwnLimit { .. }
+                Event::Reviewing | Event::EndedEarly | Event::Assessed { .. }
+            )
+        });
+        let mut events = self.transcript.events();
+        self.has_ended() && !is_new && events.any(|event| matches!(event, Event::Marked { .. }))
+    }
+
+    /// Returns whether `phase` took place and its questions are over, so that its model answer can be shown.
+    #[must_use]
+    pub fn is_past(&self, phase: Phase) -> bool {
+        let is_current = self.transcript.phase() == Some(phase) && !self.is_reviewing();
+        self.transcript.has(&Event::Phase { phase }) && !is_current
+    }
+
+    /// Returns the requirement that drives the design, once the candidate no longer has to find it.
+    #[must_use]
+    pub fn settled(&self) -> Option<&'static str> {
+        let is_given = !self.length.phases().contains(&Phase::Requirements);
+        (is_given || self.is_past(Phase::Requirements)).then_some(self.scenario.deciding.as_str())
+    }
+
+    /// Returns whether the fixes from the latest run are still withheld, because the candidate has neither explained
+    /// the failure nor skipped the question.
+    #[must_use]
+    pub fn hides_cures(&self) -> bool {
+        let last = self.transcript.events().rev().find(|event| {
+            matches!(
+                event,
+                Event::Tried { .. }
+                    | Event::Said { .. }
+                    | Event::Passed
+                    | Event::Reviewing
+                    | Event::Phase { .. }
+                    | Event::Ended
+            )
+        });
+        matches!(last, Some(Event::Tried { claims, .. }) if claims.iter().any(Claimed::fell))
+    }
+
+    /// Returns the latest design, or `None` if there is none or it no longer parses.
+    #[must_use]
+    pub fn design(&self) -> Option<Design> {
+        Design::read(self.transcript.design()?).ok()
+    }
+
+    /// Returns whether the current phase's questions are over.
+    pub(crate) fn is_reviewing(&self) -> bool {
+        self.in_phase(|event| {
+            matches!(
+                event,
+                Event::Reviewing | Event::Marked { .. } | Event::OwnLimit { .. } | Event::Ended
             )
         })
     }
 
-    /// Returns the design or simulation step that is due in `phase`, if any. The design is written after the first
-    /// high-level answer, and it is simulated after the candidate has predicted what will fail.
-    fn action(&self, phase: Phase) -> Option<Step> {
-        let since = self.transcript.of_phase();
-        let has_answered = since
+    fn in_phase(&self, is_it: impl Fn(&Event) -> bool) -> bool {
+        self.transcript
+            .of_phase()
             .iter()
-            .any(|entry| matches!(entry.event, Event::Said { .. } | Event::Passed));
-        let has_design = self.transcript.design().is_some();
+            .any(|entry| is_it(&entry.event))
+    }
+
+    /// Returns the step that is due in `phase` regardless of the clock, if any. The numbers, the design and the run
+    /// each follow the first answer of their phase.
+    fn action(&self, phase: Phase) -> Option<Step> {
+        let has_answered =
+            self.in_phase(|event| matches!(event, Event::Said { .. } | Event::Passed));
         match phase {
-            Phase::HighLevel if has_answered && !has_design => Some(Step::Design),
-            Phase::Failures if !has_design => Some(Step::Design),
-            Phase::Failures if has_answered => self.run(since),
+            Phase::Estimation if has_answered => {
+                let was_asked = self.in_phase(
+                    |event| matches!(event, Event::Asked { say } if say == estimates::PROMPT),
+                );
+                (!was_asked).then(|| Step::Ask(estimates::PROMPT.to_owned()))
+            }
+            Phase::HighLevel if has_answered && self.transcript.design().is_none() => {
+                Some(Step::Design)
+            }
+            // A design from an earlier release may no longer parse. The candidate then has to correct it.
+            Phase::Failures if self.transcript.trials().is_empty() && self.design().is_none() => {
+                Some(Step::Design)
+            }
+            Phase::Failures if has_answered => self.trial_step(),
             _ => None,
         }
     }
 
-    fn run(&self, since: &[Entry]) -> Option<Step> {
-        let is_action = |entry: &&Entry| {
+    fn trial_step(&self) -> Option<Step> {
+        let runs = self.transcript.trials().len();
+        if runs == 0 {
+            return Some(Step::Run);
+        }
+        let mut since = self.transcript.events().rev();
+        match since.find(|event| {
             matches!(
-                entry.event,
+                event,
                 Event::Designed { .. } | Event::Kept | Event::Tried { .. }
             )
+        })? {
+            Event::Designed { .. } => {
+                (runs < RUNS_MAX && self.design().is_some()).then_some(Step::Run)
+            }
+            Event::Tried { .. } if self.hides_cures() => Some(Step::Ask(probe::EXPLAIN.to_owned())),
+            Event::Tried { claims, .. } => {
+                let is_flawed = claims.iter().any(|claim| !claim.held)
+                    || !measure::unclaimed(self.scenario, claims).is_empty();
+                (is_flawed && runs < RUNS_MAX).then_some(Step::Mend)
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the step after the questions of `phase`: self-assessment, and then the next phase.
+    fn after(&self, phase: Phase) -> Step {
+        let is_open = |one: &&Dimension| {
+            let mut events = self.transcript.events();
+            let is_done = events.any(|event| {
+                matches!(event, Event::Assessed { dimension, .. } | Event::Marked { dimension, .. } if *dimension == one.id)
+            });
+            Phase::of(&one.id) <= phase && !is_done
         };
-        let runs = self.transcript.trials().len();
-        let last = since.iter().rfind(is_action).map(|entry| &entry.event);
-        let Some(Event::Tried { claims, .. }) = last else {
-            let is_kept = last == Some(&Event::Kept);
-            return (!is_kept && runs < RUNS_MAX).then_some(Step::Run);
-        };
-        // The candidate must explain a failed claim before revising the design.
-        let is_said = since
-            .iter()
-            .rev()
-            .take_while(|entry| !matches!(entry.event, Event::Tried { .. }))
-            .any(|entry| matches!(entry.event, Event::Said { .. }));
-        let fell = claims.iter().any(|claim| !claim.held);
-        (fell && is_said && runs < RUNS_MAX).then_some(Step::Mend)
+        if let Some(dimension) = self.dimensions().find(is_open) {
+            return Step::Mark(&dimension.id);
+        }
+        match self.length.phases().into_iter().find(|next| *next > phase) {
+            Some(next) => Step::Begin(next),
+            None if self.own_limit().is_none() && score::hinges_on_own_limit(self) => {
+                Step::OwnLimit
+            }
+            None => Step::Over,
+        }
     }
 
     /// Returns the dimensions on which this interview is scored, in rubric order.
-    pub fn dimensions(&self) -> impl Iterator<Item = &'static Dimension> {
-        let length = self.length;
-        rubric().dimensions.iter().filter(move |one| match length {
-            Length::Drill(phase) => phase.shows(&one.id),
-            _ => true,
-        })
+    pub fn dimensions(&self) -> impl Iterator<Item = &'static Dimension> + use<> {
+        let phases = self.length.phases();
+        // Drills in version 0.1.0 scored some neighboring dimensions as well.
+        let marked = self.transcript.events().filter_map(|event| match event {
+            Event::Marked { dimension, .. } => Some(dimension.clone()),
+            _ => None,
+        });
+        let marked: Vec<String> = marked.collect();
+        let all = rubric().dimensions.iter();
+        all.filter(move |one| phases.contains(&Phase::of(&one.id)) || marked.contains(&one.id))
     }
 
-    /// Returns the candidate's latest self-assigned score for each dimension.
+    /// Returns the score of each dimension that has one. [`score::card`] also says where each score came from.
     #[must_use]
     pub fn marks(&self) -> Vec<(&'static str, u8)> {
-        let set = |id: &str| {
-            self.transcript
-                .events()
-                .rev()
-                .find_map(|event| match event {
-                    Event::Marked { dimension, mark } if dimension == id => Some(*mark),
-                    _ => None,
-                })
-        };
-        let marks = self.dimensions();
-        marks
-            .filter_map(|one| Some((one.id.as_str(), set(&one.id)?)))
-            .collect()
+        score::card(self).marks()
     }
 
-    /// Returns whether the candidate volunteered a real limitation of the design, or `None` if they haven't been asked
-    /// yet.
+    /// Returns whether the candidate says that they volunteered a real limitation of the design, or `None` if they
+    /// haven't said.
     #[must_use]
     pub fn own_limit(&self) -> Option<bool> {
+        let points = &super::model_answer::of(self.scenario, Phase::WrapUp).points;
+        let point = points.iter().find(|point| point.own_limit);
         self.transcript
             .events()
             .rev()
             .find_map(|event| match event {
                 Event::OwnLimit { named } => Some(*named),
+                Event::Assessed {
+                    dimension,
+                    covered: Some(covered),
+                    ..
+                } => {
+                    let point = point.filter(|point| point.dimension == *dimension)?;
+                    Some(covered.contains(&point.id))
+                }
                 _ => None,
             })
-    }
-
-    fn marking(&self) -> Step {
-        let marks = self.marks();
-        let is_open = |one: &&Dimension| !marks.iter().any(|(id, _)| *id == one.id);
-        if let Some(dimension) = self.dimensions().find(is_open) {
-            return Step::Mark(&dimension.id);
-        }
-        let is_whole = !matches!(self.length, Length::Drill(_));
-        match is_whole && self.own_limit().is_none() {
-            true => Step::OwnLimit,
-            false => Step::Over,
-        }
     }
 }

@@ -3,10 +3,15 @@
 
 mod sentence;
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
+#[allow(deprecated)]
 pub use sentence::{Sentence, sentences};
 
+use super::estimates::CheckedEstimate;
+use super::measure::{PosedPrediction, RunDetails};
 use super::phase::{Length, Level, Phase};
 
 /// A timestamped event in an interview.
@@ -72,7 +77,7 @@ pub enum Event {
         /// The differences from the previous run.
         changes: Vec<Change>,
     },
-    /// The candidate scored one rubric dimension.
+    /// The candidate confirmed or changed a score that keyword matching had suggested. Only version 0.1.0 wrote this.
     Marked {
         /// The id of the rubric dimension.
         dimension: String,
@@ -84,8 +89,73 @@ pub enum Event {
         /// True if the candidate named a limitation without being asked.
         named: bool,
     },
-    /// All dimensions were scored, and the interview ended.
+    /// The interview ended.
     Ended,
+    /// The candidate asked a clarifying question, which leaves the interviewer's question open.
+    Inquired {
+        /// The candidate's message.
+        text: String,
+    },
+    /// The interviewer offered the closest topics, because a clarifying question matched no single fact.
+    Offered {
+        /// The ids of the facts.
+        topics: Vec<String>,
+    },
+    /// The candidate entered capacity estimates.
+    Estimated {
+        /// Each estimate, with the value that it was compared with.
+        estimates: Vec<CheckedEstimate>,
+    },
+    /// The interviewer prepared questions about the latest design's behavior.
+    Posed {
+        /// The questions, with the answers that are withheld until the run.
+        predictions: Vec<PosedPrediction>,
+    },
+    /// The candidate predicted how the design would behave, before its first run.
+    Predicted {
+        /// The index of the chosen option, by prediction id. Skipped predictions are absent.
+        given: BTreeMap<String, usize>,
+    },
+    /// The details of the run whose [`Event::Tried`] follows.
+    Measured {
+        /// The searches and the costs.
+        details: RunDetails,
+    },
+    /// The phase's questions are over. The clock stops for self-assessment until the next phase begins.
+    Reviewing,
+    /// The candidate assessed one rubric dimension, or skipped it.
+    Assessed {
+        /// The id of the rubric dimension.
+        dimension: String,
+        /// The ids of the key points that the candidate ticked, or `None` if they didn't use the checklist.
+        covered: Option<Vec<String>>,
+        /// The score from 1 to 4, or `None` if the candidate skipped the assessment.
+        score: Option<u8>,
+    },
+    /// A language model spoke as the interviewer.
+    ModelSaid {
+        /// The name of the model.
+        model: String,
+        /// What the model said.
+        say: String,
+        /// Whether this is a question for the candidate, as opposed to a reply.
+        asks: bool,
+    },
+    /// A language model scored one rubric dimension.
+    ModelScored {
+        /// The name of the model.
+        model: String,
+        /// The id of the rubric dimension.
+        dimension: String,
+        /// The score, from 1 to 4.
+        score: u8,
+        /// The candidate's words that support the score. They were verified against the transcript.
+        quote: String,
+        /// The model's explanation.
+        reason: String,
+    },
+    /// The candidate ended the interview before its last phase was over. [`Event::Ended`] follows.
+    EndedEarly,
 }
 
 /// The outcome of testing one claim, as stored in the transcript.
@@ -101,6 +171,24 @@ pub struct Claimed {
     pub script: String,
     /// A suggested design change that would make a failed claim pass.
     pub instead: Option<String>,
+}
+
+impl Claimed {
+    /// Returns whether a counterexample was found. A claim that no run could test neither held nor fell.
+    #[must_use]
+    pub fn fell(&self) -> bool {
+        !self.held && !self.script.is_empty()
+    }
+
+    /// Returns `held`, `fell` or `untested`.
+    #[must_use]
+    pub fn outcome(&self) -> &'static str {
+        match (self.held, self.fell()) {
+            (true, _) => "held",
+            (false, true) => "fell",
+            (false, false) => "untested",
+        }
+    }
 }
 
 /// A claim result or cost metric that changed when the design was revised.
@@ -149,7 +237,7 @@ impl Transcript {
         })
     }
 
-    /// Returns the candidate's non-empty answers.
+    /// Returns the candidate's non-empty answers and clarifying questions.
     #[must_use]
     pub fn answers(&self) -> Vec<Answer<'_>> {
         let (mut phase, mut ask) = (Phase::Requirements, "");
@@ -157,13 +245,18 @@ impl Transcript {
         for (entry, at_ms) in self.timed() {
             match &entry.event {
                 Event::Phase { phase: next } => phase = *next,
-                Event::Asked { say } => ask = say,
-                Event::Said { text } if !text.trim().is_empty() => answers.push(Answer {
-                    phase,
-                    ask,
-                    text,
-                    at_ms,
-                }),
+                Event::Asked { say }
+                | Event::ModelSaid {
+                    say, asks: true, ..
+                } => ask = say,
+                Event::Said { text } | Event::Inquired { text } if !text.trim().is_empty() => {
+                    answers.push(Answer {
+                        phase,
+                        ask,
+                        text,
+                        at_ms,
+                    });
+                }
                 _ => {}
             }
         }
@@ -197,44 +290,60 @@ impl Transcript {
         tried.collect()
     }
 
-    /// Returns each entry with the elapsed interview time in milliseconds, excluding pauses.
+    /// Returns each entry with the elapsed interview time in milliseconds. Pauses, self-assessment and the time that
+    /// the simulator takes aren't counted.
     pub fn timed(&self) -> impl Iterator<Item = (&Entry, u64)> {
-        let mut spent = 0;
+        let mut spent: u64 = 0;
         let mut last = self.entries.first().map_or(0, |first| first.at_ms);
+        let mut clock = ClockState::Running;
         self.entries.iter().map(move |entry| {
-            if entry.event != Event::Resumed {
-                spent += u64::try_from(entry.at_ms - last).unwrap_or(0);
+            let is_counted = !matches!(entry.event, Event::Resumed | Event::Measured { .. });
+            if clock == ClockState::Running && is_counted {
+                spent = spent.saturating_add(between_ms(last, entry.at_ms));
             }
+            clock = clock.after(&entry.event);
             last = entry.at_ms;
             (entry, spent)
         })
     }
 
-    /// Returns the elapsed interview time at `now_ms`, in milliseconds, excluding pauses.
+    /// Returns whether the clock is running. It stops for a pause, for self-assessment and at the end.
+    #[must_use]
+    pub fn clock_runs(&self) -> bool {
+        self.events().fold(ClockState::Running, ClockState::after) == ClockState::Running
+    }
+
+    /// Returns whether the candidate has paused the clock.
+    #[must_use]
+    pub fn is_paused(&self) -> bool {
+        self.events().next_back() == Some(&Event::Paused)
+    }
+
+    /// Returns whether the event has occurred.
+    #[must_use]
+    pub fn has(&self, event: &Event) -> bool {
+        self.events().any(|one| one == event)
+    }
+
+    /// Returns the elapsed interview time at `now_ms`, in milliseconds, counted as in [`Transcript::timed`].
     #[must_use]
     pub fn spent_ms(&self, now_ms: i64) -> u64 {
         let last = self.timed().last();
-        last.map_or(0, |(entry, spent)| match entry.event {
-            Event::Paused => spent,
-            _ => spent + u64::try_from(now_ms - entry.at_ms).unwrap_or(0),
+        last.map_or(0, |(entry, spent)| match self.clock_runs() {
+            true => spent.saturating_add(between_ms(entry.at_ms, now_ms)),
+            false => spent,
         })
     }
 
     /// Returns the time spent in each phase, in milliseconds. The current phase is counted up to `now_ms`.
     #[must_use]
     pub fn phases_ms(&self, now_ms: i64) -> Vec<(Phase, u64)> {
-        let mut begun: Vec<(Phase, u64)> = Vec::new();
-        let mut end = self.spent_ms(now_ms);
-        for (entry, spent) in self.timed() {
-            match entry.event {
-                Event::Phase { phase } => begun.push((phase, spent)),
-                // Time spent on scoring doesn't count toward the last phase.
-                Event::Marked { .. } | Event::OwnLimit { .. } | Event::Ended => {
-                    end = end.min(spent);
-                }
-                _ => {}
-            }
-        }
+        let begun = self.timed().filter_map(|(entry, spent)| match entry.event {
+            Event::Phase { phase } => Some((phase, spent)),
+            _ => None,
+        });
+        let begun: Vec<(Phase, u64)> = begun.collect();
+        let end = self.spent_ms(now_ms);
         let ends: Vec<u64> = begun.iter().skip(1).map(|(_, at)| *at).collect();
         let ends = ends.into_iter().chain([end]);
         let spans = begun.iter().zip(ends);
@@ -250,6 +359,35 @@ impl Transcript {
             .filter(|event| **event == Event::Paused)
             .count()
     }
+}
+
+/// Whether time counts against the candidate.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ClockState {
+    Running,
+    /// Stopped until the next event.
+    Paused,
+    /// Stopped until the next phase.
+    BetweenPhases,
+}
+
+impl ClockState {
+    fn after(self, event: &Event) -> Self {
+        match event {
+            Event::Phase { .. } => Self::Running,
+            Event::Reviewing | Event::Marked { .. } | Event::OwnLimit { .. } | Event::Ended => {
+                Self::BetweenPhases
+            }
+            _ if self == Self::BetweenPhases => self,
+            Event::Paused => Self::Paused,
+            _ => Self::Running,
+        }
+    }
+}
+
+/// Returns the time from `from_ms` to `to_ms`, or 0 if the system clock went backward.
+fn between_ms(from_ms: i64, to_ms: i64) -> u64 {
+    u64::try_from(to_ms.saturating_sub(from_ms)).unwrap_or(0)
 }
 
 #[cfg(test)]

@@ -4,9 +4,11 @@
 mod exercises_hold;
 mod hangs_end;
 mod hunts_hold;
+mod interview_boards;
 mod interview_designs_are_read;
 mod interview_designs_hold;
-mod interviews_are_marked;
+mod interviews_are_scored;
 mod learners_tests_run;
 mod objects_meet;
+mod reading_times_fit;
 mod records_go_in;

@@ -1,10 +1,12 @@
-//! Splits answers into sentences, so that scoring can match phrases and quote the candidate.
+//! Deprecated helpers for matching phrases in answers. The interview no longer uses them.
+#![allow(deprecated)]
 
 use std::borrow::Cow;
 
 use kvorum_quiz::phrase::{denies, has, normal};
 
 /// A sentence from an answer, normalized for phrase matching.
+#[deprecated(note = "answers are no longer matched against phrases")]
 #[derive(Clone, Debug)]
 pub struct Sentence<'t> {
     /// The original text of the sentence.
@@ -63,6 +65,7 @@ impl<'t> Sentence<'t> {
 }
 
 /// Splits `text` into sentences. A decimal point doesn't end a sentence.
+#[deprecated(note = "answers are no longer matched against phrases")]
 #[must_use]
 pub fn sentences(text: &str) -> Vec<Sentence<'_>> {
     let mut found = Vec::new();
@@ -80,42 +83,4 @@ pub fn sentences(text: &str) -> Vec<Sentence<'_>> {
     let whole = found.into_iter().map(str::trim);
     let whole = whole.filter(|sentence| sentence.chars().any(char::is_alphanumeric));
     whole.map(Sentence::new).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::sentences;
-
-    #[test]
-    fn a_text_is_cut_where_a_sentence_ends() {
-        let text = "We write 1.4 GB a second. So 6 nodes, and 9 to spare! Agreed?\n- no scans";
-        let texts: Vec<_> = sentences(text).iter().map(|one| one.text).collect();
-        let told = [
-            "We write 1.4 GB a second.",
-            "So 6 nodes, and 9 to spare!",
-            "Agreed?",
-            "- no scans",
-        ];
-        assert_eq!(texts, told);
-        assert!(sentences(" ...\n").is_empty());
-    }
-
-    #[test]
-    fn a_number_stands_for_any() {
-        let said = &sentences("At peak 28k reads, on 9 nodes.")[0];
-        assert!(said.says("# reads") && said.says("on # node") && !said.says("# writes"));
-        assert_eq!(said.numbers().collect::<Vec<_>>(), ["28k", "9"]);
-    }
-
-    #[test]
-    fn a_blank_ends_a_word() {
-        let said = &sentences("The login times out.")[0];
-        assert!(said.says("log") && !said.says("log ") && said.says("login "));
-    }
-
-    #[test]
-    fn what_is_denied_is_not_claimed() {
-        assert!(sentences("The last write wins.")[0].claims("last write wins"));
-        assert!(!sentences("I would not let the last write win.")[0].claims("last write win"));
-    }
 }

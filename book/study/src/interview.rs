@@ -1,0 +1,105 @@
+//! The mock interview in the static site, where the page stores the journals. [`calls`] documents the calls.
+//!
+//! A request also carries `now_ms` and the stored `journals`, each with its `id` and `entries`. If there is something to
+//! save, the reply has a `store` field: the journal's `id`, the length `at` which to `append` the new entries, and the
+//! `attempts` for the browser's answer log.
+
+use kvorum_interviewer::calls::{self, JournalChange, StoredJournal};
+use kvorum_quiz::store::{AttemptFilter, RecordError};
+use kvorum_quiz::{Attempt, MemoryStudyStore, StudyStore as _};
+use kvorum_stage::Declined;
+use serde::Deserialize as _;
+use serde_json::{Value, json};
+
+/// Handles the call `interview/NAME`.
+pub(crate) fn in_page(name: &str, request: &Value) -> Result<Value, Declined> {
+    let malformed = |message: &str| Declined::new(Declined::MALFORMED, message);
+    let (now_ms, stored) = match (request["now_ms"].as_i64(), request["journals"].as_array()) {
+        (Some(now_ms), Some(stored)) => (now_ms, stored.as_slice()),
+        _ if !calls::needs_journals(name) => (0, &[][..]),
+        _ => {
+            return Err(malformed(
+                "the request needs the time as \"now_ms\" and a list of \"journals\"",
+            ));
+        }
+    };
+    let journals = stored.iter().map(|journal| {
+        // An unreadable entry is skipped, as in a journal file, so that the rest of the interview still opens.
+        let entries = entries(journal)
+            .iter()
+            .filter_map(|entry| kvorum_interviewer::transcript::Entry::deserialize(entry).ok());
+        Some(StoredJournal {
+            id: journal["id"].as_str()?.to_owned(),
+            entries: entries.collect(),
+        })
+    });
+    let journals = journals
+        .collect::<Option<_>>()
+        .ok_or_else(|| malformed("every journal needs an \"id\""))?;
+    let reply = calls::call(name, request, journals, &|| now_ms);
+    let mut reply = reply.map_err(|refusal| Declined::new(refusal.status, refusal.message))?;
+    if let Some(change) = reply.change {
+        let journal = stored.iter().find(|journal| journal["id"] == change.id);
+        reply.body["store"] = json!({
+            "id": change.id,
+            "at": journal.map_or(0, |journal| entries(journal).len()),
+            "append": change.entries,
+            "attempts": attempts(&change).map_err(|error| Declined::new(Declined::BROKEN, error))?,
+        });
+    }
+    Ok(reply.body)
+}
+
+fn entries(journal: &Value) -> &[Value] {
+    journal["entries"].as_array().map_or(&[], Vec::as_slice)
+}
+
+fn attempts(change: &JournalChange) -> Result<Vec<Attempt>, RecordError> {
+    let store = MemoryStudyStore::default();
+    change.progress.save(&store)?;
+    let saved = store.attempts(&AttemptFilter::default())?;
+    Ok(saved.into_iter().map(|saved| saved.attempt).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_page_stores_an_interview_and_reopens_its_report() {
+        // The first entry stands for one that storage has damaged.
+        let mut entries = vec![json!("torn")];
+        let mut call = |name: &str, mut request: Value| {
+            request["now_ms"] = json!(1000);
+            request["journals"] = if name == "begin" {
+                json!([])
+            } else {
+                json!([{ "id": "kv-1", "entries": entries }])
+            };
+            let reply = in_page(name, &request).unwrap();
+            if let Some(append) = reply["store"]["append"].as_array() {
+                assert_eq!(
+                    reply["store"]["at"],
+                    if name == "begin" { 0 } else { entries.len() }
+                );
+                entries.extend(append.iter().cloned());
+            }
+            reply
+        };
+        assert_eq!(
+            call("begin", json!({ "phase": "api" }))["store"]["id"],
+            "kv-1"
+        );
+        call("next", json!({}));
+        let ended = call("assess", json!({ "dimension": "api", "covered": [] }));
+        assert_eq!(ended["store"]["attempts"][0]["item"], "interview/kv/api");
+        let opened = call("open", json!({ "id": "kv-1" }));
+        assert_eq!(opened["step"], ended["step"]);
+        assert_eq!(opened["step"]["report"]["scores"][0]["source"], "self");
+        assert_eq!(opened["store"], Value::Null);
+        assert_eq!(
+            in_page("look", &json!({})).unwrap_err().status,
+            Declined::MALFORMED
+        );
+    }
+}

@@ -1,0 +1,102 @@
+//! The answers that the interview checks: the numbers of the capacity estimate, and predictions about the design.
+
+use std::collections::BTreeMap;
+
+use anstyle::Style;
+use kvorum_lessons::interview::cost::estimate_questions;
+use kvorum_lessons::interview::estimates::{self, CheckedEstimate};
+use kvorum_quiz::Ending;
+
+use super::room::{Entered, Room};
+use crate::exit::Stop;
+use crate::terminal::{ASIDE, TITLE};
+
+impl Room<'_> {
+    /// Asks for the numbers of the capacity estimate, one line each.
+    pub(super) fn estimate(&mut self) -> Result<Option<Ending>, Stop> {
+        for given in estimates::given(self.session.scenario) {
+            self.block("  - ", Style::new(), &given)?;
+        }
+        self.styled(
+            ASIDE,
+            "Type each number on one line, or press Enter to skip it.",
+        )?;
+        let mut typed = BTreeMap::new();
+        'questions: for question in estimate_questions(self.session.scenario) {
+            self.write("\n")?;
+            self.styled(TITLE, &question.label)?;
+            self.styled(ASIDE, &question.hint)?;
+            loop {
+                match self.enter("Your estimate")? {
+                    Entered::Stopped(ending) => return Ok(Some(ending)),
+                    Entered::Exhausted => return Ok(Some(Ending::Stopped)),
+                    Entered::Quit => return self.end(),
+                    Entered::Next => break 'questions,
+                    Entered::Text(line) => match estimates::read(&question, &line) {
+                        Ok(_) => {
+                            typed.insert(question.id.clone(), line);
+                            break;
+                        }
+                        Err(problem) => self.say(&problem)?,
+                    },
+                }
+            }
+        }
+        self.act(|session, now_ms| session.estimate(now_ms, &typed))
+            .map(|()| None)
+    }
+
+    pub(super) fn show_estimates(&mut self, estimates: &[CheckedEstimate]) -> Result<(), Stop> {
+        self.write("\n")?;
+        self.styled(TITLE, "Your estimates")?;
+        for one in estimates {
+            self.checked_line(one.value.map(|_| one.right), &one.sentence())?;
+            if !one.right {
+                self.block("         ", ASIDE, &one.working)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Asks what the design will do under a few faults, before its first run.
+    pub(super) fn predict(&mut self) -> Result<Option<Ending>, Stop> {
+        let open = self.session.open_predictions();
+        if open.is_empty() {
+            return Ok(None);
+        }
+        self.interviewer("Before I run your design, tell me what you expect it to do.")?;
+        self.styled(
+            ASIDE,
+            "Type the number of your prediction. A skipped one counts as not right.",
+        )?;
+        let mut given = BTreeMap::new();
+        'questions: for prediction in open {
+            self.write("\n")?;
+            self.say(&prediction.question)?;
+            for (number, option) in (1..).zip(&prediction.options) {
+                self.block(&format!("  {number}  "), Style::new(), option)?;
+            }
+            let options = prediction.options.len();
+            loop {
+                match self.enter("Your prediction")? {
+                    Entered::Stopped(ending) => return Ok(Some(ending)),
+                    Entered::Quit => return self.end(),
+                    // Piped input that ends here still gets the results of the run.
+                    Entered::Next | Entered::Exhausted => break 'questions,
+                    Entered::Text(line) if line.is_empty() => break,
+                    Entered::Text(line) => match line.parse::<usize>() {
+                        Ok(number) if (1..=options).contains(&number) => {
+                            given.insert(prediction.id.clone(), number - 1);
+                            break;
+                        }
+                        _ => self.say(&format!(
+                            "Type a number from 1 to {options}, or press Enter to skip."
+                        ))?,
+                    },
+                }
+            }
+        }
+        self.act(|session, now_ms| session.predict(now_ms, given))
+            .map(|()| None)
+    }
+}

@@ -1,0 +1,663 @@
+//! What the candidate and a language model can do in an interview. The terminal, the server and the static site all use
+//! these methods, and store the entries that they append to the transcript.
+//!
+//! An action either appends its entries or returns an [`InterviewRefusal`] and changes nothing. Call
+//! [`Session::advance`] afterward to let the interviewer respond.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use super::design::Design;
+use super::facts::{self, AskedIn, ClarificationKind, Clarified, SheetFact};
+use super::measure::{self, OpenPrediction, PosedPrediction};
+use super::phase::Phase;
+use super::rubric::{Dimension, MARKS};
+use super::score::{self, ScoreSource};
+use super::session::{Session, Step};
+use super::transcript::Event;
+use super::trial::SearchProgress;
+use super::{estimates, probe, review};
+
+/// The maximum size of an answer, a design or a model's line, in bytes.
+pub const TEXT_BYTES_MAX: usize = 1 << 16;
+/// The maximum size of a language model's name, in bytes.
+const MODEL_NAME_BYTES_MAX: usize = 200;
+/// The minimum length of the quote for a model's score, in words. Any transcript contains a shorter one.
+const QUOTE_WORDS_MIN: usize = 3;
+/// The longest idle time that counts against the clock, in milliseconds. After that, the candidate has left.
+const IDLE_MS_MAX: i64 = 30 * 60_000;
+
+/// The reason that an action wasn't carried out.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct InterviewRefusal {
+    /// The HTTP status code that classifies the error.
+    pub status: u16,
+    /// What was wrong, and what to do.
+    pub message: String,
+}
+
+impl InterviewRefusal {
+    pub(crate) fn malformed(message: impl Into<String>) -> Self {
+        Self {
+            status: 400,
+            message: message.into(),
+        }
+    }
+
+    pub(crate) fn unknown(message: impl Into<String>) -> Self {
+        Self {
+            status: 404,
+            message: message.into(),
+        }
+    }
+
+    pub(crate) fn wrong_step(message: impl Into<String>) -> Self {
+        Self {
+            status: 409,
+            message: message.into(),
+        }
+    }
+
+    pub(crate) fn invalid(message: impl Into<String>) -> Self {
+        Self {
+            status: 422,
+            message: message.into(),
+        }
+    }
+}
+
+impl fmt::Display for InterviewRefusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+impl std::error::Error for InterviewRefusal {}
+
+/// A language model's score for one dimension, before it has been verified.
+#[derive(Clone, Copy, Debug)]
+pub struct ModelScore<'a> {
+    /// The name of the model.
+    pub model: &'a str,
+    /// The id of the rubric dimension.
+    pub dimension: &'a str,
+    /// The score, from 1 to 4.
+    pub score: u8,
+    /// The candidate's words that support the score.
+    pub quote: &'a str,
+    /// The model's explanation.
+    pub reason: &'a str,
+}
+
+pub(crate) fn within_limit(text: &str, bytes_max: usize) -> Result<&str, InterviewRefusal> {
+    match text.len() > bytes_max {
+        true => Err(InterviewRefusal {
+            status: 413,
+            message: format!("the text is too long; the limit is {bytes_max} bytes"),
+        }),
+        false => Ok(text),
+    }
+}
+
+impl Session {
+    /// Lets the interviewer continue until the candidate has to act: replies to a clarifying question, begins a phase,
+    /// asks the next question, or ends the interview.
+    pub fn advance(&mut self, now_ms: i64) {
+        let last = self.transcript.events().next_back();
+        if let Some(Event::Inquired { text }) = last {
+            let mut response = self.response(text, 1);
+            if response.replies.is_empty() {
+                response = self.response(&format!("{}?", text.trim_end_matches(['.', '!'])), 1);
+            }
+            self.tell(now_ms, response);
+        }
+        while !self.has_ended() {
+            let event = match self.step(now_ms) {
+                Step::Begin(phase) => Event::Phase { phase },
+                Step::Ask(say) if self.pending().is_none() => Event::Asked { say },
+                Step::Mark(_) | Step::OwnLimit if !self.is_reviewing() => Event::Reviewing,
+                Step::Run if self.may_predict() && self.posed().is_none() => Event::Posed {
+                    predictions: self.design().as_ref().map_or_else(Vec::new, measure::pose),
+                },
+                Step::Over => Event::Ended,
+                _ => return,
+            };
+            self.note(now_ms, event);
+        }
+    }
+
+    /// Takes the time since the last event off the clock, if it is so long that the candidate must have left.
+    pub fn forgive_absence(&mut self, now_ms: i64) {
+        let last_ms = self
+            .transcript
+            .entries
+            .last()
+            .map_or(now_ms, |last| last.at_ms);
+        if self.transcript.clock_runs() && now_ms.saturating_sub(last_ms) > IDLE_MS_MAX {
+            self.resume_after_absence(now_ms);
+        }
+    }
+
+    /// Restarts the clock without counting the time since the last event.
+    pub fn resume_after_absence(&mut self, now_ms: i64) {
+        // An unanswered clarifying question must be the last event in order to get its reply.
+        if let Some(last) = self.transcript.entries.last()
+            && matches!(last.event, Event::Inquired { .. })
+        {
+            self.advance(last.at_ms);
+        }
+        if !self.has_ended() {
+            self.note(now_ms, Event::Resumed);
+        }
+    }
+
+    /// Records the candidate's message. If it is a clarifying question, the interviewer's question stays open.
+    /// Otherwise it answers that question, and an empty message skips it.
+    ///
+    /// # Errors
+    /// Fails if no question is open or the text is too long.
+    pub fn say(&mut self, now_ms: i64, text: &str) -> Result<(), InterviewRefusal> {
+        let text = self.message(text)?;
+        let response = self.response(&text, 0);
+        if response.waits {
+            self.note(now_ms, Event::Inquired { text });
+        } else {
+            self.note(now_ms, Event::Said { text });
+            self.tell(now_ms, response);
+        }
+        Ok(())
+    }
+
+    /// Records a clarifying question, whatever its wording.
+    ///
+    /// # Errors
+    /// Fails if no question is open, or if the text is empty or too long.
+    pub fn clarify(&mut self, now_ms: i64, text: &str) -> Result<(), InterviewRefusal> {
+        let text = self.message(text)?;
+        if text.is_empty() {
+            return Err(InterviewRefusal::invalid(
+                "type the question that you want to ask",
+            ));
+        }
+        self.note(now_ms, Event::Inquired { text });
+        Ok(())
+    }
+
+    /// Asks for the fact with the given id.
+    ///
+    /// # Errors
+    /// Fails if no question is open or the fact sheet has no such topic.
+    pub fn choose_topic(&mut self, now_ms: i64, id: &str) -> Result<(), InterviewRefusal> {
+        let fact = facts::sheet(self.scenario)
+            .iter()
+            .find(|fact| fact.id == id);
+        let fact =
+            fact.ok_or_else(|| InterviewRefusal::unknown(format!("there is no topic '{id}'")))?;
+        self.clarify(now_ms, &format!("What about {}?", fact.topic))?;
+        self.note(
+            now_ms,
+            Event::Told {
+                say: fact.say.clone(),
+            },
+        );
+        Ok(())
+    }
+
+    /// Returns the topics that the interviewer offered in reply to the candidate's last message.
+    #[must_use]
+    pub fn offered_topics(&self) -> Vec<&'static SheetFact> {
+        let mut events = self.transcript.events().rev();
+        let Some(Event::Offered { topics }) =
+            events.find(|event| !matches!(event, Event::Paused | Event::Resumed))
+        else {
+            return Vec::new();
+        };
+        let sheet = facts::sheet(self.scenario);
+        topics
+            .iter()
+            .filter_map(|id| sheet.iter().find(|fact| fact.id == *id))
+            .collect()
+    }
+
+    fn message(&self, text: &str) -> Result<String, InterviewRefusal> {
+        let text = within_limit(text, TEXT_BYTES_MAX)?.trim();
+        match self.pending() {
+            Some(_) => Ok(text.to_owned()),
+            None => Err(InterviewRefusal::wrong_step(
+                "there is no question to answer right now",
+            )),
+        }
+    }
+
+    /// Looks up the replies to `text`. `recorded` is 1 if the transcript already has that message, and 0 otherwise.
+    fn response(&self, text: &str, recorded: usize) -> Clarified {
+        let answers = self.transcript.answers();
+        let asked_in = AskedIn {
+            phase: self.transcript.phase().unwrap_or(Phase::Requirements),
+            prompt: self.pending().unwrap_or(&self.scenario.prompt),
+            previous: answers.iter().rev().nth(recorded).map(|answer| answer.text),
+        };
+        facts::respond(self.scenario, text, &asked_in)
+    }
+
+    fn tell(&mut self, now_ms: i64, response: Clarified) {
+        let mut topics = Vec::new();
+        for reply in response.replies {
+            if let ClarificationKind::Unsure(closest) = reply.kind {
+                topics = closest.iter().map(|fact| fact.id.clone()).collect();
+            }
+            self.note(now_ms, Event::Told { say: reply.say });
+        }
+        if !topics.is_empty() {
+            self.note(now_ms, Event::Offered { topics });
+        }
+    }
+
+    /// Checks and records the capacity estimates, which are given as typed, by field id. If all are blank, the question
+    /// is skipped.
+    ///
+    /// # Errors
+    /// Fails if the interviewer hasn't asked for the numbers, or if a field is unknown or unreadable.
+    pub fn estimate(
+        &mut self,
+        now_ms: i64,
+        typed: &BTreeMap<String, String>,
+    ) -> Result<(), InterviewRefusal> {
+        if !self.wants_estimates() {
+            return Err(InterviewRefusal::wrong_step(
+                "the interviewer hasn't asked for your estimates",
+            ));
+        }
+        let estimates =
+            estimates::check(self.scenario, typed).map_err(InterviewRefusal::invalid)?;
+        let event = match estimates.iter().any(|one| one.given.is_some()) {
+            true => Event::Estimated { estimates },
+            false => Event::Said {
+                text: String::new(),
+            },
+        };
+        self.note(now_ms, event);
+        Ok(())
+    }
+
+    /// Skips the rest of the phase, or the self-assessment that is due.
+    ///
+    /// # Errors
+    /// Fails if the interview has ended.
+    pub fn skip(&mut self, now_ms: i64) -> Result<(), InterviewRefusal> {
+        self.in_progress()?;
+        let event = match self.step(now_ms) {
+            Step::Mark(dimension) => return self.assess(now_ms, dimension, None),
+            Step::OwnLimit => Event::OwnLimit { named: false },
+            _ => Event::Passed,
+        };
+        self.note(now_ms, event);
+        Ok(())
+    }
+
+    /// Pauses or resumes the clock.
+    ///
+    /// # Errors
+    /// Fails if the interview has ended.
+    pub fn set_paused(&mut self, now_ms: i64, is_paused: bool) -> Result<(), InterviewRefusal> {
+        self.in_progress()?;
+        if is_paused != self.transcript.is_paused() {
+            self.note(
+                now_ms,
+                if is_paused {
+                    Event::Paused
+                } else {
+                    Event::Resumed
+                },
+            );
+        }
+        Ok(())
+    }
+
+    /// Submits a design, or keeps the current one if `text` is `None`. The design can be replaced at any time before
+    /// its first run, and after that only when the interviewer offers it.
+    ///
+    /// # Errors
+    /// Fails if the design can't be changed now, is invalid, or is for another scenario.
+    pub fn submit_design(
+        &mut self,
+        now_ms: i64,
+        text: Option<&str>,
+    ) -> Result<(), InterviewRefusal> {
+        self.in_progress()?;
+        if let Some(text) = text {
+            let design = Design::read(within_limit(text, TEXT_BYTES_MAX)?).map_err(|problems| {
+                let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
+                InterviewRefusal::invalid(problems.join("\n"))
+            })?;
+            if design.scenario.id != self.scenario.id {
+                return Err(InterviewRefusal::invalid(format!(
+                    "this design is for '{}'; the interview is about '{}'",
+                    design.scenario.id, self.scenario.id
+                )));
+            }
+        }
+        let is_mending = self.step(now_ms) == Step::Mend;
+        let is_committed = !self.may_predict();
+        match text.filter(|text| self.transcript.design() != Some(text)) {
+            Some(_) if is_committed && !is_mending && self.step(now_ms) != Step::Design => {
+                return Err(InterviewRefusal::wrong_step(
+                    "the design can't be changed right now",
+                ));
+            }
+            Some(text) => drop(self.note(
+                now_ms,
+                Event::Designed {
+                    text: text.to_owned(),
+                },
+            )),
+            None if is_mending => drop(self.note(now_ms, Event::Kept)),
+            None if self.design().is_none() => {
+                return Err(InterviewRefusal::invalid(
+                    "there is no design to keep; submit one first",
+                ));
+            }
+            None => {}
+        }
+        Ok(())
+    }
+
+    fn may_predict(&self) -> bool {
+        !self
+            .transcript
+            .events()
+            .any(|event| matches!(event, Event::Predicted { .. } | Event::Tried { .. }))
+    }
+
+    /// Returns the questions that were prepared for the latest design.
+    fn posed(&self) -> Option<&[PosedPrediction]> {
+        let mut events = self.transcript.events().rev();
+        match events.find(|event| matches!(event, Event::Posed { .. } | Event::Designed { .. }))? {
+            Event::Posed { predictions } => Some(predictions),
+            _ => None,
+        }
+    }
+
+    /// Returns the questions about the design's behavior. They are asked once, before the first run.
+    #[must_use]
+    pub fn open_predictions(&self) -> Vec<OpenPrediction> {
+        let posed = self
+            .posed()
+            .filter(|_| self.may_predict())
+            .unwrap_or_default();
+        posed.iter().map(|one| one.open.clone()).collect()
+    }
+
+    /// Records the chosen option for each of the [`Session::open_predictions`]. The others count as not right.
+    ///
+    /// # Errors
+    /// Fails if no run is due, or if a prediction or an option doesn't exist.
+    pub fn predict(
+        &mut self,
+        now_ms: i64,
+        given: BTreeMap<String, usize>,
+    ) -> Result<(), InterviewRefusal> {
+        self.run_is_due(now_ms)?;
+        let open = self.open_predictions();
+        for (id, option) in &given {
+            let prediction = open.iter().find(|one| one.id == *id);
+            let prediction = prediction.ok_or_else(|| {
+                InterviewRefusal::invalid(format!("there is no open prediction '{id}'"))
+            })?;
+            if *option >= prediction.options.len() {
+                return Err(InterviewRefusal::invalid(format!(
+                    "the answer to '{id}' must be from 0 to {}",
+                    prediction.options.len() - 1
+                )));
+            }
+        }
+        if !open.is_empty() {
+            self.note(now_ms, Event::Predicted { given });
+        }
+        Ok(())
+    }
+
+    /// Runs the design under the interviewer's faults, and calls `progress` after every simulation. `clock` is read
+    /// afterward, so that the simulator's time doesn't count against the candidate.
+    ///
+    /// # Errors
+    /// Fails if no run is due.
+    pub fn run_design(
+        &mut self,
+        clock: &dyn Fn() -> i64,
+        progress: &mut dyn FnMut(SearchProgress),
+    ) -> Result<(), InterviewRefusal> {
+        self.predict(clock(), BTreeMap::new())?;
+        let events = measure::run(self, progress).ok_or_else(no_run)?;
+        let now_ms = clock();
+        for event in events {
+            self.note(now_ms, event);
+        }
+        Ok(())
+    }
+
+    fn run_is_due(&self, now_ms: i64) -> Result<(), InterviewRefusal> {
+        (self.step(now_ms) == Step::Run)
+            .then_some(())
+            .ok_or_else(no_run)
+    }
+
+    /// Records the key points that the candidate covered. `None` skips the self-assessment.
+    ///
+    /// # Errors
+    /// Fails if the dimension's phase isn't over, or if a key point doesn't exist.
+    pub fn assess(
+        &mut self,
+        now_ms: i64,
+        dimension: &str,
+        covered: Option<Vec<String>>,
+    ) -> Result<(), InterviewRefusal> {
+        let points = review::points(self, self.assessable(dimension)?);
+        if let Some(id) = covered
+            .iter()
+            .flatten()
+            .find(|id| !points.iter().any(|point| point.id == **id))
+        {
+            return Err(InterviewRefusal::invalid(format!(
+                "'{id}' is not a key point of '{dimension}'"
+            )));
+        }
+        let score = covered
+            .as_deref()
+            .map(|covered| score::of_points(&points, covered));
+        self.note(
+            now_ms,
+            Event::Assessed {
+                dimension: dimension.to_owned(),
+                covered,
+                score,
+            },
+        );
+        Ok(())
+    }
+
+    /// Records a self-assessed score without the checklist.
+    ///
+    /// # Errors
+    /// Fails if the dimension's phase isn't over, or if the score is out of range or contradicts a checked score.
+    pub fn assess_directly(
+        &mut self,
+        now_ms: i64,
+        dimension: &str,
+        score: u8,
+    ) -> Result<(), InterviewRefusal> {
+        let (least, most) = score::of(self, self.assessable(dimension)?).range();
+        if !(least..=most).contains(&score) {
+            return Err(InterviewRefusal::invalid(format!(
+                "the score must be from {least} to {most}"
+            )));
+        }
+        self.note(
+            now_ms,
+            Event::Assessed {
+                dimension: dimension.to_owned(),
+                covered: None,
+                score: Some(score),
+            },
+        );
+        Ok(())
+    }
+
+    fn assessable(&self, id: &str) -> Result<&'static Dimension, InterviewRefusal> {
+        let dimension = self.dimensions().find(|one| one.id == id);
+        let dimension = dimension
+            .ok_or_else(|| InterviewRefusal::unknown(format!("unknown dimension '{id}'")))?;
+        if self.is_legacy() {
+            return Err(InterviewRefusal::wrong_step(
+                "this interview was scored by an earlier version and can't be changed",
+            ));
+        }
+        match self.is_past(Phase::of(id)) {
+            true => Ok(dimension),
+            false => Err(InterviewRefusal::wrong_step(format!(
+                "'{id}' can be assessed only after its phase"
+            ))),
+        }
+    }
+
+    /// Records whether the candidate volunteered a real limitation of the design.
+    ///
+    /// # Errors
+    /// Fails if the wrap-up phase isn't over.
+    pub fn name_own_limit(&mut self, now_ms: i64, named: bool) -> Result<(), InterviewRefusal> {
+        self.assessable("trade-offs")?;
+        self.note(now_ms, Event::OwnLimit { named });
+        Ok(())
+    }
+
+    /// Ends the interview now. The scores so far are kept.
+    ///
+    /// # Errors
+    /// Fails if the interview has already ended.
+    pub fn end(&mut self, now_ms: i64) -> Result<(), InterviewRefusal> {
+        self.in_progress()?;
+        if !self
+            .length
+            .phases()
+            .into_iter()
+            .all(|phase| self.is_past(phase))
+        {
+            self.note(now_ms, Event::EndedEarly);
+        }
+        self.note(now_ms, Event::Ended);
+        Ok(())
+    }
+
+    fn in_progress(&self) -> Result<(), InterviewRefusal> {
+        match self.has_ended() {
+            true => Err(InterviewRefusal::wrong_step(
+                "this interview has ended; start a new one",
+            )),
+            false => Ok(()),
+        }
+    }
+
+    /// Returns whether a language model may ask a follow-up question now. That is the case right after an answer, while
+    /// the phase has time left and neither the numbers, the design nor its run is due.
+    #[must_use]
+    pub fn takes_follow_up(&self, now_ms: i64) -> bool {
+        let mut events = self.transcript.events().rev();
+        let last = events.find(|event| {
+            !matches!(
+                event,
+                Event::Told { .. } | Event::ModelSaid { asks: false, .. }
+            )
+        });
+        let is_free = match self.step(now_ms) {
+            Step::Ask(say) => say != estimates::PROMPT,
+            Step::Design | Step::Run | Step::Mend => false,
+            _ => true,
+        };
+        let has_turn = self
+            .transcript
+            .phase()
+            .is_some_and(|phase| probe::may_follow_up(self, phase));
+        matches!(last, Some(Event::Said { .. })) && is_free && has_turn && self.left_ms(now_ms) > 0
+    }
+
+    /// Records a line that a language model speaks as the interviewer: a follow-up question if `asks`, or else a reply.
+    ///
+    /// # Errors
+    /// Fails if the line is empty or too long, or if it is a question and [`Session::takes_follow_up`] is false.
+    pub fn model_line(
+        &mut self,
+        now_ms: i64,
+        model: &str,
+        text: &str,
+        asks: bool,
+    ) -> Result<(), InterviewRefusal> {
+        self.in_progress()?;
+        let model = model_name(model)?;
+        let say = within_limit(text, TEXT_BYTES_MAX)?.trim().to_owned();
+        if say.is_empty() {
+            return Err(InterviewRefusal::invalid("the model's line is empty"));
+        }
+        if asks && !self.takes_follow_up(now_ms) {
+            return Err(InterviewRefusal::wrong_step(
+                "there is no room for a follow-up question right now",
+            ));
+        }
+        self.note(now_ms, Event::ModelSaid { model, say, asks });
+        Ok(())
+    }
+
+    /// Records a language model's score, after verifying that its quote is in the candidate's own words.
+    ///
+    /// # Errors
+    /// Fails if the dimension has a checked score or its phase isn't over, if the score is out of range, or if the
+    /// candidate didn't say what is quoted.
+    pub fn model_score(
+        &mut self,
+        now_ms: i64,
+        scored: ModelScore<'_>,
+    ) -> Result<(), InterviewRefusal> {
+        let dimension = self.assessable(scored.dimension)?;
+        if score::of(self, dimension).source == Some(ScoreSource::Checked) {
+            return Err(InterviewRefusal::wrong_step(format!(
+                "the score for '{}' is checked, so a model can't change it",
+                dimension.id
+            )));
+        }
+        if !MARKS.contains(&scored.score) {
+            return Err(InterviewRefusal::invalid("the score must be from 1 to 4"));
+        }
+        let spaced = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+        let quote = spaced(scored.quote);
+        let is_quoted = self.transcript.answers().iter().any(|answer| {
+            let said = spaced(answer.text);
+            said == quote || (quote.split(' ').count() >= QUOTE_WORDS_MIN && said.contains(&quote))
+        });
+        if !is_quoted {
+            return Err(InterviewRefusal::invalid(format!(
+                "the quote must be a whole answer, or at least {QUOTE_WORDS_MIN} words of one, exactly as the candidate wrote them"
+            )));
+        }
+        let event = Event::ModelScored {
+            model: model_name(scored.model)?,
+            dimension: dimension.id.clone(),
+            score: scored.score,
+            quote,
+            reason: within_limit(scored.reason, TEXT_BYTES_MAX)?
+                .trim()
+                .to_owned(),
+        };
+        self.note(now_ms, event);
+        Ok(())
+    }
+}
+
+fn no_run() -> InterviewRefusal {
+    InterviewRefusal::wrong_step("there is no design to test right now")
+}
+
+fn model_name(name: &str) -> Result<String, InterviewRefusal> {
+    match within_limit(name, MODEL_NAME_BYTES_MAX)?.trim() {
+        "" => Err(InterviewRefusal::invalid("give the name of the model")),
+        name => Ok(name.to_owned()),
+    }
+}

@@ -1,0 +1,332 @@
+//! The calls behind the interview page. They do no I/O: the caller passes the stored journals and the time, and stores
+//! the entries that come back. `kvorum learn` stores them in files, and the static site stores them in the browser.
+//!
+//! A call that acts on an interview takes an optional `id`. Without it, the call means the newest interview, unless that
+//! has ended. Unless noted, the reply is the interview: its transcript, its clock and its next `step`.
+//!
+//! | Call | Request | Notes |
+//! |---|---|---|
+//! | `look` | empty | Replies with the scenarios, the past interviews, and the interview in progress. |
+//! | `list` | empty | Replies with the past interviews, newest first. |
+//! | `begin` | `scenario`, `level`, and `minutes` or a `phase` | The scenario and the level are optional. |
+//! | `open` | `id` | The step of a finished interview holds its report. |
+//! | `say` | `text` | Answers the question or asks a clarifying one. Empty text skips the question. |
+//! | `ask` | `text` | Asks a clarifying question. |
+//! | `topic` | `topic` | Asks for a fact by its id. |
+//! | `estimate` | `values`, as typed, by field id | |
+//! | `next` | empty | Skips the rest of the phase, or a self-assessment. |
+//! | `pause`, `resume`, `end` | empty | |
+//! | `check` | a design's `text` | Replies with its `problems` or its `drawing`. |
+//! | `board` | see [`crate::design::board`] | Replies with the whiteboard's state. |
+//! | `design` | `text`, or empty to keep the design | |
+//! | `run` | `predictions`, as option indexes by id | |
+//! | `assess` | `dimension`, and the ids that were `covered` or `skip` | |
+//! | `mark` | `dimension`, `mark` | Gives a self-assessed score without the checklist. |
+//! | `limit` | whether the candidate `named` a limitation | |
+//! | `model-line` | `model`, `text`, `asks` | Records a language model's reply or follow-up question. |
+//! | `model-score` | `model`, `dimension`, `score`, `quote`, `reason` | Records a language model's score. |
+//!
+//! With `hold`, the interviewer doesn't respond to `say`, `ask` or `model-line`, so that a model can speak next.
+
+mod view;
+
+use std::collections::BTreeMap;
+
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+use super::actions::{InterviewRefusal, ModelScore, TEXT_BYTES_MAX, within_limit};
+use super::design::{Design, board};
+use super::keep::InterviewProgress;
+use super::phase::{Length, Level, Phase};
+use super::session::Session;
+use super::transcript::{Entry, Event};
+use super::{drawing, report, scenario};
+
+/// The names of all calls.
+pub const CALLS: [&str; 21] = [
+    "look",
+    "list",
+    "begin",
+    "open",
+    "say",
+    "ask",
+    "topic",
+    "estimate",
+    "next",
+    "pause",
+    "resume",
+    "end",
+    "check",
+    "board",
+    "design",
+    "run",
+    "assess",
+    "mark",
+    "limit",
+    "model-line",
+    "model-score",
+];
+
+/// The entries of one interview, as the caller has stored them.
+#[derive(Clone, Debug)]
+pub struct StoredJournal {
+    /// The interview's id, such as `kv-1`.
+    pub id: String,
+    /// The entries, oldest first.
+    pub entries: Vec<Entry>,
+}
+
+/// What the caller has to store before it passes on the reply.
+#[derive(Clone, Debug)]
+pub struct JournalChange {
+    /// The interview's id. If no stored journal has it, the interview is new.
+    pub id: String,
+    /// The entries to append.
+    pub entries: Vec<Entry>,
+    /// The scores to add to the progress database.
+    pub progress: InterviewProgress,
+    /// The report as Markdown, if the interview has ended.
+    pub report: Option<String>,
+}
+
+/// The result of a call.
+#[derive(Clone, Debug)]
+pub struct InterviewReply {
+    /// The reply for the page.
+    pub body: Value,
+    /// What to store, if anything.
+    pub change: Option<JournalChange>,
+}
+
+/// Returns whether a call reads the stored journals. The others can run alongside any call.
+#[must_use]
+pub fn needs_journals(name: &str) -> bool {
+    !matches!(name, "check" | "board")
+}
+
+/// Handles one call. `clock` returns the time in milliseconds since the Unix epoch.
+///
+/// # Errors
+/// Returns an [`InterviewRefusal`] if the call is unknown, malformed or out of turn. There is nothing to store then.
+pub fn call(
+    name: &str,
+    sent: &Value,
+    journals: Vec<StoredJournal>,
+    clock: &dyn Fn() -> i64,
+) -> Result<InterviewReply, InterviewRefusal> {
+    let unchanged = |body| Ok(InterviewReply { body, change: None });
+    match name {
+        "check" => return unchanged(check(&field::<String>(sent, "text", "a design file")?)?),
+        "board" => return unchanged(board::call(sent).map_err(InterviewRefusal::malformed)?),
+        "begin" => return begin(sent, &journals, clock()),
+        _ if !CALLS.contains(&name) => {
+            return Err(InterviewRefusal::unknown(format!("unknown call {name}")));
+        }
+        _ => {}
+    }
+    let sessions = journals
+        .into_iter()
+        .filter_map(|journal| Some((journal.id, Session::of(journal.entries)?)));
+    let mut sessions: Vec<(String, Session)> = sessions.collect();
+    sessions.sort_by_key(|(_, session)| std::cmp::Reverse(session.begun_ms()));
+    let chosen = match optional::<String>(sent, "id", "an interview's id")? {
+        Some(id) => {
+            let at = sessions.iter().position(|(known, _)| *known == id);
+            Some(at.ok_or_else(|| {
+                InterviewRefusal::unknown(format!("there is no interview '{id}'"))
+            })?)
+        }
+        None => sessions
+            .first()
+            .filter(|(_, newest)| !newest.has_ended())
+            .map(|_| 0),
+    };
+    let reply = match chosen.filter(|_| name != "list") {
+        Some(at) => {
+            let (id, session) = &mut sessions[at];
+            Some(act(name, sent, id, session, clock)?)
+        }
+        None => None,
+    };
+    match name {
+        "list" => unchanged(json!({ "past": view::past(&sessions) })),
+        "look" => {
+            let (interview, change) =
+                reply.map_or((Value::Null, None), |reply| (reply.body, reply.change));
+            Ok(InterviewReply {
+                body: view::lobby(&sessions, interview),
+                change,
+            })
+        }
+        _ => reply.ok_or_else(|| InterviewRefusal::unknown("no interview is in progress")),
+    }
+}
+
+fn check(text: &str) -> Result<Value, InterviewRefusal> {
+    Ok(match Design::read(within_limit(text, TEXT_BYTES_MAX)?) {
+        Ok(design) => json!({ "problems": [], "drawing": drawing::svg(&design) }),
+        Err(problems) => {
+            json!({ "problems": problems.iter().map(ToString::to_string).collect::<Vec<_>>() })
+        }
+    })
+}
+
+fn begin(
+    sent: &Value,
+    journals: &[StoredJournal],
+    now_ms: i64,
+) -> Result<InterviewReply, InterviewRefusal> {
+    let ids = scenario::all().iter().map(|one| one.id.as_str());
+    let ids = format!("one of: {}", ids.collect::<Vec<_>>().join(", "));
+    let scenario = match optional::<String>(sent, "scenario", &ids)? {
+        Some(id) => scenario::find(&id).ok_or_else(|| expected("scenario", &ids))?,
+        None => &scenario::all()[0],
+    };
+    let level = optional(sent, "level", "junior, senior or staff")?.unwrap_or(Level::Senior);
+    let phases = format!("one of: {}", Phase::ALL.map(Phase::name).join(", "));
+    let length = match (optional(sent, "phase", &phases)?, sent["minutes"].as_u64()) {
+        (Some(phase), _) => Length::Drill(phase),
+        (None, Some(45)) => Length::Minutes45,
+        (None, Some(60)) => Length::Minutes60,
+        _ => return Err(expected("minutes", "45 or 60, unless a \"phase\" is given")),
+    };
+    let id = (1..=journals.len() + 1)
+        .map(|number| format!("{}-{number}", scenario.id))
+        .find(|id| journals.iter().all(|journal| journal.id != *id))
+        .unwrap_or_default();
+    let event = Event::Began {
+        scenario: scenario.id.clone(),
+        level,
+        length,
+    };
+    let mut session = Session::of(vec![Entry {
+        at_ms: now_ms,
+        event,
+    }])
+    .ok_or_else(|| expected("scenario", &ids))?;
+    session.advance(now_ms);
+    Ok(reply(&id, &session, 0, now_ms, false))
+}
+
+/// Applies a call to an interview, and lets the interviewer respond.
+fn act(
+    name: &str,
+    sent: &Value,
+    id: &str,
+    session: &mut Session,
+    clock: &dyn Fn() -> i64,
+) -> Result<InterviewReply, InterviewRefusal> {
+    let stored = session.transcript.entries.len();
+    let now_ms = clock();
+    let text = |name: &str| field::<String>(sent, name, "text");
+    let flag =
+        |name: &str| optional::<bool>(sent, name, "true or false").map(Option::unwrap_or_default);
+    let score = |name: &str| {
+        let score = field::<u64>(sent, name, "a number from 1 to 4")?;
+        Ok::<u8, InterviewRefusal>(u8::try_from(score).unwrap_or(u8::MAX))
+    };
+    let holds = matches!(name, "say" | "ask" | "model-line") && flag("hold")?;
+    session.forgive_absence(now_ms);
+    // The journal may stop short of the candidate's turn, after a crash or a held call.
+    if name != "model-line" {
+        session.advance(now_ms);
+    }
+    match name {
+        "say" => session.say(now_ms, &text("text")?)?,
+        "ask" => session.clarify(now_ms, &text("text")?)?,
+        "topic" => session.choose_topic(now_ms, &text("topic")?)?,
+        "estimate" => {
+            let values: BTreeMap<String, Value> =
+                field(sent, "values", "an object like {\"peak_reads\": \"28k\"}")?;
+            let typed = values.into_iter().filter(|(_, value)| !value.is_null());
+            let typed = typed.map(|(id, value)| {
+                (
+                    id,
+                    value
+                        .as_str()
+                        .map_or_else(|| value.to_string(), str::to_owned),
+                )
+            });
+            session.estimate(now_ms, &typed.collect())?;
+        }
+        "next" => session.skip(now_ms)?,
+        "pause" | "resume" => session.set_paused(now_ms, name == "pause")?,
+        "end" => session.end(now_ms)?,
+        "design" => session.submit_design(
+            now_ms,
+            optional::<String>(sent, "text", "a design file")?.as_deref(),
+        )?,
+        "run" => {
+            let given = optional(
+                sent,
+                "predictions",
+                "an object that maps each prediction's id to an option's index",
+            )?;
+            session.predict(now_ms, given.unwrap_or_default())?;
+            session.run_design(clock, &mut |_| {})?;
+        }
+        "assess" => {
+            let covered = match flag("skip")? {
+                true => None,
+                false => Some(field(
+                    sent,
+                    "covered",
+                    "a list of key point ids, unless \"skip\" is true",
+                )?),
+            };
+            session.assess(now_ms, &text("dimension")?, covered)?;
+        }
+        "mark" => session.assess_directly(now_ms, &text("dimension")?, score("mark")?)?,
+        "limit" => session.name_own_limit(now_ms, field(sent, "named", "true or false")?)?,
+        "model-line" => {
+            session.model_line(now_ms, &text("model")?, &text("text")?, flag("asks")?)?
+        }
+        "model-score" => {
+            let scored = ModelScore {
+                model: &text("model")?,
+                dimension: &text("dimension")?,
+                score: score("score")?,
+                quote: &text("quote")?,
+                reason: &text("reason")?,
+            };
+            session.model_score(now_ms, scored)?;
+        }
+        _ => {}
+    }
+    let now_ms = clock();
+    if !holds {
+        session.advance(now_ms);
+    }
+    Ok(reply(id, session, stored, now_ms, holds))
+}
+
+/// Builds the reply for an interview whose first `stored` entries are already stored.
+fn reply(id: &str, session: &Session, stored: usize, now_ms: i64, holds: bool) -> InterviewReply {
+    let entries = &session.transcript.entries[stored..];
+    InterviewReply {
+        body: view::interview(id, session, now_ms, holds),
+        change: (!entries.is_empty()).then(|| JournalChange {
+            id: id.to_owned(),
+            entries: entries.to_vec(),
+            progress: InterviewProgress::since(session, stored),
+            report: session.has_ended().then(|| report::markdown(session)),
+        }),
+    }
+}
+
+fn expected(name: &str, what: &str) -> InterviewRefusal {
+    InterviewRefusal::malformed(format!("the request's \"{name}\" must be {what}"))
+}
+
+fn optional<T: DeserializeOwned>(
+    sent: &Value,
+    name: &str,
+    what: &str,
+) -> Result<Option<T>, InterviewRefusal> {
+    serde::Deserialize::deserialize(&sent[name]).map_err(|_| expected(name, what))
+}
+
+fn field<T: DeserializeOwned>(sent: &Value, name: &str, what: &str) -> Result<T, InterviewRefusal> {
+    optional(sent, name, what)?.ok_or_else(|| expected(name, what))
+}

@@ -1,0 +1,268 @@
+//! Builds the JSON that the interview page shows. It leaves out whatever would give an answer away.
+
+use serde_json::{Value, json};
+
+use crate::cost::estimate_questions;
+use crate::design::template;
+use crate::facts::{self, SheetFact};
+use crate::measure::{self, RecordedRun};
+use crate::phase::{Level, Phase};
+use crate::rubric::{MARKS, rubric};
+use crate::session::{Session, Step};
+use crate::transcript::Event;
+use crate::{estimates, report, review, scenario, score};
+
+/// Returns what the page needs before an interview begins.
+pub(super) fn lobby(sessions: &[(String, Session)], interview: Value) -> Value {
+    let scenarios = scenario::all()
+        .iter()
+        .map(|one| json!({ "id": one.id, "title": one.title }));
+    json!({
+        "scenarios": scenarios.collect::<Value>(),
+        "default": scenario::all()[0].id,
+        "phases": Phase::ALL.map(named),
+        "levels": Level::ALL.map(Level::name),
+        "interview": interview,
+        "past": past(sessions),
+    })
+}
+
+fn named(phase: Phase) -> Value {
+    json!({ "id": phase.name(), "title": phase.title() })
+}
+
+/// Returns a summary of each interview.
+pub(super) fn past(sessions: &[(String, Session)]) -> Value {
+    let summary = |(id, session): &(String, Session)| {
+        let card = score::card(session);
+        json!({
+            "id": id,
+            "scenario": session.scenario.id,
+            "title": session.scenario.title,
+            "level": session.level.name(),
+            "length": session.length.told(),
+            "begun_ms": session.begun_ms(),
+            "finished": session.has_ended(),
+            "ended_early": session.transcript.has(&Event::EndedEarly),
+            "verdict": card.verdict.filter(|_| session.has_ended()),
+            "scored": card.marks().len(),
+            "dimensions": card.scores.len(),
+            "legacy": session.is_legacy(),
+        })
+    };
+    sessions.iter().map(summary).collect()
+}
+
+/// Returns an interview's transcript, clock and next step. If `holds`, the interviewer hasn't responded yet.
+pub(super) fn interview(id: &str, session: &Session, now_ms: i64, holds: bool) -> Value {
+    let transcript = &session.transcript;
+    let current = transcript.phase();
+    let spent = transcript.phases_ms(now_ms);
+    let phases = session.length.phases().into_iter().map(|phase| {
+        let spent_ms = spent
+            .iter()
+            .find(|(begun, _)| *begun == phase)
+            .map(|(_, spent_ms)| *spent_ms);
+        let state = match spent_ms {
+            None => "ahead",
+            Some(_) if current == Some(phase) && !session.has_ended() => "current",
+            Some(_) => "done",
+        };
+        json!({
+            "id": phase.name(),
+            "title": phase.title(),
+            "minutes": session.length.minutes(phase),
+            "spent_ms": spent_ms.unwrap_or(0),
+            "state": state,
+        })
+    });
+    json!({
+        "id": id,
+        "scenario": session.scenario.id,
+        "title": session.scenario.title,
+        "prompt": session.scenario.prompt,
+        "settled": session.settled().unwrap_or_default(),
+        "level": session.level.name(),
+        "length": session.length.told(),
+        "drill": session.is_drill(),
+        "phase": current.map(|phase| json!({ "id": phase.name(), "title": phase.title(), "board": phase.board() })),
+        "phases": phases.collect::<Value>(),
+        "left_ms": session.left_ms(now_ms),
+        "spent_ms": transcript.spent_ms(now_ms),
+        "total_ms": session.length.total() * 60_000,
+        "paused": transcript.is_paused(),
+        "clock_runs": transcript.clock_runs(),
+        "topics": topics(facts::sheet(session.scenario)),
+        "design": transcript.design(),
+        "said": lines(session),
+        "step": if holds { json!({ "kind": "wait" }) } else { step(session, now_ms) },
+    })
+}
+
+fn topics<'a>(facts: impl IntoIterator<Item = &'a SheetFact>) -> Value {
+    facts
+        .into_iter()
+        .map(|fact| json!({ "id": fact.id, "topic": fact.topic }))
+        .collect()
+}
+
+fn step(session: &Session, now_ms: i64) -> Value {
+    let design = |kind: &str, say: &str| {
+        let text = session
+            .transcript
+            .design()
+            .map_or_else(|| template(session.scenario), str::to_owned);
+        json!({ "kind": kind, "say": say, "text": text, "required": measure::required(session.scenario) })
+    };
+    match session.step(now_ms) {
+        Step::Begin(_) => json!({ "kind": "wait" }),
+        Step::Ask(say) => {
+            let mut step =
+                json!({ "kind": "ask", "say": say, "topics": topics(session.offered_topics()) });
+            if session.wants_estimates() {
+                let fields = estimate_questions(session.scenario).into_iter();
+                let fields = fields.map(|one| json!({ "id": one.id, "label": one.label, "unit": one.unit, "hint": one.hint }));
+                step["estimate"] = json!({ "given": estimates::given(session.scenario), "fields": fields.collect::<Value>() });
+            }
+            step
+        }
+        Step::Design => design(
+            "design",
+            "Draw your design, and choose the guarantees that you claim. I'll test them.",
+        ),
+        Step::Mend => design(
+            "mend",
+            "You can change your design and I'll test it again, or you can keep it as it is.",
+        ),
+        Step::Run => {
+            let predictions = session.open_predictions();
+            let say = match predictions.is_empty() {
+                true => "Let's run your design.",
+                false => "Before I run your design, tell me what you expect it to do.",
+            };
+            json!({ "kind": "run", "say": say, "predictions": predictions })
+        }
+        Step::Mark(dimension) => {
+            json!({ "kind": "mark", "review": review::of(session, dimension), "proposal": proposal(session, dimension) })
+        }
+        Step::OwnLimit => {
+            let say =
+                "Did you name a real limitation of your design before you were asked for one?";
+            json!({ "kind": "limit", "say": say, "quote": null })
+        }
+        Step::Over => over(session),
+    }
+}
+
+/// Returns the score to choose, in the shape that the page of version 0.1.0 expects.
+fn proposal(session: &Session, id: &str) -> Option<Value> {
+    let dimension = rubric().dimension(id)?;
+    let score = score::of(session, dimension);
+    let grounds = score
+        .evidence
+        .iter()
+        .map(|found| json!({ "what": score.source_label, "quote": found.text }));
+    Some(json!({
+        "dimension": id,
+        "name": dimension.name,
+        "levels": dimension.levels,
+        "mark": score.score.unwrap_or(*MARKS.start()),
+        "range": score.range(),
+        "grounds": grounds.collect::<Value>(),
+        "slips": [],
+        "missing": [],
+    }))
+}
+
+/// Returns the last step. The fields beside `report` are those that the page of version 0.1.0 expects.
+fn over(session: &Session) -> Value {
+    let report = report::of(session);
+    let marks = report.card.scores.iter();
+    let marks = marks.filter_map(|one| {
+        Some(json!({ "name": one.name, "mark": one.score?, "source": one.source }))
+    });
+    let practise = report::material(report.study.iter().map(|place| place.dimension)).into_iter();
+    let practise = practise
+        .map(|one| json!({ "lesson": one.lesson, "read": one.read, "exercise": one.exercise }));
+    let mut whole = json!(report);
+    whole["replay"] = named(report.replay);
+    whole["markdown"] = report::markdown(session).into();
+    json!({
+        "kind": "over",
+        "report": whole,
+        "verdict": report.card.verdict,
+        "marks": marks.collect::<Value>(),
+        "sayings": [],
+        "practise": practise.collect::<Value>(),
+        "replay": named(report.replay),
+        "scenario": session.scenario.id,
+        "level": session.level.name(),
+    })
+}
+
+fn lines(session: &Session) -> Vec<Value> {
+    let runs = measure::runs(session);
+    let mut runs = runs.iter();
+    let mut has_spoken = false;
+    let mut lines = Vec::new();
+    for event in session.transcript.events() {
+        lines.push(match event {
+            Event::Phase { phase } => json!({ "who": "phase", "text": phase.title() }),
+            Event::Asked { say } | Event::Told { say } => {
+                json!({ "who": "interviewer", "text": say })
+            }
+            Event::ModelSaid { model, say, .. } => {
+                json!({ "who": "interviewer", "text": say, "model": model })
+            }
+            // An empty answer after clarifying questions only means that the candidate has no more of them.
+            Event::Said { text } if text.is_empty() && has_spoken => continue,
+            Event::Said { text } if text.is_empty() => json!({ "who": "you", "text": "(skipped)" }),
+            Event::Said { text } | Event::Inquired { text } => {
+                json!({ "who": "you", "text": text })
+            }
+            Event::Estimated { estimates } => {
+                let text: Vec<String> = estimates.iter().map(|one| one.sentence()).collect();
+                json!({ "who": "estimates", "text": text.join(" "), "estimates": estimates })
+            }
+            Event::Tried { .. } => runs.next().map_or(Value::Null, |run| tried(session, run)),
+            _ => continue,
+        });
+        match event {
+            Event::Inquired { .. } => has_spoken = true,
+            Event::Asked { .. } | Event::ModelSaid { asks: true, .. } => has_spoken = false,
+            _ => {}
+        }
+    }
+    lines
+}
+
+fn tried(session: &Session, run: &RecordedRun<'_>) -> Value {
+    let required = measure::required(session.scenario);
+    let claims = run.claims.iter().map(|claim| {
+        let search = run.search(claim);
+        json!({
+            "claim": claim.claim,
+            "held": claim.held,
+            "status": claim.outcome(),
+            "required": required.contains(&claim.claim),
+            "why": claim.why,
+            "script": claim.script,
+            "step": search.and_then(|search| search.step),
+            "runs": search.map(|search| search.runs),
+            "fault": search.map(|search| &search.fault_title),
+            "instead": claim.instead.as_ref().filter(|_| !run.hides_cures),
+            "cure_edits": search.filter(|_| !run.hides_cures).map(|search| &search.cure),
+            "cure_hidden": run.hides_cures && claim.fell(),
+            "hit": search.and_then(|search| search.hit.as_ref()),
+        })
+    });
+    json!({
+        "who": "run",
+        "claims": claims.collect::<Value>(),
+        "changes": run.changes,
+        "unclaimed": measure::unclaimed(session.scenario, run.claims),
+        "predictions": run.predictions,
+        "costs": run.details.map_or(&[][..], |details| &details.costs),
+        "design": run.design,
+    })
+}

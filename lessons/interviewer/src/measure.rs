@@ -1,0 +1,329 @@
+//! Runs the candidate's design for an interview, and reads the recorded runs back from the transcript.
+
+use kvorum::base::time::Pretty;
+use kvorum_estimator::shown;
+use serde::{Deserialize, Serialize};
+
+use super::cost::Cost;
+use super::design::{Claim, Design, SettingEdit};
+use super::predict;
+use super::scenario::Scenario;
+use super::session::Session;
+use super::transcript::{Change, Claimed, Event};
+use super::trial::{self, ClaimFinding, ClaimStatus, FaultFootprint, SearchProgress};
+
+/// What a run measured, beyond the outcomes in [`Event::Tried`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RunDetails {
+    /// The search for a counterexample to each claim.
+    pub searches: Vec<ClaimSearchRecord>,
+    /// The design's node count, storage size and latencies.
+    pub costs: Vec<CostRow>,
+}
+
+/// The search for a counterexample to one claim.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ClaimSearchRecord {
+    /// The text of the claim.
+    pub claim: String,
+    /// The number of runs that were tried.
+    pub runs: u32,
+    /// The id of the fault in the claim's script. It is empty if no run could test the claim.
+    pub fault: String,
+    /// A description of that fault.
+    pub fault_title: String,
+    /// The 1-based number of the script line that failed, if any.
+    pub step: Option<usize>,
+    /// The nodes and links that the fault affected.
+    pub hit: Option<FaultFootprint>,
+    /// The changes to the design that make up the suggested fix.
+    pub cure: Vec<SettingEdit>,
+}
+
+/// One cost of a design.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CostRow {
+    /// The name of the metric.
+    pub what: String,
+    /// The value with its unit.
+    pub value: String,
+}
+
+/// A question about the design's behavior, without its answer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OpenPrediction {
+    /// The id that the answer is given under.
+    pub id: String,
+    /// The question.
+    pub question: String,
+    /// The possible answers.
+    pub options: Vec<String>,
+}
+
+/// A question about the design's behavior, with the simulator's answer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PosedPrediction {
+    /// The part that the candidate sees before the run.
+    #[serde(flatten)]
+    pub open: OpenPrediction,
+    /// The index of the option that the simulator showed.
+    pub actual: usize,
+    /// An explanation of what happened.
+    pub why: String,
+    /// A script that shows it.
+    pub script: String,
+}
+
+/// A prediction, compared with the simulator's answer.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub struct CheckedPrediction<'t> {
+    /// The question and the simulator's answer.
+    #[serde(flatten)]
+    pub posed: &'t PosedPrediction,
+    /// The index of the option that the candidate chose, unless they skipped the question.
+    pub given: Option<usize>,
+    /// Whether the candidate chose the simulator's answer.
+    pub right: bool,
+}
+
+impl CheckedPrediction<'_> {
+    /// Describes the question, the prediction and the result.
+    #[must_use]
+    pub fn sentence(&self) -> String {
+        let open = &self.posed.open;
+        let option = |at: usize| {
+            open.options
+                .get(at)
+                .map_or("", |option| option.trim_end_matches('.'))
+        };
+        let actual = option(self.posed.actual);
+        match self.given {
+            Some(_) if self.right => format!(
+                "{} You predicted \"{actual}\", which is right.",
+                open.question
+            ),
+            Some(given) => format!(
+                "{} You predicted \"{}\", but the answer is \"{actual}\".",
+                open.question,
+                option(given)
+            ),
+            None => format!(
+                "{} You didn't predict. The answer is \"{actual}\".",
+                open.question
+            ),
+        }
+    }
+}
+
+/// One run of a design, as the transcript records it.
+#[derive(Clone, Debug)]
+pub struct RecordedRun<'t> {
+    /// The text of the design that was run.
+    pub design: Option<&'t str>,
+    /// The outcome of each claim.
+    pub claims: &'t [Claimed],
+    /// The differences from the previous run.
+    pub changes: &'t [Change],
+    /// The searches and costs, which version 0.1.0 didn't record.
+    pub details: Option<&'t RunDetails>,
+    /// The predictions that preceded the run. Only the first run has any.
+    pub predictions: Vec<CheckedPrediction<'t>>,
+    /// Whether the fixes must still be withheld from the candidate.
+    pub hides_cures: bool,
+}
+
+impl<'t> RecordedRun<'t> {
+    /// Returns the search that led to a claim's outcome.
+    #[must_use]
+    pub fn search(&self, claim: &Claimed) -> Option<&'t ClaimSearchRecord> {
+        self.details?
+            .searches
+            .iter()
+            .find(|search| search.claim == claim.claim)
+    }
+
+    /// Returns whether the design made the claim and it held.
+    #[must_use]
+    pub fn held(&self, claim: &str) -> bool {
+        self.claims.iter().any(|one| one.claim == claim && one.held)
+    }
+}
+
+/// Returns the interview's runs, oldest first.
+#[must_use]
+pub fn runs(session: &Session) -> Vec<RecordedRun<'_>> {
+    let mut runs = Vec::new();
+    let (mut design, mut details, mut predictions) = (None, None, Vec::new());
+    for event in session.transcript.events() {
+        match event {
+            Event::Designed { text } => design = Some(text.as_str()),
+            Event::Posed { predictions: posed } => {
+                predictions = posed
+                    .iter()
+                    .map(|posed| CheckedPrediction {
+                        posed,
+                        given: None,
+                        right: false,
+                    })
+                    .collect();
+            }
+            Event::Predicted { given } => {
+                for one in &mut predictions {
+                    one.given = given.get(&one.posed.open.id).copied();
+                    one.right = one.given == Some(one.posed.actual);
+                }
+            }
+            Event::Measured { details: measured } => details = Some(measured),
+            Event::Tried { claims, changes } => runs.push(RecordedRun {
+                design,
+                claims,
+                changes,
+                details: details.take(),
+                predictions: std::mem::take(&mut predictions),
+                hides_cures: false,
+            }),
+            _ => {}
+        }
+    }
+    if let Some(latest) = runs.last_mut() {
+        latest.hides_cures = session.hides_cures();
+    }
+    runs
+}
+
+/// Returns the claims that the scenario requires, worded as in a run's outcomes.
+#[must_use]
+pub fn required(scenario: &Scenario) -> Vec<String> {
+    let claims = scenario
+        .must
+        .iter()
+        .filter_map(|claim| Claim::read(scenario, claim).ok());
+    claims.map(|claim| claim.to_string()).collect()
+}
+
+/// Returns the required claims that aren't among `claims`.
+#[must_use]
+pub fn unclaimed(scenario: &Scenario, claims: &[Claimed]) -> Vec<String> {
+    let mut required = required(scenario);
+    required.retain(|required| claims.iter().all(|one| one.claim != *required));
+    required
+}
+
+/// Simulates the questions about a design's behavior.
+pub(crate) fn pose(design: &Design) -> Vec<PosedPrediction> {
+    let pose = |one: predict::DesignPrediction| PosedPrediction {
+        open: OpenPrediction {
+            id: one.id,
+            question: one.question,
+            options: one.choices,
+        },
+        actual: one.answer,
+        why: one.explanation,
+        script: one.example.script,
+    };
+    predict::predictions(design).into_iter().map(pose).collect()
+}
+
+/// Searches for counterexamples to the latest design's claims, and returns the events that record the result.
+pub(crate) fn run(
+    session: &Session,
+    progress: &mut dyn FnMut(SearchProgress),
+) -> Option<[Event; 2]> {
+    let design = session.design()?;
+    let findings = trial::search(&design, progress).claims;
+    let claims: Vec<Claimed> = findings.iter().map(claimed).collect();
+    let details = RunDetails {
+        searches: findings.into_iter().map(searched).collect(),
+        costs: costs(&design),
+    };
+    let changes = runs(session)
+        .last()
+        .map_or_else(Vec::new, |before| changes(before, &claims, &details.costs));
+    Some([
+        Event::Measured { details },
+        Event::Tried { claims, changes },
+    ])
+}
+
+fn claimed(finding: &ClaimFinding) -> Claimed {
+    Claimed {
+        claim: finding.claim.clone(),
+        held: finding.status == ClaimStatus::Held,
+        why: finding.explanation(),
+        script: finding
+            .example
+            .as_ref()
+            .map(|example| example.script.clone())
+            .unwrap_or_default(),
+        instead: finding.cure.as_ref().map(|cure| cure.text.clone()),
+    }
+}
+
+fn searched(finding: ClaimFinding) -> ClaimSearchRecord {
+    let example = finding.example.as_ref();
+    ClaimSearchRecord {
+        runs: finding.runs,
+        fault: example
+            .map(|example| example.fault.clone())
+            .unwrap_or_default(),
+        fault_title: example
+            .map(|example| example.title.clone())
+            .unwrap_or_default(),
+        step: example.and_then(|example| example.step),
+        hit: example.map(|example| example.hit.clone()),
+        cure: finding.cure.map(|cure| cure.changes).unwrap_or_default(),
+        claim: finding.claim,
+    }
+}
+
+fn costs(design: &Design) -> Vec<CostRow> {
+    let cost = Cost::of(design);
+    let sizes = [
+        (
+            "nodes".to_owned(),
+            format!("{} ({} needed)", cost.nodes, cost.needed),
+        ),
+        ("stored data".to_owned(), shown(cost.bytes, "B")),
+    ];
+    let latencies = cost
+        .took
+        .iter()
+        .map(|(name, took)| (format!("{name} latency"), Pretty(*took).to_string()));
+    sizes
+        .into_iter()
+        .chain(latencies)
+        .map(|(what, value)| CostRow { what, value })
+        .collect()
+}
+
+/// Returns the claims and costs that differ from those of the previous run.
+fn changes(before: &RecordedRun<'_>, claims: &[Claimed], costs: &[CostRow]) -> Vec<Change> {
+    let outcome = |claims: &[Claimed], claim: &str| {
+        let found = claims.iter().find(|one| one.claim == claim);
+        found.map_or("not claimed", Claimed::outcome).to_owned()
+    };
+    let added = claims
+        .iter()
+        .filter(|one| before.claims.iter().all(|old| old.claim != one.claim));
+    let of_claims = before.claims.iter().chain(added).map(|one| Change {
+        what: one.claim.clone(),
+        before: outcome(before.claims, &one.claim),
+        after: outcome(claims, &one.claim),
+    });
+    let of_costs = costs.iter().filter_map(|cost| {
+        let old = before
+            .details?
+            .costs
+            .iter()
+            .find(|old| old.what == cost.what)?;
+        Some(Change {
+            what: cost.what.clone(),
+            before: old.value.clone(),
+            after: cost.value.clone(),
+        })
+    });
+    of_claims
+        .chain(of_costs)
+        .filter(|change| change.before != change.after)
+        .collect()
+}

@@ -1,0 +1,136 @@
+//! Renders an interview's report as Markdown.
+
+use super::escape::{fenced, indented, inline, paragraphs};
+use crate::measure::{self, RecordedRun};
+use crate::score::DimensionScore;
+use crate::session::Session;
+use crate::transcript::Event;
+
+/// Returns the report with the scores and their sources, the advice, the model answers and the full transcript.
+#[must_use]
+pub fn markdown(session: &Session) -> String {
+    let report = super::of(session);
+    let mut page = format!(
+        "# {}\n\nLevel: {}. Length: {}.",
+        session.scenario.title,
+        session.level.name(),
+        session.length.told()
+    );
+    if report.ended_early {
+        page += " Ended early.";
+    }
+    if let Some(verdict) = report.card.verdict {
+        page += &format!(" Verdict: **{verdict}**.");
+    }
+    page += &format!("\n\n{}\n\n## Scores\n\n", report.card.verdict_note);
+    page.extend(report.card.scores.iter().map(scored));
+    if !report.missed.is_empty() {
+        page += "\n## Key points that you didn't tick\n\n";
+        page.extend(
+            report
+                .missed
+                .iter()
+                .map(|point| format!("- {}\n", inline(point.text))),
+        );
+    }
+    if !report.study.is_empty() {
+        page += "\n## What to study next\n\n";
+    }
+    for place in &report.study {
+        page += &format!(
+            "- {}: read \"{}\" (`kvorum read {}`), then do exercise {3} (`kvorum exercise start {3}`).\n",
+            place.name, place.section, place.lesson, place.exercise
+        );
+    }
+    let phases = session.length.phases().into_iter();
+    let reviews =
+        phases.filter_map(|phase| report.reviews.iter().find(|review| review.phase == phase));
+    page += "\n## Model answers\n";
+    for review in reviews {
+        page += &format!(
+            "\n### {}\n\n{}\n",
+            review.phase.title(),
+            paragraphs(review.model_answer.trim())
+        );
+    }
+    page + "\n## Transcript\n" + &transcript(session)
+}
+
+fn scored(one: &DimensionScore) -> String {
+    let Some(score) = one.score else {
+        return format!("- **{}**: not scored.\n", one.name);
+    };
+    let mut text = format!(
+        "- **{}: {score}** ({}). {}\n",
+        one.name,
+        inline(&one.source_label),
+        inline(&one.summary)
+    );
+    if let Some(quote) = &one.quote {
+        text += &format!("  - You said: \"{}\"\n", inline(quote));
+    }
+    for found in &one.evidence {
+        text += &format!(
+            "  - {} {}\n",
+            if found.good { "✓" } else { "✗" },
+            inline(&found.text)
+        );
+    }
+    text
+}
+
+fn transcript(session: &Session) -> String {
+    let runs = measure::runs(session);
+    let mut runs = runs.iter();
+    let mut text = String::new();
+    for (entry, at_ms) in session.transcript.timed() {
+        let minute = format!("{}:{:02}", at_ms / 60_000, at_ms / 1000 % 60);
+        text += &match &entry.event {
+            Event::Phase { phase } => format!("\n### {} ({minute})\n\n", phase.title()),
+            Event::Asked { say } | Event::Told { say } => format!("**{}**\n\n", inline(say.trim())),
+            Event::ModelSaid { model, say, .. } => format!(
+                "**{}** (written by {})\n\n",
+                inline(say.trim()),
+                inline(model)
+            ),
+            Event::Said { text } if text.is_empty() => format!("({minute}) No answer.\n\n"),
+            Event::Said { text } | Event::Inquired { text } => {
+                format!("({minute}) {}\n\n", paragraphs(text))
+            }
+            Event::Estimated { estimates } => {
+                let lines = estimates
+                    .iter()
+                    .map(|one| format!("- {}\n", inline(&one.sentence())));
+                lines.collect::<String>() + "\n"
+            }
+            Event::Designed { text } => format!("{}\n\n", fenced("toml", text)),
+            Event::Kept => "The design was not changed.\n\n".to_owned(),
+            Event::Tried { .. } => runs.next().map(tried).unwrap_or_default() + "\n",
+            _ => continue,
+        };
+    }
+    text
+}
+
+fn tried(run: &RecordedRun<'_>) -> String {
+    let mut text = String::new();
+    for claim in run.claims {
+        let outcome = claim.outcome();
+        text += &format!(
+            "- **{outcome}**: {}. {}",
+            inline(&claim.claim),
+            inline(&claim.why)
+        );
+        if let Some(cure) = claim.instead.as_ref().filter(|_| !run.hides_cures) {
+            text += &format!(" Possible fix: {}", inline(cure));
+        }
+        text += "\n";
+        if claim.fell() {
+            text += &format!("\n{}\n", indented(&claim.script));
+        }
+    }
+    for prediction in &run.predictions {
+        text += &format!("- {}\n", inline(&prediction.sentence()));
+    }
+    text
+}

@@ -1,0 +1,135 @@
+//! The material for self-assessment: the candidate's answers in a phase, next to the model answer and its key points.
+
+use serde::Serialize;
+
+use super::model_answer::{self, AnswerPoint};
+use super::phase::Phase;
+use super::probe;
+use super::rubric::Dimension;
+use super::score::{self, DimensionScore, ScoreSource};
+use super::session::Session;
+use super::transcript::Event;
+
+/// Everything that the candidate sees in order to assess one rubric dimension.
+#[derive(Clone, Debug, Serialize)]
+pub struct PhaseReview {
+    /// The id of the rubric dimension.
+    pub dimension: &'static str,
+    /// The dimension's display name.
+    pub name: &'static str,
+    /// The phase that the answers come from.
+    pub phase: Phase,
+    /// What the candidate said in that phase, by question.
+    pub answers: Vec<ReviewedAnswer>,
+    /// The model answer for the whole phase.
+    pub model_answer: &'static str,
+    /// The key points to tick.
+    pub points: Vec<ReviewPoint>,
+    /// The ids of the ticked points, or `None` until the candidate has used the checklist.
+    pub covered: Option<Vec<String>>,
+    /// Whether the ticks decide the score.
+    pub counts: bool,
+    /// An explanation of what the ticks do.
+    pub note: &'static str,
+    /// The score so far, if there is one.
+    pub score: Option<DimensionScore>,
+}
+
+/// A question, with the candidate's answer and a strong one.
+#[derive(Clone, Debug, Serialize)]
+pub struct ReviewedAnswer {
+    /// The interviewer's question.
+    pub ask: String,
+    /// The candidate's messages while the question was open, one per line.
+    pub text: String,
+    /// A strong answer, unless a language model or an earlier release asked the question.
+    pub strong: Option<&'static str>,
+}
+
+/// A key point of a model answer.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub struct ReviewPoint {
+    /// The id that the tick is recorded under.
+    pub id: &'static str,
+    /// The point, as the candidate would confirm it.
+    pub text: &'static str,
+}
+
+pub(crate) fn points(session: &Session, dimension: &Dimension) -> Vec<&'static AnswerPoint> {
+    let points = model_answer::of(session.scenario, Phase::of(&dimension.id))
+        .points
+        .iter();
+    points
+        .filter(|point| point.dimension == dimension.id)
+        .collect()
+}
+
+/// Returns the review of one dimension, or `None` if its phase isn't over, because it would give the answers away.
+#[must_use]
+pub fn of(session: &Session, id: &str) -> Option<PhaseReview> {
+    let phase = Phase::of(id);
+    let dimension = session
+        .dimensions()
+        .find(|one| one.id == id && session.is_past(phase))?;
+    let mut answers: Vec<ReviewedAnswer> = Vec::new();
+    for answer in session
+        .transcript
+        .answers()
+        .iter()
+        .filter(|one| one.phase == phase)
+    {
+        match answers.last_mut().filter(|last| last.ask == answer.ask) {
+            Some(last) => last.text += &format!("\n{}", answer.text),
+            None => answers.push(ReviewedAnswer {
+                ask: answer.ask.to_owned(),
+                text: answer.text.to_owned(),
+                strong: probe::strong_answer(session, answer.ask),
+            }),
+        }
+    }
+    let covered = session
+        .transcript
+        .events()
+        .rev()
+        .find_map(|event| match event {
+            Event::Assessed {
+                dimension,
+                covered,
+                score: Some(_),
+            } if dimension == id => Some(covered.clone()),
+            _ => None,
+        });
+    let score = score::of(session, dimension);
+    let (counts, note) = match score.source {
+        Some(ScoreSource::Checked) => (
+            false,
+            "This score is checked. Your ticks only record what to work on.",
+        ),
+        Some(ScoreSource::Model) => (
+            false,
+            "A language model gave this score. Your ticks only record what to work on.",
+        ),
+        _ => (
+            true,
+            "Tick only what you said. Your ticks decide this score, and skipping leaves it unscored.",
+        ),
+    };
+    let points = points(session, dimension).into_iter();
+    Some(PhaseReview {
+        dimension: &dimension.id,
+        name: &dimension.name,
+        phase,
+        answers,
+        model_answer: &model_answer::of(session.scenario, phase).answer,
+        points: points
+            .map(|point| ReviewPoint {
+                id: &point.id,
+                text: &point.text,
+            })
+            .collect(),
+        covered: covered.flatten(),
+        counts,
+        note,
+        score: score.score.is_some().then_some(score),
+    })
+}

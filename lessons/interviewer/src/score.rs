@@ -1,0 +1,451 @@
+//! Scores an interview. Every score names its source, and the words of an answer never decide one.
+//!
+//! A checked score takes precedence over a language model's, and a model's over self-assessment.
+
+use std::collections::BTreeSet;
+
+use serde::Serialize;
+
+use super::cost::check_capacity;
+use super::estimates::{CheckedEstimate, NODES};
+use super::measure::{self, RecordedRun};
+use super::model_answer::AnswerPoint;
+use super::review;
+use super::rubric::{Dimension, MARKS, rubric};
+use super::session::Session;
+use super::transcript::Event;
+
+/// The best verdict for a design that doesn't meet the scenario's required claims.
+const VERDICT_IF_UNSOUND: &str = "lean no hire";
+
+/// Where a score came from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ScoreSource {
+    /// The simulator's results, the candidate's predictions, or their numbers.
+    Checked,
+    /// The key points that the candidate ticked.
+    #[serde(rename = "self")]
+    SelfAssessed,
+    /// A language model's judgment, with a verified quote.
+    Model,
+    /// A suggestion from the keyword matching of version 0.1.0, which the candidate confirmed or changed.
+    Keywords,
+}
+
+/// A finding that a score rests on.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct ScoreEvidence {
+    /// The finding, as a sentence.
+    pub text: String,
+    /// Whether it is in the candidate's favor.
+    pub good: bool,
+}
+
+/// The score for one rubric dimension.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct DimensionScore {
+    /// The id of the rubric dimension.
+    pub dimension: &'static str,
+    /// The dimension's display name.
+    pub name: &'static str,
+    /// The score from 1 to 4, or `None` if the dimension is unscored.
+    pub score: Option<u8>,
+    /// Where the score came from.
+    pub source: Option<ScoreSource>,
+    /// The source in words, such as `self-assessed`.
+    pub source_label: String,
+    /// The reason for the score.
+    pub summary: String,
+    /// The findings that the score rests on.
+    pub evidence: Vec<ScoreEvidence>,
+    /// The candidate's words that a language model cited.
+    pub quote: Option<String>,
+}
+
+impl DimensionScore {
+    fn unscored(dimension: &'static Dimension) -> Self {
+        Self {
+            dimension: &dimension.id,
+            name: &dimension.name,
+            score: None,
+            source: None,
+            source_label: "not scored".to_owned(),
+            summary: "This dimension wasn't assessed.".to_owned(),
+            evidence: Vec::new(),
+            quote: None,
+        }
+    }
+
+    fn new(
+        dimension: &'static Dimension,
+        score: u8,
+        source: ScoreSource,
+        summary: impl Into<String>,
+    ) -> Self {
+        let label = match source {
+            ScoreSource::Checked => "checked",
+            ScoreSource::SelfAssessed => "self-assessed",
+            ScoreSource::Model => "assessed by a language model",
+            ScoreSource::Keywords => "keyword match, earlier version",
+        };
+        Self {
+            score: Some(score.clamp(*MARKS.start(), *MARKS.end())),
+            source: Some(source),
+            source_label: label.to_owned(),
+            summary: summary.into(),
+            ..Self::unscored(dimension)
+        }
+    }
+
+    /// Returns the lowest and highest score that the candidate may give themselves.
+    #[must_use]
+    pub fn range(&self) -> (u8, u8) {
+        match (self.source, self.score) {
+            (Some(ScoreSource::Checked), Some(score)) => (score, score),
+            _ => (*MARKS.start(), *MARKS.end()),
+        }
+    }
+}
+
+/// The scores of an interview, and the verdict that follows from them.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct ScoreCard {
+    /// The score for each dimension of the interview, in rubric order.
+    pub scores: Vec<DimensionScore>,
+    /// The verdict, which exists only if every dimension of the rubric has a score.
+    pub verdict: Option<&'static str>,
+    /// Why there is no verdict, or what it rests on.
+    pub verdict_note: String,
+    /// The average score, if every dimension of the interview has one.
+    pub average: Option<f64>,
+}
+
+impl ScoreCard {
+    /// Returns the id and score of each dimension that has a score.
+    #[must_use]
+    pub fn marks(&self) -> Vec<(&'static str, u8)> {
+        marks(&self.scores)
+    }
+}
+
+fn marks(scores: &[DimensionScore]) -> Vec<(&'static str, u8)> {
+    scores
+        .iter()
+        .filter_map(|one| Some((one.dimension, one.score?)))
+        .collect()
+}
+
+/// Scores the interview as far as it has come.
+#[must_use]
+pub fn card(session: &Session) -> ScoreCard {
+    let scores: Vec<DimensionScore> = session.dimensions().map(|one| of(session, one)).collect();
+    let marks = marks(&scores);
+    let verdict = verdict(session, &marks, session.own_limit() == Some(true));
+    let sum: f64 = marks.iter().map(|(_, mark)| f64::from(*mark)).sum();
+    ScoreCard {
+        verdict,
+        verdict_note: verdict_note(session, &scores),
+        average: (marks.len() == scores.len()).then(|| sum / marks.len() as f64),
+        scores,
+    }
+}
+
+/// Returns the verdict for the given scores, or `None` unless every dimension of the rubric has one.
+pub(crate) fn verdict(
+    session: &Session,
+    marks: &[(&str, u8)],
+    own_limit: bool,
+) -> Option<&'static str> {
+    let rubric = rubric();
+    let is_scored = |one: &Dimension| marks.iter().any(|(id, _)| *id == one.id);
+    if session.is_drill() || !rubric.dimensions.iter().all(is_scored) {
+        return None;
+    }
+    let verdict = rubric.verdict(marks, own_limit);
+    // A finished interview from an earlier release keeps the verdict that it was given.
+    let is_capped = !session.is_legacy()
+        && !is_sound(session)
+        && rubric.place(verdict) < rubric.place(VERDICT_IF_UNSOUND);
+    Some(if is_capped {
+        VERDICT_IF_UNSOUND
+    } else {
+        verdict
+    })
+}
+
+/// Returns whether the verdict depends on whether the candidate volunteered a limitation.
+pub(crate) fn hinges_on_own_limit(session: &Session) -> bool {
+    let marks = session.marks();
+    verdict(session, &marks, true) != verdict(session, &marks, false)
+}
+
+/// Returns whether every required claim held in the latest run.
+fn is_sound(session: &Session) -> bool {
+    let required = measure::required(session.scenario);
+    measure::runs(session)
+        .last()
+        .is_some_and(|run| required.iter().all(|claim| run.held(claim)))
+}
+
+fn verdict_note(session: &Session, scores: &[DimensionScore]) -> String {
+    if session.is_legacy() {
+        return "An earlier version suggested these scores by matching keywords, which can't follow reasoning. Don't rely on them."
+            .to_owned();
+    }
+    if session.is_drill() {
+        return "A drill covers one phase, so it has no overall verdict.".to_owned();
+    }
+    let unscored: Vec<&str> = scores
+        .iter()
+        .filter(|one| one.score.is_none())
+        .map(|one| one.name)
+        .collect();
+    if !unscored.is_empty() {
+        return format!(
+            "A verdict needs a score in every dimension. Not scored: {}.",
+            unscored.join(", ")
+        );
+    }
+    let sources = [
+        (ScoreSource::Checked, "checked"),
+        (ScoreSource::Model, "assessed by a language model"),
+        (ScoreSource::SelfAssessed, "self-assessed"),
+        (
+            ScoreSource::Keywords,
+            "from an earlier version's keyword matching",
+        ),
+    ];
+    let counts = sources.into_iter().filter_map(|(source, words)| {
+        let count = scores
+            .iter()
+            .filter(|one| one.source == Some(source))
+            .count();
+        (count > 0).then(|| format!("{count} {words}"))
+    });
+    let mut note = format!(
+        "The verdict rests on {} scores: {}.",
+        scores.len(),
+        counts.collect::<Vec<_>>().join(", ")
+    );
+    if !is_sound(session) {
+        note += &format!(
+            " It can't be better than \"{VERDICT_IF_UNSOUND}\", because the simulator didn't confirm every required claim."
+        );
+    }
+    note
+}
+
+/// Returns the score for one dimension, from the most reliable source that has one.
+#[must_use]
+pub fn of(session: &Session, dimension: &'static Dimension) -> DimensionScore {
+    let checked = match dimension.id.as_str() {
+        _ if session.is_legacy() => None,
+        "estimation" => estimation(session, dimension),
+        "failures" => measure::runs(session)
+            .last()
+            .map(|run| failures(session, dimension, run)),
+        _ => None,
+    };
+    checked
+        .or_else(|| by_model(session, dimension))
+        .or_else(|| by_candidate(session, dimension))
+        .unwrap_or_else(|| DimensionScore::unscored(dimension))
+}
+
+fn by_model(session: &Session, of: &'static Dimension) -> Option<DimensionScore> {
+    session
+        .transcript
+        .events()
+        .rev()
+        .find_map(|event| match event {
+            Event::ModelScored {
+                model,
+                dimension,
+                score,
+                quote,
+                reason,
+            } if *dimension == of.id => Some(DimensionScore {
+                source_label: format!("assessed by {model}"),
+                quote: Some(quote.clone()),
+                ..DimensionScore::new(of, *score, ScoreSource::Model, reason)
+            }),
+            _ => None,
+        })
+}
+
+fn by_candidate(session: &Session, of: &'static Dimension) -> Option<DimensionScore> {
+    session
+        .transcript
+        .events()
+        .rev()
+        .find_map(|event| match event {
+            Event::Assessed {
+                dimension,
+                covered,
+                score: Some(score),
+            } if *dimension == of.id => {
+                let Some(covered) = covered else {
+                    return Some(DimensionScore::new(
+                        of,
+                        *score,
+                        ScoreSource::SelfAssessed,
+                        "You chose this score.",
+                    ));
+                };
+                let points = review::points(session, of).into_iter();
+                let evidence: Vec<ScoreEvidence> = points
+                    .map(|point| ScoreEvidence {
+                        text: point.text.clone(),
+                        good: covered.contains(&point.id),
+                    })
+                    .collect();
+                let ticked = evidence.iter().filter(|one| one.good).count();
+                let summary = format!("You ticked {ticked} of {} key points.", evidence.len());
+                Some(DimensionScore {
+                    evidence,
+                    ..DimensionScore::new(of, *score, ScoreSource::SelfAssessed, summary)
+                })
+            }
+            Event::Marked { dimension, mark } if *dimension == of.id => {
+                let summary = "Keyword matching suggested a score, which you accepted or changed.";
+                Some(DimensionScore::new(
+                    of,
+                    *mark,
+                    ScoreSource::Keywords,
+                    summary,
+                ))
+            }
+            _ => None,
+        })
+}
+
+/// Converts ticked key points to a score. Each of the rubric levels 2, 3 and 4 is worth one point, shared equally by its
+/// key points, and the sum is rounded down.
+pub(crate) fn of_points(points: &[&AnswerPoint], covered: &[String]) -> u8 {
+    /// Keeps a sum such as 1/3 + 2/3 from being rounded down to 0.
+    const ROUNDING: f64 = 1e-9;
+    let levels: BTreeSet<u8> = points.iter().map(|point| point.level).collect();
+    let fraction = |level: u8| {
+        let of_level = || points.iter().filter(|point| point.level == level);
+        of_level()
+            .filter(|point| covered.contains(&point.id))
+            .count() as f64
+            / of_level().count() as f64
+    };
+    let earned: f64 = levels.into_iter().map(fraction).sum();
+    MARKS.start() + (earned + ROUNDING) as u8
+}
+
+/// Scores the numbers against the scenario's load, and the node count against the candidate's own design.
+fn estimation(session: &Session, dimension: &'static Dimension) -> Option<DimensionScore> {
+    let all: &[CheckedEstimate] =
+        session
+            .transcript
+            .events()
+            .rev()
+            .find_map(|event| match event {
+                Event::Estimated { estimates } => Some(estimates),
+                _ => None,
+            })?;
+    let mut evidence: Vec<ScoreEvidence> = all
+        .iter()
+        .map(|one| ScoreEvidence {
+            text: one.sentence(),
+            good: one.right,
+        })
+        .collect();
+    let right = all.iter().filter(|one| one.right).count();
+    let nodes = all.iter().find(|one| one.id == NODES);
+    let design = session.design();
+    let estimated = nodes.and_then(|one| one.value);
+    let checks = design
+        .as_ref()
+        .map_or_else(Vec::new, |design| check_capacity(design, estimated));
+    let is_used = session.is_drill() || (design.is_some() && checks.iter().all(|check| check.ok));
+    evidence.extend(checks.into_iter().map(|check| ScoreEvidence {
+        text: check.explanation,
+        good: check.ok,
+    }));
+    let (score, remark) = match (nodes.is_some_and(|one| one.right), all.len() - right) {
+        (true, 0) if is_used => (4, ""),
+        (true, 0) if design.is_none() => (
+            3,
+            " A score of 4 also needs a design that uses your node count.",
+        ),
+        (true, 0) => (3, " But your design's node count doesn't follow from them."),
+        (true, 1) => (3, ""),
+        (false, 1) => (2, " A score of 3 needs the node count."),
+        (_, 2) => (2, ""),
+        _ => (1, ""),
+    };
+    let summary = format!(
+        "Estimates within a factor of two: {right} of {}.{remark}",
+        all.len()
+    );
+    Some(DimensionScore {
+        evidence,
+        ..DimensionScore::new(dimension, score, ScoreSource::Checked, summary)
+    })
+}
+
+/// Scores the latest run of the design, and the predictions that preceded the first run.
+fn failures(
+    session: &Session,
+    dimension: &'static Dimension,
+    run: &RecordedRun<'_>,
+) -> DimensionScore {
+    let required = measure::required(session.scenario);
+    let mut evidence: Vec<ScoreEvidence> = Vec::new();
+    for claim in run.claims {
+        let kind = if required.contains(&claim.claim) {
+            "The required claim"
+        } else {
+            "Your claim"
+        };
+        let outcome = if claim.held || claim.fell() {
+            claim.outcome()
+        } else {
+            "couldn't be tested"
+        };
+        evidence.push(ScoreEvidence {
+            text: format!("{kind} \"{}\" {outcome}.", claim.claim),
+            good: claim.held,
+        });
+    }
+    for claim in measure::unclaimed(session.scenario, run.claims) {
+        evidence.push(ScoreEvidence {
+            text: format!("Your design doesn't make the required claim \"{claim}\"."),
+            good: false,
+        });
+    }
+    let runs = measure::runs(session);
+    let predictions: Vec<_> = runs.iter().flat_map(|run| &run.predictions).collect();
+    evidence.extend(predictions.iter().map(|one| ScoreEvidence {
+        text: one.sentence(),
+        good: one.right,
+    }));
+    let right = predictions.iter().filter(|one| one.right).count();
+    let held = required.iter().filter(|claim| run.held(claim)).count();
+    let none_fell = !run.claims.iter().any(|claim| claim.fell());
+    let score = if held < required.len() {
+        if held == 0 { 1 } else { 2 }
+    } else if right * 2 < predictions.len() {
+        2
+    } else if none_fell && right > 0 && right == predictions.len() {
+        4
+    } else {
+        3
+    };
+    let mut summary = format!(
+        "Required claims that held in the last run: {held} of {}.",
+        required.len()
+    );
+    if !predictions.is_empty() {
+        summary += &format!(" Right predictions: {right} of {}.", predictions.len());
+    }
+    DimensionScore {
+        evidence,
+        ..DimensionScore::new(dimension, score, ScoreSource::Checked, summary)
+    }
+}

@@ -1,0 +1,740 @@
+//! Tests the mock interview through the calls that the page makes: what is scored and by whom, what is withheld, and
+//! what happens to interviews from version 0.1.0.
+
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use kvorum_lessons::interview::actions::InterviewRefusal;
+use kvorum_lessons::interview::calls::{self, CALLS, StoredJournal};
+use kvorum_lessons::interview::journal::Journal;
+use kvorum_lessons::interview::phase::Phase;
+use kvorum_lessons::interview::rubric::rubric;
+use kvorum_lessons::interview::talk::shared;
+use kvorum_lessons::interview::transcript::{Entry, Event};
+use kvorum_lessons::interview::{facts, follow_up, model_answer, scenario};
+use kvorum_lessons::{exercise, has_place};
+use kvorum_quiz::MemoryStudyStore;
+use kvorum_quiz::interview::held;
+use serde_json::{Value, json};
+
+const CLAIMS: &str =
+    "scenario = \"cart\"\nclaims = [\"no add is refused\", \"no acknowledged add is lost\"]\n";
+const KEYWORDS: &str = "Quorum, idempotency key, hinted handoff, Merkle tree, invariant, out of scope, I'd switch, the cost is.";
+
+fn sound() -> String {
+    format!(
+        "{CLAIMS}nodes = 9\nzones = 3\nreplication = 3\nconflict = \"orset\"\nsloppy = true\n[levels]\nadd = 2\npage = 1\n"
+    )
+}
+
+/// Returns a design that loses concurrent adds.
+fn lossy() -> String {
+    sound().replace("orset", "lww")
+}
+
+fn right_numbers() -> Value {
+    json!({ "peak_reads": "28k", "peak_writes": "7,000/s", "data": "200 GB", "stored": "600GB", "nodes": 9 })
+}
+
+/// Stores journals and scores as the page does.
+#[derive(Default)]
+struct Page {
+    journals: Vec<StoredJournal>,
+    progress: MemoryStudyStore,
+    now_ms: Cell<i64>,
+    shown: Value,
+}
+
+impl Page {
+    fn begin(sent: Value) -> Self {
+        let mut page = Self::default();
+        page.call("begin", sent);
+        page
+    }
+
+    fn try_call(&mut self, name: &str, sent: Value) -> Result<Value, InterviewRefusal> {
+        let reply = calls::call(name, &sent, self.journals.clone(), &|| self.now_ms.get())?;
+        if let Some(change) = reply.change {
+            change.progress.save(&self.progress).unwrap();
+            let stored = serde_json::to_string(&change.entries).unwrap();
+            let entries: Vec<Entry> = serde_json::from_str(&stored).unwrap();
+            match self
+                .journals
+                .iter_mut()
+                .find(|journal| journal.id == change.id)
+            {
+                Some(journal) => journal.entries.extend(entries),
+                None => self.journals.push(StoredJournal {
+                    id: change.id,
+                    entries,
+                }),
+            }
+        }
+        if reply.body["step"].is_object() {
+            self.shown = reply.body.clone();
+        }
+        Ok(reply.body)
+    }
+
+    fn call(&mut self, name: &str, sent: Value) -> Value {
+        self.try_call(name, sent)
+            .unwrap_or_else(|refusal| panic!("{name}: {refusal}"))
+    }
+
+    fn refused(&mut self, name: &str, sent: Value) -> u16 {
+        self.try_call(name, sent).expect_err(name).status
+    }
+
+    fn step(&self) -> Value {
+        self.shown["step"].clone()
+    }
+
+    fn wait_minutes(&self, minutes: i64) {
+        self.now_ms.set(self.now_ms.get() + minutes * 60_000);
+    }
+
+    /// Returns the right option for each open prediction, or a wrong one, by looking into the journal.
+    fn predictions(&self, is_right: bool) -> Value {
+        let events = self
+            .journals
+            .iter()
+            .flat_map(|journal| &journal.entries)
+            .map(|entry| &entry.event);
+        let mut given = BTreeMap::new();
+        for event in events {
+            match event {
+                Event::Posed { predictions } => given.extend(predictions.iter().map(|one| {
+                    (
+                        one.open.id.clone(),
+                        (one.actual + usize::from(!is_right)) % one.open.options.len(),
+                    )
+                })),
+                Event::Predicted { .. } => given.clear(),
+                _ => {}
+            }
+        }
+        json!(given)
+    }
+
+    /// Takes steps as `candidate` until the step is of the given kind, and returns that step.
+    fn play_until(&mut self, kind: &str, candidate: &Candidate) -> Value {
+        for _ in 0..200 {
+            let step = self.step();
+            let dimension = &step["review"]["dimension"];
+            match step["kind"].as_str().unwrap() {
+                found if found == kind => return step,
+                "ask" if step["estimate"].is_object() => {
+                    self.call("estimate", json!({ "values": candidate.numbers }))
+                }
+                "ask" => self.call("say", json!({ "text": candidate.says })),
+                "design" => self.call("design", json!({ "text": candidate.design })),
+                "run" => self.call(
+                    "run",
+                    json!({ "predictions": self.predictions(candidate.predicts_right) }),
+                ),
+                "mend" => self.call("design", json!({})),
+                "mark" if candidate.skips.iter().any(|id| dimension == id) => {
+                    self.call("next", json!({}))
+                }
+                "mark" => {
+                    assert_eq!(
+                        step["review"]["covered"],
+                        Value::Null,
+                        "nothing is ticked in advance"
+                    );
+                    let covered: Value = list(&step["review"]["points"])
+                        .iter()
+                        .map(|point| point["id"].clone())
+                        .collect();
+                    self.call(
+                        "assess",
+                        json!({ "dimension": dimension, "covered": covered }),
+                    )
+                }
+                other => panic!("unexpected step {other}"),
+            };
+        }
+        panic!("the interview never reached {kind}");
+    }
+}
+
+/// A scripted candidate, who ticks every key point unless they skip the dimension.
+struct Candidate {
+    says: &'static str,
+    numbers: Value,
+    design: String,
+    predicts_right: bool,
+    skips: Vec<&'static str>,
+}
+
+impl Candidate {
+    fn strong() -> Self {
+        Self {
+            says: "Here is my answer.",
+            numbers: right_numbers(),
+            design: sound(),
+            predicts_right: true,
+            skips: Vec::new(),
+        }
+    }
+
+    fn interview(&self) -> Page {
+        let mut page = Page::begin(json!({ "scenario": "cart", "minutes": 45 }));
+        page.play_until("over", self);
+        page
+    }
+}
+
+fn list(value: &Value) -> &[Value] {
+    value
+        .as_array()
+        .unwrap_or_else(|| panic!("not a list: {value}"))
+}
+
+/// Returns a dimension's score and source in the report, such as `4 checked`.
+fn score(page: &Page, dimension: &str) -> String {
+    let mut scores = list(&page.shown["step"]["report"]["scores"]).iter();
+    let one = scores.find(|one| one["dimension"] == dimension).unwrap();
+    format!(
+        "{} {}",
+        one["score"],
+        one["source"].as_str().unwrap_or("none")
+    )
+}
+
+fn questions(page: &Page) -> Vec<&str> {
+    let lines = list(&page.shown["said"])
+        .iter()
+        .filter(|line| line["who"] == "interviewer");
+    lines.map(|line| line["text"].as_str().unwrap()).collect()
+}
+
+#[test]
+fn a_verdict_appears_once_the_last_dimension_is_scored() {
+    let mut page = Candidate {
+        skips: vec!["api"],
+        ..Candidate::strong()
+    }
+    .interview();
+    assert_eq!(
+        ["estimation", "failures", "requirements", "api"].map(|id| score(&page, id)),
+        ["4 checked", "4 checked", "4 self", "null none"]
+    );
+    let report = page.step()["report"].clone();
+    assert_eq!(report["verdict"], Value::Null);
+    assert!(
+        report["verdict_note"]
+            .as_str()
+            .unwrap()
+            .contains("Not scored: API."),
+        "{report}"
+    );
+    assert_eq!(report["study"][0]["exercise_url"], "exercises.html#1.2");
+    assert_eq!(held(&page.progress).unwrap()[0].marks.len(), 7);
+
+    let points = &model_answer::of(scenario::find("cart").unwrap(), Phase::Api).points;
+    let covered: Vec<&str> = points.iter().map(|point| point.id.as_str()).collect();
+    page.call(
+        "assess",
+        json!({ "id": "cart-1", "dimension": "api", "covered": covered }),
+    );
+    assert_eq!(page.step()["report"]["verdict"], "strong hire");
+    assert_eq!(held(&page.progress).unwrap()[0].marks.len(), 8);
+    assert_eq!(
+        page.call("list", json!({}))["past"][0]["verdict"],
+        "strong hire"
+    );
+}
+
+#[test]
+fn self_assessment_cannot_lift_an_unsound_design() {
+    let unclaimed = sound().replace("\"no add is refused\", ", "");
+    for design in [lossy(), unclaimed] {
+        let mut page = Candidate {
+            design,
+            ..Candidate::strong()
+        }
+        .interview();
+        assert_eq!(score(&page, "failures"), "2 checked");
+        let report = page.step()["report"].clone();
+        assert!(report["average"].as_f64().unwrap() >= 3.5);
+        assert_eq!(report["verdict"], "lean no hire");
+        assert_eq!(
+            page.refused(
+                "mark",
+                json!({ "id": "cart-1", "dimension": "failures", "mark": 4 })
+            ),
+            422
+        );
+    }
+}
+
+#[test]
+fn the_design_chooses_the_follow_ups_and_the_words_do_not() {
+    let until_the_run = |says, design| {
+        let mut page = Page::begin(json!({ "scenario": "cart", "minutes": 45 }));
+        page.play_until(
+            "run",
+            &Candidate {
+                says,
+                design,
+                skips: vec!["requirements", "api"],
+                ..Candidate::strong()
+            },
+        );
+        page.call("end", json!({}));
+        page
+    };
+    let (keywords, nonsense) = (
+        until_the_run(KEYWORDS, lossy()),
+        until_the_run("Purple monkey.", lossy()),
+    );
+    assert_eq!(questions(&keywords), questions(&nonsense));
+    assert_eq!(
+        keywords.step()["report"]["scores"],
+        nonsense.step()["report"]["scores"]
+    );
+    assert_eq!(score(&keywords, "api"), "null none");
+    let other = until_the_run(KEYWORDS, sound());
+    let mut follow_ups =
+        follow_up::all(scenario::find("cart").unwrap()).map(|one| one.say.as_str());
+    assert!(
+        follow_ups
+            .any(|say| questions(&keywords).contains(&say) && !questions(&other).contains(&say))
+    );
+}
+
+#[test]
+fn estimates_are_compared_with_the_load_and_the_design() {
+    let scored = |numbers: Value, nodes: &str| {
+        let mut page = Page::begin(json!({ "scenario": "cart", "minutes": 45 }));
+        page.play_until(
+            "run",
+            &Candidate {
+                numbers,
+                design: sound().replace("nodes = 9", nodes),
+                ..Candidate::strong()
+            },
+        );
+        page.call("end", json!({}));
+        score(&page, "estimation")
+    };
+    assert_eq!(scored(right_numbers(), "nodes = 9"), "4 checked");
+    assert_eq!(scored(right_numbers(), "nodes = 90"), "3 checked");
+    assert_eq!(
+        scored(json!({ "data": "200 PB", "nodes": "2" }), "nodes = 9"),
+        "1 checked"
+    );
+    assert_eq!(scored(json!({ "data": " " }), "nodes = 9"), "4 self");
+
+    let mut page = Page::begin(json!({ "scenario": "cart", "phase": "estimation" }));
+    assert_eq!(
+        page.refused("estimate", json!({ "values": right_numbers() })),
+        409
+    );
+    page.call("say", json!({ "text": "" }));
+    for values in [
+        json!({ "nodes": "many" }),
+        json!({ "nodes": "1e999" }),
+        json!({ "nodes": -3 }),
+        json!({ "cats": "9" }),
+    ] {
+        assert_eq!(
+            page.refused("estimate", json!({ "values": values })),
+            422,
+            "{values}"
+        );
+    }
+}
+
+#[test]
+fn answers_are_withheld_until_the_candidate_has_answered() {
+    let cart = scenario::find("cart").unwrap();
+    let mut page = Page::begin(json!({ "scenario": "cart", "phase": "requirements" }));
+    assert!(!page.shown.to_string().contains(&cart.deciding));
+    assert_eq!(
+        page.refused(
+            "assess",
+            json!({ "dimension": "requirements", "covered": [] })
+        ),
+        409
+    );
+    assert_eq!(page.call("next", json!({}))["settled"], cart.deciding);
+
+    let mut page = Page::begin(json!({ "scenario": "cart", "phase": "failures" }));
+    let step = page.play_until(
+        "run",
+        &Candidate {
+            design: lossy(),
+            ..Candidate::strong()
+        },
+    );
+    let fields: Vec<&String> = step["predictions"][0].as_object().unwrap().keys().collect();
+    assert_eq!(fields, ["id", "options", "question"]);
+    let lost = |shown: &Value| {
+        list(&shown["said"])
+            .iter()
+            .find(|line| line["who"] == "run")
+            .unwrap()["claims"][1]
+            .clone()
+    };
+    let ran = page.call("run", json!({ "predictions": page.predictions(false) }));
+    assert_eq!(
+        (&lost(&ran)["status"], &lost(&ran)["cure_edits"]),
+        (&json!("fell"), &Value::Null)
+    );
+    // Neither a clarifying question nor the clock reveals the fix.
+    page.wait_minutes(20);
+    let asked = page.call("ask", json!({ "text": "what is the latency target" }));
+    let explained = page.call("say", json!({ "text": "Two adds overwrite each other." }));
+    let cure = lost(&explained)["instead"].to_string();
+    assert!(cure.contains("conflict"), "{cure}");
+    assert!(!ran.to_string().contains(&cure) && !asked.to_string().contains(&cure));
+
+    // The revised design passes, but the wrong predictions stand and can't be made again.
+    assert_eq!(
+        page.call("design", json!({ "text": sound() }))["step"]["predictions"],
+        json!([])
+    );
+    let id = step["predictions"][0]["id"].as_str().unwrap();
+    assert_eq!(
+        page.refused("run", json!({ "predictions": { id: 0 } })),
+        422
+    );
+    let rerun = page.call("run", json!({}));
+    let change =
+        json!({ "what": "no acknowledged add is lost", "before": "fell", "after": "held" });
+    assert!(
+        list(&list(&rerun["said"]).last().unwrap()["changes"]).contains(&change),
+        "{rerun}"
+    );
+    assert_eq!(page.refused("design", json!({ "text": lossy() })), 409);
+    page.play_until("over", &Candidate::strong());
+    assert_eq!(score(&page, "failures"), "2 checked");
+}
+
+#[test]
+fn a_clarifying_question_leaves_the_question_open() {
+    let mut page = Page::begin(json!({ "minutes": 45 }));
+    assert_eq!(page.shown["scenario"], "kv");
+    let opening = page.step()["say"].clone();
+    page.call("say", json!({ "text": "What about the zebras?" }));
+    let topic = page.step()["topics"][0]["id"].clone();
+    page.call("topic", json!({ "topic": topic }));
+    let fact = facts::sheet(&scenario::all()[0])
+        .iter()
+        .find(|fact| topic == fact.id)
+        .unwrap();
+    assert_eq!(questions(&page).last(), Some(&fact.say.as_str()));
+    assert_eq!(
+        (&page.step()["say"], &page.step()["topics"]),
+        (&opening, &json!([]))
+    );
+}
+
+#[test]
+fn the_clock_stops_for_pauses_self_assessment_and_absence() {
+    let mut page = Page::begin(json!({ "minutes": 45 }));
+    page.wait_minutes(2);
+    page.call("pause", json!({}));
+    page.wait_minutes(10);
+    assert_eq!(
+        page.call("say", json!({ "text": "An answer." }))["left_ms"],
+        180_000
+    );
+    page.wait_minutes(24 * 60);
+    assert_eq!(
+        page.call("look", json!({}))["interview"]["left_ms"],
+        180_000
+    );
+    page.wait_minutes(4);
+    assert_eq!(
+        page.call("say", json!({ "text": "A late answer." }))["clock_runs"],
+        false
+    );
+    page.wait_minutes(10);
+    let shown = page.call("next", json!({}));
+    assert_eq!(
+        (&shown["spent_ms"], &shown["left_ms"]),
+        (&json!(360_000), &json!(240_000))
+    );
+    let states: Vec<&Value> = list(&shown["phases"])
+        .iter()
+        .map(|phase| &phase["state"])
+        .collect();
+    assert_eq!(
+        states,
+        [
+            "done", "current", "ahead", "ahead", "ahead", "ahead", "ahead"
+        ]
+    );
+
+    let report = page.call("end", json!({}))["step"]["report"].clone();
+    assert_eq!(
+        report["over_time"],
+        json!([{ "phase": "Requirements", "over_ms": 60_000 }])
+    );
+    assert_eq!(
+        (&report["ended_early"], list(&report["reviews"]).len()),
+        (&json!(true), 2)
+    );
+    assert_eq!(page.call("look", json!({}))["interview"], Value::Null);
+    assert_eq!(page.refused("next", json!({ "id": "kv-1" })), 409);
+}
+
+#[test]
+fn a_model_must_quote_and_cannot_change_a_checked_score() {
+    let mut page = Page::begin(json!({ "scenario": "cart", "minutes": 45 }));
+    let line = |text: &str| json!({ "model": "tiny", "text": text, "asks": true });
+    assert_eq!(page.refused("model-line", line("Why?")), 409);
+    for question in ["Why?", "And then?"] {
+        assert_eq!(
+            page.call(
+                "say",
+                json!({ "text": "Adds must\nnever fail.", "hold": true })
+            )["step"]["kind"],
+            "wait"
+        );
+        assert_eq!(
+            page.call("model-line", line(question))["step"]["say"],
+            question
+        );
+    }
+    page.call("say", json!({ "text": "That is all.", "hold": true }));
+    assert_eq!(page.refused("model-line", line("A third one?")), 409);
+    assert_eq!(
+        page.call("open", json!({ "id": "cart-1" }))["step"]["kind"],
+        "ask"
+    );
+    page.play_until(
+        "design",
+        &Candidate {
+            numbers: json!({ "nodes": "2" }),
+            ..Candidate::strong()
+        },
+    );
+
+    let scored = |dimension: &str, quote: &str| json!({ "model": "tiny", "dimension": dimension, "score": 2, "quote": quote, "reason": "<b>" });
+    for quote in ["Adds may always fail.", "must", "", "And then?"] {
+        assert_eq!(
+            page.refused("model-score", scored("requirements", quote)),
+            422,
+            "{quote}"
+        );
+    }
+    assert_eq!(
+        page.refused("model-score", scored("estimation", "must never fail")),
+        409
+    );
+    assert_eq!(
+        page.refused("model-score", scored("failures", "must never fail")),
+        409
+    );
+    page.call("model-score", scored("requirements", "must never  fail"));
+    let report = page.call("end", json!({}))["step"]["report"].clone();
+    assert_eq!(
+        [score(&page, "requirements"), score(&page, "estimation")],
+        ["2 model", "1 checked"]
+    );
+    assert!(
+        report["markdown"]
+            .as_str()
+            .unwrap()
+            .contains("(assessed by tiny). \\<b\\>"),
+        "{report}"
+    );
+}
+
+/// Loads the journals that version 0.1.0 wrote.
+fn released() -> Page {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/interviews-0.1.0");
+    let stored = Journal::stored(&root).into_iter();
+    let journals: Vec<StoredJournal> = stored
+        .map(|(journal, entries)| StoredJournal {
+            id: journal.id(),
+            entries,
+        })
+        .collect();
+    let now_ms = journals
+        .iter()
+        .flat_map(|journal| &journal.entries)
+        .map(|entry| entry.at_ms)
+        .max()
+        .unwrap();
+    Page {
+        journals,
+        now_ms: Cell::new(now_ms),
+        ..Page::default()
+    }
+}
+
+#[test]
+fn interviews_from_the_first_release_open_with_truthful_labels() {
+    let mut page = released();
+    let before = page
+        .journals
+        .iter()
+        .map(|journal| journal.entries.len())
+        .sum::<usize>();
+    let report = page.call("open", json!({ "id": "cart-1" }))["step"]["report"].clone();
+    assert_eq!(
+        (&report["verdict"], &report["legacy"]),
+        (&json!("lean no hire"), &json!(true))
+    );
+    let scores = rubric().dimensions.iter().map(|one| score(&page, &one.id));
+    assert_eq!(
+        scores.collect::<Vec<_>>(),
+        [2, 2, 3, 3, 2, 1, 2, 2].map(|score| format!("{score} keywords"))
+    );
+    page.call("open", json!({ "id": "locks-1" }));
+    assert_eq!(score(&page, "api"), "3 keywords");
+    assert_eq!(
+        page.refused(
+            "mark",
+            json!({ "id": "cart-1", "dimension": "api", "mark": 4 })
+        ),
+        409
+    );
+    assert_eq!(
+        page.journals
+            .iter()
+            .map(|journal| journal.entries.len())
+            .sum::<usize>(),
+        before
+    );
+
+    let unfinished = page.call("open", json!({ "id": "cart-2" }));
+    assert_eq!(
+        unfinished["step"]["say"],
+        "What does a client call, and what does each call promise?"
+    );
+    page.journals.retain(|journal| journal.id == "cart-2");
+    page.play_until("over", &Candidate::strong());
+    assert_eq!(
+        [score(&page, "estimation"), score(&page, "failures")],
+        ["4 self", "4 checked"]
+    );
+}
+
+/// The page of version 0.1.0 knows only these calls, steps and fields.
+#[test]
+fn the_released_calls_still_reach_a_verdict() {
+    let mut page = Page::begin(json!({ "scenario": "cart", "level": "junior", "minutes": 60 }));
+    while page.step()["kind"] != "over" {
+        let proposal = page.step()["proposal"].clone();
+        match page.step()["kind"].as_str().unwrap() {
+            "ask" => page.call("next", json!({})),
+            "design" => page.call("design", json!({ "text": sound() })),
+            "run" => page.call("run", json!({})),
+            "mark" => page.call(
+                "mark",
+                json!({ "dimension": proposal["dimension"], "mark": proposal["range"][1] }),
+            ),
+            other => panic!("unexpected step {other}"),
+        };
+    }
+    // Skipped predictions count as not right.
+    assert_eq!(score(&page, "failures"), "2 checked");
+    assert_eq!(
+        (&page.step()["verdict"], list(&page.step()["marks"]).len()),
+        (&json!("hire"), 8)
+    );
+}
+
+#[test]
+fn a_torn_write_loses_no_later_entry() {
+    let root = tempfile::tempdir().unwrap();
+    let entries = Page::begin(json!({ "minutes": 45 }))
+        .journals
+        .remove(0)
+        .entries;
+    let journal = Journal::create(root.path(), "kv-1").unwrap();
+    journal
+        .write(
+            "answers.jsonl",
+            &format!("{}\n{{\"at_ms\":1,\"ev", json!(entries[0])),
+        )
+        .unwrap();
+    journal.append(&entries[1..]).unwrap();
+    assert_eq!(Journal::all(root.path())[0].1.transcript.entries, entries);
+}
+
+/// Sends calls in a random order, with plausible and absurd values. Set `SEED` to replay a run, and `FULL=1` for more.
+#[test]
+fn no_sequence_of_calls_panics_or_gets_stuck() {
+    let runs = if std::env::var_os("FULL").is_some() {
+        300
+    } else {
+        10
+    };
+    let seed = std::env::var("SEED")
+        .ok()
+        .map(|seed| seed.parse::<u64>().unwrap());
+    for seed in seed.map_or(0..runs, |seed| seed..seed + 1) {
+        println!("SEED={seed}");
+        let mut state = seed;
+        let mut below = |bound: usize| {
+            state = state
+                .wrapping_mul(6_364_136_223_846_793_005)
+                .wrapping_add(1_442_695_040_888_963_407);
+            (state >> 33) as usize % bound
+        };
+        let scenario = &scenario::all()[seed as usize % scenario::all().len()];
+        let mut page = Page::begin(json!({ "scenario": scenario.id, "minutes": 45 }));
+        let id = page.shown["id"].clone();
+        let names: Vec<&str> = CALLS
+            .into_iter()
+            .filter(|name| !["begin", "end", "run"].contains(name))
+            .collect();
+        for _ in 0..150 {
+            let mut sent = json!({
+                "id": id,
+                "text": (["", "An answer in words.", "How many users?", "é?\u{0}", &sound()][below(5)]),
+                "dimension": rubric().dimensions[below(8)].id,
+                "covered": [], "mark": below(6), "score": below(6), "named": true, "asks": below(2) == 0, "hold": below(4) == 0,
+                "model": "tiny", "quote": "An answer in words.", "reason": "", "values": right_numbers(),
+            });
+            let fields: Vec<String> = sent.as_object().unwrap().keys().cloned().collect();
+            sent[&fields[below(fields.len())]] =
+                [json!(null), json!(-1), json!([[]]), json!(1e300)][below(4)].clone();
+            page.wait_minutes([0, 0, 1, -3, 7, 90][below(6)]);
+            let _ = page.try_call(names[below(names.len())], sent);
+        }
+        let step = page.call("open", json!({ "id": id }))["step"].clone();
+        assert_ne!(step["kind"], "wait");
+        assert_eq!(
+            page.call("end", json!({ "id": id }))["step"]["report"]["verdict"],
+            Value::Null
+        );
+    }
+}
+
+#[test]
+fn the_study_material_exists_and_no_question_is_repeated() {
+    for dimension in &rubric().dimensions {
+        let place = shared()
+            .practise
+            .iter()
+            .find(|place| place.dimension == dimension.id)
+            .expect(&dimension.name);
+        assert!(has_place(&place.read), "{}", place.read);
+        assert_eq!(
+            exercise::find(&place.exercise).unwrap().card.number,
+            place.exercise
+        );
+    }
+    for scenario in scenario::all() {
+        let main = kvorum_lessons::interview::talk::of(scenario)
+            .asks
+            .iter()
+            .chain(&shared().asks);
+        let mut seen = BTreeSet::new();
+        for say in main
+            .map(|ask| &ask.say)
+            .chain(follow_up::all(scenario).map(|one| &one.say))
+        {
+            assert!(seen.insert(say), "{}: asked twice: {say}", scenario.id);
+        }
+    }
+}
