@@ -98,7 +98,7 @@ for (const [mode, address] of [
     await write(page, "cluster nodes=5\nkil n1\n");
     await press(page, "Check");
     await shows(page, ".verdict.is-wrong", /one-of-five\.kv:2:1/);
-    await write(page, "cluster nodes=5\nrun 1000h\n");
+    await write(page, `cluster nodes=9\n${"load 100000\n".repeat(20)}`);
     await press(page, "Check");
     await press(page, "Stop");
     await shows(page, ".outcome", "Stopped.");
