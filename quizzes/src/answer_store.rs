@@ -16,6 +16,11 @@ pub trait AnswerStore {
 
     /// Returns the most recent attempt for an item.
     fn latest(&self, kind: AttemptKind, item: &str) -> Result<Option<StoredAttempt>, QuizError>;
+
+    /// Returns the attempts for an item, oldest first. By default, it returns only the most recent one.
+    fn history(&self, kind: AttemptKind, item: &str) -> Result<Vec<StoredAttempt>, QuizError> {
+        Ok(self.latest(kind, item)?.into_iter().collect())
+    }
 }
 
 /// An in-memory answer store, with ids starting at 1.
@@ -38,14 +43,20 @@ impl AnswerStore for MemoryAnswerStore {
     }
 
     fn latest(&self, kind: AttemptKind, item: &str) -> Result<Option<StoredAttempt>, QuizError> {
+        Ok(self.history(kind, item)?.pop())
+    }
+
+    fn history(&self, kind: AttemptKind, item: &str) -> Result<Vec<StoredAttempt>, QuizError> {
         let list = self.0.borrow();
-        let place = list
-            .iter()
-            .rposition(|kept| kept.kind == kind && kept.item == item);
-        Ok(place.map(|place| StoredAttempt {
-            id: place as i64 + 1,
-            attempt: list[place].clone(),
-        }))
+        let found = (1..)
+            .zip(list.iter())
+            .filter(|(_, kept)| kept.kind == kind && kept.item == item);
+        Ok(found
+            .map(|(id, kept)| StoredAttempt {
+                id,
+                attempt: kept.clone(),
+            })
+            .collect())
     }
 }
 
@@ -61,5 +72,9 @@ impl<T: core::ops::Deref<Target: AnswerStore>> AnswerStore for T {
 
     fn latest(&self, kind: AttemptKind, item: &str) -> Result<Option<StoredAttempt>, QuizError> {
         (**self).latest(kind, item)
+    }
+
+    fn history(&self, kind: AttemptKind, item: &str) -> Result<Vec<StoredAttempt>, QuizError> {
+        (**self).history(kind, item)
     }
 }

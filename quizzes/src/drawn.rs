@@ -42,6 +42,14 @@ impl<'a> DrawnQuestion<'a> {
         }
     }
 
+    /// Generates the variant of `question` for a session that has already asked it `times` times. Its seed has 32
+    /// bits, so that JavaScript can represent it exactly.
+    #[must_use]
+    pub fn in_session(question: &'a Question, session_seed: u64, times: u64) -> Self {
+        let seed = hash64_with(session_seed, question.id.as_bytes()).wrapping_add(times);
+        Self::new(question, seed & u64::from(u32::MAX))
+    }
+
     /// Returns the underlying question from the bank.
     #[must_use]
     pub fn question(&self) -> &'a Question {

@@ -4,8 +4,8 @@ use std::io;
 
 use crate::bank::BankError;
 use crate::grade::GradeError;
-#[cfg(feature = "record")]
-use crate::record::RecordError;
+#[cfg(feature = "study")]
+use crate::store::RecordError;
 
 /// A quiz error. All answers given before the error have been saved.
 #[derive(Debug, thiserror::Error)]
@@ -16,7 +16,7 @@ pub enum QuizError {
     Bank(#[from] BankError),
     /// The progress database failed. The current answer wasn't saved, but earlier answers were.
     #[error(transparent)]
-    #[cfg(feature = "record")]
+    #[cfg(feature = "study")]
     Record(#[from] RecordError),
     /// An answer couldn't be graded, so it wasn't saved.
     #[error(transparent)]

@@ -2,10 +2,10 @@
 //! toward readiness and can be compared with earlier interviews.
 
 use crate::learner::ability::Challenge;
-use crate::record::{Attempt, AttemptFilter, AttemptKind, Record, RecordError};
+use crate::store::{Attempt, AttemptFilter, AttemptKind, RecordError, StudyStore};
 
 /// The prefix of the item ids for interview scores.
-const ITEMS: &str = "interview/";
+pub(crate) const ITEMS: &str = "interview/";
 /// The lesson that interview scores are recorded under.
 const LESSON: u8 = 10;
 /// The lowest passing score, which corresponds to a hire.
@@ -43,7 +43,7 @@ pub struct Held {
 ///
 /// # Errors
 /// Returns [`RecordError`] if the write fails, in which case the score isn't saved.
-pub fn keep(record: &Record, mark: &Mark, at_ms: i64) -> Result<(), RecordError> {
+pub fn keep(record: &dyn StudyStore, mark: &Mark, at_ms: i64) -> Result<(), RecordError> {
     let item = format!("{ITEMS}{}/{}", mark.scenario, mark.dimension);
     let challenge = Challenge {
         difficulty: mark.difficulty,
@@ -63,7 +63,7 @@ pub fn keep(record: &Record, mark: &Mark, at_ms: i64) -> Result<(), RecordError>
 ///
 /// # Errors
 /// Returns [`RecordError`] if the progress database can't be read.
-pub fn held(record: &Record) -> Result<Vec<Held>, RecordError> {
+pub fn held(record: &dyn StudyStore) -> Result<Vec<Held>, RecordError> {
     let kept = record.attempts(&AttemptFilter {
         item_prefix: Some(ITEMS.to_owned()),
         ..AttemptFilter::default()

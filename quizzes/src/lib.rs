@@ -8,6 +8,8 @@
 //!   prediction question, the correct answer is the engine's output for the question's script.
 //! - [`Record`] is the progress database, a single SQLite file. Answers are append-only, and its statistics are derived
 //!   from them.
+//! - [`StudyStore`] is what the scheduler, the plan and the progress report need from a [`Record`]. The static site
+//!   uses [`MemoryStudyStore`] instead, with the `study` feature and no default features.
 //! - [`answer()`] grades an answer, saves it, and only then returns the [`AnswerVerdict`]. Both the terminal's
 //!   [`run_session`] and the book's pages use it. A session runs on any [`Terminal`], and its [`Mode`] selects
 //!   practice, review, an exam or a poll.
@@ -68,22 +70,26 @@
 #![cfg_attr(not(feature = "record"), allow(dead_code, unused_imports))]
 
 pub mod bank;
-#[cfg(feature = "record")]
+#[cfg(feature = "study")]
 pub mod choose;
-#[cfg(feature = "record")]
+#[cfg(feature = "study")]
+pub mod exercise;
+#[cfg(feature = "study")]
 pub mod interview;
-#[cfg(feature = "record")]
+#[cfg(feature = "study")]
 pub mod learner;
 #[cfg(feature = "record")]
 pub mod lint;
-#[cfg(feature = "record")]
+#[cfg(feature = "study")]
 pub mod plan;
 #[cfg(feature = "record")]
 pub mod record;
 #[cfg(feature = "record")]
 pub mod simulate;
-#[cfg(feature = "record")]
+#[cfg(feature = "study")]
 pub mod speak;
+#[cfg(feature = "study")]
+pub mod store;
 pub mod typed;
 
 mod answer;
@@ -95,15 +101,19 @@ mod clock;
 mod deprecated;
 mod drawn;
 mod error;
+#[cfg(feature = "study")]
+mod finished;
 mod formula;
 mod grade;
 mod keep;
 mod lesson;
-#[cfg(feature = "record")]
+mod mock;
+#[cfg(feature = "study")]
 mod progress;
+mod recall;
 #[cfg(feature = "record")]
 mod runner;
-#[cfg(feature = "record")]
+#[cfg(feature = "study")]
 mod screen_text;
 mod template;
 mod view;
@@ -112,7 +122,7 @@ mod vote;
 pub use answer::AnswerInput;
 pub use answer_store::{AnswerStore, MemoryAnswerStore};
 pub use attempt::{Attempt, AttemptKind};
-#[cfg(feature = "record")]
+#[cfg(feature = "study")]
 pub use bank::Prompt;
 pub use bank::{Bank, BankError, BankFile, Misconception, Poll, Question};
 #[cfg(feature = "record")]
@@ -121,23 +131,30 @@ pub use clock::Clock;
 pub use deprecated::{Ledger, ListLedger};
 pub use drawn::DrawnQuestion;
 pub use error::QuizError;
+#[cfg(feature = "study")]
+pub use finished::{finished_lessons, mark_lesson_read};
 pub use formula::FormulaError;
 pub use grade::phrase;
 pub use grade::{AnswerVerdict, GradeError, Note, Partial, TOLERANCE, agrees, number_in};
-pub use keep::{Circumstances, RecordedVerdict, answer, had_that, mark};
+pub use keep::{Circumstances, RecordedVerdict, answer, concede, had_that, mark};
 #[cfg(feature = "record")]
 pub use kvorum::live::SystemClock;
 pub use lesson::{LESSON_COUNT, LESSON_TITLES, anchor_heading, lesson_title};
-#[cfg(feature = "record")]
+pub use mock::mock_completed;
+#[cfg(feature = "study")]
 pub use progress::{
     LessonProgress, NextStep, Progress, Raise, Readiness, Trend, WeakMisconception, render_progress,
+    render_report,
 };
+pub use recall::{RecalledAnswer, recall_answer};
 #[cfg(feature = "record")]
-pub use record::{AttemptFilter, Record, RecordError, default_path};
+pub use record::{Record, default_path};
 #[cfg(feature = "record")]
 pub use runner::{
     Ending, LessonResult, Line, Lines, Mode, SessionOptions, Summary, Terminal, run_session,
     run_speaking, speaking_sheet,
 };
+#[cfg(feature = "study")]
+pub use store::{AttemptFilter, MemoryStudyStore, RecordError, StudyStore};
 pub use view::QuestionView;
 pub use vote::{LabLine, PollRound, Predicted, predict, vote, voted};

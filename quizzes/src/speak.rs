@@ -10,7 +10,7 @@ use serde::Serialize;
 use crate::bank::Prompt;
 use crate::keep::Circumstances;
 use crate::learner::ItemState;
-use crate::record::{Attempt, AttemptKind, Record, RecordError};
+use crate::store::{Attempt, AttemptKind, RecordError, StudyStore};
 
 /// The learner's own score for a spoken answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -34,6 +34,16 @@ impl SpokenMark {
             Self::Again => "again",
             Self::Hard => "hard",
             Self::Good => "good",
+        }
+    }
+
+    /// Returns the score for an answer that made `hit` of a prompt's `of` key points. At least half of them is a pass.
+    #[must_use]
+    pub fn for_points(hit: usize, of: usize) -> Self {
+        match hit {
+            _ if hit >= of => Self::Good,
+            _ if 2 * hit >= of => Self::Hard,
+            _ => Self::Again,
         }
     }
 
@@ -64,7 +74,7 @@ pub struct PromptPick<'a> {
 /// Returns [`RecordError`] if the progress database can't be read.
 pub fn choose<'a>(
     prompts: &'a [Prompt],
-    record: &Record,
+    record: &dyn StudyStore,
     lesson: Option<u8>,
     count: usize,
     now_ms: i64,
@@ -137,7 +147,7 @@ fn in_turn(prompts: Vec<&Prompt>, mut begun: BTreeMap<u8, usize>) -> Vec<&Prompt
 /// # Errors
 /// Returns [`RecordError`] if the write fails, in which case the score isn't saved.
 pub fn keep(
-    record: &Record,
+    record: &dyn StudyStore,
     prompt: &Prompt,
     said: SpokenMark,
     circumstances: &Circumstances,

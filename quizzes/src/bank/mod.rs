@@ -12,7 +12,7 @@ mod error;
 mod folder;
 mod misconception;
 mod poll;
-#[cfg(feature = "record")]
+#[cfg(feature = "study")]
 mod prompt;
 mod question;
 pub(crate) mod revision;
@@ -27,7 +27,7 @@ use uuid::Uuid;
 pub use error::BankError;
 pub use misconception::Misconception;
 pub use poll::{Poll, PollSide, Vote};
-#[cfg(feature = "record")]
+#[cfg(feature = "study")]
 pub use prompt::Prompt;
 pub(crate) use question::TextUse;
 pub use question::{

@@ -8,7 +8,7 @@ use uuid::Uuid;
 
 use super::entry::{BankEntry, entries};
 use super::revision::of_text;
-use super::{BankError, BankFile, embedded, folder};
+use super::{BankError, BankFile, embedded};
 
 /// The allowed number of key points. Fewer don't make a full answer, and more don't fit in one minute.
 const POINTS: std::ops::RangeInclusive<usize> = 3..=5;
@@ -43,12 +43,27 @@ impl Prompt {
         read(&embedded::PROMPTS)
     }
 
+    /// Returns the built-in file of prompts, for a page that loads it at run time.
+    #[must_use]
+    pub fn embedded_file() -> BankFile<'static> {
+        embedded::PROMPTS
+    }
+
+    /// Parses a file of prompts.
+    ///
+    /// # Errors
+    /// Returns a [`BankError`] for the first error in the file.
+    pub fn load(file: &BankFile<'_>) -> Result<Vec<Self>, BankError> {
+        read(file)
+    }
+
     /// Loads the prompts from `prompts.toml` in a bank's folder. Returns an empty list if the file doesn't exist.
     ///
     /// # Errors
     /// Returns a [`BankError`] for the first error in the file.
+    #[cfg(feature = "record")]
     pub fn from_folder(path: &Path) -> Result<Vec<Self>, BankError> {
-        folder::read_prompts(path)
+        super::folder::read_prompts(path)
     }
 }
 

@@ -21,7 +21,7 @@ use kvorum::base::rng::Rng;
 use uuid::Uuid;
 
 pub use call_for::ExerciseCall;
-pub use placement::{Depth, is_known, placing};
+pub use placement::{Depth, PlacementStep, is_known, next_placement, placing};
 pub use value::{gain, worth};
 
 use crate::bank::{Bank, Question};
@@ -29,7 +29,7 @@ use crate::error::QuizError;
 use crate::learner::memory::DAY_MS;
 use crate::learner::{ANSWERS_TO_OPEN, Learner};
 use crate::plan::is_upcoming;
-use crate::record::Record;
+use crate::store::StudyStore;
 
 /// The maximum number of consecutive questions from one lesson, as long as other lessons have questions left.
 const IN_A_ROW_MAX: usize = 2;
@@ -114,7 +114,7 @@ impl<'a> Chooser<'a> {
     /// Returns [`QuizError::Record`] if the database can't be read.
     pub fn new(
         bank: &'a Bank,
-        record: &Record,
+        record: &dyn StudyStore,
         purpose: QuestionPool,
         lesson: Option<u8>,
         seed: u64,
@@ -172,6 +172,21 @@ impl<'a> Chooser<'a> {
             called_for: called_for.collect(),
             ..self
         }
+    }
+
+    /// Continues a session whose answers are already in the learner model. `asked` lists its questions in order, each
+    /// with whether the answer was correct, or `None` if it was skipped.
+    #[must_use]
+    pub fn resuming(mut self, asked: &[(&'a Question, Option<bool>)]) -> Self {
+        for &(question, right) in asked {
+            self.chosen.insert(question.id);
+            match right {
+                Some(right) => self.asked.push((question, right)),
+                // A missed question that was then skipped must not come straight back.
+                None => self.asked.retain(|(earlier, _)| earlier.id != question.id),
+            }
+        }
+        self
     }
 
     /// Forces every missed question to be repeated in the same session, after three others. The simulation measures the

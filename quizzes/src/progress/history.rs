@@ -1,9 +1,12 @@
 //! The learner's daily activity and study streak.
 
+use std::collections::BTreeMap;
+
 use serde::Serialize;
 
-use crate::learner::memory::DAY_MS;
-use crate::record::DayCount;
+use crate::finished::is_read_mark;
+use crate::store::{AttemptKind, DayCount, RecordError, StudyStore};
+use crate::typed::day_number;
 
 /// The number of days in the trend.
 const DAYS_SHOWN: i64 = 28;
@@ -18,8 +21,29 @@ pub struct Trend {
 }
 
 impl Trend {
-    pub(super) fn of(days: &[DayCount], now_ms: i64) -> Self {
-        let today = now_ms.div_euclid(DAY_MS);
+    /// Counts the answers by the learner's local date. Checking an exercise or finishing a lesson extends the streak,
+    /// but isn't an answer.
+    pub(super) fn gather(store: &dyn StudyStore, now_ms: i64) -> Result<Self, RecordError> {
+        let mut days = BTreeMap::new();
+        for attempt in store.counted_attempts()? {
+            let day = day_number(attempt.at_ms);
+            let count = days.entry(day).or_insert(DayCount {
+                day,
+                answers: 0,
+                right: 0,
+            });
+            if attempt.kind != AttemptKind::Exercise && !is_read_mark(&attempt) {
+                count.answers += 1;
+                count.right += u32::from(attempt.right);
+            }
+        }
+        Ok(Self::of(
+            &Vec::from_iter(days.into_values()),
+            day_number(now_ms),
+        ))
+    }
+
+    fn of(days: &[DayCount], today: i64) -> Self {
         let on = |day: i64| days.iter().find(|count| count.day == day).copied();
         // Having no answers today doesn't break the streak, because the day isn't over.
         let last = if on(today).is_some() {
@@ -45,8 +69,7 @@ impl Trend {
 #[cfg(test)]
 mod tests {
     use super::Trend;
-    use crate::learner::memory::DAY_MS;
-    use crate::record::DayCount;
+    use crate::store::DayCount;
 
     #[test]
     fn a_streak_waits_for_today_and_breaks_at_a_gap() {
@@ -56,11 +79,11 @@ mod tests {
             right: 1,
         };
         let days = [day(100), day(102), day(103)];
-        let streak = |today: i64| Trend::of(&days, today * DAY_MS).streak_days;
+        let streak = |today: i64| Trend::of(&days, today).streak_days;
         assert_eq!(streak(103), 2);
         assert_eq!(streak(104), 2, "today may still come");
         assert_eq!(streak(105), 0);
-        let trend = Trend::of(&days, 103 * DAY_MS + 5);
+        let trend = Trend::of(&days, 103);
         assert_eq!(trend.days.len(), 28);
         let last: Vec<u32> = trend.days[24..].iter().map(|day| day.answers).collect();
         assert_eq!(last, [2, 0, 2, 2]);

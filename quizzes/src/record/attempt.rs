@@ -1,23 +1,20 @@
-//! Connects attempts to the progress database: SQL conversion, query filters and the `AnswerStore` implementation.
+//! Connects attempts to the progress database: SQL conversion, and the `AnswerStore` and `StudyStore` implementations.
+
+use std::collections::BTreeMap;
 
 use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ValueRef};
 
-use super::Record;
+use super::{
+    Attempt, AttemptFilter, AttemptKind, Calibration, Imported, InterviewPlan, LessonCount,
+    MisconceptionCount, Record, RecordError, Reset, StoredAttempt,
+};
 use crate::answer_store::AnswerStore;
-pub use crate::attempt::{ANSWER_CHARS_MAX, Attempt, AttemptKind, StoredAttempt};
 use crate::error::QuizError;
-
-/// The latest timestamp that an import accepts, in milliseconds since the Unix epoch. This is the end of the year 9999,
-/// after which dates can't be represented.
-pub const AT_MS_MAX: i64 = 253_402_300_799_999;
+use crate::learner::{ItemState, Learner};
+use crate::store::{ParsedExport, StudyStore};
 
 impl AttemptKind {
     const ALL: [Self; 4] = [Self::Quiz, Self::Exercise, Self::Poll, Self::Mock];
-
-    /// Returns whether the memory model tracks items of this kind, which is true for everything except polls.
-    pub(super) fn has_memory(self) -> bool {
-        !matches!(self, Self::Poll)
-    }
 }
 
 impl FromSql for AttemptKind {
@@ -30,19 +27,6 @@ impl FromSql for AttemptKind {
     }
 }
 
-/// Selects the attempts to read. The default filter matches all of them.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct AttemptFilter {
-    /// Matches only attempts of this kind.
-    pub kind: Option<AttemptKind>,
-    /// Matches only attempts in this lesson.
-    pub lesson: Option<u8>,
-    /// Matches only attempts for this item id.
-    pub item: Option<String>,
-    /// Matches only item ids with this prefix, such as `interview/`.
-    pub item_prefix: Option<String>,
-}
-
 impl AnswerStore for Record {
     fn keep(&self, attempt: &Attempt) -> Result<i64, QuizError> {
         Ok(self.append(attempt)?)
@@ -53,11 +37,65 @@ impl AnswerStore for Record {
     }
 
     fn latest(&self, kind: AttemptKind, item: &str) -> Result<Option<StoredAttempt>, QuizError> {
+        Ok(self.history(kind, item)?.pop())
+    }
+
+    fn history(&self, kind: AttemptKind, item: &str) -> Result<Vec<StoredAttempt>, QuizError> {
         let filter = AttemptFilter {
             kind: Some(kind),
             item: Some(item.to_owned()),
             ..AttemptFilter::default()
         };
-        Ok(self.attempts(&filter)?.pop())
+        Ok(self.attempts(&filter)?)
+    }
+}
+
+impl StudyStore for Record {
+    fn append(&self, attempt: &Attempt) -> Result<i64, RecordError> {
+        Record::append(self, attempt)
+    }
+
+    fn attempts(&self, filter: &AttemptFilter) -> Result<Vec<StoredAttempt>, RecordError> {
+        Record::attempts(self, filter)
+    }
+
+    fn plans(&self) -> Result<Vec<InterviewPlan>, RecordError> {
+        Record::plans(self)
+    }
+
+    fn keep_plan(&self, plan: &InterviewPlan) -> Result<(), RecordError> {
+        Record::keep_plan(self, plan)
+    }
+
+    fn resets(&self) -> Result<Vec<Reset>, RecordError> {
+        Record::resets(self)
+    }
+
+    fn learner(&self) -> Result<Learner, RecordError> {
+        Record::learner(self)
+    }
+
+    fn items(&self, kind: AttemptKind) -> Result<BTreeMap<String, ItemState>, RecordError> {
+        Record::items(self, kind)
+    }
+
+    fn lesson_counts(&self, kind: AttemptKind) -> Result<Vec<LessonCount>, RecordError> {
+        Record::lesson_counts(self, kind)
+    }
+
+    fn exercise_ms(&self, lesson: u8) -> Result<u64, RecordError> {
+        Record::exercise_ms(self, lesson)
+    }
+
+    fn weak_misconceptions(&self) -> Result<Vec<MisconceptionCount>, RecordError> {
+        Record::weak_misconceptions(self)
+    }
+
+    fn calibration(&self) -> Result<Vec<Calibration>, RecordError> {
+        Record::calibration(self)
+    }
+
+    fn merge(&self, export: &ParsedExport) -> Result<Imported, RecordError> {
+        self.merge_all(&export.lines)
     }
 }

@@ -10,8 +10,8 @@ use rusqlite::Connection;
 use super::home::{Home, LockPurpose, resolved};
 use super::inspect::{self, COMPANIONS, beside};
 use super::query::{ATTEMPT_COLUMNS, kept};
-use super::transfer::RecordLine;
 use super::{Record, RecordError, read_only};
+use crate::store::transfer::RecordLine;
 
 /// Salvage stops after this many consecutive unreadable row ids. One damaged interior page can make thousands of rows
 /// unreachable.

@@ -9,11 +9,12 @@ use super::marks::IN_FORCE;
 use super::query::{ATTEMPT_COLUMNS, kept};
 use super::{Attempt, AttemptKind, Record, RecordError};
 use crate::learner::ItemState;
-use crate::learner::ability::{self, Challenge, Proof, Rating};
+use crate::learner::ability::Rating;
 use crate::learner::memory::{DAY_MS, Memory};
+use crate::store::rules::{self, ModelSlice};
 
-/// The version of the derivation logic. Increment it whenever `fold` changes, so that existing databases are rebuilt.
-const RULES: i64 = 6;
+/// The version of the derivation logic. Increment it whenever `fold` or [`rules`] changes, so that existing databases are rebuilt.
+const RULES: i64 = 7;
 
 /// An SQL condition that matches an attempt superseded by a regrade, which is a later row with the same kind, item,
 /// timestamp and seed.
@@ -21,12 +22,6 @@ pub(super) const IS_REPLACED: &str = "EXISTS (
     SELECT 1 FROM attempt AS later
     WHERE later.item = attempt.item AND later.id > attempt.id AND later.at_ms = attempt.at_ms
       AND later.seed = attempt.seed AND later.kind = attempt.kind)";
-
-/// The difficulty assumed for answers saved by older releases, which didn't store it.
-const CHALLENGE_UNKNOWN: Challenge = Challenge {
-    difficulty: 3,
-    guess: 0.25,
-};
 
 /// The `lesson` value of the row in `derived_rating` that holds the rating for the whole course.
 pub(super) const COURSE: u8 = 0;
@@ -75,26 +70,23 @@ pub(super) fn rebuild(connection: &Connection) -> rusqlite::Result<u64> {
          DELETE FROM derived_day;
          INSERT OR REPLACE INTO derived_state (one, rules, last_attempt) VALUES (1, 0, 0);",
     )?;
-    let merged: i64 = connection.query_row(
-        "SELECT coalesce(max(up_to), 0) FROM merge_mark",
+    let merged: usize = connection.query_row(
+        "SELECT count(*) FROM attempt WHERE id <= (SELECT max(up_to) FROM merge_mark)",
         [],
         |row| row.get(0),
     )?;
-    // Replay the answers merged by an import in timestamp order, and all later answers in insertion order.
-    let mut select = connection.prepare(&format!(
-        "SELECT {ATTEMPT_COLUMNS} FROM attempt WHERE NOT {IS_REPLACED}
-         ORDER BY CASE WHEN id <= ?1 THEN at_ms ELSE 9223372036854775807 END, id"
-    ))?;
-    let mut answers = 0;
-    let mut rows = select.query([merged])?;
-    while let Some(row) = rows.next()? {
-        let kept = kept(row)?;
-        fold(connection, &kept.attempt)?;
-        answers += 1;
+    let attempts: Vec<Attempt> = connection
+        .prepare(&format!(
+            "SELECT {ATTEMPT_COLUMNS} FROM attempt ORDER BY id"
+        ))?
+        .query_map([], |row| Ok(kept(row)?.attempt))?
+        .collect::<rusqlite::Result<_>>()?;
+    let standing = rules::standing(attempts.iter(), merged);
+    for &at in &standing {
+        fold(connection, &attempts[at])?;
     }
-    drop(rows);
     settled(connection)?;
-    Ok(answers)
+    Ok(standing.len() as u64)
 }
 
 /// Records that the derived tables are up to date with the latest answer.
@@ -133,20 +125,17 @@ pub(super) fn forecast(
     connection: &Connection,
     attempt: &Attempt,
 ) -> rusqlite::Result<Option<f64>> {
-    let Some(challenge) = attempt
-        .challenge
-        .filter(|_| attempt.kind == AttemptKind::Quiz)
-    else {
-        return Ok(None);
-    };
-    let known = match item(connection, attempt.kind, &attempt.item)? {
-        Some(state) => state.memory.recall(attempt.at_ms),
-        None => {
-            let (course, lesson) = ratings(connection, attempt.lesson)?;
-            challenge.known(course.logits + lesson.logits)
-        }
-    };
-    Ok(Some(challenge.right(known).clamp(0.0, 1.0)))
+    Ok(model(connection, attempt)?.forecast(attempt))
+}
+
+fn model(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<ModelSlice> {
+    let (course, lesson) = ratings(connection, attempt.lesson)?;
+    let item = item(connection, attempt.kind, &attempt.item)?;
+    Ok(ModelSlice {
+        item,
+        course,
+        lesson,
+    })
 }
 
 /// Applies one answer to the derived tables.
@@ -156,37 +145,17 @@ pub(super) fn fold(connection: &Connection, attempt: &Attempt) -> rusqlite::Resu
     }
     count_day(connection, attempt)?;
     open_misconceptions(connection, attempt)?;
-    if !attempt.kind.has_memory() {
+    let before = model(connection, attempt)?;
+    let after = before.after(attempt);
+    let Some(state) = &after.item else {
         return Ok(());
-    }
-    let before = item(connection, attempt.kind, &attempt.item)?;
-    let after = ItemState::after(before, attempt.right, attempt.hints, attempt.at_ms);
-    keep_item(connection, attempt, &after)?;
-    let (course, lesson) = ratings(connection, attempt.lesson)?;
-    let challenge = attempt.challenge.unwrap_or(CHALLENGE_UNKNOWN);
-    // A spoken answer affects the ability ratings only if it has a difficulty, as mock interview scores do.
-    let is_measured = match attempt.kind {
-        AttemptKind::Quiz => true,
-        AttemptKind::Mock => attempt.challenge.is_some(),
-        AttemptKind::Exercise | AttemptKind::Poll => false,
     };
-    if is_measured && before.is_none() {
-        let (course, lesson) = ability::after(course, lesson, challenge, attempt.right);
-        keep_rating(connection, COURSE, course)?;
-        keep_rating(connection, attempt.lesson, lesson)?;
+    keep_item(connection, attempt, state)?;
+    if after.course != before.course {
+        keep_rating(connection, COURSE, after.course)?;
     }
-    let is_first_pass = attempt.right && !before.is_some_and(|before| before.was_right());
-    if attempt.kind == AttemptKind::Exercise && is_first_pass {
-        let proof = Proof {
-            challenge,
-            hints: attempt.hints,
-            tests_out: attempt.exam,
-        };
-        keep_rating(
-            connection,
-            attempt.lesson,
-            ability::after_exercise(course, lesson, proof),
-        )?;
+    if after.lesson != before.lesson {
+        keep_rating(connection, attempt.lesson, after.lesson)?;
     }
     match attempt.forecast {
         Some(forecast) => count_forecast(connection, forecast, attempt.right),
@@ -284,7 +253,7 @@ fn keep_rating(connection: &Connection, lesson: u8, rating: Rating) -> rusqlite:
 }
 
 fn count_forecast(connection: &Connection, forecast: f64, right: bool) -> rusqlite::Result<()> {
-    let tenth = (forecast * 10.0).floor().clamp(0.0, 9.0) as i64;
+    let tenth = rules::tenth(forecast);
     connection
         .prepare_cached(
             "INSERT INTO derived_forecast VALUES (?1, 1, ?2, ?3)

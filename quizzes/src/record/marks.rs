@@ -1,35 +1,9 @@
 //! Stores the learner's interview plans and lesson resets. Both tables are append-only.
 
 use rusqlite::{Connection, params};
-use serde::{Deserialize, Serialize};
 
-use super::{Record, RecordError, derive};
+use super::{InterviewPlan, Record, RecordError, Reset, derive};
 use crate::learner::memory::CLOCK_SKEW_MS_MAX;
-
-/// The maximum daily study time, in minutes.
-pub const PLAN_MINUTES_MAX: u32 = 24 * 60;
-
-/// The learner's interview date and daily study time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct InterviewPlan {
-    /// The time at which the plan was saved, in milliseconds since the Unix epoch.
-    pub at_ms: i64,
-    /// The time of the interview, in milliseconds since the Unix epoch.
-    pub interview_ms: i64,
-    /// The daily study time in minutes, from 1 to [`PLAN_MINUTES_MAX`].
-    pub minutes: u32,
-}
-
-/// A reset of one lesson's progress. Earlier answers stay in the database but no longer count.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Reset {
-    /// The time of the reset, in milliseconds since the Unix epoch.
-    pub at_ms: i64,
-    /// The number of the lesson that was reset.
-    pub lesson: u8,
-}
 
 /// Methods for interview plans and lesson resets. Reads return a [`RecordError`] if the database can't be read.
 impl Record {

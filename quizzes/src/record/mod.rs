@@ -11,7 +11,6 @@
 mod attempt;
 mod damaged;
 mod derive;
-mod error;
 mod home;
 mod inspect;
 mod marks;
@@ -28,14 +27,12 @@ use std::time::Duration;
 use rusqlite::{Connection, ErrorCode, Transaction, TransactionBehavior, params};
 use tempfile::TempDir;
 
-pub use attempt::{
-    ANSWER_CHARS_MAX, AT_MS_MAX, Attempt, AttemptFilter, AttemptKind, StoredAttempt,
+pub use crate::attempt::{ANSWER_CHARS_MAX, Attempt, AttemptKind, StoredAttempt};
+pub use crate::store::{
+    AT_MS_MAX, AttemptFilter, Calibration, DayCount, IMPORT_LINES_MAX, Imported, InterviewPlan,
+    LessonCount, MisconceptionCount, PLAN_MINUTES_MAX, RecordError, Reset,
 };
-pub use error::RecordError;
 pub use home::default_path;
-pub use marks::{InterviewPlan, PLAN_MINUTES_MAX, Reset};
-pub use query::{Calibration, DayCount, LessonCount, MisconceptionCount};
-pub use transfer::{IMPORT_LINES_MAX, Imported};
 
 use home::{Home, LockPurpose};
 

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use rusqlite::types::Type;
 use rusqlite::{Row, named_params};
-use serde::Serialize;
 
 use super::derive::{COURSE, IS_REPLACED, item_state};
-use super::{Attempt, AttemptFilter, AttemptKind, Record, RecordError, StoredAttempt};
+use super::{
+    Attempt, AttemptFilter, AttemptKind, Calibration, DayCount, LessonCount, MisconceptionCount,
+    Record, RecordError, StoredAttempt,
+};
 use crate::learner::ability::{Challenge, Rating};
 use crate::learner::{ItemState, Learner};
 
@@ -15,57 +17,6 @@ use crate::learner::{ItemState, Learner};
 pub(super) const ATTEMPT_COLUMNS: &str =
     "id, at_ms, kind, item, revision, lesson, seed, answer, is_right,
     elapsed_ms, hints, confidence, misconceptions, difficulty, guess, forecast, exam";
-
-/// The answer counts for one lesson.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct LessonCount {
-    /// The lesson number.
-    pub lesson: u8,
-    /// The total number of answers.
-    pub asked: u32,
-    /// The number of correct answers.
-    pub right: u32,
-    /// The number of distinct items answered.
-    pub distinct: u32,
-    /// The number of items answered correctly at least once.
-    pub ever_known: u32,
-    /// The time of the latest answer, in milliseconds since the Unix epoch.
-    pub last_ms: i64,
-}
-
-/// The answer counts for one day.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct DayCount {
-    /// The date, as the number of UTC days since the Unix epoch.
-    pub day: i64,
-    /// The total number of answers.
-    pub answers: u32,
-    /// The number of correct answers.
-    pub right: u32,
-}
-
-/// One calibration bucket, which compares predicted and actual results. Each bucket covers 20 percentage points of
-/// predicted probability.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub struct Calibration {
-    /// The mean predicted probability of a correct answer, from 0 to 1.
-    pub foretold: f64,
-    /// The fraction of the answers that were actually correct.
-    pub right: f64,
-    /// The number of answers in this bucket.
-    pub answers: u32,
-}
-
-/// How often the learner's answers have revealed one misconception.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct MisconceptionCount {
-    /// The misconception's id.
-    pub misconception: String,
-    /// The total number of answers that revealed the misconception.
-    pub shown: u32,
-    /// The number of items whose latest answer still reveals the misconception.
-    pub open: u32,
-}
 
 /// Read-only queries. Each returns a [`RecordError`] if the database can't be read.
 impl Record {

@@ -1,8 +1,7 @@
 //! Parses dates such as `2027-1-9`, `31.12.2026`, `Jan 5`, `5 January 2027`, `tomorrow`, `Friday` and `in 3 weeks`.
 
 use jiff::civil::{Date, Weekday};
-use jiff::tz::TimeZone;
-use jiff::{Span, Timestamp, ToSpan as _};
+use jiff::{Span, ToSpan as _};
 
 use super::number::small_number;
 
@@ -11,13 +10,6 @@ const MONTHS: &str =
 const WEEKDAYS: &str = "monday tuesday wednesday thursday friday saturday sunday";
 /// The minimum length of an abbreviated month or weekday name.
 const LETTERS_MIN: usize = 3;
-
-/// Returns the date in the system's time zone at `at_ms`, which is in milliseconds since the Unix epoch.
-#[must_use]
-pub fn today(at_ms: i64) -> Date {
-    let moment = Timestamp::from_millisecond(at_ms).unwrap_or(Timestamp::UNIX_EPOCH);
-    moment.to_zoned(TimeZone::system()).date()
-}
 
 /// Parses a date. A date without a year means its next occurrence, which may be `today`.
 ///

@@ -4,14 +4,22 @@
 //! Ambiguous input is rejected with an error that gives both meanings. Scenario scripts use the engine's stricter
 //! parsers instead.
 
-#[cfg(feature = "record")]
+#[cfg(feature = "study")]
 mod day;
 mod number;
+mod qualifier;
 mod quantity;
+#[cfg(feature = "study")]
+mod zone;
 
-#[cfg(feature = "record")]
-pub use day::{day, today};
+#[cfg(feature = "study")]
+pub use day::day;
 pub use quantity::{Size, count, in_unit, is_bit_rate, rate, seconds, share, size};
+#[cfg(feature = "study")]
+pub use zone::{at_utc_offset, today};
 
 pub(crate) use number::{numeral, small_number};
+pub(crate) use qualifier::is_qualifier;
 pub(crate) use quantity::{has_unit, same_unit};
+#[cfg(feature = "study")]
+pub(crate) use zone::day_number;

@@ -10,6 +10,7 @@ mod migrates;
 #[cfg(unix)]
 mod processes;
 mod refuses;
+mod stores_agree;
 
 use kvorum_quiz::{Attempt, AttemptFilter, AttemptKind, Record};
 use tempfile::TempDir;

@@ -28,6 +28,7 @@ pub enum RecordError {
     },
     /// The file cannot be opened or written.
     #[error("cannot write your progress database {}: {source}; check the permissions of the file and its folder, or choose another file with --db FILE or KVORUM_DB=FILE", .path.display())]
+    #[cfg(feature = "record")]
     NotWritable {
         /// The path of the progress database.
         path: PathBuf,
@@ -86,12 +87,16 @@ pub enum RecordError {
     },
     /// The answer violates a database constraint, for example because its lesson is 0.
     #[error("the progress database {} rejected this answer: {source}", .path.display())]
+    #[cfg(feature = "record")]
     Refused {
         /// The path of the progress database.
         path: PathBuf,
         /// The SQLite error that names the constraint.
         source: rusqlite::Error,
     },
+    /// A field of an answer or a plan is out of range, so it wasn't saved.
+    #[error("{0}")]
+    OutOfRange(String),
     /// The export can't be written.
     #[error("cannot write the export: {0}")]
     NotExported(#[source] io::Error),
@@ -115,6 +120,7 @@ pub enum RecordError {
     },
     /// Anything else that SQLite reports.
     #[error("your progress database {}: {source}", .path.display())]
+    #[cfg(feature = "record")]
     Sqlite {
         /// The path of the progress database.
         path: PathBuf,
@@ -123,9 +129,10 @@ pub enum RecordError {
     },
 }
 
+#[cfg(feature = "record")]
 impl RecordError {
     /// Replaces the path in the error with `file`, so that an error from a temporary copy names the original.
-    pub(super) fn about(self, file: &Path) -> Self {
+    pub(crate) fn about(self, file: &Path) -> Self {
         let file = file.to_path_buf();
         match self {
             Self::Damaged { what, .. } => Self::Damaged { path: file, what },
@@ -141,7 +148,7 @@ impl RecordError {
     }
 
     /// Classifies an SQLite error by what the learner can do to fix it.
-    pub(super) fn from_sqlite(path: &Path, source: rusqlite::Error) -> Self {
+    pub(crate) fn from_sqlite(path: &Path, source: rusqlite::Error) -> Self {
         use rusqlite::ErrorCode;
         let path = path.to_path_buf();
         match source.sqlite_error_code() {

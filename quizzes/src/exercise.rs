@@ -1,0 +1,92 @@
+//! Connects the coding exercises to the study plan and the scheduler. The caller supplies the list of exercises,
+//! because this crate doesn't contain them.
+
+use serde::{Deserialize, Serialize};
+
+use crate::choose::ExerciseCall;
+use crate::plan::Offer;
+use crate::store::{AttemptFilter, AttemptKind, RecordError, StudyStore};
+
+/// What the study plan and the scheduler need to know about an exercise.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExerciseOutline {
+    /// The exercise's item id in the progress database.
+    pub id: String,
+    /// The exercise's number, such as `3.1`.
+    pub number: String,
+    /// The exercise's title.
+    pub title: String,
+    /// The lesson number, starting at 1.
+    pub lesson: u8,
+    /// The difficulty, from 1 to 5.
+    pub difficulty: u8,
+    /// The typical time to solve the exercise, in minutes.
+    pub minutes: u32,
+    /// The concepts that the exercise practices.
+    pub concepts: Vec<String>,
+    /// The ids of the exercises to pass first.
+    pub builds_on: Vec<String>,
+}
+
+impl ExerciseOutline {
+    /// Returns the command that starts or continues the exercise.
+    #[must_use]
+    pub fn command(&self) -> String {
+        format!("kvorum exercise watch {}", self.number)
+    }
+}
+
+/// Returns the unfinished exercises whose prerequisites are met, for the study plan. Started exercises come first, and
+/// the rest are sorted by difficulty.
+pub fn offers(
+    exercises: &[ExerciseOutline],
+    is_passed: impl Fn(&str) -> bool,
+    is_begun: impl Fn(&str) -> bool,
+) -> Vec<Offer> {
+    let is_open = |exercise: &&ExerciseOutline| {
+        !is_passed(&exercise.id) && exercise.builds_on.iter().all(|id| is_passed(id))
+    };
+    let mut open: Vec<&ExerciseOutline> = exercises.iter().filter(is_open).collect();
+    open.sort_by_key(|exercise| (!is_begun(&exercise.id), exercise.difficulty));
+    let offers = open.into_iter().map(|exercise| Offer {
+        item: exercise.id.clone(),
+        lesson: exercise.lesson,
+        name: format!("{}, {}", exercise.number, exercise.title),
+        minutes: exercise.minutes,
+        is_begun: is_begun(&exercise.id),
+        command: exercise.command(),
+    });
+    offers.collect()
+}
+
+/// Returns the topics that the quiz should ask about more often. They come from the exercises whose latest check failed
+/// or used hints.
+///
+/// # Errors
+/// Returns [`RecordError`] if the store can't be read.
+pub fn calls(
+    store: &dyn StudyStore,
+    exercises: &[ExerciseOutline],
+) -> Result<Vec<ExerciseCall>, RecordError> {
+    let checks = store.attempts(&AttemptFilter {
+        kind: Some(AttemptKind::Exercise),
+        ..AttemptFilter::default()
+    })?;
+    let needs_more = |exercise: &&ExerciseOutline| {
+        let mut latest_first = checks.iter().rev().map(|check| &check.attempt);
+        let latest = latest_first.find(|check| check.item == exercise.id);
+        latest.is_some_and(|check| !check.right || check.hints > 0)
+    };
+    let calls = exercises
+        .iter()
+        .filter(needs_more)
+        .map(|exercise| ExerciseCall {
+            lesson: exercise.lesson,
+            concepts: exercise.concepts.clone(),
+            why: format!(
+                "related to exercise {}, which you found hard",
+                exercise.number
+            ),
+        });
+    Ok(calls.collect())
+}

@@ -1,0 +1,303 @@
+//! The export format, which is JSON Lines, and the parts of an import that don't depend on the store.
+//!
+//! Each line is an object with a single field, which is `attempt`, `plan` or `reset`. An import is merged with the
+//! existing data, and duplicate answers are skipped.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
+
+use kvorum::base::text::plain;
+use serde::{Deserialize, Serialize};
+
+use super::{
+    ANSWER_CHARS_MAX, AT_MS_MAX, Attempt, AttemptFilter, InterviewPlan, PLAN_MINUTES_MAX,
+    RecordError, Reset, StudyStore,
+};
+
+/// The highest lesson number and the longest item id, in characters, that the database's schema accepts.
+const LESSON_MAX: u8 = 99;
+const ITEM_CHARS_MAX: usize = 128;
+
+/// The maximum length of an imported line, in bytes.
+pub(crate) const LINE_BYTES_MAX: usize = 64 * 1024;
+
+/// The maximum number of lines in one import. There is a limit because all lines are parsed into memory before any is
+/// saved.
+pub const IMPORT_LINES_MAX: usize = 1_000_000;
+
+/// One line of an export.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub(crate) enum RecordLine {
+    Attempt(Attempt),
+    Plan(InterviewPlan),
+    Reset(Reset),
+}
+
+impl RecordLine {
+    /// Parses the line with this 1-based `number`. The error message starts with the line's number.
+    pub(crate) fn parse(number: u64, line: &str) -> Result<Self, String> {
+        let read: Self = serde_json::from_str(line).map_err(|error| match error.is_eof() {
+            true => format!(
+                "line {number} ends too early, so the file may be truncated; export it again, or delete this line"
+            ),
+            false => {
+                let text = error.to_string();
+                let what = text.rsplit_once(" at line ").map_or(&*text, |(what, _)| what);
+                format!("line {number}, column {}: {what}", error.column())
+            }
+        })?;
+        match read.latest_ms() > AT_MS_MAX {
+            true => Err(format!(
+                "line {number}: the timestamp is after the year 9999"
+            )),
+            false => Ok(read),
+        }
+    }
+
+    fn in_range(&self) -> Result<(), String> {
+        match self {
+            Self::Attempt(attempt) => attempt_in_range(attempt),
+            Self::Plan(plan) => plan_in_range(plan),
+            Self::Reset(reset) => {
+                within("at_ms", reset.at_ms, 0, AT_MS_MAX)?;
+                within("lesson", reset.lesson, 1, LESSON_MAX)
+            }
+        }
+    }
+
+    /// Returns the latest timestamp in this line, in milliseconds since the Unix epoch.
+    fn latest_ms(&self) -> i64 {
+        match self {
+            Self::Attempt(attempt) => attempt.at_ms,
+            Self::Plan(plan) => plan.at_ms.max(plan.interview_ms),
+            Self::Reset(reset) => reset.at_ms,
+        }
+    }
+}
+
+/// A summary of the changes made by an import.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Imported {
+    /// The number of answers added.
+    pub answers: u64,
+    /// The number of answers skipped because they were already in the database.
+    pub known: u64,
+    /// The number of plans and resets added.
+    pub marks: u64,
+    /// The lessons whose reset was undone by the import, so that their earlier answers count again.
+    pub restored: Vec<u8>,
+}
+
+impl Imported {
+    /// Counts a line that was added, or skipped because it wasn't new.
+    pub(crate) fn count(&mut self, line: &RecordLine, is_new: bool) {
+        match (line, is_new) {
+            (RecordLine::Attempt(_), true) => self.answers += 1,
+            (RecordLine::Attempt(_), false) => self.known += 1,
+            (_, is_new) => self.marks += u64::from(is_new),
+        }
+    }
+}
+
+/// The key for detecting duplicate attempts: timestamp, kind, item, seed, correctness and answer text. Nobody answers
+/// an item twice in one millisecond, so equal keys mean the same answer with the same grade.
+type Sameness = (i64, &'static str, String, u64, bool, String);
+
+fn sameness(attempt: &Attempt) -> Sameness {
+    (
+        attempt.at_ms,
+        attempt.kind.name(),
+        attempt.item.clone(),
+        attempt.seed,
+        attempt.right,
+        attempt.answer.chars().take(ANSWER_CHARS_MAX).collect(),
+    )
+}
+
+/// The lines that a store already has.
+pub(crate) struct SavedLines {
+    attempts: BTreeSet<Sameness>,
+    plans: BTreeSet<InterviewPlan>,
+    resets: BTreeSet<Reset>,
+}
+
+impl SavedLines {
+    pub(crate) fn of(store: &dyn StudyStore) -> Result<Self, RecordError> {
+        let attempts = store.attempts(&AttemptFilter::default())?;
+        Ok(Self {
+            attempts: attempts
+                .iter()
+                .map(|kept| sameness(&kept.attempt))
+                .collect(),
+            plans: BTreeSet::from_iter(store.plans()?),
+            resets: BTreeSet::from_iter(store.resets()?),
+        })
+    }
+
+    /// Adds `line`, and returns whether it is new.
+    pub(crate) fn insert(&mut self, line: &RecordLine) -> bool {
+        match line {
+            RecordLine::Attempt(attempt) => self.attempts.insert(sameness(attempt)),
+            RecordLine::Plan(plan) => self.plans.insert(*plan),
+            RecordLine::Reset(reset) => self.resets.insert(*reset),
+        }
+    }
+}
+
+/// Returns the lines of an export, without line endings: all attempts, plans and resets, each group oldest first.
+///
+/// # Errors
+/// Returns [`RecordError`] if the store can't be read.
+pub fn export_lines(
+    store: &dyn StudyStore,
+) -> Result<impl Iterator<Item = String> + use<>, RecordError> {
+    let attempts = store.attempts(&AttemptFilter::default())?.into_iter();
+    let attempts = attempts.map(|kept| RecordLine::Attempt(kept.attempt));
+    let plans = store.plans()?.into_iter().map(RecordLine::Plan);
+    let resets = store.resets()?.into_iter().map(RecordLine::Reset);
+    let lines = attempts.chain(plans).chain(resets);
+    Ok(lines.map(|line| serde_json::to_string(&line).expect("a line has only string keys")))
+}
+
+/// A line of an export that can't be imported.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct BadExportLine {
+    /// The line's number, starting at 1.
+    pub line: u64,
+    /// A description of the problem, which starts with the line's number.
+    pub error: String,
+}
+
+/// The text of an export, split into valid and invalid lines. [`StudyStore::merge`] imports the valid ones.
+#[derive(Clone, Debug, Default)]
+pub struct ParsedExport {
+    pub(crate) lines: Vec<(u64, RecordLine)>,
+    bad: Vec<BadExportLine>,
+}
+
+impl ParsedExport {
+    /// Parses `text`, ignoring blank lines. Parsing stops with a bad line after [`IMPORT_LINES_MAX`] lines.
+    #[must_use]
+    pub fn parse(text: &str) -> Self {
+        let mut export = Self::default();
+        let text = plain(text);
+        for (number, line) in (1..)
+            .zip(text.lines())
+            .filter(|(_, line)| !line.trim().is_empty())
+        {
+            if export.lines.len() + export.bad.len() == IMPORT_LINES_MAX {
+                let error =
+                    format!("line {number}: more than {IMPORT_LINES_MAX} lines: split the file");
+                export.bad.push(BadExportLine {
+                    line: number,
+                    error,
+                });
+                break;
+            }
+            let read = match line.len() > LINE_BYTES_MAX {
+                true => Err(format!(
+                    "line {number} is longer than {LINE_BYTES_MAX} bytes"
+                )),
+                false => RecordLine::parse(number, line),
+            };
+            let read = read.and_then(|read| match read.in_range() {
+                Ok(()) => Ok(read),
+                Err(what) => Err(format!("line {number}: {what}")),
+            });
+            match read {
+                Ok(read) => export.lines.push((number, read)),
+                Err(error) => export.bad.push(BadExportLine {
+                    line: number,
+                    error,
+                }),
+            }
+        }
+        export
+    }
+
+    /// Returns the lines that can't be imported.
+    #[must_use]
+    pub fn bad_lines(&self) -> &[BadExportLine] {
+        &self.bad
+    }
+}
+
+/// Checks the ranges that the database enforces with constraints, so that anything in one store fits in the other.
+pub(super) fn attempt_in_range(attempt: &Attempt) -> Result<(), String> {
+    within("at_ms", attempt.at_ms, 0, AT_MS_MAX)?;
+    within(
+        "the length of item",
+        attempt.item.chars().take_while(|c| *c != '\0').count(),
+        1,
+        ITEM_CHARS_MAX,
+    )?;
+    within("lesson", attempt.lesson, 1, LESSON_MAX)?;
+    within("seed", attempt.seed, 0, i64::MAX.unsigned_abs())?;
+    within(
+        "elapsed_ms",
+        attempt.elapsed_ms,
+        0,
+        AT_MS_MAX.unsigned_abs(),
+    )?;
+    within("confidence", attempt.confidence.unwrap_or(0), 0, 100)?;
+    within("forecast", attempt.forecast.unwrap_or(0.0), 0.0, 1.0)?;
+    attempt.challenge.map_or(Ok(()), |challenge| {
+        within("difficulty", challenge.difficulty, 1, 5)?;
+        within("guess", challenge.guess, 0.0, 1.0)
+    })
+}
+
+pub(super) fn plan_in_range(plan: &InterviewPlan) -> Result<(), String> {
+    within("at_ms", plan.at_ms, 0, AT_MS_MAX)?;
+    within("interview_ms", plan.interview_ms, 0, AT_MS_MAX)?;
+    within("minutes", plan.minutes, 1, PLAN_MINUTES_MAX)
+}
+
+fn within<T: PartialOrd + Display>(name: &str, value: T, least: T, most: T) -> Result<(), String> {
+    match least <= value && value <= most {
+        true => Ok(()),
+        false => Err(format!(
+            "{name} is {value}, but must be from {least} to {most}"
+        )),
+    }
+}
+
+/// Returns, for each lesson, the timestamp of the earliest imported answer that isn't hidden by a reset in the same
+/// import.
+pub(crate) fn counting_from(lines: &[(u64, RecordLine)]) -> BTreeMap<u8, i64> {
+    let mut resets = BTreeMap::new();
+    for (_, line) in lines {
+        if let RecordLine::Reset(Reset { lesson, at_ms }) = line {
+            let latest = resets.entry(*lesson).or_insert(*at_ms);
+            *latest = (*latest).max(*at_ms);
+        }
+    }
+    let mut first = BTreeMap::new();
+    for (_, line) in lines {
+        if let RecordLine::Attempt(Attempt { lesson, at_ms, .. }) = line
+            && resets.get(lesson).is_none_or(|reset| at_ms > reset)
+        {
+            let earliest = first.entry(*lesson).or_insert(*at_ms);
+            *earliest = (*earliest).min(*at_ms);
+        }
+    }
+    first
+}
+
+#[cfg(test)]
+mod tests {
+    use super::RecordLine;
+    use crate::AttemptKind;
+
+    #[test]
+    fn an_attempt_of_an_older_release_reads_without_its_later_fields() {
+        let line = r#"{"attempt":{"at_ms":1,"kind":"quiz","item":"a","revision":"r","lesson":2,"seed":3,
+            "answer":"x","right":true,"elapsed_ms":4,"hints":0,"misconceptions":[],"confidence":null}}"#;
+        let RecordLine::Attempt(attempt) = serde_json::from_str(line).unwrap() else {
+            panic!("{line}")
+        };
+        assert_eq!((attempt.kind, attempt.exam), (AttemptKind::Quiz, false));
+        assert_eq!((attempt.challenge, attempt.forecast), (None, None));
+    }
+}
