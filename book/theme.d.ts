@@ -1,47 +1,6 @@
 // What the scripts in theme/ share, for `tsc`, which checks them.
 
 type Children = (Node | string)[];
-type Language = "python" | "java";
-
-/** What the server told of a learner's file. */
-interface Opened {
-  exercise: string;
-  language: Language;
-  file: string;
-  title: string;
-  task: string;
-  text: string;
-  version: unknown;
-}
-
-interface Editor {
-  text(): string;
-  replace(other: string): void;
-  mark(line: number): void;
-  scrollTo(line: number): void;
-  focus(): void;
-  close(): void;
-}
-
-interface Draft {
-  box: HTMLElement;
-  note: HTMLElement;
-  question: HTMLElement;
-  editor: Editor;
-  settle(): Promise<boolean>;
-  close(): Promise<void>;
-}
-
-/** What differs between the sheets that open in a page. */
-interface Parts {
-  title: string;
-  lead: HTMLElement;
-  verb: string;
-  path: string;
-  show(told: any, editor: Editor): Children;
-  buttons: HTMLElement[];
-  below: HTMLElement[];
-}
 
 /** What `book/wasm/src/run.rs` and `scene.rs` answer. Times are nanoseconds. */
 interface Ran {
@@ -248,6 +207,115 @@ interface PlayerParts {
   };
 }
 
+/** A graded answer. `line` is the answer as the form sent it. Only the study module adds `href` and `heading`. */
+interface Verdict {
+  attempt: number;
+  line: string;
+  right: boolean;
+  by_magnitude: boolean;
+  is_proposed: boolean;
+  is_regraded?: boolean;
+  partial: { hit: number; of: number } | null;
+  answer: string;
+  key: string;
+  way: string | null;
+  notes: { about: string; right: boolean; text: string }[];
+  misconceptions: { name: string; truth: string }[];
+  explanation: string;
+  interview: string;
+  source: string;
+  href: string;
+  heading: string | null;
+}
+
+interface QuestionParts {
+  kind: string;
+  accepts: string;
+  options: Children[];
+}
+
+/** The inputs of a question. An answer is one line of text, which is empty until the answer is complete. */
+interface AnswerInputs {
+  box: HTMLElement;
+  missing: string;
+  read(): string;
+  write(line: string): void;
+  reveal?(verdict: Verdict): void;
+}
+
+interface AnswerHandlers {
+  hint?: () => Promise<Children>;
+  answer(sent: { answer: string; hints: number; elapsed_ms: number }): Promise<Verdict>;
+  mark(sent: { attempt: number; had?: number[] }): Promise<Verdict>;
+  /** Called after each change of the verdict. `isNew` is false for a restored answer. */
+  answered(verdict: Verdict, isNew: boolean): void;
+  /** Whether the form hides the feedback, as in an exam. */
+  isWithheld?: boolean;
+}
+
+/** A WebAssembly module of the static site, which runs in a worker. */
+interface KvorumModule {
+  /** Sends one request. If `bankCall` is given, that call first gives a new worker the question bank. */
+  exchange(request: object, options?: { timeoutMs?: number; bankCall?: string }): Promise<any>;
+  /** Sends a request with the answer log, and saves what it adds. It is repeated if another tab wrote meanwhile. */
+  record(request: object, options?: { timeoutMs?: number; bankCall?: string }): Promise<any>;
+  preload(): Promise<unknown>;
+}
+
+type StorageRead = <Result>(request: IDBRequest<Result>) => Promise<Result>;
+
+/** If the browser can't store a value, it lasts as long as the page, and `problem` says why. */
+interface KvorumStorage {
+  get(key: string): Promise<any>;
+  keys(prefix?: string): Promise<string[]>;
+  /** Returns whether the value was stored. */
+  set(key: string, value: unknown): Promise<boolean>;
+  remove(key: string): Promise<boolean>;
+  /** Changes a value atomically across tabs, and returns the new value. */
+  update(key: string, change: (old: any) => unknown): Promise<any>;
+  problem(): { kind: "full" | "blocked"; message: string } | null;
+  /** Asks the browser not to evict this site's data. */
+  persist(): void;
+  isPersistent(): Promise<boolean>;
+  onChange(listener: (key: string) => void): void;
+  /** Runs a transaction that writes `key`, or only reads if `key` is null. Returns whether it committed. */
+  transact(
+    store: "values" | "log",
+    key: string | null,
+    work: (store: IDBObjectStore, read: StorageRead) => Promise<void>,
+  ): Promise<boolean>;
+  /** Tells the listeners in every tab that `key` changed. */
+  changed(key: string): void;
+}
+
+interface SavedAttempt {
+  at_ms: number;
+  kind: "quiz" | "exercise" | "poll" | "mock";
+  item: string;
+  lesson: number;
+  seed: number;
+  answer: string;
+  right: boolean;
+  hints: number;
+  elapsed_ms: number;
+}
+
+interface KvorumLedger {
+  /** Returns whether the log has no answer, interview date or read mark. */
+  isEmpty(): Promise<boolean>;
+  read(): Promise<SavedAttempt[]>;
+  add(attempts: object[]): Promise<void>;
+  /** Says where the latest answer was saved. */
+  kept(): string;
+  /** Runs `work` on the log and appends the lines that it adds. It is repeated if another tab wrote meanwhile. */
+  transact(
+    work: (lines: string[], attempts: () => SavedAttempt[]) => Promise<{ told: any; added: string[] }>,
+  ): Promise<any>;
+  reminder(): Promise<{ is_due: boolean; answers: number; exported_ms: number | null; message: string }>;
+  download(): Promise<void>;
+  upload(file: Blob, options?: { skip_bad?: boolean }): Promise<any>;
+}
+
 interface Kvorum extends PlayerParts {
   /** Loads scripts and style sheets once each. The scripts run in order. */
   load(...paths: string[]): Promise<void>;
@@ -259,7 +327,14 @@ interface Kvorum extends PlayerParts {
   ask(call: string, sent: object): Promise<any>;
   examine(call: string, sent: object): Promise<any>;
   coalesced(work: () => Promise<void>): () => Promise<void>;
-  ledger: { read(): { item: string }[]; add(attempts: object[]): void; kept(): string };
+  /** Makes one of the calls that `book/study/src/quiz.rs` lists. */
+  study(call: string, sent?: object): Promise<any>;
+  finishedLessons(): Promise<number[]>;
+  module(name: "engine" | "study"): KvorumModule;
+  /** Returns a function that runs its jobs one at a time. */
+  queue(): <Result>(work: () => Promise<Result>) => Promise<Result>;
+  storage: KvorumStorage;
+  ledger: KvorumLedger;
   fit(part: ParentNode): void;
   wheel(
     grab: () => void,
@@ -278,34 +353,24 @@ interface Kvorum extends PlayerParts {
   ): HTMLElementTagNameMap[Name];
   post(path: string, body: object, signal?: AbortSignal): Promise<any>;
   prose(text: string): Children;
-  hadThat(attempt: number): HTMLButtonElement;
+  hadThat(attempt: number, save?: () => Promise<unknown>): HTMLButtonElement;
+  answerForm(
+    question: QuestionParts,
+    handlers: AnswerHandlers,
+  ): {
+    form: HTMLFormElement;
+    bar: HTMLElement;
+    outcome: HTMLElement;
+    /** Runs `work` unless the form is busy, and shows its error in the form. */
+    attempt(work: () => Promise<unknown>): Promise<void>;
+    restore(verdict: Verdict): void;
+  };
+  /** `regrade` handles the button "I had that". */
+  feedback(question: { kind: string; options: string[] }, verdict: Verdict, regrade: () => Promise<void>): HTMLElement;
+  showFinished(lessons: number[], next?: { what: string; href: string }): void;
   makeReachable(part: ParentNode): void;
-  action(text: string, className?: string): HTMLButtonElement;
-  draft(settings: {
-    file: { exercise: string; language: Language };
-    told: Opened;
-    label: string;
-    describedBy: string;
-  }): Promise<Draft>;
-  openSheet(
-    opener: HTMLButtonElement,
-    place: Element,
-    wanted: { exercise: string; language?: Language },
-    partsOf: (told: Opened) => Parts,
-  ): Promise<void>;
 }
 
 interface Window {
   kvorum: Kvorum;
-}
-
-declare module "*/editor.js" {
-  export function edit(settings: {
-    parent: HTMLElement;
-    text: string;
-    language: Language;
-    label: string;
-    describedBy: string;
-    changed(): void;
-  }): Editor;
 }

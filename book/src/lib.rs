@@ -7,14 +7,16 @@
 mod builder;
 mod diagram;
 mod error;
+mod outline;
 mod player;
 mod preprocess;
 mod serve;
 mod source;
 
-pub use builder::{BuildReport, build};
+pub use builder::{BuildReport, PyodidePackage, build, build_with};
 pub use diagram::WhiteboardDiagram;
 pub use error::BookError;
+pub use outline::exercise_outlines;
 pub use player::player_page;
 pub use preprocess::{Arguments, Directive, directive_on, run_as_preprocessor, source_lines};
 pub use serve::{PORT_DEFAULT, ServeOptions, serve};

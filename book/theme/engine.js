@@ -13,7 +13,12 @@
       for (let at = 0; at < text.length; at += 1) bytes[at] = text.charCodeAt(at);
       const program = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
       const response = new Response(program, { headers: { "Content-Type": "application/wasm" } });
-      return (await WebAssembly.instantiateStreaming(response)).instance.exports;
+      // The study module imports functions that run Python. Only the exercise page's own worker provides them.
+      const missing = () => {
+        throw new Error("Python is not loaded");
+      };
+      const exercise = new Proxy({}, { get: () => missing });
+      return (await WebAssembly.instantiateStreaming(response, { exercise })).instance.exports;
     };
     self.onmessage = async ({ data }) => {
       if (typeof data === "string") {
@@ -31,10 +36,7 @@
         room(asked.length).set(asked);
         postMessage(JSON.parse(new TextDecoder().decode(room(stage_call()))));
       } catch (broken) {
-        postMessage({
-          error: `The engine crashed (${broken}). Try running the script with kvorum run.`,
-          isBroken: true,
-        });
+        postMessage({ crash: String(broken) });
       }
     };
   };
@@ -53,58 +55,102 @@
     return window.kvorum.files[name];
   };
 
-  let running;
-  const start = async () => {
-    if (running) return;
-    const program = await file("engine");
-    const thread = new Worker(URL.createObjectURL(new Blob([`(${worker})()`], { type: "text/javascript" })));
-    thread.postMessage(program);
-    running = { thread, hasBank: false };
+  /** @type {Kvorum["queue"]} */
+  const queue = () => {
+    /** @type {Promise<any>} */
+    let last = Promise.resolve();
+    return (work) => {
+      const done = last.then(work);
+      last = done.catch(() => {});
+      return done;
+    };
   };
 
-  const exchange = async (asked) => {
-    let timer;
-    const answer = await new Promise((resolve) => {
-      const error = "The script timed out. Make its run and load commands shorter, or run it with kvorum run.";
-      timer = setTimeout(resolve, WAIT_MS_MAX, { error, isBroken: true });
-      running.thread.onmessage = ({ data }) => resolve(data);
-      running.thread.postMessage(asked);
+  // What to tell the reader when a module crashes or times out.
+  const ADVICE = {
+    engine: {
+      crashed: (cause) => `The engine crashed (${cause}). Try running the script with kvorum run.`,
+      late: "The script timed out. Make its run and load commands shorter, or run it with kvorum run.",
+    },
+    study: {
+      crashed: (cause) => `This step crashed (${cause}). Your saved answers are safe. Please report the bug.`,
+      late: "This step timed out. Your saved answers are safe. Close other tabs, and try again.",
+    },
+  };
+
+  const zone = () => ({ utc_offset_minutes: -new Date().getTimezoneOffset() });
+
+  /** Returns a WebAssembly module whose worker starts with the first request. @param {"engine" | "study"} name */
+  const makeModule = (name) => {
+    /** @type {{ thread: Worker, hasBank: boolean } | undefined} */
+    let running;
+    const start = async () => {
+      if (running) return running;
+      const program = await file(name);
+      const thread = new Worker(URL.createObjectURL(new Blob([`(${worker})()`], { type: "text/javascript" })));
+      thread.postMessage(program);
+      running = { thread, hasBank: false };
+      return running;
+    };
+
+    /** @param {Worker} thread @param {object} request @param {number} timeoutMs */
+    const send = async (thread, request, timeoutMs) => {
+      let timer;
+      const answer = await new Promise((resolve) => {
+        timer = setTimeout(resolve, timeoutMs, { isLate: true });
+        thread.onmessage = ({ data }) => resolve(data);
+        thread.postMessage(request);
+      });
+      clearTimeout(timer);
+      if (answer?.isLate || answer?.crash) {
+        thread.terminate();
+        running = undefined;
+        throw new Error(answer.isLate ? ADVICE[name].late : ADVICE[name].crashed(answer.crash));
+      }
+      if (answer?.error) throw new Error(answer.error);
+      return answer;
+    };
+
+    const inTurn = queue();
+    /** @type {KvorumModule["exchange"]} */
+    const exchange = (request, { timeoutMs = WAIT_MS_MAX, bankCall } = {}) =>
+      inTurn(async () => {
+        const [started, bank] = await Promise.all([start(), bankCall && file("bank")]);
+        if (bankCall && !started.hasBank) {
+          await send(started.thread, { call: bankCall, sent: bank }, WAIT_MS_MAX);
+          started.hasBank = true;
+        }
+        return send(started.thread, request, timeoutMs);
+      });
+
+    /** @type {KvorumModule["record"]} */
+    const record = (request, options) =>
+      window.kvorum.ledger.transact((lines) =>
+        exchange({ ...request, ...zone(), log: lines.join("\n"), now_ms: Date.now() }, options),
+      );
+
+    return { exchange, record, preload: () => inTurn(start) };
+  };
+
+  const modules = { engine: makeModule("engine"), study: makeModule("study") };
+
+  const examine = (call, sent) =>
+    window.kvorum.ledger.transact(async (_, attempts) => {
+      const request = { call, sent, kept: attempts(), now_ms: Date.now() };
+      const { told, added } = await modules.engine.exchange(request, { bankCall: "bank" });
+      return { told, added: added.map((attempt) => JSON.stringify({ attempt })) };
     });
-    clearTimeout(timer);
-    if (answer.isBroken) {
-      running.thread.terminate();
-      running = undefined;
-    }
-    if (answer.error) throw new Error(answer.error);
-    return answer;
-  };
 
-  const perform = async (call, sent) => {
-    await start();
-    return (await exchange({ call, sent })).told;
-  };
-
-  const examine = async (call, sent) => {
-    await start();
-    if (!running.hasBank) await exchange({ call: "bank", sent: await file("bank") });
-    running.hasBank = true;
-    const { ledger } = window.kvorum;
-    const { told, added } = await exchange({ call, sent, kept: ledger.read(), now_ms: Date.now() });
-    ledger.add(added);
-    return told;
-  };
-
-  // One call at a time.
-  /** @type {Promise<any>} */
-  let last = Promise.resolve();
-  const inTurn = (work) => {
-    const done = last.then(work);
-    last = done.catch(() => {});
-    return done;
-  };
-
-  window.kvorum.ask = (call, sent) => inTurn(() => (live ? post(`/api/${call}`, sent) : perform(call, sent)));
-  window.kvorum.examine = (call, sent) => (live ? post(`/api/${call}`, sent) : inTurn(() => examine(call, sent)));
+  const labsInTurn = queue();
+  window.kvorum.queue = queue;
+  window.kvorum.module = (name) => modules[name];
+  window.kvorum.ask = async (call, sent) =>
+    live ? labsInTurn(() => post(`/api/${call}`, sent)) : (await modules.engine.exchange({ call, sent })).told;
+  window.kvorum.examine = (call, sent) => (live ? post(`/api/${call}`, sent) : examine(call, sent));
+  window.kvorum.study = (call, sent = {}) =>
+    live
+      ? post(`/api/study/${call}`, { ...sent, ...zone() })
+      : modules.study.record({ call: `study/${call}`, sent }, { bankCall: "study/bank" });
 
   // For knobs: what is asked for while `work` runs is done once afterwards, so that no calls pile up.
   window.kvorum.coalesced = (work) => {
@@ -125,5 +171,5 @@
   };
 
   // After the text is there, and before the reader is at the first lab.
-  if (plain && document.querySelector(".lab")) addEventListener("load", () => inTurn(start));
+  if (plain && document.querySelector(".lab")) addEventListener("load", modules.engine.preload);
 })(window.kvorum);

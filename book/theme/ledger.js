@@ -1,66 +1,235 @@
-// Where plain files keep answers: in the browser, as the lines that `kvorum progress import` reads.
+// The static site's answer log: one line of JSON per entry, in the format of `kvorum progress export`. Lines stay text,
+// because JavaScript numbers would round a 63-bit seed. Under `kvorum learn`, the server saves the answers instead.
 "use strict";
 
-(({ live, plain, element, button, prose }) => {
-  const KEY = "kvorum-answers";
+(({ live, plain, element, button, prose, storage, queue }) => {
+  const CHANGE_KEY = "answers";
+  const EXPORTED_KEY = "answers/exported";
+  const FINISHED_KEY = "answers/finished";
+  // Earlier releases kept the log under this key in local storage.
+  const OLD_KEY = "kvorum-answers";
   const FILE = "kvorum-answers.jsonl";
-  // What the browser would not store lasts as long as the page.
-  let unstored = "";
+  const IMPORT_BYTES_MAX = 32 * 1024 * 1024;
+  // An export is due after this many answers, or when one has waited this long. Safari deletes data after seven days.
+  const REMIND_ANSWERS = 50;
+  const REMIND_MS = 3 * 24 * 60 * 60 * 1000;
 
-  const lines = () => {
+  /** This tab's copy of the log. It only grows, because an attempt's id is its position. @type {string[]} */
+  const lines = [];
+  /** The database key of the last line that was copied. */
+  let lastKey = 0;
+  /** The lines of the copy that the browser hasn't stored yet. @type {string[]} */
+  let unsaved = [];
+  let hasUnexported = false;
+  const inTurn = queue();
+
+  /** @param {string[]} some @returns {SavedAttempt[]} */
+  const attemptsIn = (some) => some.flatMap((line) => JSON.parse(line).attempt ?? []);
+  /** @param {string[]} list @param {string[]} more */
+  const extend = (list, more) => {
+    for (const line of more) list.push(line);
+  };
+
+  /** Reads the lines that other tabs have added. @param {IDBObjectStore} store @param {StorageRead} read */
+  const newer = async (store, read) => {
+    const range = IDBKeyRange.lowerBound(lastKey, true);
+    const [found, keys] = await Promise.all([read(store.getAll(range)), read(store.getAllKeys(range))]);
+    return { found, key: Number(keys.at(-1) ?? lastKey) };
+  };
+
+  /**
+   * Appends `added`. If `isConditional` and another tab has written since the last read, it appends nothing and returns
+   * false. Lines that can't be stored stay in this tab, and the next append tries them again.
+   * @param {string[]} added @param {boolean} isConditional
+   */
+  const append = async (added, isConditional) => {
+    let seen = { found: /** @type {string[]} */ ([]), key: lastKey };
+    let isStale = false;
+    const isSaved = await storage.transact("log", CHANGE_KEY, async (store, read) => {
+      seen = await newer(store, read);
+      isStale = isConditional && seen.found.length > 0;
+      if (isStale) return;
+      const last = [...unsaved, ...added].map((line) => store.add(line)).at(-1);
+      if (last) seen.key = Number(await read(last));
+    });
+    if (isStale) return false;
+    if (isSaved) {
+      extend(lines, seen.found);
+      [lastKey, unsaved] = [seen.key, []];
+      storage.persist();
+    } else extend(unsaved, added);
+    extend(lines, added);
+    hasUnexported = !isSaved;
+    storage.changed(CHANGE_KEY);
+    return true;
+  };
+
+  const catchUp = () =>
+    storage.transact("log", null, async (store, read) => {
+      const { found, key } = await newer(store, read);
+      extend(lines, found);
+      lastKey = key;
+    });
+
+  const oldText = () => {
     try {
-      return (localStorage.getItem(KEY) ?? "") + unstored;
+      return localStorage.getItem(OLD_KEY);
     } catch {
-      return unstored;
+      return null;
     }
   };
 
-  // Browsers may evict storage that is not persistent. Firefox prompts the reader, so the page asks only once, and only
-  // when there is an answer to protect.
-  let hasAsked = false;
-  const persist = () => {
-    if (!hasAsked) navigator.storage?.persist?.().catch(() => {});
-    hasAsked = true;
+  /** @param {string} line */
+  const isAttempt = (line) => {
+    try {
+      return typeof JSON.parse(line).attempt.item === "string";
+    } catch {
+      return false;
+    }
   };
 
-  const save = () => {
-    const href = URL.createObjectURL(new Blob([lines()], { type: "application/jsonl" }));
-    element("a", { href, download: FILE }).click();
+  // Moves the answers of an earlier release into the log. Two tabs may do this at once, so it skips lines that are there.
+  const carryOver = async () => {
+    const text = oldText();
+    if (!text) return;
+    const old = text.split("\n").filter(Boolean);
+    const readable = old.filter(isAttempt);
+    for (let isDone = false; !isDone; ) {
+      await catchUp();
+      const there = new Set(lines);
+      const missing = readable.filter((line) => !there.has(line));
+      isDone = missing.length === 0 || (await append(missing, true));
+    }
+    // The old copy is still there if these lines weren't stored, so leaving the page loses nothing.
+    hasUnexported = false;
+    const isComplete = unsaved.length === 0 && readable.length === old.length;
+    if (isComplete && oldText() === text) localStorage.removeItem(OLD_KEY);
   };
-  const offer = element(
-    "p",
-    { className: "ledger kv-controls", hidden: lines() === "" },
-    button("Export my answers", save),
-    ...prose(
-      ` Your answers are saved only in this browser. To add them to your progress, export them and run \`kvorum progress import ${FILE}\`.`,
-    ),
-    " Safari deletes saved answers if you don't visit this site for seven days, so export them before you take a break.",
-  );
-  if (plain) document.querySelector("main")?.append(offer);
+
+  /** Returns the whole log. */
+  const current = () =>
+    inTurn(async () => {
+      if (plain) await catchUp();
+      return lines;
+    });
+
+  /** @type {KvorumLedger["transact"]} */
+  const transact = (work) =>
+    inTurn(async () => {
+      // Each repeat means that another tab's write succeeded, so the tabs can't block each other.
+      for (;;) {
+        await catchUp();
+        const { told, added } = await work(lines, () => attemptsIn(lines));
+        if (added.length === 0 || (await append(added, true))) return told;
+      }
+    });
+
+  /** @param {number} count */
+  const noteExport = (count) => storage.set(EXPORTED_KEY, { at_ms: Date.now(), lines: count });
+
+  const reminder = async () => {
+    const [all, exported] = await Promise.all([current(), live ? undefined : storage.get(EXPORTED_KEY)]);
+    const since = attemptsIn(all.slice(exported?.lines ?? 0));
+    // A corrected grade is a second line for the same answer.
+    const answers = new Set(since.map(({ at_ms, item }) => `${at_ms} ${item}`)).size;
+    const is_due = answers >= REMIND_ANSWERS || since.some(({ at_ms }) => Date.now() - at_ms >= REMIND_MS);
+    const date = exported && new Date(exported.at_ms).toLocaleDateString("en-US", { month: "long", day: "numeric" });
+    const count = answers === 1 ? "1 answer is" : `${answers} answers are`;
+    const last = date ? `Your last export was on ${date}.` : "You haven't exported your progress yet.";
+    const message = answers > 0 ? `${count} saved only in this browser. ${last}` : last;
+    return { is_due, answers, exported_ms: exported?.at_ms ?? null, message };
+  };
+
+  const download = async () => {
+    const all = [...(await current())];
+    let text;
+    try {
+      ({ text } = await window.kvorum.study("export"));
+    } catch (error) {
+      if (live) throw error;
+      // The answers must get out even if the study module can't be loaded. Only that module knows which resets apply.
+      text = all.flatMap((line) => (/^\{"(attempt|plan)":/.test(line) ? `${line}\n` : [])).join("");
+    }
+    element("a", {
+      href: URL.createObjectURL(new Blob([text], { type: "application/jsonl" })),
+      download: FILE,
+    }).click();
+    hasUnexported = false;
+    if (!live) await noteExport(all.length);
+  };
+
+  /** @type {KvorumLedger["upload"]} */
+  const upload = async (file, options = {}) => {
+    if (file.size > IMPORT_BYTES_MAX) {
+      throw new Error(`This file is larger than ${IMPORT_BYTES_MAX >> 20} MB. Split it, and import each part.`);
+    }
+    const bytes = new Uint8Array(await file.arrayBuffer());
+    // Windows PowerShell writes UTF-16 when it redirects `kvorum progress export` to a file.
+    const encoding = { "255,254": "utf-16le", "254,255": "utf-16be" }[bytes.slice(0, 2).join()] ?? "utf-8";
+    let text;
+    try {
+      text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    } catch {
+      throw new Error("This is not a text file. Choose a .jsonl file that Kvorum exported.");
+    }
+    const before = await reminder();
+    const imported = await window.kvorum.study("import", { ...options, text });
+    // The imported answers are in a file already, so they don't call for an export.
+    if (!live && before.answers === 0 && imported.answers > 0) await noteExport(lines.length);
+    return imported;
+  };
+
+  // The study module decides which lessons are finished. A lesson page avoids downloading it by reusing the last result
+  // until the log gains a line that could change it.
+  const finishingLines = () => lines.filter((line) => /\/(read|closing)"|^\{"(reset|merged)"/.test(line)).length;
+  window.kvorum.finishedLessons = async () => {
+    if (live) return (await window.kvorum.study("finished")).finished;
+    await current();
+    const count = finishingLines();
+    if (count === 0) return [];
+    const cached = await storage.get(FINISHED_KEY);
+    if (cached?.count === count) return cached.finished;
+    const { finished } = await window.kvorum.study("finished");
+    await storage.set(FINISHED_KEY, { count, finished });
+    return finished;
+  };
 
   window.kvorum.ledger = {
-    read: () =>
-      lines()
-        .split("\n")
-        .filter(Boolean)
-        .map((line) => JSON.parse(line).attempt),
-    add(attempts) {
-      if (attempts.length === 0) return;
-      unstored += attempts.map((attempt) => `${JSON.stringify({ attempt })}\n`).join("");
-      offer.hidden = false;
-      try {
-        localStorage.setItem(KEY, lines());
-        unstored = "";
-        persist();
-      } catch {
-        /* `kept` says so */
-      }
+    isEmpty: async () => (await current()).length === 0,
+    read: async () => attemptsIn(await current()),
+    async add(attempts) {
+      const added = attempts.map((attempt) => JSON.stringify({ attempt }));
+      if (added.length > 0) await inTurn(() => append(added, false));
     },
     kept() {
       if (live) return "Saved to your progress";
-      return unstored
-        ? "Not saved: export your answers at the bottom of this page before you leave"
-        : "Saved in this browser";
+      return unsaved.length > 0 ? "Not saved: export your answers before you leave this page" : "Saved in this browser";
     },
+    transact,
+    reminder,
+    download,
+    upload,
   };
+
+  if (!plain) return;
+  inTurn(carryOver);
+  addEventListener("beforeunload", (event) => hasUnexported && event.preventDefault());
+
+  // The study pages have their own export controls.
+  if (document.querySelector("[data-app]")) return;
+  const offer = element(
+    "p",
+    { className: "ledger kv-controls", hidden: true },
+    button("Export my answers", download),
+    ...prose(
+      ` Your answers are saved only in this browser. Export them for a backup, or to move them to another browser or to \`kvorum progress import ${FILE}\`.`,
+    ),
+    " Safari deletes saved answers if you don't visit this site for seven days, so export them before you take a break.",
+  );
+  document.querySelector("main")?.append(offer);
+  const showOffer = async () => {
+    offer.hidden = (await current()).length === 0;
+  };
+  storage.onChange((key) => key === CHANGE_KEY && showOffer());
+  showOffer();
 })(window.kvorum);

@@ -103,7 +103,8 @@
 
   const restore = async (labs) => {
     // The bank is not loaded for nothing.
-    const isKept = ({ path }) => live || ledger.read().some(({ item }) => item.startsWith(`lab/${path}#`));
+    const saved = await ledger.read();
+    const isKept = ({ path }) => live || saved.some(({ item }) => item.startsWith(`lab/${path}#`));
     if (!hasEngine || !labs.some(isKept)) return;
     const kept = await examine("recall", { labs: labs.map((lab) => lab.path) });
     for (const lab of labs) if (kept[lab.path]) lab.restore(kept[lab.path]);

@@ -12,6 +12,7 @@ mod interview;
 mod live;
 mod peer;
 mod site;
+mod study;
 
 use std::borrow::Cow;
 use std::future::Future;
@@ -41,10 +42,6 @@ const BODY_BYTES_MAX: usize = 1 << 17;
 
 /// How long the server waits for in-flight responses when it shuts down.
 const STOP_WAIT: Duration = Duration::from_secs(1);
-
-/// The name and contents of the code editor's JavaScript bundle, which pages load on demand. It is built in
-/// `book/editor`.
-const EDITOR: (&str, &[u8]) = ("editor.js", include_bytes!("../../editor/editor.js"));
 
 /// The options for [`serve`].
 #[derive(Clone, Debug, Default)]
@@ -114,8 +111,6 @@ impl Server {
                 *page = typed(&String::from_utf8_lossy(page)).into_owned().into();
             }
         }
-        let (name, editor) = EDITOR;
-        files.insert(name.to_owned(), editor.to_owned());
         let folder = match &options.exercises {
             Some(folder) => folder.clone(),
             None => std::env::current_dir().map_err(|wrong| BookError::file(".", wrong))?,
@@ -193,6 +188,7 @@ fn router(
     let exercises = exercise::routes(&Arc::new(exercises));
     live::routes()
         .merge(answer::routes(answers))
+        .merge(study::routes(answers))
         .merge(interviews)
         .merge(exercises)
         .route_layer(middleware::from_fn_with_state(

@@ -97,7 +97,7 @@ impl Examiner {
             "mark" => self.mark(sent, answers),
             "vote" => self.vote(sent, answers, &how),
             "predict" => self.predict(sent, answers, &how),
-            "recall" => self.recall(&read::<Vec<String>>(&sent["labs"])?, answers),
+            "recall" => self.recall(sent, answers),
             _ => Err(unknown(format!("unknown call {call}"))),
         }
     }
@@ -155,9 +155,19 @@ impl Examiner {
         Ok(self.judged(asked, told, predicted.attempt, predicted.right))
     }
 
-    /// Returns the most recent graded prediction for each of `labs`.
-    fn recall(&self, labs: &[String], answers: &dyn AnswerStore) -> Result<Value, Declined> {
+    /// Returns the most recent graded prediction for each of the request's `labs`. If the request lists `questions`,
+    /// the response has the saved answers to them under the same name.
+    fn recall(&self, sent: &Value, answers: &dyn AnswerStore) -> Result<Value, Declined> {
+        let labs: Vec<String> = read(&sent["labs"])?;
         let mut told = json!({});
+        if let Some(ids) = sent.get("questions") {
+            told["questions"] = json!({});
+            for id in read::<Vec<String>>(ids)? {
+                if let Some(saved) = kvorum_quiz::recall_answer(answers, &self.question(&id)?)? {
+                    told["questions"][id] = json!(saved);
+                }
+            }
+        }
         for asked in self.asked.iter().filter(|asked| labs.contains(&asked.lab)) {
             if let Some(kept) = asked.line().predicted(answers)? {
                 told[&asked.lab] =

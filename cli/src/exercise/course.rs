@@ -4,13 +4,12 @@ use std::collections::BTreeMap;
 use std::io::Write as _;
 use std::path::Path;
 
+use kvorum_book::exercise_outlines;
 use kvorum_lessons::exercise::{Card, Exercise, Language, Workshop, exercises};
 use kvorum_quiz::choose::ExerciseCall;
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::plan::Offer;
-use kvorum_quiz::{
-    AttemptFilter, AttemptKind, Clock as _, LessonProgress, Progress, Record, SystemClock,
-};
+use kvorum_quiz::{AttemptKind, Clock as _, LessonProgress, Progress, Record, SystemClock};
 
 use super::Asking;
 use crate::exit::Stop;
@@ -177,50 +176,18 @@ impl Course {
 /// Returns the topics that the quiz should ask about more often. They come from the exercises whose latest check failed
 /// or used hints.
 pub(crate) fn calls(record: &Record) -> Result<Vec<ExerciseCall>, Stop> {
-    let filter = AttemptFilter {
-        kind: Some(AttemptKind::Exercise),
-        ..AttemptFilter::default()
-    };
-    let checks = record.attempts(&filter).map_err(record::unusable)?;
-    let needs_more = |exercise: &&Exercise| {
-        let mut latest_first = checks.iter().rev().map(|check| &check.attempt);
-        let latest = latest_first.find(|check| check.item == exercise.card.id);
-        latest.is_some_and(|check| !check.right || check.hints > 0)
-    };
-    let calls = exercises()
-        .iter()
-        .filter(needs_more)
-        .map(|exercise| ExerciseCall {
-            lesson: exercise.card.lesson(),
-            concepts: exercise.card.concepts.clone(),
-            why: format!(
-                "related to exercise {}, which you found hard",
-                exercise.card.number
-            ),
-        });
-    Ok(calls.collect())
+    kvorum_quiz::exercise::calls(record, &exercise_outlines()).map_err(record::unusable)
 }
 
 /// Returns the unfinished exercises whose prerequisites are met, for the study plan. Started exercises come first, and
 /// the rest are sorted by difficulty.
 pub(crate) fn offers(db: Option<&Path>, terminal: &mut Terminal) -> Result<Vec<Offer>, Stop> {
     let course = Course::read(&super::workshop()?, db, terminal)?;
-    let cards = exercises().iter().map(|exercise| &exercise.card);
-    let mut open: Vec<&Card> = cards
-        .filter(|card| {
-            course.state(card) != CourseState::Passed && course.waits_for(card).is_none()
-        })
-        .collect();
-    open.sort_by_key(|card| (course.state(card) != CourseState::Begun, card.difficulty));
-    let offers = open.into_iter().map(|card| Offer {
-        item: card.id.clone(),
-        lesson: card.lesson(),
-        name: format!("{}, {}", card.number, card.title),
-        minutes: card.minutes,
-        is_begun: course.state(card) == CourseState::Begun,
-        command: format!("kvorum exercise watch {}", card.number),
-    });
-    Ok(offers.collect())
+    Ok(kvorum_quiz::exercise::offers(
+        &exercise_outlines(),
+        |id| course.learner.has_passed(id),
+        |id| course.learner.items.contains_key(id) || course.begun.contains(&id),
+    ))
 }
 
 /// Prints the learner's readiness for the exercise's lesson, and the previous value if passing the exercise raised it.

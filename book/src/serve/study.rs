@@ -1,0 +1,57 @@
+//! Handles `POST /api/study/*`, the calls of the home, review, progress and speaking pages.
+
+use std::sync::{Arc, LazyLock};
+
+use axum::Router;
+use axum::extract::{DefaultBodyLimit, State};
+use axum::http::StatusCode;
+use axum::routing::post;
+use kvorum_quiz::{Bank, BankError, Clock as _, Prompt, SystemClock};
+use kvorum_stage::Declined;
+use kvorum_study::quiz::{IMPORT_BYTES_MAX, StudyCoach, in_page_zone};
+use serde_json::Value;
+
+use super::answer::Answers;
+use super::live::{Refusal, off_thread, reply};
+
+/// The maximum size of an import request, in bytes. Quoting an export as a JSON string at most doubles its size.
+const IMPORT_BODY_BYTES_MAX: usize = 2 * IMPORT_BYTES_MAX + 1024;
+
+static COACH: LazyLock<Result<StudyCoach, BankError>> = LazyLock::new(|| {
+    Ok(StudyCoach::new(
+        Bank::embedded()?,
+        Prompt::embedded()?,
+        crate::exercise_outlines(),
+    ))
+});
+
+fn study(answers: &Answers, call: &str, sent: &Value) -> Result<Value, Refusal> {
+    let coach = COACH
+        .as_ref()
+        .map_err(|wrong| Declined::new(Declined::BROKEN, wrong))?;
+    Ok(answers.in_record(|record| {
+        in_page_zone(sent, || {
+            coach.call(call, sent, record, SystemClock.now_ms())
+        })
+    })?)
+}
+
+pub(crate) fn routes<S: Clone + Send + Sync + 'static>(answers: &Arc<Answers>) -> Router<S> {
+    let routes = StudyCoach::CALLS
+        .into_iter()
+        .fold(Router::new(), |routes, call| {
+            let handler = post(move |State(answers), headers, bytes| async move {
+                let told = off_thread(answers, headers, bytes, move |answers, sent| {
+                    study(answers, call, sent)
+                })
+                .await;
+                told.map(|told| reply(StatusCode::OK, &told))
+            });
+            let handler = match call {
+                "import" => handler.layer(DefaultBodyLimit::max(IMPORT_BODY_BYTES_MAX)),
+                _ => handler,
+            };
+            routes.route(&format!("/api/study/{call}"), handler)
+        });
+    routes.with_state(Arc::clone(answers))
+}

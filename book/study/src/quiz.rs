@@ -1,0 +1,151 @@
+//! The calls of the home, review, progress and speaking pages. They keep no state besides the learner's store, so the
+//! server and the static site give the same responses.
+//!
+//! | Call | Request | Response |
+//! |---|---|---|
+//! | `summary` | | the interview date, today's plan, the next step and the finished lessons |
+//! | `progress` | | the summary, plus readiness by lesson, the forecast, the history and weak topics |
+//! | `plan` | `date`, `minutes` | the new summary; a `null` date clears it |
+//! | `read`, `finished` | `lesson` to mark as read | the finished lessons |
+//! | `next` | `mode`, `lesson`, `seed`, `asked` | the next question of a session |
+//! | `hint` | `id`, `seed` | the hint, and the section to read |
+//! | `answer` | `id`, `seed`, `answer`, `hints`, `elapsed_ms` | the verdict |
+//! | `mark` | `attempt`, `had` | the verdict for these key points; without `had`, the answer counts as correct |
+//! | `prompts` | `lesson`, `count` | speaking prompts with their key points |
+//! | `spoken` | `id`, `had`, `elapsed_ms` | the score, and when the prompt is due again |
+//! | `export` | | the text that `kvorum progress export` prints |
+//! | `import` | `text`, `skip_bad` | what was added, and the lines that can't be imported |
+
+#[cfg(any(target_arch = "wasm32", test))]
+mod browser;
+mod links;
+mod overview;
+mod review;
+mod speaking;
+#[cfg(test)]
+mod tests;
+mod transfer;
+
+use kvorum_quiz::exercise::ExerciseOutline;
+use kvorum_quiz::typed::at_utc_offset;
+use kvorum_quiz::{Bank, LESSON_COUNT, Prompt, RecordError, StudyStore, lesson_title};
+use kvorum_stage::{Declined, read};
+use serde_json::Value;
+
+#[cfg(any(target_arch = "wasm32", test))]
+pub(crate) use browser::{in_page, with_log};
+pub use transfer::IMPORT_BYTES_MAX;
+
+/// The cap on the recorded answer time, in milliseconds (one day), because a page may be left open.
+const ELAPSED_MS_MAX: u64 = 86_400_000;
+
+/// Handles the study pages' calls for the course's questions, prompts and exercises.
+#[derive(Debug)]
+pub struct StudyCoach {
+    bank: Bank,
+    prompts: Vec<Prompt>,
+    exercises: Vec<ExerciseOutline>,
+}
+
+/// Everything that one call works with, besides its request.
+struct StudyContext<'a> {
+    bank: &'a Bank,
+    prompts: &'a [Prompt],
+    exercises: &'a [ExerciseOutline],
+    store: &'a dyn StudyStore,
+    now_ms: i64,
+}
+
+impl StudyCoach {
+    /// The names of the calls.
+    pub const CALLS: [&str; 13] = [
+        "summary", "progress", "plan", "read", "finished", "next", "hint", "answer", "mark",
+        "prompts", "spoken", "export", "import",
+    ];
+
+    /// Creates a coach for a course.
+    #[must_use]
+    pub fn new(bank: Bank, prompts: Vec<Prompt>, exercises: Vec<ExerciseOutline>) -> Self {
+        Self {
+            bank,
+            prompts,
+            exercises,
+        }
+    }
+
+    /// Handles a call. Any change is saved in `store` before the response is returned.
+    ///
+    /// # Errors
+    /// Returns [`Declined`] if the request is invalid or the store fails.
+    pub fn call(
+        &self,
+        call: &str,
+        sent: &Value,
+        store: &dyn StudyStore,
+        now_ms: i64,
+    ) -> Result<Value, Declined> {
+        let context = &StudyContext {
+            bank: &self.bank,
+            prompts: &self.prompts,
+            exercises: &self.exercises,
+            store,
+            now_ms,
+        };
+        match call {
+            "summary" => overview::summary(context),
+            "progress" => overview::progress(context),
+            "plan" => overview::set_plan(context, sent),
+            "read" => overview::mark_read(context, sent),
+            "finished" => overview::finished(context),
+            "next" => review::next(context, &read(sent)?),
+            "hint" => review::hint(context, &read(sent)?),
+            "answer" => review::answer(context, &read(sent)?),
+            "mark" => review::mark(context, &read(sent)?),
+            "prompts" => speaking::prompts(context, &read(sent)?),
+            "spoken" => speaking::spoken(context, &read(sent)?),
+            "export" => transfer::export(store),
+            "import" => transfer::import(store, sent),
+            _ => Err(Declined::new(
+                Declined::UNKNOWN,
+                format!("unknown call {call}"),
+            )),
+        }
+    }
+}
+
+/// Runs `work` in the time zone that `request` gives as `utc_offset_minutes`, or else in the system's.
+///
+/// # Errors
+/// Returns the error from `work`, or [`Declined`] if the offset is invalid.
+pub fn in_page_zone<T>(
+    request: &Value,
+    work: impl FnOnce() -> Result<T, Declined>,
+) -> Result<T, Declined> {
+    let Some(minutes) = request.get("utc_offset_minutes") else {
+        return work();
+    };
+    at_utc_offset(read(minutes)?, work).unwrap_or_else(|| {
+        Err(Declined::impossible(format!(
+            "{minutes} minutes is not a time zone offset; check this device's clock"
+        )))
+    })
+}
+
+/// Checks the lesson number of a request that may have one.
+fn known_lesson(lesson: Option<u64>) -> Result<Option<u8>, Declined> {
+    let check = |number: u64| {
+        let lesson = u8::try_from(number)
+            .ok()
+            .filter(|lesson| lesson_title(*lesson).is_some());
+        lesson.ok_or_else(|| {
+            let message =
+                format!("there is no lesson {number}; choose one from 1 to {LESSON_COUNT}");
+            Declined::new(Declined::UNKNOWN, message)
+        })
+    };
+    lesson.map(check).transpose()
+}
+
+fn store_failed(error: RecordError) -> Declined {
+    Declined::new(Declined::BROKEN, error)
+}

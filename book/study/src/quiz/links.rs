@@ -1,0 +1,77 @@
+//! Builds the links from the plan and from feedback to the book's pages. They are relative to the site's root.
+
+use kvorum_quiz::plan::{StudyBlock, StudyKind};
+use kvorum_quiz::{Bank, anchor_heading, lesson_title};
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::StudyContext;
+
+/// Returns the link to a lesson's page, which the anchors of its questions name.
+pub(super) fn lesson_href(bank: &Bank, lesson: u8) -> String {
+    let prefix = format!("{lesson:02}-");
+    let anchors = bank.questions().iter().map(|question| &question.anchor);
+    let page = anchors
+        .filter(|anchor| anchor.starts_with(&prefix))
+        .find_map(|anchor| anchor.split('#').next());
+    format!("{}.html", page.unwrap_or("index"))
+}
+
+pub(super) fn lesson_link(bank: &Bank, lesson: u8) -> Value {
+    json!({ "lesson": lesson, "title": lesson_title(lesson), "href": lesson_href(bank, lesson) })
+}
+
+/// Returns `value` with the `href` and the `heading` of the section that `anchor` names.
+pub(super) fn with_section(value: impl Serialize, anchor: &str) -> Value {
+    let mut value = json!(value);
+    value["href"] = json!(match anchor.split_once('#') {
+        Some((page, section)) => format!("{page}.html#{section}"),
+        None => format!("{anchor}.html"),
+    });
+    let lesson = anchor
+        .get(..2)
+        .and_then(|number| lesson_title(number.parse().ok()?));
+    value["heading"] = json!(anchor_heading(anchor).as_deref().or(lesson));
+    value
+}
+
+pub(super) fn practice_href(lesson: u8) -> String {
+    format!("review.html?mode=practice&lesson={lesson}")
+}
+
+/// Returns `block` with the `href` of the page that starts it.
+pub(super) fn linked_block(context: &StudyContext<'_>, block: &StudyBlock) -> Value {
+    let count = block.count;
+    let filter = block
+        .lesson
+        .map_or_else(String::new, |lesson| format!("lesson={lesson}&"));
+    let lesson = block.lesson.unwrap_or(1);
+    let href = match block.work {
+        StudyKind::Placement => "review.html?mode=placement".to_owned(),
+        StudyKind::Reading if block.command.contains("cheatsheet") => {
+            format!("{lesson:02}-cheatsheet.html")
+        }
+        StudyKind::Reading => lesson_href(context.bank, lesson),
+        StudyKind::Questions => format!("review.html?mode=practice&{filter}count={count}"),
+        StudyKind::Review => format!("review.html?mode=review&{filter}count={count}"),
+        StudyKind::Exam => format!("review.html?mode=exam&{filter}count={count}"),
+        StudyKind::Speaking => format!("speaking.html?{filter}count={count}"),
+        StudyKind::Sheet => "cheatsheet.html".to_owned(),
+        StudyKind::Exercise => {
+            let mut exercises = context.exercises.iter();
+            let exercise = exercises.find(|exercise| exercise.command() == block.command);
+            exercise.map_or_else(
+                || "exercises.html".to_owned(),
+                |exercise| format!("exercises.html?exercise={}", exercise.id),
+            )
+        }
+        StudyKind::ModelAnswer => format!("{}#in-the-interview", lesson_href(context.bank, lesson)),
+        StudyKind::Drill | StudyKind::Interview => match block.command.split_once("--phase ") {
+            Some((_, phase)) => format!("interview.html?phase={phase}"),
+            None => "interview.html".to_owned(),
+        },
+    };
+    let mut linked = json!(block);
+    linked["href"] = json!(href);
+    linked
+}

@@ -1,0 +1,169 @@
+//! The calls that report the learner's plan and progress, and those that change the plan's inputs.
+
+use kvorum_quiz::learner::ItemState;
+use kvorum_quiz::learner::memory::DAY_MS;
+use kvorum_quiz::plan::{MINUTES_USUAL, StudyBlock, StudyKind, StudyPlan, day_text, interview_on};
+use kvorum_quiz::store::{InterviewPlan, PLAN_MINUTES_MAX};
+use kvorum_quiz::typed::{at_utc_offset, today};
+use kvorum_quiz::{AttemptKind, Progress, exercise, finished_lessons, interview, mark_lesson_read};
+use kvorum_stage::{Declined, read};
+use serde_json::{Value, json};
+
+use super::links::{lesson_link, linked_block, practice_href, with_section};
+use super::{StudyContext, known_lesson, store_failed};
+
+/// The interview time that is saved when there is no date. Plans are append-only, and a date in the past is ignored.
+const NO_DATE_MS: i64 = 0;
+
+/// Formats the UTC date at `at_ms` as `2026-12-26`.
+fn utc_date(at_ms: i64) -> Option<String> {
+    at_utc_offset(0, || today(at_ms).to_string())
+}
+
+/// Computes the plan and the progress report, and returns them with the summary of both.
+fn gather(context: &StudyContext<'_>) -> Result<(StudyPlan, Progress, Value), Declined> {
+    let &StudyContext {
+        bank,
+        store,
+        now_ms,
+        ..
+    } = context;
+    let progress = Progress::gather(store, bank, now_ms)?;
+    let checked = store.items(AttemptKind::Exercise).map_err(store_failed)?;
+    let offers = exercise::offers(
+        context.exercises,
+        |id| checked.get(id).is_some_and(ItemState::was_right),
+        |id| checked.contains_key(id),
+    );
+    let interview_ms = progress.plan.map(|plan| plan.interview_ms);
+    let minutes = progress.plan.map_or(MINUTES_USUAL, |plan| plan.minutes);
+    let plan = StudyPlan::gather(store, bank, interview_ms, minutes, now_ms, &offers)?;
+    // Without an upcoming interview, the plan assumes a date of its own.
+    let interview = interview_ms
+        .filter(|at_ms| *at_ms == plan.interview_ms)
+        .map(
+            |at_ms| json!({ "date": utc_date(at_ms), "text": day_text(at_ms), "days": plan.days }),
+        );
+    let finished = finished_lessons(store).map_err(store_failed)?;
+    let lessons = progress.lessons.iter().map(|lesson| {
+        let mut link = lesson_link(bank, lesson.lesson);
+        link["is_finished"] = json!(finished.contains(&lesson.lesson));
+        link
+    });
+    let answers: u32 = progress.lessons.iter().map(|lesson| lesson.asked).sum();
+    let is_placement = |block: &&StudyBlock| block.work == StudyKind::Placement;
+    let summary = json!({
+        "is_new": progress.plan.is_none() && answers == 0 && store.kept(1)?.is_none(),
+        "needs_placement": plan.today.iter().filter(is_placement).any(|block| !block.is_done),
+        "answers": answers,
+        "due": progress.due,
+        "streak_days": progress.trend.streak_days,
+        "readiness": progress.readiness,
+        "measured": progress.measured,
+        "today": today(now_ms).to_string(),
+        "minutes": minutes,
+        "interview": interview,
+        "blocks": Vec::from_iter(plan.today.iter().map(|block| linked_block(context, block))),
+        "ahead": plan.ahead,
+        "is_day_done": plan.next().is_none(),
+        "next": linked_block(context, &plan.next_block()),
+        "finished": finished,
+        "lessons": Vec::from_iter(lessons),
+    });
+    Ok((plan, progress, summary))
+}
+
+pub(super) fn summary(context: &StudyContext<'_>) -> Result<Value, Declined> {
+    Ok(gather(context)?.2)
+}
+
+pub(super) fn progress(context: &StudyContext<'_>) -> Result<Value, Declined> {
+    let (plan, progress, mut report) = gather(context)?;
+    for (at, lesson) in progress.lessons.iter().enumerate() {
+        let outlook = plan
+            .weakest
+            .iter()
+            .find(|outlook| outlook.lesson == lesson.lesson);
+        let row = &mut report["lessons"][at];
+        extend(row, json!(lesson));
+        row["forecast"] = json!(outlook.map(|outlook| outlook.share));
+        row["practice_href"] = json!(practice_href(lesson.lesson));
+    }
+    let history = progress.trend.days.iter().map(|day| {
+        json!({ "date": utc_date(day.day * DAY_MS), "answers": day.answers, "right": day.right })
+    });
+    let weak = progress
+        .weak
+        .iter()
+        .map(|weak| with_section(weak, &weak.anchor));
+    let interviews = interview::held(context.store)
+        .map_err(store_failed)?
+        .into_iter();
+    let interviews = interviews.map(
+        |held| json!({ "begun_ms": held.begun_ms, "scenario": held.scenario, "marks": held.marks }),
+    );
+    let details = json!({
+        "forecast": {
+            "now": plan.now,
+            "without_study": plan.on_the_day_without,
+            "with_plan": plan.on_the_day_with,
+            "days": plan.days,
+        },
+        "history": Vec::from_iter(history),
+        "weak": Vec::from_iter(weak),
+        "calibration": progress.calibration,
+        "interviews": Vec::from_iter(interviews),
+    });
+    extend(&mut report, details);
+    Ok(report)
+}
+
+/// Adds the fields of the object `more` to the object `object`.
+fn extend(object: &mut Value, more: Value) {
+    if let (Value::Object(object), Value::Object(more)) = (object, more) {
+        object.extend(more);
+    }
+}
+
+pub(super) fn set_plan(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
+    let held = context.store.plan().map_err(store_failed)?;
+    let held = held.map(|plan| (plan.interview_ms, plan.minutes));
+    let (mut interview_ms, mut minutes) = held.unwrap_or((NO_DATE_MS, MINUTES_USUAL));
+    if let Some(date) = sent.get("date") {
+        interview_ms = match read::<Option<String>>(date)? {
+            Some(text) => interview_on(&text, context.now_ms).map_err(Declined::impossible)?,
+            None => NO_DATE_MS,
+        };
+    }
+    if let Some(wanted) = sent.get("minutes") {
+        let wanted = read(wanted)
+            .ok()
+            .filter(|minutes| (1..=PLAN_MINUTES_MAX).contains(minutes));
+        minutes = wanted.ok_or_else(|| {
+            Declined::impossible(format!(
+                "enter a whole number of minutes per day, from 1 to {PLAN_MINUTES_MAX}"
+            ))
+        })?;
+    }
+    if held != Some((interview_ms, minutes)) {
+        let plan = InterviewPlan {
+            at_ms: context.now_ms,
+            interview_ms,
+            minutes,
+        };
+        context.store.keep_plan(&plan).map_err(store_failed)?;
+    }
+    summary(context)
+}
+
+pub(super) fn mark_read(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
+    let Some(lesson) = known_lesson(sent["lesson"].as_u64())? else {
+        return Err(Declined::new(Declined::MALFORMED, r#"send {"lesson": 3}"#));
+    };
+    mark_lesson_read(context.store, lesson, context.now_ms).map_err(store_failed)?;
+    finished(context)
+}
+
+pub(super) fn finished(context: &StudyContext<'_>) -> Result<Value, Declined> {
+    Ok(json!({ "finished": finished_lessons(context.store).map_err(store_failed)? }))
+}

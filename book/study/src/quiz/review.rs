@@ -1,0 +1,216 @@
+//! The calls of a question session. The page remembers what the session has asked, and sends that with each `next`.
+
+use kvorum::base::hash::hash64_with;
+use kvorum_quiz::choose::{Chooser, QuestionPool, is_known, next_placement};
+use kvorum_quiz::{
+    Bank, Circumstances, DrawnQuestion, Question, QuizError, RecordedVerdict, exercise,
+    lesson_title,
+};
+use kvorum_stage::Declined;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::links::{lesson_link, with_section};
+use super::{ELAPSED_MS_MAX, StudyContext, known_lesson, store_failed};
+
+/// The maximum number of questions in one session.
+const SESSION_QUESTIONS_MAX: usize = 1000;
+
+#[derive(Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum RoundMode {
+    #[default]
+    Practice,
+    Review,
+    Exam,
+    Placement,
+}
+
+#[derive(Deserialize)]
+pub(super) struct NextRequest {
+    #[serde(default)]
+    mode: RoundMode,
+    lesson: Option<u64>,
+    seed: Option<u32>,
+    #[serde(default)]
+    asked: Vec<RoundEntry>,
+}
+
+/// A question that the session has asked. `right` is `None` if it was skipped.
+#[derive(Deserialize)]
+struct RoundEntry {
+    id: String,
+    right: Option<bool>,
+}
+
+#[derive(Deserialize)]
+pub(super) struct HintRequest {
+    id: String,
+    seed: u32,
+}
+
+#[derive(Deserialize)]
+pub(super) struct GradeRequest {
+    id: String,
+    seed: u32,
+    /// `null` means "I don't know". The field itself is required, so that a typo in its name saves nothing.
+    #[serde(deserialize_with = "Option::deserialize")]
+    answer: Option<String>,
+    #[serde(default)]
+    hints: u8,
+    #[serde(default)]
+    elapsed_ms: u64,
+}
+
+#[derive(Deserialize)]
+pub(super) struct RegradeRequest {
+    attempt: i64,
+    had: Option<Vec<usize>>,
+}
+
+fn question<'b>(bank: &'b Bank, id: &str) -> Result<&'b Question, Declined> {
+    let question = id.parse().ok().and_then(|id| bank.question(id));
+    question.ok_or_else(|| {
+        Declined::new(
+            Declined::UNKNOWN,
+            format!("question {id} is not in the question bank; start a new session"),
+        )
+    })
+}
+
+pub(super) fn next(context: &StudyContext<'_>, request: &NextRequest) -> Result<Value, Declined> {
+    let &StudyContext {
+        bank,
+        store,
+        now_ms,
+        ..
+    } = context;
+    if request.asked.len() > SESSION_QUESTIONS_MAX {
+        let message =
+            format!("a session has at most {SESSION_QUESTIONS_MAX} questions; start a new one");
+        return Err(Declined::new(Declined::TOO_LARGE, message));
+    }
+    let lesson = known_lesson(request.lesson)?;
+    let asked = request
+        .asked
+        .iter()
+        .map(|entry| Ok((question(bank, &entry.id)?, entry.right)));
+    let asked: Vec<_> = asked.collect::<Result<_, Declined>>()?;
+    let seed = request
+        .seed
+        .unwrap_or_else(|| hash64_with(0, &now_ms.to_le_bytes()) as u32);
+    let draw = |question: &Question| {
+        let times = asked
+            .iter()
+            .filter(|(one, _)| one.id == question.id)
+            .count();
+        view(&DrawnQuestion::in_session(
+            question,
+            seed.into(),
+            times as u64,
+        ))
+    };
+    let done = asked.len();
+    let mut step =
+        json!({ "seed": seed, "number": done + 1, "of": done, "question": null, "reason": null });
+    let pool = match request.mode {
+        RoundMode::Practice => QuestionPool::Practice,
+        RoundMode::Review => QuestionPool::Review,
+        RoundMode::Exam => QuestionPool::Exam,
+        RoundMode::Placement => {
+            let learner = store.learner().map_err(store_failed)?;
+            if let Some(next) = next_placement(bank, &learner, &asked) {
+                step["question"] = draw(next.question);
+                step["of"] = json!(next.of);
+                step["at_least"] = json!(next.at_least);
+            } else {
+                let (known, rest): (Vec<u8>, Vec<u8>) = bank
+                    .lessons()
+                    .into_iter()
+                    .partition(|lesson| is_known(&learner, bank, *lesson));
+                let start = rest.first().map(|lesson| lesson_link(bank, *lesson));
+                step["placed"] = json!({ "known": known, "start": start });
+            }
+            return Ok(step);
+        }
+    };
+    let calls = exercise::calls(store, context.exercises).map_err(store_failed)?;
+    let chooser_seed = u64::from(seed) + ((done as u64) << u32::BITS);
+    let mut chooser = Chooser::new(bank, store, pool, lesson, chooser_seed, now_ms)?
+        .calling_for(&calls)
+        .resuming(&asked);
+    let of = match pool {
+        QuestionPool::Review => done + chooser.due(now_ms),
+        QuestionPool::Practice | QuestionPool::Exam => chooser.candidates(),
+    };
+    if let Some(pick) = chooser.next(now_ms) {
+        step["question"] = draw(pick.question);
+        // Repeating missed questions can push the count above the estimate.
+        step["of"] = json!(of.max(done + 1));
+        step["reason"] = json!((pool != QuestionPool::Exam).then_some(pick.reason));
+    }
+    Ok(step)
+}
+
+fn view(asked: &DrawnQuestion<'_>) -> Value {
+    let mut view = json!(asked.view());
+    view["lesson_title"] = json!(lesson_title(asked.question().lesson));
+    if let Some(fields) = view.as_object_mut() {
+        fields.remove("hint");
+    }
+    view
+}
+
+pub(super) fn hint(context: &StudyContext<'_>, request: &HintRequest) -> Result<Value, Declined> {
+    let question = question(context.bank, &request.id)?;
+    if question.is_exam {
+        return Err(Declined::impossible("exam questions have no hints"));
+    }
+    let hint = DrawnQuestion::new(question, request.seed.into()).hint();
+    Ok(with_section(json!({ "hint": hint }), &question.anchor))
+}
+
+pub(super) fn answer(
+    context: &StudyContext<'_>,
+    request: &GradeRequest,
+) -> Result<Value, Declined> {
+    let question = question(context.bank, &request.id)?;
+    let asked = DrawnQuestion::new(question, request.seed.into());
+    let circumstances = Circumstances {
+        at_ms: context.now_ms,
+        elapsed_ms: request.elapsed_ms.min(ELAPSED_MS_MAX),
+        hints: request.hints.into(),
+        confidence: None,
+        exam: question.is_exam,
+    };
+    let Some(line) = &request.answer else {
+        let attempt = kvorum_quiz::concede(context.store, &asked, &circumstances)?;
+        return Ok(json!({ "attempt": attempt, "right": false }));
+    };
+    let input = asked.parse(line).map_err(Declined::impossible)?;
+    let recorded = kvorum_quiz::answer(context.store, &asked, &input, &circumstances)?;
+    Ok(with_section(recorded, &question.anchor))
+}
+
+pub(super) fn mark(
+    context: &StudyContext<'_>,
+    request: &RegradeRequest,
+) -> Result<Value, Declined> {
+    let (store, attempt) = (context.store, request.attempt);
+    let saved = store.kept(attempt)?.ok_or(QuizError::NoAnswer)?;
+    let question = question(context.bank, &saved.item)?;
+    let Some(had) = &request.had else {
+        kvorum_quiz::had_that(store, attempt)?;
+        return Ok(json!({ "attempt": attempt, "right": true }));
+    };
+    let verdict = kvorum_quiz::mark(
+        store,
+        &DrawnQuestion::new(question, saved.seed),
+        attempt,
+        had,
+    )?;
+    Ok(with_section(
+        RecordedVerdict { attempt, verdict },
+        &question.anchor,
+    ))
+}

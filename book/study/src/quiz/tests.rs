@@ -1,0 +1,368 @@
+//! Tests the study calls as the static site makes them, with the log carried from one request to the next.
+
+use std::collections::BTreeSet;
+
+use kvorum_quiz::learner::memory::DAY_MS;
+use kvorum_quiz::{Bank, MemoryAnswerStore, Prompt};
+use kvorum_stage::{Declined, Examiner};
+use serde_json::{Value, json};
+
+use super::{StudyCoach, in_page};
+
+/// 2026-11-28 at 22:00 UTC.
+const START_MS: i64 = 1_795_903_200_000;
+
+struct TestTab {
+    log: Vec<String>,
+    now_ms: i64,
+    utc_offset_minutes: i32,
+}
+
+impl TestTab {
+    fn new() -> Self {
+        let (questions, misconceptions, polls) = Bank::embedded_files();
+        let course = json!({
+            "questions": Vec::from_iter(questions.iter().map(|file| file.text)),
+            "misconceptions": misconceptions.text,
+            "polls": polls.text,
+            "prompts": Prompt::embedded_file().text,
+            "exercises": [{
+                "id": "wal", "number": "1.1", "title": "A log", "lesson": 1, "difficulty": 2, "minutes": 20,
+                "concepts": [], "builds_on": [],
+            }],
+        });
+        in_page("bank", &json!({ "sent": course })).unwrap();
+        Self {
+            log: Vec::new(),
+            now_ms: START_MS,
+            utc_offset_minutes: 0,
+        }
+    }
+
+    fn try_call(&mut self, call: &str, sent: Value) -> Result<Value, Declined> {
+        self.now_ms += 1000;
+        let request = json!({
+            "sent": sent, "log": self.log.join("\n"), "now_ms": self.now_ms,
+            "utc_offset_minutes": self.utc_offset_minutes,
+        });
+        let mut response = in_page(call, &request)?;
+        self.log
+            .extend(kvorum_stage::read::<Vec<String>>(&response["added"])?);
+        Ok(response["told"].take())
+    }
+
+    fn call(&mut self, call: &str, sent: Value) -> Value {
+        self.try_call(call, sent).unwrap()
+    }
+
+    /// Answers up to `count` questions, and returns each `next` response.
+    fn session(&mut self, mut request: Value, count: usize) -> Vec<Value> {
+        let (mut steps, mut asked) = (Vec::new(), Vec::new());
+        while asked.len() < count {
+            let step = self.call("next", request.clone());
+            let question = step["question"].clone();
+            request["seed"] = step["seed"].clone();
+            steps.push(step);
+            if question.is_null() {
+                break;
+            }
+            let (id, seed) = (&question["id"], &question["seed"]);
+            let verdict = self.call(
+                "answer",
+                json!({ "id": id, "seed": seed, "answer": some_answer(&question) }),
+            );
+            asked.push(json!({ "id": id, "right": verdict["right"] }));
+            request["asked"] = json!(asked);
+        }
+        steps
+    }
+}
+
+/// Returns a valid answer to a question of any type.
+fn some_answer(question: &Value) -> String {
+    let count = question["options"].as_array().unwrap().len();
+    match question["kind"].as_str().unwrap() {
+        "ordering" => Vec::from_iter((1..=count).rev().map(|at| at.to_string())).join(" "),
+        "multiple" => "1 3".to_owned(),
+        _ => "2".to_owned(),
+    }
+}
+
+#[test]
+fn the_date_is_set_and_cleared_in_the_learners_time_zone() {
+    let mut tab = TestTab::new();
+    let summary = tab.call("summary", json!({}));
+    assert_eq!(
+        (&summary["is_new"], &summary["interview"]),
+        (&json!(true), &Value::Null)
+    );
+    assert_eq!(summary["next"]["href"], "review.html?mode=placement");
+    assert!(tab.log.is_empty());
+
+    tab.utc_offset_minutes = 9 * 60;
+    let past = tab
+        .try_call("plan", json!({ "date": "2026-11-28" }))
+        .unwrap_err();
+    assert!(past.message.ends_with("today is 2026-11-29"), "{past:?}");
+    let summary = tab.call("plan", json!({ "date": "2026-12-19", "minutes": 45 }));
+    assert_eq!(
+        summary["interview"],
+        json!({ "date": "2026-12-19", "text": "Sat 19 Dec 2026", "days": 20 })
+    );
+    assert_eq!(summary["is_new"], false);
+    tab.utc_offset_minutes = -8 * 60;
+    assert_eq!(
+        tab.call("plan", json!({ "minutes": 50 }))["interview"]["days"],
+        21
+    );
+
+    let summary = tab.call("plan", json!({ "date": null }));
+    assert_eq!(
+        (&summary["interview"], &summary["minutes"]),
+        (&Value::Null, &json!(50))
+    );
+}
+
+#[test]
+fn history_counts_answers_by_the_local_date() {
+    let mut tab = TestTab::new();
+    tab.session(json!({}), 2);
+    tab.call("read", json!({ "lesson": 2 }));
+    tab.now_ms += DAY_MS / 4;
+    for (minutes, yesterday, today) in [(0, 2, 0), (-8 * 60, 0, 2)] {
+        tab.utc_offset_minutes = minutes;
+        let progress = tab.call("progress", json!({}));
+        let history = &progress["history"];
+        assert_eq!(
+            (&history[26]["answers"], &history[27]["answers"]),
+            (&json!(yesterday), &json!(today))
+        );
+        assert_eq!(history[27]["date"], progress["today"]);
+    }
+}
+
+#[test]
+fn placement_ends_within_its_announced_length_and_leaves_the_plan() {
+    let mut tab = TestTab::new();
+    let mut steps = tab.session(json!({ "mode": "placement" }), 100);
+    assert!(steps.pop().unwrap()["placed"]["known"].is_array());
+    assert!((10..=steps[0]["of"].as_u64().unwrap()).contains(&(steps.len() as u64)));
+    assert_eq!(tab.call("summary", json!({}))["needs_placement"], false);
+}
+
+#[test]
+fn practice_asks_every_type_and_repeats_a_question_only_as_a_new_variant() {
+    let mut tab = TestTab::new();
+    let steps = tab.session(json!({ "lesson": 3, "seed": 7 }), 60);
+    let questions = Vec::from_iter(
+        steps
+            .iter()
+            .map(|step| &step["question"])
+            .filter(|one| !one.is_null()),
+    );
+    assert!(
+        questions
+            .iter()
+            .all(|one| one["lesson"] == 3 && one.get("hint").is_none())
+    );
+    let distinct =
+        |key: fn(&Value) -> String| BTreeSet::from_iter(questions.iter().map(|one| key(one))).len();
+    assert_eq!(distinct(|one| one["kind"].to_string()), 6);
+    assert_eq!(
+        distinct(|one| format!("{} {}", one["id"], one["seed"])),
+        questions.len()
+    );
+    assert!(
+        questions
+            .windows(2)
+            .all(|pair| pair[0]["id"] != pair[1]["id"])
+    );
+
+    tab.now_ms += 30 * DAY_MS;
+    let due = tab.call("summary", json!({}))["due"].clone();
+    assert_eq!(tab.call("next", json!({ "mode": "review" }))["of"], due);
+    assert_eq!(
+        tab.call("next", json!({ "mode": "review", "lesson": 4 }))["question"],
+        Value::Null
+    );
+}
+
+#[test]
+fn corrected_grades_replace_the_original_ones() {
+    let mut tab = TestTab::new();
+    let bank = Bank::embedded().unwrap();
+    let first = |kind| {
+        bank.questions()
+            .iter()
+            .find(|one| one.body.kind() == kind && !one.is_exam)
+            .unwrap()
+    };
+    let short = tab.call(
+        "answer",
+        json!({ "id": first("short").id, "seed": 5, "answer": "no idea" }),
+    );
+    let number = tab.call(
+        "answer",
+        json!({ "id": first("numeric").id, "seed": 5, "answer": "987654321" }),
+    );
+    let right = |tab: &mut TestTab| tab.call("progress", json!({}))["history"][27].clone();
+    assert_eq!(right(&mut tab)["right"], 0);
+    let had = Vec::from_iter(1..=short["notes"].as_array().unwrap().len());
+    assert_eq!(
+        tab.call("mark", json!({ "attempt": short["attempt"], "had": had }))["right"],
+        true
+    );
+    tab.call("mark", json!({ "attempt": number["attempt"] }));
+    assert_eq!(
+        right(&mut tab),
+        json!({ "date": "2026-11-28", "answers": 2, "right": 2 })
+    );
+}
+
+#[test]
+fn a_read_lesson_is_finished_once() {
+    let mut tab = TestTab::new();
+    for _ in 0..2 {
+        assert_eq!(
+            tab.call("read", json!({ "lesson": 3 }))["finished"],
+            json!([3])
+        );
+    }
+    assert_eq!(tab.log.len(), 1);
+    let lesson = &tab.call("progress", json!({}))["lessons"][2];
+    assert_eq!(
+        (&lesson["href"], &lesson["is_finished"]),
+        (&json!("03-replication.html"), &json!(true))
+    );
+}
+
+#[test]
+fn ticked_points_decide_when_a_prompt_returns() {
+    let mut tab = TestTab::new();
+    let prompts = tab.call("prompts", json!({ "lesson": 2, "count": 2 }))["prompts"].take();
+    let all = Vec::from_iter(1..=prompts[0]["points"].as_array().unwrap().len());
+    assert_eq!(
+        tab.call("spoken", json!({ "id": prompts[0]["id"], "had": all }))["mark"],
+        "good"
+    );
+    let missed = tab.call(
+        "spoken",
+        json!({ "id": prompts[1]["id"], "had": [1, 1, 1] }),
+    );
+    assert_eq!(
+        (&missed["mark"], &missed["hit"]),
+        (&json!("again"), &json!(1))
+    );
+    tab.now_ms += DAY_MS;
+    assert_eq!(
+        tab.call("prompts", json!({ "count": 1 }))["prompts"][0]["id"],
+        prompts[1]["id"]
+    );
+}
+
+#[test]
+fn an_import_reports_bad_lines_and_adds_each_answer_once() {
+    let mut tab = TestTab::new();
+    let good = include_str!("../../../../quizzes/tests/fixtures/record-53f1c7c.jsonl");
+    let text = format!("\u{feff}not json\r\n\r\n{good}{{\"attempt\":{{");
+    let report = tab.call("import", json!({ "text": text }));
+    assert_eq!(
+        (&report["is_imported"], &report["bad_count"]),
+        (&json!(false), &json!(2))
+    );
+    assert_eq!(report["bad"][1]["line"], good.lines().count() + 3);
+    assert!(tab.log.is_empty());
+    let report = tab.call("import", json!({ "text": text, "skip_bad": true }));
+    assert_eq!(tab.call("export", json!({}))["text"], good);
+    let again = tab.call("import", json!({ "text": good }));
+    assert_eq!(
+        (&again["answers"], &again["known"]),
+        (&json!(0), &report["answers"])
+    );
+}
+
+#[test]
+fn bad_requests_are_declined_and_save_nothing() {
+    let mut tab = TestTab::new();
+    let question = tab.call("next", json!({}))["question"].take();
+    let prompt = tab.call("prompts", json!({}))["prompts"][0]["id"].take();
+    for (call, sent) in [
+        ("nothing", json!({})),
+        ("plan", json!({ "date": "soon" })),
+        ("plan", json!({ "date": "tomorrow", "minutes": 0 })),
+        ("plan", json!({ "minutes": 7.5 })),
+        ("read", json!({ "lesson": 259 })),
+        ("read", json!({})),
+        ("next", json!({ "mode": "cram" })),
+        ("next", json!({ "lesson": 0 })),
+        ("next", json!({ "asked": [{ "id": "gone" }] })),
+        (
+            "answer",
+            json!({ "id": question["id"], "seed": 1, "answer": " " }),
+        ),
+        ("mark", json!({ "attempt": i64::MIN })),
+        ("spoken", json!({ "id": prompt, "had": [0] })),
+        ("import", json!({ "text": 3 })),
+    ] {
+        assert!(tab.try_call(call, sent.clone()).is_err(), "{call} {sent}");
+    }
+    tab.utc_offset_minutes = i32::MAX;
+    for call in StudyCoach::CALLS {
+        assert!(
+            tab.try_call(call, json!({}))
+                .unwrap_err()
+                .message
+                .contains("time zone")
+        );
+    }
+    assert!(tab.log.is_empty());
+}
+
+#[test]
+fn a_lesson_page_recalls_every_answer_with_its_verdict() {
+    let bank = Bank::embedded().unwrap();
+    let examiner = Examiner::new(Bank::embedded().unwrap(), Vec::new());
+    for question in bank
+        .questions()
+        .iter()
+        .filter(|one| one.on_page || one.body.kind() != "predict")
+    {
+        let (store, id) = (MemoryAnswerStore::default(), question.id.to_string());
+        let examine = |call, sent| examiner.examine(call, &sent, &store, 1).unwrap();
+        let recall =
+            || examine("recall", json!({ "labs": [], "questions": [id] }))["questions"][&id].take();
+        let expect = |mut verdict: Value, line: &Value, is_regraded: bool| {
+            verdict["line"] = line.clone();
+            verdict["hints"] = json!(1);
+            verdict["is_regraded"] = json!(is_regraded);
+            assert_eq!(recall(), verdict, "{id}");
+        };
+        assert_eq!(recall(), Value::Null);
+        let asked = kvorum_quiz::DrawnQuestion::new(question, kvorum_stage::PAGE_SEED);
+        let typed = some_answer(&json!(asked.view()));
+        let mut verdict = examine("answer", json!({ "id": id, "answer": typed, "hints": 1 }));
+        // A review asks another variant, which must not hide the page's own answer.
+        let other = kvorum_quiz::Attempt {
+            seed: 9,
+            at_ms: 2,
+            ..store.0.borrow()[0].clone()
+        };
+        store.0.borrow_mut().push(other);
+
+        let line = recall()["line"].take();
+        let graded = asked
+            .grade(&asked.parse(line.as_str().unwrap()).unwrap())
+            .unwrap();
+        assert_eq!(graded.answer, verdict["answer"], "{id}");
+        expect(verdict.clone(), &line, false);
+        if verdict["is_proposed"] == true {
+            let mut marked = examine("mark", json!({ "attempt": 1, "id": id, "had": [2] }));
+            marked["attempt"] = json!(3);
+            expect(marked, &line, false);
+        } else if verdict["right"] == false {
+            examine("mark", json!({ "attempt": 1 }));
+            (verdict["right"], verdict["attempt"]) = (json!(true), json!(3));
+            expect(verdict, &line, true);
+        }
+    }
+}

@@ -1,0 +1,241 @@
+// The learner's data in the browser: two tabs, full or blocked storage, old answers, and moving to and from the command.
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { host, kvorum, staticSite } from "./programs.js";
+import { folder, open, violations } from "./served.js";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+const site = await host(staticSite(folder));
+after(site.close);
+const LESSON = `${site.home}03-replication.html`;
+const OLD_ANSWERS = readFileSync(new URL("fixtures/answers-53f1c7c.jsonl", import.meta.url), "utf8");
+
+/** Runs a test on a page that must log no errors. @param {string} title @param {(page: Page) => Promise<void>} body */
+const onPage = (title, body, address = LESSON) =>
+  test(title, async () => {
+    const { page, wrong, close } = await open(address, { serviceWorkers: "block", timezoneId: "Pacific/Kiritimati" });
+    try {
+      await body(page);
+      assert.deepEqual(wrong, []);
+    } finally {
+      await close();
+    }
+  });
+
+/** @param {Page} page @param {string} call */
+const study = (page, call, sent = {}) =>
+  page.evaluate(({ call, sent }) => window.kvorum.study(call, sent), { call, sent });
+/** @param {Page} page */
+const saved = (page) => page.evaluate(() => window.kvorum.ledger.read());
+/** @param {Page} page */
+const reminder = (page) => page.evaluate(() => window.kvorum.ledger.reminder());
+/** @param {Page} page */
+const secondTab = async (page) => {
+  const tab = await page.context().newPage();
+  await tab.goto(page.url());
+  return tab;
+};
+/** Presses an export button, and returns the file's path. @param {Page} page @param {string} name */
+const exported = async (page, name) => {
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name }).click()]);
+  return download.path();
+};
+/** @param {Page} page @param {Buffer} bytes */
+const upload = (page, bytes) =>
+  page.evaluate(
+    (base64) => window.kvorum.ledger.upload(new Blob([Uint8Array.from(atob(base64), (char) => char.charCodeAt(0))])),
+    bytes.toString("base64"),
+  );
+/** Answers the lesson's first poll, and waits for the note on where it was saved. @param {Page} page */
+const vote = async (page) => {
+  const poll = page.locator(".poll[data-vote]").first();
+  await poll.locator("summary").first().click();
+  return poll.locator(".kept", { hasText: /saved/i }).innerText();
+};
+
+/** Returns an export with this many answers over three weeks, each with a 63-bit seed. @param {number} count */
+const history = (count) => {
+  const bank = readFileSync(new URL("../../quizzes/bank/03-replication.toml", import.meta.url), "utf8");
+  const ids = [...bank.matchAll(/^id = "(.*)"/gm)].map((match) => match[1]);
+  const start = Date.now() - 21 * 86_400_000;
+  const lines = Array.from({ length: count }, (_, at) => {
+    const fields = [
+      `"at_ms":${start + Math.floor((at * 20 * 86_400_000) / count)},"kind":"quiz","item":"${ids[at % ids.length]}"`,
+      `"revision":"r","lesson":3,"seed":${2n ** 63n - 1n - BigInt(at)},"answer":"“${at}”","right":${at % 7 > 1}`,
+      `"elapsed_ms":9000,"hints":0,"misconceptions":[],"confidence":null,"challenge":{"difficulty":3,"guess":0.25}`,
+      `"forecast":0.5,"exam":false`,
+    ];
+    return `{"attempt":{${fields.join(",")}}}\n`;
+  });
+  return lines.join("");
+};
+
+onPage("two tabs that answer at once keep every answer, and each corrects its own", async (page) => {
+  const tabs = [page, await secondTab(page)];
+  const EACH = 10;
+  await Promise.all(tabs.map((tab) => study(tab, "finished")));
+  const work = tabs.map((tab, number) =>
+    tab.evaluate(
+      async ({ number, count }) => {
+        const { study, storage } = window.kvorum;
+        const id = document.querySelectorAll(".quiz .question[data-kind=single]")[0].getAttribute("data-id");
+        const answers = [];
+        for (let at = 0; at < count; at += 1) {
+          const seed = 100 * (number + 1) + at;
+          answers.push({ seed, ...(await study("answer", { id, seed, answer: "1" })) });
+          await storage.update("test/count", (old = 0) => old + 1);
+        }
+        for (const { attempt } of answers) await study("mark", { attempt });
+        return answers;
+      },
+      { number, count: EACH },
+    ),
+  );
+  const answers = (await Promise.all(work)).flat();
+  assert.ok(answers.some(({ right }) => !right));
+  await page.reload();
+  const log = await saved(page);
+  for (const { seed, attempt } of answers) {
+    assert.equal(log[attempt - 1].seed, seed);
+    assert.equal(log.filter((line) => line.seed === seed).at(-1)?.right, true);
+  }
+  assert.equal((await study(page, "summary")).answers, 2 * EACH);
+  assert.equal(await page.evaluate(() => window.kvorum.storage.get("test/count")), 2 * EACH);
+});
+
+onPage("an answer is graded again if another tab saves one while it is being graded", async (page) => {
+  const tab = await secondTab(page);
+  await page.exposeFunction("interrupt", () => vote(tab));
+  const seen = await page.evaluate(async () => {
+    const lengths = [];
+    await window.kvorum.ledger.transact(async (lines) => {
+      lengths.push(lines.length);
+      if (lengths.length === 1) await /** @type {any} */ (window).interrupt();
+      return { told: null, added: [JSON.stringify({ attempt: { item: `after ${lines.length}` } })] };
+    });
+    return lengths;
+  });
+  assert.deepEqual(seen, [0, 1]);
+  assert.deepEqual((await saved(tab)).slice(1), [{ item: "after 1" }]);
+});
+
+onPage("answers from the site of 53f1c7c are carried over once, and lessons show them", async (page) => {
+  const old = OLD_ANSWERS.trim().split("\n");
+  await page.evaluate((text) => localStorage.setItem("kvorum-answers", text), OLD_ANSWERS);
+  await Promise.all([page.reload(), secondTab(page).then(saved)]);
+  await page.locator('.lab[data-name="window.kv"] .prediction .outcome', { hasText: "Not quite" }).waitFor();
+  assert.deepEqual(
+    await saved(page),
+    old.map((line) => JSON.parse(line).attempt),
+  );
+  assert.equal(await page.evaluate(() => localStorage.getItem("kvorum-answers")), null);
+
+  // A tab of the old site saves one more answer, and its last line is cut off.
+  const later = `${OLD_ANSWERS}${history(1)}{"attempt":{"at`;
+  await page.evaluate((text) => localStorage.setItem("kvorum-answers", text), later);
+  await page.reload();
+  assert.equal((await saved(page)).length, old.length + 1);
+  assert.equal(await page.evaluate(() => localStorage.getItem("kvorum-answers")), later);
+});
+
+onPage("when storage is full, the page says so, offers the export, and saves once there is room", async (page) => {
+  await page.evaluate(() => {
+    const { add } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.add = function (...values) {
+      if (document.body.dataset.hasRoom) return add.apply(this, values);
+      throw new DOMException("The quota has been exceeded.", "QuotaExceededError");
+    };
+  });
+  assert.match(await vote(page), /^Not saved/);
+  assert.match(await page.locator(".storage-problem").innerText(), /storage is full/);
+  assert.deepEqual(await violations(page), []);
+  assert.match(readFileSync(await exported(page, "Export now"), "utf8"), /^\{"attempt":.*\/opening".*\n$/);
+
+  await page.evaluate(() => Object.assign(document.body.dataset, { hasRoom: "yes" }));
+  await study(page, "read", { lesson: 3 });
+  assert.equal(await page.locator(".storage-problem").count(), 0);
+  await page.reload();
+  assert.equal((await saved(page)).length, 2);
+});
+
+onPage("when storage is blocked, the page says so, and studying and exporting still work", async (page) => {
+  await page.addInitScript(() => {
+    const get = () => {
+      throw new DOMException("Access is denied for this document.", "SecurityError");
+    };
+    Object.defineProperty(window, "indexedDB", { get });
+  });
+  await page.evaluate((text) => localStorage.setItem("kvorum-answers", text), OLD_ANSWERS);
+  await page.reload();
+  assert.match(await page.locator(".storage-problem").innerText(), /blocking storage/);
+  assert.equal((await study(page, "plan", { date: "in 9 days" })).interview.days, 9);
+  const lines = readFileSync(await exported(page, "Export now"), "utf8").split("\n");
+  assert.equal(lines.length, OLD_ANSWERS.split("\n").length + 1);
+  const values = await page.evaluate(async () => {
+    const { set, get, keys } = window.kvorum.storage;
+    return [await set("test/draft", "text"), await get("test/draft"), await keys("test/")];
+  });
+  assert.deepEqual(values, [false, "text", ["test/draft"]]);
+  assert.equal(await page.evaluate(() => localStorage.getItem("kvorum-answers")), OLD_ANSWERS);
+});
+
+onPage("the export works even if the study module can't be loaded", async (page) => {
+  await page.route("**/study.js", (route) => route.fulfill({ contentType: "text/javascript", body: "" }));
+  await vote(page);
+  assert.match(readFileSync(await exported(page, "Export my answers"), "utf8"), /^\{"attempt":.*\/opening".*\n$/);
+});
+
+onPage("the reminder counts the answers since the last export", async (page) => {
+  await vote(page);
+  const first = await reminder(page);
+  assert.deepEqual([first.is_due, first.answers, first.exported_ms], [false, 1, null]);
+  await page.clock.setFixedTime(Date.now() + 4 * 86_400_000);
+  assert.equal((await reminder(page)).is_due, true);
+  await page.evaluate(() => window.kvorum.ledger.download());
+  await page.reload();
+  const second = await reminder(page);
+  assert.deepEqual([second.is_due, second.answers], [false, 0]);
+  assert.match(second.message, /^Your last export was on/);
+});
+
+onPage("a lesson knows the finished lessons without downloading the study module again", async (page) => {
+  await study(page, "read", { lesson: 2 });
+  const finished = () => page.evaluate(() => window.kvorum.finishedLessons());
+  assert.deepEqual(await finished(), [2]);
+  await page.reload();
+  await vote(page);
+  assert.deepEqual(await finished(), [2]);
+  assert.equal(await page.evaluate(() => "study" in window.kvorum.files), false);
+});
+
+for (const [mode, address] of [
+  ["the static site", LESSON],
+  ["kvorum learn", "03-replication.html"],
+]) {
+  onPage(
+    `three weeks of answers move between the command and ${mode} unchanged`,
+    async (page) => {
+      const text = history(3000);
+      const utf16 = Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le");
+      assert.equal((await upload(page, utf16)).answers, 3000);
+      await page.reload();
+      assert.equal((await upload(page, Buffer.from(text))).known, 3000);
+      assert.equal((await reminder(page)).is_due, false);
+      assert.equal((await study(page, "export")).text, text);
+      await assert.rejects(upload(page, Buffer.from([0x89, 0x50, 0x4e, 0x47])), /not a text file/);
+
+      const [file, database] = ["jsonl", "sqlite"].map((type) => join(folder, `${mode}.${type}`));
+      writeFileSync(file, text);
+      kvorum("progress", "import", file, "--db", database);
+      const expected = JSON.parse(kvorum("progress", "--json", "--db", database)).readiness.share;
+      const { readiness, today } = await study(page, "progress");
+      // Readiness fades in the moments between the two calls.
+      assert.ok(Math.abs(readiness.share - expected) < 1e-4, `${readiness.share} and ${expected}`);
+      assert.equal(today, new Date().toLocaleDateString("en-CA", { timeZone: "Pacific/Kiritimati" }));
+    },
+    address,
+  );
+}
