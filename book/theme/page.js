@@ -89,12 +89,12 @@ window.kvorum = (() => {
       .split("`")
       .map((part, index) => (index % 2 === 1 ? element("code", { textContent: part }) : document.createTextNode(part)));
 
-  // A mark that the reader corrects; the record keeps both.
-  const hadThat = (attempt) => {
+  // Returns a button that counts a wrong answer as correct. Both scores are saved. `save` replaces the default request.
+  const hadThat = (attempt, save = () => window.kvorum.examine("mark", { attempt })) => {
     const correct = button("I had that", async () => {
       correct.disabled = true;
       try {
-        await window.kvorum.examine("mark", { attempt });
+        await save();
         correct.replaceWith(" This answer now counts as correct. The original score is also saved.");
       } catch (refused) {
         correct.replaceWith(` Not saved: ${refused.message}`);

@@ -20,6 +20,7 @@
             side: index + 1,
             elapsed_ms: Math.round(performance.now() - shownAt),
           });
+          document.dispatchEvent(new Event("voted"));
           note.textContent = answer.opening
             ? `In the opening poll, you chose “${answer.opening.text}”, which was ${answer.opening.holds ? "correct" : "incorrect"}. ${ledger.kept()}.`
             : `${ledger.kept()}.`;

@@ -1,153 +1,301 @@
-// Questions that the engine grades, as in the terminal.
+// The form and the feedback of a quiz question, for lessons and for the review page. The Rust code does all grading.
 "use strict";
 
-(({ hasEngine, element, examine, ledger, prose, hadThat }) => {
+(({ hasEngine, element, button, examine, ledger, prose, hadThat }) => {
+  /** @param {string} className @param {string} text */
   const paragraph = (className, text) => element("p", { className }, ...prose(text));
+  /** @param {string} className @param {string} title @param {string} text */
+  const titled = (className, title, text) => element("p", { className }, element("strong", {}, title), ...prose(text));
+  /** Returns a text of the question bank as the page displays it. @param {string} text */
+  const displayed = (text) => text.replaceAll("`", "");
 
-  // The points of a short answer: keywords propose which it made, and the reader decides.
-  const pointsOf = (verdict, id, decided) => {
-    const points = element(
-      "div",
-      { className: "points" },
-      paragraph("key", `Model answer: “${verdict.interview}”`),
-      element("p", {
-        textContent:
-          "Select the points that your answer made. The grader has preselected the ones that it found by keyword.",
-      }),
-    );
-    const boxes = verdict.notes.map((note) => {
-      const box = element("input", { type: "checkbox", checked: note.right });
-      points.append(element("label", {}, box, " ", element("span", {}, ...prose(note.about))));
-      return box;
-    });
-    const keep = element("button", { type: "button", textContent: "Confirm these points" });
-    const refusal = element("p", { className: "refused" });
-    points.append(element("div", { className: "question-bar" }, keep), refusal);
-    keep.addEventListener("click", async () => {
-      keep.disabled = true;
-      const had = boxes.flatMap((box, index) => (box.checked ? [index + 1] : []));
-      try {
-        decided(await examine("mark", { attempt: verdict.attempt, id, had }));
-      } catch (refused) {
-        refusal.textContent = refused.message;
-        keep.disabled = false;
-      }
-    });
-    return points;
+  let formCount = 0;
+
+  /** @param {QuestionParts} question @returns {AnswerInputs} */
+  const typedInputs = ({ kind, accepts }) => {
+    const field =
+      kind === "short"
+        ? element("textarea", { rows: 3 })
+        : element("input", { type: "text", autocomplete: "off", autocapitalize: "off", spellcheck: false });
+    return {
+      box: element("label", { className: "typed" }, element("span", {}, `Type ${accepts}`), field),
+      missing: `Type ${accepts} first.`,
+      read: () => field.value,
+      write(line) {
+        field.value = line;
+      },
+    };
   };
 
-  const verdictOf = (verdict) => {
-    const shown = element("div", { className: "verdict-box" });
-    const partial = verdict.partial ? ` (${verdict.partial.hit} of ${verdict.partial.of})` : "";
+  /**
+   * An ordering question uses checkboxes too. The learner selects the items in order, so nothing has to be dragged.
+   * @param {QuestionParts} question @returns {AnswerInputs}
+   */
+  const optionInputs = ({ kind, options }) => {
+    formCount += 1;
+    const type = kind === "single" ? "radio" : "checkbox";
+    const inputs = options.map((_, at) =>
+      element("input", { type, name: `question-${formCount}`, value: `${at + 1}` }),
+    );
+    const ranks = options.map(() => element("b", { className: "rank" }));
+    const texts = options.map((option) => element("span", {}, ...option));
+    const labels = inputs.map((input, at) =>
+      element("label", {}, input, kind === "ordering" ? ranks[at] : "", texts[at]),
+    );
+    /** The selected inputs, in the order of selection. @type {HTMLInputElement[]} */
+    let selected = [];
+    const update = () => {
+      selected = [...new Set([...selected, ...inputs])].filter((input) => input.checked);
+      for (const [at, input] of inputs.entries()) ranks[at].textContent = `${selected.indexOf(input) + 1 || ""}`;
+    };
+    const list = element("ol", { className: `options ${kind}`, onchange: update });
+    list.append(...labels.map((label) => element("li", {}, label)));
+    const [guide, missing] = {
+      single: ["", "Choose an answer first."],
+      multiple: ["Select all that apply.", "Choose at least one answer first."],
+      ordering: ["Select the items in order. Select one again to undo.", "Select all the items in order first."],
+    }[kind];
+    return {
+      box: element("div", {}, guide && element("p", { className: "guide" }, guide), list),
+      missing,
+      read: () =>
+        kind === "ordering" && selected.length < inputs.length ? "" : selected.map((input) => input.value).join(" "),
+      write(line) {
+        selected = line.split(" ").flatMap((position) => inputs[Number(position) - 1] ?? []);
+        for (const input of inputs) input.checked = selected.includes(input);
+        update();
+      },
+      reveal(verdict) {
+        const keyed = keyItems({ kind, options: texts.map((text) => text.textContent) }, verdict.key);
+        for (const [at, input] of inputs.entries()) {
+          const place = keyed.indexOf(texts[at].textContent);
+          const isRight = kind === "ordering" ? place === selected.indexOf(input) : place >= 0;
+          labels[at].className = isRight ? "is-right" : input.checked ? "is-wrong" : "";
+        }
+      },
+    };
+  };
+
+  /**
+   * Splits a verdict's key into options. An option can contain the separator, as in "R + W > N", so this looks for the
+   * options in the key instead of splitting the text.
+   * @param {{kind: string, options: string[]}} question @param {string} key
+   */
+  const keyItems = ({ kind, options }, key) => {
+    const separator = { multiple: " | ", ordering: " > " }[kind] ?? "\n";
+    /** @param {string} option */
+    const place = (option) =>
+      (separator + displayed(key) + separator).indexOf(separator + displayed(option) + separator);
+    return options.filter((option) => place(option) >= 0).sort((one, other) => place(one) - place(other));
+  };
+
+  /** @param {{kind: string, options: string[]}} question @param {string} key */
+  const keyOf = (question, key) => {
+    const items = keyItems(question, key).map((item) => element("li", {}, ...prose(item)));
+    if (items.length < 2) return titled("key", "Answer: ", key);
+    const list = element(question.kind === "ordering" ? "ol" : "ul", {}, ...items);
+    return element("div", { className: "key" }, element("strong", {}, "Answer: "), list);
+  };
+
+  /** @type {Kvorum["feedback"]} */
+  const feedback = (question, verdict, regrade) => {
+    const partial = verdict.partial && !verdict.is_regraded ? ` (${verdict.partial.hit} of ${verdict.partial.of})` : "";
     const right = verdict.by_magnitude ? "✓ Correct order of magnitude" : "✓ Correct";
-    const heading = element("p", {
-      className: verdict.right ? "verdict is-right" : "verdict is-wrong",
-      textContent: (verdict.right ? right : "✗ Not quite") + partial,
-    });
-    if (!verdict.right && verdict.attempt) heading.append(" ", hadThat(verdict.attempt));
-    shown.append(heading);
-    for (const note of verdict.notes) {
-      shown.append(
-        element(
-          "p",
-          { className: "feedback" },
-          note.right ? "✓ " : "✗ ",
-          ...(note.about ? [element("strong", {}, ...prose(note.about)), ": "] : []),
-          ...prose(note.text),
-        ),
-      );
-    }
-    shown.append(paragraph("key", `Answer: ${verdict.key}`));
-    if (verdict.way) shown.append(paragraph("", `Calculation: ${verdict.way}`));
-    shown.append(paragraph("", verdict.explanation));
-    shown.append(
+    const heading = element(
+      "p",
+      { className: verdict.right ? "verdict is-right" : "verdict is-wrong" },
+      (verdict.is_regraded ? "✓ Counted as correct" : verdict.right ? right : "✗ Not quite") + partial,
+    );
+    if (!verdict.right && verdict.attempt && question.kind !== "short")
+      heading.append(" ", hadThat(verdict.attempt, regrade));
+    const keyed = keyItems(question, verdict.key).map(displayed);
+    const notes = verdict.notes.map((note) =>
       element(
         "p",
-        { className: "interview" },
-        element("strong", { textContent: "In an interview, say: " }),
-        ...prose(verdict.interview),
+        { className: "feedback" },
+        note.right ? "✓ " : keyed.includes(displayed(note.about)) ? "✗ Missed: " : "✗ ",
+        ...(note.about ? [element("strong", {}, ...prose(note.about.replace(/\.$/, ""))), ": "] : []),
+        ...prose(note.text),
       ),
     );
-    shown.append(paragraph("source", `Source: ${verdict.source}`));
-    return shown;
+    const misconceptions = (verdict.misconceptions ?? []).map(({ name, truth }) =>
+      titled("misconception", "Common misconception: ", `“${name}” ${truth}`),
+    );
+    return element(
+      "div",
+      { className: "verdict-box" },
+      heading,
+      ...notes,
+      ...misconceptions,
+      // The notes of a short answer already list all of its points.
+      question.kind === "short" ? "" : keyOf(question, verdict.key),
+      verdict.way ? titled("", "Calculation: ", verdict.way) : "",
+      paragraph("", verdict.explanation),
+      titled("interview", "In an interview, say: ", verdict.interview),
+      paragraph("source", `Source: ${verdict.source}`),
+    );
   };
 
-  // The inputs of a question, and how to read the answer from them as one line of text.
-  const inputsOf = (question, number) => {
-    const { kind, accepts } = question.dataset;
-    if (kind === "single" || kind === "multiple") {
-      const inputs = [...question.querySelectorAll(".options > li")].map((item, index) => {
-        const input = element("input", {
-          type: kind === "single" ? "radio" : "checkbox",
-          name: `question-${number}`,
-          value: String(index + 1),
-        });
-        item.replaceChildren(element("label", {}, input, element("span", {}, ...item.childNodes)));
-        return input;
-      });
-      const read = () =>
-        inputs
-          .filter((input) => input.checked)
-          .map((input) => input.value)
-          .join(" ");
-      return {
-        fields: [],
-        read,
-        missing: kind === "single" ? "Choose an answer first." : "Choose at least one answer first.",
-      };
-    }
-    const field = kind === "short" ? element("textarea", { rows: 3 }) : element("input", { type: "text" });
-    const label = element("label", {}, element("span", { textContent: accepts }), field);
-    return { fields: [label], read: () => field.value, missing: accepts };
-  };
-
-  const makeQuestion = (question, number) => {
-    const answer = question.querySelector(".answer");
-    const where = answer.querySelector(".where");
-    answer.remove();
+  /** @type {Kvorum["answerForm"]} */
+  const answerForm = (question, handlers) => {
     const shownAt = performance.now();
+    const inputs = question.options.length > 0 ? optionInputs(question) : typedInputs(question);
+    const texts = question.options.map((option) => element("span", {}, ...option.map(copyOf)).textContent);
     let hints = 0;
-    const { fields, read, missing } = inputsOf(question, number);
-    const check = element("button", { type: "submit", textContent: "Check" });
-    const hint = element("button", { type: "button", className: "plain", textContent: "Hint" });
-    const outcome = element("div", { className: "outcome" });
-    outcome.setAttribute("aria-live", "polite");
-    const form = element("form", {}, ...fields);
-    const options = question.querySelector(".options");
-    if (options) form.prepend(options);
-    form.append(element("div", { className: "question-bar" }, check, hint), outcome);
-    hint.addEventListener("click", () => {
-      hints += 1;
-      hint.disabled = true;
-      form.insertBefore(paragraph("feedback", question.dataset.hint), outcome);
-    });
-    form.addEventListener("submit", async (event) => {
-      event.preventDefault();
-      const line = read();
-      if (line.trim() === "") {
-        outcome.replaceChildren(paragraph("refused", missing));
-        return;
-      }
-      check.disabled = true;
+    const fields = element("fieldset", { ariaLabel: "Your answer" }, inputs.box);
+    const hinted = element("div", { ariaLive: "polite" });
+    const outcome = element("div", { className: "outcome", tabIndex: -1 });
+    const refusal = element("div", { className: "refusal", role: "alert" });
+    const check = element("button", { type: "submit" }, "Check");
+    const bar = element("div", { className: "question-bar" }, check);
+    const form = element("form", {}, fields, hinted, outcome, element("div", { className: "actions" }, refusal, bar));
+
+    // Only one request runs at a time. The buttons stay enabled, so that they keep the keyboard focus.
+    /** @param {() => Promise<unknown>} work */
+    const attempt = async (work) => {
+      if (form.ariaBusy === "true") return;
+      form.ariaBusy = "true";
+      refusal.replaceChildren();
       try {
-        const verdict = await examine("answer", {
-          id: question.dataset.id,
-          answer: line,
-          hints,
-          elapsed_ms: Math.round(performance.now() - shownAt),
-        });
-        const tell = (told) => outcome.replaceChildren(verdictOf(told), where);
-        if (verdict.is_proposed) outcome.replaceChildren(pointsOf(verdict, question.dataset.id, tell));
-        else tell(verdict);
-        hint.remove();
-        check.textContent = ledger.kept();
-      } catch (refused) {
-        outcome.replaceChildren(paragraph("refused", refused.message));
-        check.disabled = false;
+        await work();
+      } catch (error) {
+        refusal.replaceChildren(
+          paragraph(
+            "refused",
+            error.message.replace(/^./, (first) => first.toUpperCase()),
+          ),
+        );
       }
-    });
-    question.append(form);
+      form.ariaBusy = "false";
+    };
+
+    const { hint } = handlers;
+    if (hint) {
+      const showHint = async () => {
+        if (hints > 0) return;
+        hinted.append(element("p", { className: "hint" }, ...(await hint())));
+        hints = 1;
+        offer.ariaDisabled = "true";
+        hinted.scrollIntoView({ block: "nearest" });
+      };
+      const offer = button("Hint", () => attempt(showHint), { name: "hint" });
+      bar.append(offer);
+    }
+
+    /** The learner decides which points a short answer made. @param {Verdict} verdict */
+    const askForPoints = (verdict) => {
+      const boxes = verdict.notes.map((note) => element("input", { type: "checkbox", checked: note.right }));
+      const points = verdict.notes.map(({ about }, at) =>
+        element("li", {}, element("label", {}, boxes[at], element("span", {}, ...prose(about)))),
+      );
+      outcome.replaceChildren(
+        element(
+          "div",
+          { className: "points" },
+          titled("key", "Model answer: ", `“${verdict.interview}”`),
+          paragraph("guide", "Select the points that your answer made."),
+          element("ol", { className: "options" }, ...points),
+        ),
+      );
+      bar.replaceChildren(element("button", { type: "submit" }, "Confirm these points"));
+      submit = async () => {
+        const had = boxes.flatMap((box, at) => (box.checked ? [at + 1] : []));
+        show({ ...verdict, ...(await handlers.mark({ attempt: verdict.attempt, had })), line: verdict.line }, true);
+      };
+    };
+
+    /** @param {Verdict} verdict @param {boolean} isNew */
+    const show = (verdict, isNew) => {
+      fields.disabled = true;
+      hinted.remove();
+      inputs.write(verdict.line);
+      submit = async () => {};
+      if (verdict.is_proposed) askForPoints(verdict);
+      else if (!handlers.isWithheld) {
+        const regrade = async () => {
+          await handlers.mark({ attempt: verdict.attempt });
+          show({ ...verdict, right: true, is_regraded: true }, true);
+        };
+        inputs.reveal?.(verdict);
+        outcome.replaceChildren(feedback({ kind: question.kind, options: texts }, verdict, regrade));
+      }
+      if (isNew) outcome.focus({ preventScroll: true });
+      handlers.answered(verdict, isNew);
+    };
+
+    let submit = async () => {
+      const line = inputs.read();
+      if (line.trim() === "") {
+        fields.scrollIntoView({ block: "nearest" });
+        throw new Error(inputs.missing);
+      }
+      const elapsed_ms = Math.round(performance.now() - shownAt);
+      show({ ...(await handlers.answer({ answer: line, hints, elapsed_ms })), line }, true);
+    };
+    form.onsubmit = (event) => {
+      event.preventDefault();
+      attempt(submit);
+    };
+    form.onkeydown = (event) => {
+      if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) form.requestSubmit();
+    };
+    return { form, bar, outcome, attempt, restore: (verdict) => show(verdict, false) };
   };
 
-  if (hasEngine) document.querySelectorAll(".question").forEach(makeQuestion);
+  /** @param {Node | string} child */
+  const copyOf = (child) => (typeof child === "string" ? child : child.cloneNode(true));
+
+  /** Turns a question that the book's builder rendered into a form. @param {HTMLElement} section */
+  const lessonQuestion = (section) => {
+    const { id = "", kind = "", accepts = "", hint = "" } = section.dataset;
+    const where = section.querySelector(".answer .where") ?? "";
+    const options = [...section.querySelectorAll(".options > li")].map((item) => [...item.childNodes]);
+    for (const part of section.querySelectorAll(".answer, .options")) part.remove();
+    let isTouched = false;
+    section.addEventListener("input", () => {
+      isTouched = true;
+    });
+    const ask = () => {
+      const { form, bar, outcome, restore } = answerForm(
+        { kind, accepts, options },
+        {
+          hint: async () => prose(hint),
+          answer: (sent) => examine("answer", { id, ...sent }),
+          mark: (sent) => examine("mark", { id, ...sent }),
+          answered(verdict) {
+            if (verdict.is_proposed) return;
+            outcome.append(where);
+            bar.replaceChildren(
+              button("Answer again", again),
+              element("span", { className: "kv-aside" }, ledger.kept()),
+            );
+          },
+        },
+      );
+      section.querySelector("form")?.remove();
+      section.append(form);
+      return restore;
+    };
+    const again = () => {
+      ask();
+      /** @type {HTMLElement} */ (section.querySelector("input, textarea")).focus();
+    };
+    const restore = ask();
+    return { id, restore: (/** @type {Verdict} */ verdict) => isTouched || restore(verdict) };
+  };
+
+  /** @param {ReturnType<typeof lessonQuestion>[]} questions */
+  const restoreAll = async (questions) => {
+    const ids = questions.map(({ id }) => id);
+    // The static site downloads the question bank only if there is an answer to restore.
+    if (ids.length === 0 || !(window.kvorum.live || (await ledger.read()).some(({ item }) => ids.includes(item))))
+      return;
+    const saved = (await examine("recall", { labs: [], questions: ids })).questions;
+    for (const { id, restore } of questions) if (saved[id]) restore(saved[id]);
+  };
+
+  Object.assign(window.kvorum, { answerForm, feedback });
+  const sections = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".quiz .question"));
+  // If restoring fails, the questions stay unanswered, and checking an answer reports the problem.
+  if (hasEngine) restoreAll([...sections].map(lessonQuestion)).catch(() => {});
 })(window.kvorum);

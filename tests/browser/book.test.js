@@ -69,9 +69,16 @@ test("an answer on the page is judged, and stands in the record", async () => {
   await close();
 });
 
+// The test above answered a question, which the page restores.
+const openToAnswerAgain = async () => {
+  const opened = await open(LESSON);
+  await opened.page.getByRole("button", { name: "Answer again" }).click();
+  return opened;
+};
+
 test("a verdict stands at the left, above its reasons, wherever it falls out", async () => {
   for (const right of [true, false]) {
-    const { page, close } = await open(LESSON);
+    const { page, close } = await openToAnswerAgain();
     const verdict = { right, partial: null, notes: [], key: "k", explanation: "e", interview: "i", source: "s" };
     await page.route("**/api/answer", (route) => route.fulfill({ json: verdict }));
     const question = page.locator('.question[data-kind="single"]').first();
@@ -87,7 +94,7 @@ test("a verdict stands at the left, above its reasons, wherever it falls out", a
 });
 
 test("a question with nothing chosen asks for a choice, and nothing is sent", async () => {
-  const { page, wrong, close } = await open(LESSON);
+  const { page, wrong, close } = await openToAnswerAgain();
   const sent = [];
   page.on("request", (request) => request.url().endsWith("/api/answer") && sent.push(request.postData()));
   for (const [kind, asked] of [
@@ -100,7 +107,7 @@ test("a question with nothing chosen asks for a choice, and nothing is sent", as
   }
   const typed = page.locator('.question:has(input[type="text"])').first();
   await typed.getByRole("button", { name: "Check" }).click();
-  assert.equal(await typed.locator(".refused").innerText(), await typed.getAttribute("data-accepts"));
+  assert.equal(await typed.locator(".refused").innerText(), `Type ${await typed.getAttribute("data-accepts")} first.`);
   assert.deepEqual([sent, wrong], [[], []]);
   await close();
 });

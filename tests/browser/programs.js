@@ -29,6 +29,9 @@ export const launch = () =>
       "--disable-background-networking",
       "--disable-component-update",
       "--disable-sync",
+      // The speaking page records a generated tone, and never a real microphone.
+      "--use-fake-device-for-media-stream",
+      "--use-fake-ui-for-media-stream",
     ],
   });
 
@@ -41,7 +44,8 @@ export const host = async (site) => {
   const pathOf = (name) => `/book/${name.replaceAll(sep, "/")}`;
   const files = new Map(names.map((name) => [pathOf(name), gzipSync(readFileSync(join(site, name)))]));
   const sent = new Map();
-  const server = createServer(({ url = "" }, response) => {
+  const server = createServer((request, response) => {
+    const url = (request.url ?? "").replace(/\?.*/, "");
     if (!files.has(url)) return response.writeHead(404).end();
     sent.set(url, files.get(url)?.length);
     response

@@ -81,7 +81,8 @@ fn more(bank: &Bank, lesson: u8) -> String {
         false => "",
     };
     format!(
-        "<p class=\"more\">For {} more questions{fresh}, run <code>kvorum quiz --lesson {lesson}</code>.</p>\n",
+        "<p class=\"more\">For {} more questions{fresh}, run <code>kvorum quiz --lesson {lesson}</code> or \
+         <a href=\"review.html?mode=practice&amp;lesson={lesson}\">practice in your browser</a>.</p>\n",
         rest.len()
     )
 }

@@ -1,0 +1,81 @@
+// The section that says where progress is saved, and exports and imports it.
+"use strict";
+
+(({ live, element, prose, ledger, storage, parts }) => {
+  const { action, aside, counted, guarded, row } = parts;
+
+  const storageNote = async () => {
+    if (live)
+      return "Your progress is saved in the progress database on your disk, which the `kvorum` command also uses.";
+    if (storage.problem()) return "This browser isn't saving your progress. Export it before you close this page.";
+    const risk = (await storage.isPersistent())
+      ? "The browser has agreed to keep it, but clearing your site data deletes it."
+      : "The browser may delete it when disk space is low, and Safari deletes it if you don't visit for seven days.";
+    const { exported_ms } = await ledger.reminder();
+    const last = exported_ms
+      ? `You last exported it on ${new Date(exported_ms).toLocaleDateString("en", { dateStyle: "medium" })}.`
+      : "You haven't exported it yet.";
+    return `Your progress is saved only in this browser. ${risk} ${last}`;
+  };
+
+  window.kvorum.progressData = (imported) => {
+    const [note, refusal, status] = [element("p"), element("div"), element("div", { role: "status", tabIndex: -1 })];
+    const showNote = async () => note.replaceChildren(...prose(await storageNote()));
+
+    const save = guarded(refusal, async () => {
+      await ledger.download();
+      status.replaceChildren(element("p", {}, "Your progress was exported."));
+      document.querySelector(".study-notice")?.remove();
+      await showNote();
+    });
+
+    /** @param {File} file @param {boolean} skip_bad */
+    const upload = (file, skip_bad) =>
+      guarded(refusal, async () => {
+        status.replaceChildren();
+        const { is_imported, answers, known, bad, bad_count } = await ledger.upload(file, { skip_bad });
+        const unreadable = counted(bad_count, "unreadable line");
+        if (is_imported) {
+          const skipped = [
+            known > 0 && `${counted(known, "answer")} that you already had`,
+            bad_count > 0 && unreadable,
+          ];
+          const rest = skipped.some(Boolean) ? ` Skipped ${skipped.filter(Boolean).join(" and ")}.` : "";
+          status.replaceChildren(element("p", {}, `Imported ${counted(answers, "answer")}.${rest}`));
+          await imported();
+        } else {
+          status.replaceChildren(
+            element("p", { className: "refused" }, `Nothing was imported, because ${file.name} has ${unreadable}.`),
+            element("ul", {}, ...bad.map(({ line, error }) => element("li", {}, `Line ${line}: ${error}`))),
+            row(action("Import the other lines", upload(file, true))),
+          );
+        }
+        status.focus();
+      });
+
+    const picker = element("input", { type: "file", hidden: true });
+    picker.onchange = () => {
+      const file = picker.files?.[0];
+      // Clearing the input lets the learner choose the same file again after fixing it.
+      if (file) upload(file, false)();
+      picker.value = "";
+    };
+    showNote();
+    storage.onChange(showNote);
+    const format =
+      "The file has the same format as `kvorum progress export`. Importing adds to your progress, and deletes nothing.";
+    return element(
+      "div",
+      {},
+      note,
+      row(
+        action("Export progress", save),
+        action("Import progress", () => picker.click()),
+        picker,
+      ),
+      refusal,
+      status,
+      aside(...prose(format)),
+    );
+  };
+})(window.kvorum);

@@ -1,0 +1,224 @@
+// The review page asks one round of questions. The Rust scheduler chooses each question, and the Rust grader marks it.
+"use strict";
+
+(async (kvorum) => {
+  const { element, button, prose, study, answerForm } = kvorum;
+  await kvorum.load("apps/study/parts.js", "apps/review/summary.js");
+  const { aside, counted, heading, link, ...parts } = kvorum.parts;
+  const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="review"]'));
+
+  const COUNT_DEFAULT = 10;
+  const COUNT_MAX = 500;
+  const LESSON_MAX = 10;
+  const SEED_MAX = 2 ** 32 - 1;
+  const MODES = { practice: "Practice", review: "Review", exam: "Exam", placement: "Placement" };
+  const INTRODUCTIONS = {
+    placement: "The placement test has 10 to 20 questions. If you don't know an answer, say so instead of guessing.",
+    exam: "The exam has no hints, and it shows the answers at the end.",
+  };
+
+  /** @type {ReviewRound} */
+  let round;
+  // The round is part of the history entry, so it survives a reload and a visit to a lesson.
+  const remember = () => history.replaceState({ round }, "");
+
+  /** @param {string} mode @returns {ReviewRound} */
+  const newRound = (mode) => {
+    if (!Object.hasOwn(MODES, mode))
+      throw new Error(`In this page's address, mode must be one of these: ${Object.keys(MODES).join(", ")}.`);
+    const count = mode === "placement" ? COUNT_MAX : (parts.wholeNumber("count", COUNT_MAX) ?? COUNT_DEFAULT);
+    // The same seed and the same progress give the same round.
+    const seed = parts.wholeNumber("seed", SEED_MAX);
+    return { mode, lesson: parts.wholeNumber("lesson", LESSON_MAX), count, seed, results: [] };
+  };
+
+  const chooser = async () => {
+    /** @type {StudySummary} */
+    const { due, lessons, needs_placement } = await study("summary");
+    /** @param {string} query @param {string} title @param {string} [note] */
+    const choice = (query, title, note = "") =>
+      element(
+        "li",
+        {},
+        element("a", { href: `review.html?${query}` }, element("b", {}, title), element("small", {}, note)),
+      );
+    /** @param {Children} choices */
+    const list = (...choices) => element("ul", { className: "review-choices" }, ...choices);
+    const placement = choice("mode=placement", "Placement test", "Find the lesson where you should start.");
+    const dueNote = due === 0 ? "Nothing is due right now." : `Refresh ${counted(due, "question")} before you forget.`;
+    return [
+      element(
+        "p",
+        {},
+        "Kvorum asks each question again just before you would forget it. ",
+        link("How the quiz works", "quiz.html"),
+      ),
+      list(
+        needs_placement ? placement : "",
+        choice("mode=practice", "Practice", `Answer ${COUNT_DEFAULT} questions that are chosen for you.`),
+        choice("mode=review", "Due for review", dueNote),
+        choice("mode=exam", "Exam", "Test yourself on questions that you haven't seen."),
+        needs_placement ? "" : placement,
+      ),
+      heading("Practice one lesson"),
+      list(...lessons.map(({ lesson, title }) => choice(`mode=practice&lesson=${lesson}`, `${lesson}. ${title}`))),
+    ];
+  };
+
+  /** @param {string} script */
+  const listing = (script) => {
+    const lines = script.trim().split("\n");
+    return element(
+      "pre",
+      {},
+      ...lines.map((line) => element("span", { className: /^\s*#/.test(line) ? "is-comment" : "" }, line)),
+    );
+  };
+
+  /** @param {boolean} hasOptions @param {boolean} hasHint @param {boolean} isLong */
+  const keyHelp = (hasOptions, hasHint, isLong) => {
+    /** @param {string} key @param {string} effect */
+    const help = (key, effect) => [element("kbd", {}, key), ` ${effect}\u2003`];
+    const line = aside(
+      ...(hasOptions ? help("1–9", "select") : []),
+      ...help(isLong ? "Ctrl+Enter" : "Enter", "check and continue"),
+      ...(hasOptions && hasHint ? help("H", "hint") : []),
+    );
+    line.classList.add("review-keys");
+    return line;
+  };
+
+  /** Handles the shortcuts, which work only while the focus is in the question. @param {KeyboardEvent} event */
+  const onKey = (event) => {
+    const [target, card] = /** @type {HTMLElement[]} */ ([event.target, event.currentTarget]);
+    // A key that is held down must not answer one question after another.
+    if (event.key === "Enter" && event.repeat) return event.preventDefault();
+    if (event.ctrlKey || event.metaKey || event.altKey || target.matches('textarea, input[type="text"]')) return;
+    /** @type {HTMLElement | null | undefined} */
+    let control;
+    if (/^[1-9]$/.test(event.key))
+      control = /** @type {HTMLElement} */ (card.querySelectorAll(".options input:enabled")[Number(event.key) - 1]);
+    else if (event.key.toLowerCase() === "h") control = card.querySelector("button[name=hint]");
+    else if (event.key === "Enter" && !target.matches("a, button"))
+      control = card.querySelector(".question-bar :not(.plain)");
+    if (!control) return;
+    event.preventDefault();
+    if (control.matches("input")) control.focus();
+    control.click();
+  };
+
+  /** @param {MouseEvent} event */
+  const ignoreDoubleClick = (event) => {
+    if (event.detail !== 2) return;
+    event.preventDefault();
+    event.stopPropagation();
+  };
+
+  /** @param {ReviewStep} step @param {ReviewQuestion} question */
+  const questionCard = (step, question) => {
+    const { id, seed, kind, accepts } = question;
+    const [isExam, isPlacement] = [round.mode === "exam", round.mode === "placement"];
+    const [number, total] = [round.results.length + 1, Math.min(step.of, round.count)];
+    const advance = () => {
+      if (round.step !== step) return;
+      round.results.push({ question, verdict: round.verdict });
+      [round.step, round.verdict] = [{ ...step, question: null }, undefined];
+      remember();
+      show();
+    };
+    const hint = async () => {
+      const { hint, href } = await study("hint", { id, seed });
+      round.hinted = id;
+      remember();
+      return [...prose(hint), " ", link("Open the lesson", href)];
+    };
+    const hasHint = !isExam && !isPlacement;
+    const { form, bar, outcome, restore, attempt } = answerForm(
+      { kind, accepts, options: question.options.map(prose) },
+      {
+        hint: hasHint ? hint : undefined,
+        answer: (sent) => study("answer", { id, seed, ...sent, hints: Number(round.hinted === id) }),
+        mark: (sent) => study("mark", sent),
+        isWithheld: isExam,
+        answered(verdict, isNew) {
+          round.verdict = verdict;
+          remember();
+          if (isExam && !verdict.is_proposed) return advance();
+          if (!verdict.is_proposed) {
+            outcome.append(parts.reread(verdict));
+            bar.replaceChildren(
+              button(number === total ? "See your results" : "Next question", advance, { className: "" }),
+            );
+          }
+          if (isNew) outcome.scrollIntoView({ block: "nearest" });
+        },
+      },
+    );
+    // The placement test saves "I don't know" as a wrong answer. Otherwise the plan would ask that question again.
+    const shownMs = performance.now();
+    const skip = async () => {
+      const elapsed_ms = Math.round(performance.now() - shownMs);
+      if (isPlacement) await study("answer", { id, seed, answer: null, elapsed_ms });
+      advance();
+    };
+    bar.append(button(isPlacement ? "I don't know" : "Skip", () => attempt(skip)));
+    const stem = element("p", { className: "stem", id: "review-stem", tabIndex: -1 }, ...prose(question.stem));
+    form.querySelector("fieldset")?.setAttribute("aria-describedby", stem.id);
+    // On a phone, focusing the field would open a keyboard that covers the question.
+    if (round.verdict) restore(round.verdict);
+    else if (matchMedia("(pointer: fine)").matches)
+      form.querySelector(".typed :is(input, textarea)")?.setAttribute("data-first", "");
+    const card = element(
+      "section",
+      { className: "question study-round", onkeydown: onKey },
+      parts.steps(
+        `${MODES[round.mode]}: question ${number} of ${isPlacement ? "at most " : ""}${total}`,
+        number - 1,
+        total,
+      ),
+      number === 1 && INTRODUCTIONS[round.mode] ? aside(INTRODUCTIONS[round.mode]) : "",
+      aside(
+        `Lesson ${question.lesson}, ${question.lesson_title}`,
+        step.reason ? ` · ${parts.sentence(step.reason)}` : "",
+      ),
+      stem,
+      question.script ? listing(question.script) : "",
+      form,
+      keyHelp(question.options.length > 0, hasHint, kind === "short"),
+    );
+    // Check is replaced by Next question, so a double click would skip the feedback.
+    bar.addEventListener("click", ignoreDoubleClick, { capture: true });
+    Object.assign(card.dataset, { id, kind });
+    return card;
+  };
+
+  const render = async () => {
+    const mode = new URLSearchParams(location.search).get("mode");
+    if (!mode) return chooser();
+    round ??= history.state?.round ?? newRound(mode);
+    if (!round.step?.question && !round.isOver) {
+      const skipped = mode === "placement" ? false : null;
+      const asked = round.results.map(({ question, verdict }) => ({
+        id: question.id,
+        right: verdict?.right ?? skipped,
+      }));
+      if (asked.length < round.count)
+        round.step = await study("next", { mode, lesson: round.lesson, seed: round.step?.seed ?? round.seed, asked });
+      round.isOver = !round.step?.question;
+      remember();
+    }
+    return round.step?.question
+      ? [questionCard(round.step, round.step.question)]
+      : kvorum.roundSummary(round, remember);
+  };
+
+  const show = async () => {
+    await parts.screen(root, render);
+    if (round) parts.focus(root);
+  };
+  // Browsers can treat a link to the current address as a reload, which would show the finished round again.
+  root.addEventListener("click", ({ target }) => {
+    if (/** @type {Element} */ (target).closest("a")?.href === location.href) history.replaceState(null, "");
+  });
+  await show();
+})(window.kvorum);

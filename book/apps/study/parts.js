@@ -1,0 +1,201 @@
+// The parts that the home, review, progress and speaking pages share.
+"use strict";
+
+(({ element, button, prose, ledger }) => {
+  const DAY_MS = 86_400_000;
+  const MINUTES_CHOICES = [15, 20, 30, 45, 60, 90, 120];
+  const MINUTES_DEFAULT = 30;
+
+  /** Returns the date in the browser's time zone as YYYY-MM-DD. @param {number} days The days from today. */
+  const dateIn = (days) => {
+    const now = new Date();
+    return new Date(Date.UTC(now.getFullYear(), now.getMonth(), now.getDate()) + days * DAY_MS)
+      .toISOString()
+      .slice(0, 10);
+  };
+
+  /** @type {StudyParts} */
+  const parts = {
+    percent: (share) => `${Math.round(100 * share)}%`,
+    counted: (count, noun) => `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`,
+    sentence: (text) => text.charAt(0).toUpperCase() + text.slice(1),
+    link: (text, href, className = "") => element("a", { href, className }, ...prose(text)),
+    action: (text, onclick, isPrimary) => button(text, onclick, { className: `kv-button${isPrimary ? "" : " plain"}` }),
+    row: (...children) => element("div", { className: "study-row" }, ...children),
+    aside: (...children) => element("p", { className: "study-aside" }, ...children),
+    heading: (text) => element("h2", { tabIndex: -1 }, ...prose(text)),
+    fold: (title, ...children) => element("details", {}, element("summary", {}, title), ...children),
+    reread: ({ href, heading }) =>
+      element("p", { className: "where" }, "Review this topic: ", parts.link(heading ?? "the lesson", href)),
+
+    /** Reads a number from the page's address. */
+    wholeNumber(name, max) {
+      const text = new URLSearchParams(location.search).get(name);
+      if (!text) return undefined;
+      if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= max) return Number(text);
+      throw new Error(`In this page's address, ${name} must be a whole number from 1 to ${max}.`);
+    },
+
+    steps: (label, value, max) =>
+      element(
+        "div",
+        { className: "study-steps" },
+        element("span", {}, label),
+        element("progress", { max, value, ariaLabel: "Progress through this round" }),
+      ),
+
+    meter({ share, low, high }) {
+      const { percent } = parts;
+      const ariaLabel = `${percent(share)}, likely between ${percent(low)} and ${percent(high)}`;
+      const meter = element("div", { className: "study-meter", role: "img", ariaLabel, title: ariaLabel });
+      for (const [name, value] of Object.entries({ share, low, high }))
+        meter.style.setProperty(`--${name}`, percent(value));
+      return meter;
+    },
+
+    /** Returns a handler that ignores calls while `work` runs, and shows its errors in `place`. */
+    guarded(place, work) {
+      place.role = "alert";
+      let isBusy = false;
+      return async () => {
+        if (isBusy) return;
+        isBusy = true;
+        place.replaceChildren();
+        try {
+          await work();
+        } catch (error) {
+          place.replaceChildren(element("p", { className: "refused" }, ...prose(parts.sentence(error.message))));
+        }
+        isBusy = false;
+      };
+    },
+
+    /** Replaces the contents of `root`. The old contents can't be used meanwhile, and a failure can be retried. */
+    async screen(root, render) {
+      if (!root.dataset.isStarted) root.replaceChildren(parts.aside("Loading…"));
+      [root.dataset.isStarted, root.ariaBusy, root.inert] = ["true", "true", true];
+      try {
+        root.replaceChildren(...(await render()));
+      } catch (error) {
+        const retry = () => parts.screen(root, render).then(() => parts.focus(root));
+        root.replaceChildren(
+          element("p", { className: "refused", role: "alert", tabIndex: -1 }, ...prose(parts.sentence(error.message))),
+          parts.row(parts.action("Try again", retry, true), parts.link("Home", "index.html", "kv-button plain")),
+        );
+      }
+      [root.ariaBusy, root.inert] = ["false", false];
+    },
+
+    /** Moves the focus to the start of a new screen, so that the keyboard and screen readers continue from there. */
+    focus(root) {
+      /** @type {HTMLElement | null} */
+      const target = root.querySelector("[data-first]") ?? root.querySelector('[tabindex="-1"]');
+      target?.focus({ preventScroll: true });
+      scrollTo({ top: 0, behavior: "instant" });
+    },
+
+    figures({ readiness, measured, interview, due, streak_days }) {
+      const { percent, counted } = parts;
+      /** @param {string} name @param {string} value @param {string} note */
+      const figure = (name, value, note) =>
+        element("div", {}, element("dt", {}, name), element("dd", {}, element("b", {}, value), " ", note));
+      const interval = `likely ${percent(readiness.low)} to ${percent(readiness.high)}`;
+      const days = interview?.days === 0 ? "Today" : counted(interview?.days ?? 0, "day");
+      return element(
+        "dl",
+        { className: "study-figures" },
+        figure("Readiness", measured ? percent(readiness.share) : "–", measured ? interval : "not measured yet"),
+        figure("Interview", interview ? days : "–", interview?.text ?? "no date set"),
+        figure("Due for review", `${due}`, due === 1 ? "question" : "questions"),
+        figure("Streak", counted(streak_days, "day"), "of study in a row"),
+      );
+    },
+
+    nextStep: ({ next, is_day_done }, ...more) =>
+      element(
+        "div",
+        { className: "study-next" },
+        parts.aside(is_day_done ? "Today's plan is done. If you have more time:" : "Next step"),
+        element("p", { className: "what" }, ...prose(parts.sentence(next.what))),
+        parts.aside(`${next.minutes} min · `, ...prose(parts.sentence(next.why))),
+        parts.row(parts.link("Continue", next.href, "kv-button"), ...more),
+      ),
+
+    async exportReminder() {
+      const { is_due, message } = await ledger.reminder();
+      if (!is_due) return "";
+      const refusal = element("div");
+      const save = parts.guarded(refusal, async () => {
+        await ledger.download();
+        notice.replaceChildren(element("p", {}, "Your progress was exported. Keep the file somewhere safe."));
+      });
+      const text = element("p", {}, ...prose(message));
+      const notice = element(
+        "div",
+        { className: "study-notice", role: "status" },
+        text,
+        parts.action("Export now", save),
+        refusal,
+      );
+      return notice;
+    },
+
+    dateForm(summary, verb, saved) {
+      const value = summary ? (summary.interview?.date ?? "") : dateIn(21);
+      const date = element("input", { type: "date", min: dateIn(0), value });
+      const presets = Object.entries({
+        "1 week": dateIn(7),
+        "2 weeks": dateIn(14),
+        "3 weeks": dateIn(21),
+        "No date": "",
+      });
+      const shortcuts = presets.map(([text, day]) =>
+        button(text, () => {
+          date.value = day;
+          showPreset();
+        }),
+      );
+      const showPreset = () => {
+        for (const [at, shortcut] of shortcuts.entries()) shortcut.ariaPressed = `${presets[at][1] === date.value}`;
+      };
+      date.oninput = showPreset;
+      showPreset();
+      const current = summary?.minutes ?? MINUTES_DEFAULT;
+      const choices = [...new Set([...MINUTES_CHOICES, current])].sort((one, other) => one - other);
+      const minutes = element(
+        "select",
+        {},
+        ...choices.map((it) => new Option(`${it} minutes`, `${it}`, false, it === current)),
+      );
+      const refusal = element("div");
+      const save = parts.guarded(refusal, async () => {
+        form.ariaBusy = "true";
+        try {
+          await saved(await window.kvorum.study("plan", { date: date.value || null, minutes: Number(minutes.value) }));
+        } finally {
+          form.ariaBusy = "false";
+        }
+      });
+      const form = element(
+        "form",
+        { className: "study-date" },
+        element("div", { className: "shortcuts", role: "group", ariaLabel: "Time until the interview" }, ...shortcuts),
+        element(
+          "div",
+          { className: "fields" },
+          element("label", {}, "Interview date", date),
+          element("label", {}, "Study time per day", minutes),
+        ),
+        parts.aside("Without a date, the plan assumes that you have three weeks."),
+        refusal,
+        parts.row(element("button", { type: "submit", className: "kv-button" }, verb)),
+      );
+      form.onsubmit = (event) => {
+        event.preventDefault();
+        save();
+      };
+      return form;
+    },
+  };
+  window.kvorum.parts = parts;
+})(window.kvorum);

@@ -1,0 +1,383 @@
+// The home, review, speaking and progress pages, under `kvorum learn` and as a static site.
+// The tests of one mode follow one learner, so each builds on the progress of those before it.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, afterEach, before, describe, test } from "node:test";
+import { host, kvorum, staticSite } from "./programs.js";
+import { folder, open, violations } from "./served.js";
+
+const LESSON = "03-replication.html";
+const PHONE = { width: 360, height: 640 };
+const DESKTOP = { width: 1440, height: 900 };
+const KINDS = ["single", "multiple", "ordering", "numeric", "predict", "short"];
+const { FULL, SEED = "1" } = process.env;
+const DAY_MS = 86_400_000;
+const TARGET_PX_MIN = 44;
+
+for (const isStatic of [false, true])
+  describe(isStatic ? "the static site" : "kvorum learn", () => {
+    let page, wrong, close, server;
+    /** @type {string[]} */
+    const requests = [];
+
+    before(async () => {
+      server = isStatic ? await host(staticSite(folder)) : undefined;
+      const settings = { viewport: PHONE, serviceWorkers: "block" };
+      ({ page, wrong, close } = await open(`${server?.home ?? ""}index.html`, settings));
+      page.setDefaultTimeout(30_000);
+      page.on("request", (request) => requests.push(`${request.method()} ${request.url()}`));
+    });
+    after(async () => {
+      await close?.();
+      server?.close();
+    });
+    afterEach(() => assert.deepEqual(wrong.splice(0), []));
+
+    const go = (name) => page.goto(new URL(name, page.url()).href);
+    const control = (name, part = page) => part.getByRole("button", { name, exact: true });
+    const press = (name, part = page) => control(name, part).click();
+    const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
+    // axe-core is slow and both modes have the same markup, so only FULL=1 checks both.
+    const isAccessible = async () => (isStatic || FULL) && assert.deepEqual(await violations(page), []);
+    const study = (call) => page.evaluate((call) => window.kvorum.study(call), call);
+    const attempts = async () =>
+      (await study("export")).text
+        .trim()
+        .split("\n")
+        .flatMap((line) => JSON.parse(line).attempt ?? []);
+    const loadsStudyModule = () => requests.some((request) => request.endsWith("/study.js"));
+    const isOnScreen = async (locator) => {
+      const { x, y, width, height } = await locator.boundingBox();
+      const screen = page.viewportSize();
+      assert.ok(
+        x >= 0 && y >= 0 && x + width <= screen.width && y + height <= screen.height,
+        `${locator} is at ${x}, ${y}`,
+      );
+    };
+    const card = () => page.locator(".study-round");
+    const atQuestion = (number) => shows('.study-app[aria-busy="false"] .study-steps', `question ${number} of`);
+    // Rejected input is an HTTP error under `kvorum learn`, which the browser logs.
+    const expectRejection = () => assert.equal(wrong.splice(0).length, isStatic ? 0 : 1);
+
+    /** Gives some answer to the current question, and confirms the points of a short answer. */
+    const answer = async (question = card()) => {
+      const kind = await question.getAttribute("data-kind");
+      const options = await question.locator(".options input").all();
+      for (const option of kind === "ordering" ? options.reverse() : options.slice(0, 1)) await option.check();
+      if (options.length === 0) await question.locator(".typed :is(input, textarea)").fill("7");
+      await press("Check", question);
+      if (kind === "short") await press("Confirm these points", question);
+    };
+
+    test("a new visitor's first screen on a phone has a cluster to break, without the study module", async () => {
+      await page.reload();
+      const node = (name) => page.locator(".home-cluster .node", { hasText: name });
+      await node("n3").waitFor();
+      for (const part of [".home-pitch", ".home-cluster"]) await isOnScreen(page.locator(part));
+      await page.locator(".home-cluster .message").first().waitFor();
+      await node("n3").click();
+      await shows(".home-caption", "n3 is down, but reads and writes still succeed");
+      await press("Pause");
+      await press("Crash a node");
+      await shows(".home-caption", "n2 and n3 are down. Without a quorum");
+      await shows(".stage-client", "error unavailable");
+      await isAccessible();
+      await press("Restart the nodes");
+      await shows(".stage-client", /get cart.* → (eggs|tea|rice|jam|milk)$/);
+      assert.equal(await page.locator(".node.down").count(), 0);
+      assert.equal(loadsStudyModule(), false);
+    });
+
+    test("Start leads to the date, the placement test and a next step", async () => {
+      await page.getByRole("link", { name: "Start", exact: true }).click();
+      await press("2 weeks");
+      await page.getByLabel("Study time per day").selectOption("45");
+      await isAccessible();
+      await press("Continue to placement");
+      await atQuestion(1);
+      assert.equal(await control("Hint").count(), 0);
+      let count = 0;
+      while (await card().count()) {
+        count += 1;
+        // A beginner answers few questions, and must still get past the placement test.
+        if (count > 3) await press("I don't know");
+        else {
+          await answer();
+          await press("Next question");
+        }
+        await shows('.study-app[aria-busy="false"]', new RegExp(`question ${count + 1} of|You got`));
+      }
+      const saved = await attempts();
+      const right = [...new Map(saved.map((it) => [it.item, it.right])).values()].filter(Boolean).length;
+      await shows("h2", `You got ${right} of ${count} questions right`);
+      const { interview, minutes, needs_placement, next } = await study("summary");
+      assert.deepEqual([interview.days, minutes, needs_placement], [14, 45, false]);
+      assert.equal(await page.getByRole("link", { name: "Continue" }).getAttribute("href"), next.href);
+      await page.locator(".review-results summary").first().click();
+      await isAccessible();
+    });
+
+    test("a returning visitor sees the plan, the readiness and Continue", async () => {
+      await go("index.html");
+      await shows("h2", "Today's plan");
+      const { blocks, readiness } = await study("summary");
+      const links = await page.locator(".home-plan a").evaluateAll((all) => all.map((it) => it.getAttribute("href")));
+      assert.deepEqual(
+        links,
+        blocks.map(({ href }) => href),
+      );
+      await shows(".home-plan .is-done", /placement/i);
+      await shows(".study-figures", `Readiness${Math.round(100 * readiness.share)}%`);
+      await isOnScreen(page.getByRole("link", { name: "Continue" }));
+      await isAccessible();
+      await press("Change the date");
+      await press("1 week");
+      await press("Save");
+      await shows(".study-figures", "7 days");
+    });
+
+    test("a lesson restores its answers, and the sidebar marks it once it is read", async () => {
+      await page.setViewportSize(DESKTOP);
+      requests.length = 0;
+      await go(LESSON);
+      const questions = await page.locator(".question").all();
+      for (const question of questions) {
+        await answer(question);
+        await question.locator(".verdict").waitFor();
+      }
+      await control("I had that").first().click();
+      await shows(".verdict", "Counted as correct");
+      const state = () =>
+        page
+          .locator(".question")
+          .evaluateAll((all) =>
+            all.map((question) => [
+              question.querySelector(".verdict")?.textContent,
+              question.querySelector(".key")?.textContent,
+              [...question.querySelectorAll("fieldset .options input")].map((input) => input.checked),
+            ]),
+          );
+      const answered = await state();
+      await page.reload();
+      await questions.at(-1).locator(".verdict").waitFor();
+      assert.deepEqual(await state(), answered);
+      assert.equal(await page.locator(".finished-mark").count(), 0);
+      assert.equal(loadsStudyModule(), false);
+
+      const end = page.locator(".lesson-end").last();
+      await press("Mark as read", end);
+      await shows(".lesson-end", "You finished lesson 3. Next:");
+      const { next } = await study("summary");
+      assert.equal(await end.getByRole("link", { name: "Continue" }).getAttribute("href"), next.href);
+      requests.length = 0;
+      await page.reload();
+      await shows("#mdbook-sidebar a:has(.finished-mark)", "Replication");
+      assert.deepEqual([await page.locator(".finished-mark").count(), loadsStudyModule()], [1, false]);
+    });
+
+    test("every question type can be answered with the keyboard alone, and fits a thumb", async () => {
+      await page.setViewportSize(PHONE);
+      await go(`review.html?mode=practice&count=300&seed=${SEED}`);
+      const unseen = new Set(KINDS);
+      const { keyboard } = page;
+      for (let number = 1; unseen.size > 0; number += 1) {
+        await atQuestion(number);
+        const [kind, id] = await card().evaluate(({ dataset }) => [dataset.kind, dataset.id]);
+        if (!unseen.delete(kind)) {
+          await control("Skip").press("Enter");
+          continue;
+        }
+        await isOnScreen(control("Check"));
+        assert.ok((await control("Check").boundingBox()).y > PHONE.height * 0.8, `${kind}: Check is at the bottom`);
+        for (const target of await card().locator("button, .options label").all())
+          assert.ok((await target.boundingBox()).height >= TARGET_PX_MIN, `${kind}: ${await target.innerText()}`);
+
+        const options = await card().locator(".options label > span").allTextContents();
+        const reversed = options.map((_, at) => options.length - at);
+        // An ordering starts with a slip, which the same key undoes.
+        const keys = { single: [1, 2], multiple: [1, 3], ordering: [1, 1, ...reversed] }[kind];
+        const check = kind === "short" ? "Control+Enter" : "Enter";
+        await keyboard.press(check);
+        await shows(".refused", "first.");
+        if (keys) await keyboard.type(`h${keys.join("")}`);
+        else await keyboard.type(kind === "short" ? "<b>Hash</b> the key" : "7");
+        if (keys) await shows(".hint", "Open the lesson");
+        await keyboard.press(check);
+        if (kind === "short") {
+          await shows(".points", "Model answer");
+          await isAccessible();
+          await keyboard.type("12\n");
+          await shows(".verdict", /\(2 of \d\)/);
+        }
+        await shows(".where a", /./);
+        await isOnScreen(control("Next question"));
+        await isAccessible();
+
+        const saved = (await attempts()).findLast(({ item }) => item === id);
+        const parts = saved.answer.replaceAll("`", "");
+        if (kind === "single") assert.equal(parts, options[1]);
+        if (kind === "multiple") assert.deepEqual(parts.split(" | ").sort(), [options[0], options[2]].sort());
+        if (kind === "ordering") assert.equal(parts, options.toReversed().join(" > "));
+        assert.equal(saved.hints, keys ? 1 : 0);
+        assert.equal(await card().locator(".verdict.is-right").count(), Number(saved.right));
+        assert.equal(await card().locator(".misconception").count(), saved.misconceptions.length);
+        await keyboard.press("Enter");
+      }
+    });
+
+    test("a round survives a reload, and unreadable input can be corrected", async () => {
+      await go(`review.html?mode=practice&lesson=2&count=40&seed=${SEED}`);
+      let number = 1;
+      for (await atQuestion(1); (await card().getAttribute("data-kind")) !== "numeric"; await atQuestion(number)) {
+        await press("Skip");
+        number += 1;
+      }
+      const count = (await attempts()).length;
+      await card().locator(".typed input").fill("no idea");
+      await press("Check");
+      await shows(".refused", /type a number/i);
+      expectRejection();
+      await answer();
+      await shows(".verdict", /./);
+      const text = await card().innerText();
+      await page.reload();
+      await shows(".verdict", /./);
+      assert.deepEqual([await card().innerText(), (await attempts()).length], [text, count + 1]);
+    });
+
+    test("an exam shows its feedback only at the end, and can be taken again", async () => {
+      await go("review.html");
+      await shows(".review-choices", "Exam");
+      await isAccessible();
+      await go(`review.html?mode=exam&count=2&seed=${SEED}`);
+      await atQuestion(1);
+      await answer();
+      await atQuestion(2);
+      assert.equal(await page.locator(".verdict, .key, [name=hint]").count(), 0);
+      await press("Skip");
+      await shows("h2", /You got [01] of 2 questions right/);
+      await page.locator(".review-results summary").first().click();
+      await shows(".review-results .where", "Review this topic");
+      assert.equal((await attempts()).at(-1).exam, true);
+      await page.getByRole("link", { name: "Another round" }).click();
+      await atQuestion(1);
+    });
+
+    test("a wrong address says what is wrong", async () => {
+      for (const [address, message] of [
+        ["review.html?mode=constructor", "mode must be one of"],
+        ["review.html?mode=practice&count=-1", "count must be a whole number"],
+        ["speaking.html?lesson=11", "lesson must be a whole number from 1 to 10"],
+      ]) {
+        await go(address);
+        await shows(".refused", message);
+      }
+    });
+
+    test("a spoken answer is recorded, played back and scored, and the microphone is released", async () => {
+      await go("speaking.html?lesson=3&count=2");
+      await atQuestion(1);
+      await isAccessible();
+      await page.evaluate(() => {
+        const { mediaDevices } = navigator;
+        const original = mediaDevices.getUserMedia.bind(mediaDevices);
+        mediaDevices.getUserMedia = async (wanted) => {
+          const stream = await original(wanted);
+          Object.assign(window, { stream });
+          return stream;
+        };
+      });
+      requests.length = 0;
+      await press("Record my answer");
+      await shows("[role=timer]", /0:5[0-9]/);
+      await press("I'm done");
+      await page.locator("audio").evaluate((audio) => audio.play());
+      await page.waitForFunction(() => (document.querySelector("audio")?.currentTime ?? 0) > 0);
+      assert.equal(await page.evaluate("stream.active"), false);
+      assert.deepEqual(
+        requests.filter((request) => request.includes(" http") && !request.includes("/fonts/")),
+        [],
+      );
+      for (const point of await card().getByRole("checkbox").all()) await point.check();
+      await isAccessible();
+      await press("Save my points");
+      await shows(".speaking-score", /^Good: you made (\d) of \1 points/);
+      const { kind, lesson, answer } = (await attempts()).at(-1);
+      assert.deepEqual([kind, lesson, answer], ["mock", 3, "good"]);
+      await press("Next question");
+    });
+
+    test("speaking works when the microphone is denied, and stops when the time is up", async () => {
+      await atQuestion(2);
+      await page.evaluate(() => {
+        navigator.mediaDevices.getUserMedia = () => Promise.reject(new DOMException("Denied", "NotAllowedError"));
+      });
+      await press("Record my answer");
+      await shows(".refused", "isn't allowed to use the microphone");
+      await page.keyboard.press("Enter");
+      await shows("[role=status]", "Speak now.");
+      await page.evaluate(() => {
+        const later = performance.now() + 60_000;
+        performance.now = () => later;
+      });
+      await shows(".speaking-compare", "Time is up.");
+      assert.equal(await page.locator("audio").count(), 0);
+      await press("Save my points");
+      await shows(".speaking-score", "Needs more practice: you made 0 of");
+      await press("See your results");
+      await shows("h2", "You answered 2 questions aloud");
+    });
+
+    test("the progress page agrees with the command, and exports and imports its format", async () => {
+      // An answer that has waited for days makes an export due.
+      const [first] = await attempts();
+      const old = JSON.stringify({ attempt: { ...first, at_ms: first.at_ms - 5 * DAY_MS } });
+      await page.evaluate((text) => window.kvorum.study("import", { text }), old);
+      await go("progress.html");
+      await control("Export progress").waitFor();
+      const { history, weak } = await study("progress");
+      await page
+        .locator(`.progress-chart [title$="${history.at(-1).right} of ${history.at(-1).answers} correct"]`)
+        .waitFor();
+      assert.ok(weak.length > 0);
+      assert.equal(await page.locator(".progress-weak a").first().getAttribute("href"), weak[0].href);
+      assert.equal(await page.locator(".study-notice").count(), Number(isStatic), "the export reminder");
+      assert.ok((await page.locator(".content").evaluate((content) => content.scrollWidth)) <= PHONE.width);
+      await isAccessible();
+
+      const [download] = await Promise.all([page.waitForEvent("download"), press("Export progress")]);
+      await shows("[role=status]", "Your progress was exported.");
+      assert.equal(await page.locator(".study-notice").count(), 0);
+      const database = ["--db", join(folder, `imported-${isStatic}.sqlite`)];
+      kvorum("progress", "import", await download.path(), ...database);
+      const { lessons } = JSON.parse(kvorum("progress", "--json", ...database));
+      assert.deepEqual(
+        await page.locator(".progress-lessons li > b").allTextContents(),
+        lessons.map(({ readiness }) => `${Math.round(100 * readiness.share)}%`),
+      );
+
+      const saved = await attempts();
+      const added = JSON.stringify({ attempt: { ...first, at_ms: first.at_ms - DAY_MS } });
+      const text = `${readFileSync(await download.path(), "utf8")}${added}\n<b>not JSON</b>\n`;
+      const [chooser] = await Promise.all([page.waitForEvent("filechooser"), press("Import progress")]);
+      await chooser.setFiles({ name: "<i>.jsonl", mimeType: "text/plain", buffer: Buffer.from(text) });
+      await shows(".refused", "Nothing was imported, because <i>.jsonl has 1 unreadable line.");
+      assert.equal((await attempts()).length, saved.length);
+      await press("Import the other lines");
+      await shows("[role=status]", "Imported 1 answer.");
+      await shows(".study-figures", "Streak2 days");
+    });
+
+    if (isStatic)
+      test("the progress page warns when the browser blocks storage", async () => {
+        await page.addInitScript(() => {
+          indexedDB.open = () => {
+            throw new DOMException("Blocked", "SecurityError");
+          };
+        });
+        await page.reload();
+        await shows(".study-app p", "This browser isn't saving your progress.");
+        await shows(".study-figures", "not measured yet");
+      });
+  });
