@@ -75,7 +75,27 @@ pub fn answer(
     Ok(RecordedVerdict { attempt, verdict })
 }
 
-/// Saves the learner's self-assessment of a short answer, in addition to the suggested grade. `had` lists the 1-based
+/// Saves "I don't know" as a wrong answer that reveals no misconception, and returns the attempt's id. Unlike a skip,
+/// it counts toward the placement test, so a beginner can finish the test without guessing.
+///
+/// # Errors
+/// Returns [`QuizError::Record`] if the answer can't be saved.
+pub fn concede(
+    record: &dyn AnswerStore,
+    asked: &DrawnQuestion<'_>,
+    circumstances: &Circumstances,
+) -> Result<i64, QuizError> {
+    let question = asked.question();
+    record.keep(&Attempt {
+        revision: question.revision.clone(),
+        seed: asked.seed(),
+        answer: "(I don't know)".to_owned(),
+        challenge: Some(Challenge::of(question)),
+        ..circumstances.attempt(AttemptKind::Quiz, question.id.to_string(), question.lesson)
+    })
+}
+
+/// Saves the learner's self-assessment of a short answer, which gives it its grade. `had` lists the 1-based
 /// numbers of the key points that they made.
 ///
 /// # Errors
