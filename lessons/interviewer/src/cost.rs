@@ -1,5 +1,12 @@
 //! Estimates the cost of a candidate's design.
 
+mod estimates;
+
+pub use estimates::{
+    EstimateCheck, EstimateQuestion, check_capacity, check_estimate, estimate_questions,
+    read_estimate,
+};
+
 use core::time::Duration;
 
 use kvorum::base::time::Pretty;

@@ -1,17 +1,65 @@
 //! The faults that the interviewer injects. Each [`InterviewFault`] is a script with placeholders for node names.
 
+use core::time::Duration;
+use std::sync::LazyLock;
+
+use kvorum_quiz::typed;
+
+/// A run that waits longer than this is simulated with slower timers.
+pub(crate) const LONG_WAIT: Duration = Duration::from_secs(120);
+
+macro_rules! shared {
+    ($($id:literal),* $(,)?) => {
+        &[$(($id, include_str!(concat!("../../10-mock-interview/interview/faults/", $id, ".kv")))),*]
+    };
+}
+
+/// The id and text of each fault that is available without being listed in a scenario.
+const BUILT_IN: &[(&str, &str)] = shared![
+    "quiet",
+    "zone",
+    "cut",
+    "divide",
+    "disk-loss",
+    "power",
+    "leader-crash",
+    "leader-cut",
+    "leader-lag",
+    "split-brain",
+];
+
+/// Finds a fault that is available in every scenario.
+pub(crate) fn find_built_in(id: &str) -> Option<&'static InterviewFault> {
+    static FAULTS: LazyLock<Vec<InterviewFault>> = LazyLock::new(|| {
+        let read = |(id, text): &(&str, &str)| InterviewFault::read(id, text);
+        BUILT_IN.iter().map(read).collect()
+    });
+    FAULTS.iter().find(|fault| fault.id == id)
+}
+
+/// Returns a built-in fault whose id is a constant in this crate.
+pub(crate) fn built_in(id: &'static str) -> &'static InterviewFault {
+    find_built_in(id).expect("the fault is listed in BUILT_IN")
+}
+
+/// Parses a duration in script syntax.
+pub(crate) fn duration(text: &str) -> Option<Duration> {
+    Duration::try_from_secs_f64(typed::seconds(text).ok()?).ok()
+}
+
 /// A fault, as defined in its `.kv` file.
 ///
 /// ```text
 /// # A zone dies.              the description that the interviewer reads out
 /// cluster gossip=1h           optional cluster settings
 /// kill {rack}                 lines that inject the fault
+/// run {failover}              the search shortens or omits this wait to vary the timing
 /// ...                         the clients send their requests here
 /// restart {rack}              lines that end the fault
 /// ```
 ///
 /// If there is a second `...`, the lines between the two run after the first client's request and before the second
-/// client's. `trial/cast.rs` fills in the placeholders for each design.
+/// client's. `trial/cast.rs` fills in the placeholders for each run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InterviewFault {
     /// The fault's file name, without the extension.
@@ -57,8 +105,36 @@ impl InterviewFault {
     /// Returns whether this fault partitions the network while the clients send requests.
     #[must_use]
     pub fn cuts(&self) -> bool {
-        let cut = |line: &String| line.starts_with("partition ");
-        self.strikes.iter().any(cut)
+        let cut = |line: &String| line.starts_with("partition ") || line.starts_with("isolate ");
+        self.strikes.iter().chain(&self.between).any(cut)
+    }
+
+    fn lines(&self) -> impl Iterator<Item = &String> {
+        self.strikes.iter().chain(&self.between).chain(&self.ends)
+    }
+
+    /// Returns whether any line of the fault's script contains `text`.
+    pub(crate) fn mentions(&self, text: &str) -> bool {
+        self.lines().any(|line| line.contains(text))
+    }
+
+    /// Returns the total of the fault's fixed waits.
+    pub(crate) fn waits(&self) -> Duration {
+        let waits = self.lines().filter_map(|line| line.strip_prefix("run "));
+        waits.filter_map(duration).sum()
+    }
+
+    /// Returns whether the fault lasts long enough to be expensive to simulate.
+    pub(crate) fn is_long(&self) -> bool {
+        self.waits() > LONG_WAIT
+    }
+
+    /// Returns the total amount by which the fault moves clocks, in either direction.
+    pub(crate) fn clock_skew(&self) -> Duration {
+        let clocks = self.lines().filter(|line| line.starts_with("clock "));
+        clocks
+            .filter_map(|line| duration(line.rsplit(['+', '-']).next()?))
+            .sum()
     }
 
     /// Returns whether this is the baseline case in which no fault is injected.

@@ -7,10 +7,28 @@ use serde::Deserialize;
 
 use super::fault::InterviewFault;
 
+/// Expands to the scenario ids or, given a file name, to the contents of that file in each scenario's folder.
+macro_rules! each_file {
+    (@ [$($id:literal)*]) => { [$($id),*] };
+    (@ [$($id:literal)*] $file:literal) => {
+        [$(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../10-mock-interview/interview/", $id, "/", $file))),*]
+    };
+    ($($file:literal)?) => {
+        $crate::scenario::each_file!(
+            @ ["kv" "cache" "cart" "session" "locks" "likes" "flags" "limiter" "chat" "payments"] $($file)?
+        )
+    };
+}
+pub(crate) use each_file;
+
 /// The scenario ids, in the order in which they are offered. The first is the default.
-const IDS: &[&str] = &[
-    "kv", "cache", "cart", "session", "locks", "likes", "flags", "limiter", "chat", "payments",
-];
+const IDS: &[&str] = &each_file!();
+
+/// Returns the position of an embedded scenario in the arrays that `each_file!` builds.
+pub(crate) fn index(scenario: &Scenario) -> usize {
+    let index = IDS.iter().position(|id| *id == scenario.id);
+    index.unwrap_or_else(|| panic!("the scenario '{}' isn't embedded", scenario.id))
+}
 
 macro_rules! texts {
     ($($path:literal),* $(,)?) => {
@@ -20,19 +38,27 @@ macro_rules! texts {
 
 /// The path and contents of every embedded scenario, design and fault file.
 const TEXTS: &[(&str, &str)] = texts![
+    "cache/designs/forever.toml",
+    "cache/designs/leader-reads.toml",
+    "cache/designs/leaderless.toml",
+    "cache/designs/primary.toml",
+    "cache/designs/single.toml",
     "cache/scenario.toml",
     "cart/burn.kv",
     "cart/designs/alone.toml",
     "cart/designs/latest.toml",
     "cart/designs/quorum.toml",
+    "cart/designs/raft.toml",
     "cart/designs/set.toml",
     "cart/designs/siblings.toml",
     "cart/designs/union.toml",
     "cart/scenario.toml",
     "chat/designs/aged.toml",
+    "chat/designs/hot-range.toml",
     "chat/designs/list.toml",
     "chat/designs/messages.toml",
     "chat/designs/quick.toml",
+    "chat/designs/raft.toml",
     "chat/designs/set.toml",
     "chat/scenario.toml",
     "faults/clock.kv",
@@ -47,14 +73,26 @@ const TEXTS: &[(&str, &str)] = texts![
     "flags/designs/agreed.toml",
     "flags/designs/clocks.toml",
     "flags/designs/copies.toml",
+    "flags/designs/leader-reads.toml",
+    "flags/designs/primary.toml",
     "flags/designs/quorum.toml",
+    "flags/designs/raft.toml",
     "flags/designs/three.toml",
     "flags/scenario.toml",
+    "kv/designs/async.toml",
+    "kv/designs/followers.toml",
+    "kv/designs/one.toml",
+    "kv/designs/quorum.toml",
+    "kv/designs/raft.toml",
+    "kv/designs/ranges.toml",
+    "kv/designs/two-zones.toml",
+    "kv/designs/wait.toml",
     "kv/scenario.toml",
     "likes/designs/counter.toml",
     "likes/designs/exact.toml",
     "likes/designs/hot.toml",
     "likes/designs/number.toml",
+    "likes/designs/primary.toml",
     "likes/designs/retried.toml",
     "likes/designs/users.toml",
     "likes/scenario.toml",
@@ -63,11 +101,15 @@ const TEXTS: &[(&str, &str)] = texts![
     "limiter/designs/everybody.toml",
     "limiter/designs/exact.toml",
     "limiter/designs/number.toml",
+    "limiter/designs/primary.toml",
+    "limiter/designs/raft.toml",
     "limiter/scenario.toml",
     "locks/designs/agreed.toml",
     "locks/designs/five.toml",
     "locks/designs/lease.toml",
+    "locks/designs/primary.toml",
     "locks/designs/quorum.toml",
+    "locks/designs/raft.toml",
     "locks/designs/two-zones.toml",
     "locks/jump.kv",
     "locks/scenario.toml",
@@ -76,13 +118,18 @@ const TEXTS: &[(&str, &str)] = texts![
     "payments/designs/five.toml",
     "payments/designs/look.toml",
     "payments/designs/memory.toml",
+    "payments/designs/primary.toml",
+    "payments/designs/raft.toml",
     "payments/designs/short.toml",
     "payments/late.kv",
     "payments/scenario.toml",
     "session/designs/confirmed.toml",
     "session/designs/everywhere.toml",
     "session/designs/fast.toml",
+    "session/designs/primary.toml",
     "session/designs/pushed.toml",
+    "session/designs/raft.toml",
+    "session/designs/replica-reads.toml",
     "session/designs/sharp.toml",
     "session/late-clock.kv",
     "session/scenario.toml",
@@ -282,6 +329,12 @@ impl Scenario {
         self.operations
             .iter()
             .find(|operation| operation.kind == kind)
+    }
+
+    /// Returns the first operation that stores data.
+    pub(crate) fn writing(&self) -> Option<&ClientOperation> {
+        let mut operations = self.operations.iter();
+        operations.find(|it| !matches!(it.kind, OperationKind::Read | OperationKind::Delete))
     }
 
     /// Finds a fault by id.

@@ -91,7 +91,7 @@ fn what_does_not_fit_together_names_its_line() {
 #[test]
 fn what_is_no_design_at_all_is_told_what_to_write() {
     for (text, part) in [
-        ("", "scenario = \"cart\""),
+        ("", "scenario = \"kv\""),
         ("scenario = \"card\"", "did you mean 'cart'?"),
         ("scenario = \"cart\"", "claims = [\"no add is refused\""),
         ("scenario = \"cart\"\nclaims = []", "add at least one claim"),

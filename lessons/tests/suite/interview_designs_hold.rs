@@ -2,21 +2,24 @@
 //! fail exactly where their scenario says. The files are read from disk, so editing them doesn't require a rebuild. Set
 //! `SCENARIO=cart` to run one scenario, and `DESIGN=set` to run one design.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::LazyLock;
 
 use kvorum::base::rng::Rng;
 use kvorum::script::{RunOptions, run};
-use kvorum_lessons::interview::design::{Design, fitting, sentences};
+use kvorum_lessons::interview::design::{
+    Design, DesignArchitecture, sentences, setting_table, toml_value,
+};
 use kvorum_lessons::interview::drawing;
 use kvorum_lessons::interview::scenario::{self, Sample, Scenario};
-use kvorum_lessons::interview::trial::{self, ClaimOutcome};
+use kvorum_lessons::interview::trial::{self, ClaimOutcome, ClaimStatus, VerifiedCure};
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/10-mock-interview/interview");
 /// The maximum number of lines in a trial's script, which the candidate must read under time pressure.
 const SCRIPT_LINES_MAX: usize = 20;
-/// The ids of the sample designs that can't be fixed by changing a single setting.
-const TWO_CHANGES: [&str; 2] = ["two-zones", "exact"];
+/// Unless `FULL=1` is set, only one in this many flawed designs is cured, because each cure takes a full search.
+const CURED_ONE_IN: usize = 6;
 /// The width of a terminal, in columns.
 const COLUMNS_MAX: usize = 80;
 
@@ -180,30 +183,108 @@ fn a_drawing_has_the_owners_and_the_way_of_a_write_and_a_read() {
     }
 }
 
+/// Applies a cure to the text of a design file, as a candidate would.
+fn edited(text: &str, cure: &VerifiedCure) -> String {
+    let (settings, levels) = text.split_once("[levels]").unwrap_or((text, ""));
+    let mut parts =
+        [settings, levels].map(|part| part.lines().map(str::to_owned).collect::<Vec<_>>());
+    for change in &cure.changes {
+        let level = change.key.strip_prefix("levels.");
+        let (lines, name) = (
+            &mut parts[usize::from(level.is_some())],
+            level.unwrap_or(&change.key),
+        );
+        lines.retain(|line| !line.starts_with(&format!("{name} =")));
+        lines.extend(
+            change
+                .value
+                .iter()
+                .map(|value| format!("{name} = {}", toml_value(value))),
+        );
+    }
+    format!(
+        "{}\n[levels]\n{}\n",
+        parts[0].join("\n"),
+        parts[1].join("\n")
+    )
+}
+
 #[test]
-fn for_each_fall_there_is_a_change_that_would_have_held() {
-    let mut without = Vec::new();
-    for scenario in scenarios()
+fn each_fallen_claim_has_a_cure_that_passes_the_search() {
+    let is_full = ["FULL", "DESIGN"]
         .iter()
-        .filter(|known| is_asked("SCENARIO", &known.id))
-    {
-        for sample in scenario
-            .designs
+        .any(|name| std::env::var_os(name).is_some());
+    let asked = scenarios()
+        .iter()
+        .filter(|known| is_asked("SCENARIO", &known.id));
+    let flawed = asked
+        .flat_map(|scenario| {
+            scenario
+                .designs
+                .iter()
+                .map(move |sample| (scenario, sample))
+        })
+        .filter(|(_, sample)| !sample.falls.is_empty() && is_asked("DESIGN", &sample.id));
+    for (scenario, sample) in flawed.step_by(if is_full { 1 } else { CURED_ONE_IN }) {
+        let findings = trial::search(&read(scenario, sample), &mut |_| {});
+        for fallen in findings
+            .claims
             .iter()
-            .filter(|known| !known.falls.is_empty())
+            .filter(|it| it.status == ClaimStatus::Fell)
         {
-            let trial = trial::run(scenario, &read(scenario, sample), &mut |_| {});
-            for outcome in trial.claims.iter().filter(|outcome| !outcome.held) {
-                let name = format!("{}/{}: {}", scenario.id, sample.id, outcome.claim);
-                match &outcome.would_hold {
-                    Some(change) => println!("{name}: {change}"),
-                    None if TWO_CHANGES.contains(&sample.id.as_str()) => {}
-                    None => without.push(name),
+            let name = format!("{}/{}: {}", scenario.id, sample.id, fallen.claim);
+            let cure = fallen
+                .cure
+                .as_ref()
+                .unwrap_or_else(|| panic!("{name} has no cure"));
+            let text = edited(sample.text, cure);
+            let cured = Design::read_for(scenario, &text)
+                .unwrap_or_else(|wrong| panic!("{name}: {wrong:?}\n{text}"));
+            for (claim, before) in cured.claims.iter().zip(&findings.claims) {
+                let status = || trial::search_claim(&cured, claim, &mut |_| {}).status;
+                if cure.breaks.as_ref() == Some(&before.claim) {
+                    assert_eq!(status(), ClaimStatus::Fell, "{name}: {claim}");
+                } else if before == fallen
+                    || before.status == ClaimStatus::Held && cure.breaks.is_none()
+                {
+                    assert_eq!(status(), ClaimStatus::Held, "{name}: {claim}\n{text}");
                 }
             }
         }
     }
-    assert!(without.is_empty(), "{}", without.join("\n"));
+}
+
+#[test]
+fn each_scenario_has_a_sound_design_in_every_architecture_that_suits_it() {
+    for (id, suited) in [
+        ("kv", "leaderless raft"),
+        ("cache", "leaderless primary"),
+        ("cart", "leaderless"),
+        ("session", "leaderless primary raft"),
+        ("locks", "leaderless raft"),
+        ("likes", "leaderless"),
+        ("flags", "leaderless primary raft"),
+        ("limiter", "leaderless primary"),
+        ("chat", "leaderless raft"),
+        ("payments", "leaderless raft"),
+    ] {
+        let scenario = scenarios().iter().find(|known| known.id == id).unwrap();
+        let architectures = |sound: bool| {
+            let samples = scenario
+                .designs
+                .iter()
+                .filter(|it| it.falls.is_empty() == sound);
+            let names = samples.map(|sample| read(scenario, sample).architecture().name());
+            Vec::from_iter(names.collect::<BTreeSet<_>>())
+        };
+        assert_eq!(architectures(true).join(" "), suited, "{id}");
+        assert!(
+            architectures(false)
+                .iter()
+                .any(|name| *name != "leaderless"),
+            "{id}"
+        );
+    }
 }
 
 #[test]
@@ -243,47 +324,31 @@ fn a_mended_design_is_compared_with_the_one_before() {
     assert!(rows.iter().any(|row| row.what == "nodes"));
 }
 
-/// Generates a random design file in which each value is valid, although the combination may not be.
+/// Generates a random design file from the choices that a form offers. The combination may be invalid.
 fn drawn(scenario: &Scenario, rng: &mut Rng) -> String {
-    let mut one_of = |choices: &[&str]| choices[rng.index(choices.len())].to_owned();
+    let architecture = DesignArchitecture::ALL[rng.index(3)];
     let sentences = sentences(scenario);
-    let sentences: Vec<&str> = sentences.iter().map(String::as_str).collect();
-    let mut text = format!(
-        "claims = [\"{}\", \"{}\"]\n",
-        one_of(&sentences),
-        one_of(&sentences)
-    );
-    for (name, choices) in [
-        ("nodes", &["1", "2", "3", "4", "6", "9"][..]),
-        ("zones", &["1", "2", "3", "5"]),
-        ("replication", &["1", "2", "3", "5"]),
-        ("conflict", fitting(scenario)),
-        ("sloppy", &["on", "off"]),
-        ("purge", &["safe", "grace"]),
-        ("ttl", &["10s", "1h"]),
-        ("placement", &["ring", "allocated", "rendezvous", "slots"]),
-        ("durability", &["synced", "memory"]),
-        ("retries", &["plain", "token"]),
-        ("writers", &["any", "one"]),
-        ("fencing", &["off", "on"]),
-        ("split", &["1", "16"]),
-    ] {
-        text.push_str(&format!("{name} = \"{}\"\n", one_of(choices)));
+    let claims = [(); 2].map(|()| &sentences[rng.index(sentences.len())]);
+    let mut settings = format!("claims = {claims:?}\n");
+    let mut levels = "[levels]\n".to_owned();
+    for row in setting_table(scenario, architecture) {
+        let choices: Vec<&str> = match row.key.as_str() {
+            "architecture" => vec![architecture.name()],
+            "nodes" => vec!["1", "2", "3", "4", "6", "9", "500"],
+            "zones" | "replication" => vec!["1", "2", "3", "5"],
+            "partitions" | "tokens" => vec!["1", "8", "64"],
+            "minreplicas" => vec!["0", "1"],
+            "ttl" | "grace" => vec!["10s", "1h"],
+            _ => row.choices.iter().map(|it| it.value.as_str()).collect(),
+        };
+        let value = toml_value(choices[rng.index(choices.len())]);
+        match row.key.strip_prefix("levels.") {
+            _ if row.key != "architecture" && rng.chance(0.3) => {}
+            Some(operation) => levels.push_str(&format!("{operation} = {value}\n")),
+            None => settings.push_str(&format!("{} = {value}\n", row.key)),
+        }
     }
-    text.push_str("[levels]\n");
-    for operation in &scenario.operations {
-        let level = one_of(&[
-            "1",
-            "2",
-            "quorum",
-            "all",
-            "local_quorum",
-            "serial",
-            "local_serial",
-        ]);
-        text.push_str(&format!("{} = \"{level}\"\n", operation.name));
-    }
-    text
+    settings + &levels
 }
 
 #[test]
@@ -304,13 +369,11 @@ fn whatever_is_read_can_be_tried() {
             };
             tried += 1;
             for claim in &design.claims {
-                let outcome = trial::try_claim(&design, claim);
-                let went_on = !outcome.why.contains("could not continue");
+                let error = trial::script_error(&design, claim);
                 assert!(
-                    went_on,
-                    "SEED={seed} {}: {}\n{text}",
-                    scenario.id,
-                    told(&outcome)
+                    error.is_none(),
+                    "SEED={seed} {}: {claim}: {error:?}\n{text}",
+                    scenario.id
                 );
             }
         }

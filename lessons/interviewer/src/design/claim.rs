@@ -94,7 +94,7 @@ const FORMS: &[Form] = &[
     ),
     form(
         "no {operation} is refused",
-        "Requests succeed during a failure, on both sides of a partition.",
+        "Requests succeed on both sides of a partition, at worst after a retry.",
         |Places {
              names: [operation, _],
              ..
@@ -102,7 +102,7 @@ const FORMS: &[Form] = &[
     ),
     form(
         "no {write} is refused by the majority",
-        "Writes succeed on the majority side during a failure.",
+        "Writes resume after a crash, and on the side with most of the nodes.",
         |Places {
              names: [write, _], ..
          }| Claim::MajorityServed(write),
@@ -145,7 +145,7 @@ const FORMS: &[Form] = &[
     ),
     form(
         "p99 {operation} under {time}",
-        "Network delay is constant here, so only a failure can add latency.",
+        "Measured with and without a failure, but not during the failover.",
         |Places {
              names: [operation, _],
              time,
@@ -300,7 +300,8 @@ fn unknown(scenario: &Scenario, text: &str) -> String {
 }
 
 /// Returns the claims available in a scenario, such as `no add|page is refused`, each with its explanation.
-pub(super) fn choices(scenario: &Scenario) -> Vec<(String, &'static str)> {
+#[must_use]
+pub fn choices(scenario: &Scenario) -> Vec<(String, &'static str)> {
     let fitting = FORMS.iter().filter(|form| form.fits(scenario));
     let mut said: Vec<(String, &str)> = Vec::new();
     for form in fitting {

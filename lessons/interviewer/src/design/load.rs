@@ -6,16 +6,17 @@ use kvorum_estimator::Inputs;
 use kvorum_quiz::typed;
 
 use super::Design;
-use crate::scenario::{OperationKind, Scenario};
+use crate::scenario::{ClientOperation, OperationKind, Scenario};
 
 /// The settings of a design's `[load]` section, as name and description. The names match those of `kvorum estimate`.
-pub(super) const INPUTS: &[(&str, &str)] = &[
+const INPUTS: &[(&str, &str)] = &[
     ("users", "daily active users"),
     ("requests", "requests per user per day"),
     ("peak", "ratio of peak traffic to average traffic"),
     ("writes", "fraction of requests that are writes"),
     ("items", "number of stored items"),
     ("item", "size of one item in bytes, including its key"),
+    ("memory", "memory per node, if all data is kept in memory"),
 ];
 
 /// Parses `text` and stores it in the workload input called `name`.
@@ -27,6 +28,11 @@ pub(super) fn set(load: &mut Inputs, name: &str, text: &str) -> Result<(), Strin
         "writes" => load.write_share = typed::share(text)?,
         "items" => load.items = typed::count(text)?,
         "item" => load.item_bytes = typed::size(text)?.bytes,
+        "memory" => {
+            // Memory takes the place of the disk, and there is no compaction.
+            load.disk_bytes = typed::size(text)?.bytes;
+            (load.write_amplification, load.miss_rate) = (1.0, 0.0);
+        }
         _ => {
             let names: Vec<&str> = INPUTS.iter().map(|(name, _)| *name).collect();
             return Err(format!(
@@ -39,7 +45,7 @@ pub(super) fn set(load: &mut Inputs, name: &str, text: &str) -> Result<(), Strin
 }
 
 /// Returns the workload that a scenario specifies.
-pub(super) fn of(scenario: &Scenario) -> Inputs {
+pub(crate) fn of(scenario: &Scenario) -> Inputs {
     let mut load = Inputs::default();
     for (name, text) in &scenario.load {
         // This can't fail, because the tests parse every scenario.
@@ -54,21 +60,33 @@ impl Design {
     /// read quorum.
     #[must_use]
     pub fn inputs(&self) -> Inputs {
-        let copies = self.number("replication");
-        let asked = self.scenario.doing(OperationKind::Read).map_or(1, |read| {
-            let level = self.level(&read.name);
-            let named = Level::NAMED.iter().find(|(name, _)| *name == level);
-            let level = named.map_or_else(
-                || Level::Count(level.parse().unwrap_or(1)),
-                |(_, level)| *level,
-            );
-            owners_needed(level, copies as usize)
-        });
+        self.inputs_for(self.load)
+    }
+
+    /// Returns the same as [`Design::inputs`] for another workload.
+    pub(crate) fn inputs_for(&self, load: Inputs) -> Inputs {
+        let read = self.scenario.doing(OperationKind::Read);
         Inputs {
-            copies: f64::from(copies),
-            read_replicas: asked.max(1) as f64,
+            copies: f64::from(self.number("replication")),
+            read_replicas: read.map_or(1, |read| self.replicas_needed(read)) as f64,
             zones: f64::from(self.number("zones")),
-            ..self.load
+            ..load
+        }
+    }
+
+    /// Returns the number of replicas that store a write before it is acknowledged, or that look up a read's value.
+    pub(crate) fn replicas_needed(&self, operation: &ClientOperation) -> usize {
+        let copies = self.number("replication") as usize;
+        match self.level(&operation.name) {
+            // Followers may confirm that the leader still leads, but only one node reads the value.
+            _ if operation.kind == OperationKind::Read && self.architecture().has_leaders() => 1,
+            "serial" => copies / 2 + 1,
+            "local_serial" => 1,
+            level => {
+                let named = Level::NAMED.iter().find(|(name, _)| *name == level);
+                let count = Level::Count(level.parse().unwrap_or(1));
+                owners_needed(named.map_or(count, |(_, level)| *level), copies).max(1)
+            }
         }
     }
 }

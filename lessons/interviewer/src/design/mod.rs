@@ -1,18 +1,28 @@
 //! A candidate's design: the store's configuration, the clients' consistency levels and the claimed guarantees.
 
+mod architecture;
+pub mod board;
 mod claim;
+mod edit;
 mod load;
 mod read;
 mod setting;
+mod table;
 mod template;
 
 use core::fmt;
 use std::collections::BTreeMap;
 
+pub use architecture::DesignArchitecture;
 use claim::choices;
+pub use claim::choices as claim_choices;
 pub use claim::{Claim, sentences, span};
+pub use edit::SettingEdit;
+pub(crate) use load::of as scenario_load;
+pub use setting::written as toml_value;
 pub(super) use setting::written;
 pub use setting::{DesignSetting, SETTINGS};
+pub use table::{SettingInput, SettingOption, SettingRow, setting_table};
 pub use template::template;
 
 use kvorum::script::nearest;
@@ -24,6 +34,8 @@ use super::scenario::{ClientOperation, OperationKind, Scenario};
 const COPIES_MAX: u32 = 9;
 /// The highest number of zones that a design may use.
 const ZONES_MAX: u32 = 9;
+/// The highest number of nodes that the simulator accepts.
+const SIMULATED_NODES_MAX: u32 = 128;
 
 /// A parsed design file. See [`template`] for the format.
 #[derive(Clone, Debug, PartialEq)]
@@ -94,44 +106,70 @@ impl Design {
     /// Returns the consistency level of an operation, such as `2` or `quorum`.
     #[must_use]
     pub fn level(&self, operation: &str) -> &str {
-        let usual = match self.is_agreed() {
-            true => "serial",
-            false => "quorum",
-        };
-        self.levels.get(operation).map_or(usual, String::as_str)
+        let level = self.levels.get(operation);
+        level.map_or(self.default_level(operation), String::as_str)
     }
 
-    /// Returns whether every write goes through consensus (`conflict = "cas"`).
+    fn default_level(&self, operation: &str) -> &'static str {
+        let operation = self.scenario.operation(operation);
+        let reads = operation.is_some_and(|it| it.kind == OperationKind::Read);
+        match self.is_agreed() {
+            true => "serial",
+            false => self.architecture().default_level(reads),
+        }
+    }
+
+    /// Returns how the design replicates its data.
+    #[must_use]
+    pub fn architecture(&self) -> DesignArchitecture {
+        let named = DesignArchitecture::named(self.setting("architecture"));
+        named.unwrap_or(DesignArchitecture::Leaderless)
+    }
+
+    /// Returns whether keys are partitioned by range, as opposed to by hash.
+    #[must_use]
+    pub fn is_ranged(&self) -> bool {
+        self.setting("partitioning") == "range"
+    }
+
+    /// Returns whether a collection or counter is stored under several keys. A plain value always has one key.
+    pub(crate) fn spreads_item(&self) -> bool {
+        let does = |kind| self.scenario.doing(kind).is_some();
+        self.number("split") > 1 && (does(OperationKind::Add) || does(OperationKind::Count))
+    }
+
+    /// Returns whether a read in a leader-based design may go to any replica.
+    pub(crate) fn reads_one_replica(&self, read: &ClientOperation) -> bool {
+        matches!(self.level(&read.name), "replica" | "one" | "1")
+    }
+
+    /// Returns whether a setting has an effect in this design.
+    pub(crate) fn uses(&self, setting: &DesignSetting) -> bool {
+        let is_for_hashing = matches!(setting.name, "placement" | "tokens");
+        setting.applies_to(self.architecture()) && !(is_for_hashing && self.is_ranged())
+    }
+
+    /// Returns whether the design is leaderless, and every write goes through consensus (`conflict = "cas"`).
     #[must_use]
     pub fn is_agreed(&self) -> bool {
         self.setting("conflict") == "cas"
     }
 
-    /// Returns a copy of the design with one setting changed, or `None` if the result is invalid.
-    pub(super) fn with(&self, name: &'static str, value: &str) -> Option<Self> {
-        let mut other = self.clone();
-        other.settings.insert(name, value.to_owned());
-        if name == "conflict" {
-            let was_agreed = self.is_agreed();
-            if was_agreed != other.is_agreed() {
-                other.levels.clear();
-            }
-        }
-        other.check().is_ok().then_some(other)
-    }
-
-    /// Returns a copy of the design with one operation's consistency level changed, or `None` if the result is invalid.
-    pub(super) fn with_level(&self, operation: &ClientOperation, level: &str) -> Option<Self> {
-        let mut other = self.clone();
-        other
-            .levels
-            .insert(operation.name.clone(), level.to_owned());
-        other.check().is_ok().then_some(other)
-    }
-
     /// Checks that the settings are compatible with each other. The error holds the name of the offending setting or
     /// operation, and a message.
     pub(super) fn check(&self) -> Result<(), (String, String)> {
+        for setting in SETTINGS {
+            if self.settings.contains_key(setting.name) && !self.uses(setting) {
+                let cause = match setting.applies_to(self.architecture()) {
+                    true => "partitioning",
+                    false => "architecture",
+                };
+                let (name, value) = (setting.name, self.setting(cause));
+                let message =
+                    format!("{name} doesn't apply with {cause} = \"{value}\"; remove this line");
+                return Err((name.to_owned(), message));
+            }
+        }
         let conflict = self.setting("conflict");
         let fit = fitting(self.scenario);
         if !fit.contains(&conflict) {
@@ -165,7 +203,9 @@ impl Design {
             }
         }
         let settings = ["nodes", "zones", "replication"];
-        let together = settings.map(|name| format!("{name}={}", self.setting(name)));
+        // A run scales the cluster down, so a design can have more nodes than the simulator supports.
+        let simulated = |name| self.number(name).min(SIMULATED_NODES_MAX);
+        let together = settings.map(|name| format!("{name}={}", simulated(name)));
         let line = format!("cluster {}", together.join(" "));
         setting::understood(&line).map_err(|message| {
             let named = settings
@@ -173,6 +213,11 @@ impl Design {
                 .find(|name| message.contains(&format!("{name}=")));
             (named.unwrap_or(&"nodes").to_string(), message)
         })?;
+        if self.says_other("minreplicas") {
+            let least = self.setting("minreplicas");
+            setting::understood(&format!("{line} mode=primary minreplicas={least}"))
+                .map_err(|message| ("minreplicas".to_owned(), message))?;
+        }
         for operation in &self.scenario.operations {
             let level = self.level(&operation.name);
             self.check_level(operation, level, &line)
@@ -189,6 +234,16 @@ impl Design {
     ) -> Result<(), String> {
         let is_serial = matches!(level, "serial" | "local_serial");
         let reads = operation.kind == OperationKind::Read;
+        if self.architecture().has_leaders() || level.contains(char::is_whitespace) {
+            return self.check_leader_level(operation, level);
+        }
+        if reads && self.spreads_item() && level.contains('_') {
+            return Err(format!(
+                "{} = {level}: an item that is split across keys is read with a scan, which can't use a per-zone \
+                 level; choose another level, or set split = 1",
+                operation.name
+            ));
+        }
         match (self.is_agreed(), is_serial) {
             (true, true) if reads || level == "serial" => Ok(()),
             (true, _) if reads => Err(format!(
@@ -208,6 +263,39 @@ impl Design {
                 let what = if reads { "read" } else { "write" };
                 setting::understood(&format!("{line} {what}={level}"))
             }
+        }
+    }
+
+    fn check_leader_level(&self, operation: &ClientOperation, level: &str) -> Result<(), String> {
+        let copies = self.number("replication");
+        let (is_valid, advice) = match (self.architecture(), operation.kind) {
+            (DesignArchitecture::Leaderless, _) => {
+                (false, "use a number, quorum or all".to_owned())
+            }
+            (_, OperationKind::Read) => (
+                matches!(level, "leader" | "quorum" | "serial")
+                    || self.reads_one_replica(operation),
+                "a read goes to the leader or to any one replica; use \"leader\" or \"replica\""
+                    .to_owned(),
+            ),
+            (DesignArchitecture::Raft, _) => (
+                matches!(level, "quorum" | "serial"),
+                "Raft commits every write on a majority; use \"quorum\", or remove this line"
+                    .to_owned(),
+            ),
+            (DesignArchitecture::Primary, _) => (
+                matches!(level, "one" | "quorum" | "all")
+                    || level
+                        .parse()
+                        .is_ok_and(|count: u32| (1..=copies).contains(&count)),
+                format!(
+                    "use the number of copies to wait for, counting the primary: from 1 to {copies}, quorum or all"
+                ),
+            ),
+        };
+        match is_valid {
+            true => Ok(()),
+            false => Err(format!("{} = {}: {advice}", operation.name, written(level))),
         }
     }
 }

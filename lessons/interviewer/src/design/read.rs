@@ -81,7 +81,8 @@ impl DesignReader<'_> {
         for (name, value) in table.iter() {
             let span = name.span();
             match name.get_ref().as_ref() {
-                "scenario" => {}
+                // Only the whiteboard reads its drawing.
+                "scenario" | "board" => {}
                 "claims" => self.claims(&mut design, value),
                 "levels" => self.levels(&mut design, value),
                 "load" => self.load(&mut design, value),

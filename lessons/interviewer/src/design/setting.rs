@@ -2,6 +2,12 @@
 
 use kvorum::script;
 
+use super::DesignArchitecture;
+use crate::scenario::Scenario;
+
+/// The highest number of nodes or partitions that a design may have.
+const COUNT_MAX: u32 = 100_000;
+
 /// The definition of a setting in a design file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DesignSetting {
@@ -11,7 +17,7 @@ pub struct DesignSetting {
     pub usual: &'static str,
     /// A short description, which is shown in the design template.
     pub about: &'static str,
-    /// The allowed values of a client-side setting. This is empty for store settings, which the engine validates.
+    /// The allowed values. This is empty for the settings that the engine validates.
     pub among: &'static [&'static str],
     /// Whether the setting appears in the template of every scenario.
     pub always: bool,
@@ -27,7 +33,7 @@ const fn store(name: &'static str, usual: &'static str, about: &'static str) -> 
     }
 }
 
-const fn client(
+const fn choice(
     name: &'static str,
     among: &'static [&'static str],
     about: &'static str,
@@ -49,15 +55,40 @@ impl DesignSetting {
         }
     }
 
+    const fn always(self) -> Self {
+        Self {
+            always: true,
+            ..self
+        }
+    }
+
+    /// Returns whether this setting has an effect in an architecture.
+    #[must_use]
+    pub fn applies_to(&self, architecture: DesignArchitecture) -> bool {
+        match self.name {
+            "conflict" | "sloppy" | "placement" | "tokens" | "purge" | "grace" | "writers" => {
+                !architecture.has_leaders()
+            }
+            "partitions" => architecture.has_leaders(),
+            "minreplicas" => architecture == DesignArchitecture::Primary,
+            _ => true,
+        }
+    }
+
+    /// Returns whether a scenario's template shows this setting.
+    pub(crate) fn matters_in(&self, scenario: &Scenario) -> bool {
+        self.always || scenario.settings.iter().any(|name| name == self.name)
+    }
+
     /// Returns whether this setting configures the store, as opposed to its clients.
     #[must_use]
     pub fn is_of_store(&self) -> bool {
-        self.among.is_empty()
+        self.among.is_empty() || matches!(self.name, "architecture" | "partitioning")
     }
 
     /// Validates a value for this setting, ignoring all other settings.
     pub(super) fn check(&self, value: &str) -> Result<(), String> {
-        if !self.is_of_store() {
+        if !self.among.is_empty() {
             return match self.among.contains(&value) {
                 true => Ok(()),
                 false => Err(format!(
@@ -68,7 +99,22 @@ impl DesignSetting {
             };
         }
         let line = match self.name {
-            "nodes" => format!("cluster nodes={value}"),
+            name if value.contains(|c: char| c.is_whitespace() || c == '#') => {
+                return Err(format!(
+                    "'{value}' is not a valid value for {name}; write one word, such as 3 or 30m"
+                ));
+            }
+            name @ ("nodes" | "partitions") => {
+                return match value.parse() {
+                    Ok(1..=COUNT_MAX) => Ok(()),
+                    _ => Err(format!(
+                        "{name} = {value}: it must be a whole number from 1 to {COUNT_MAX}"
+                    )),
+                };
+            }
+            "minreplicas" => {
+                format!("cluster nodes=9 replication=9 mode=primary minreplicas={value}")
+            }
             name => format!("cluster nodes=128 {name}={value}"),
         };
         understood(&line)
@@ -82,7 +128,8 @@ pub(super) fn understood(line: &str) -> Result<(), String> {
 }
 
 /// Converts a value from script syntax to TOML. For example, `on` becomes `true`.
-pub(crate) fn written(value: &str) -> String {
+#[must_use]
+pub fn written(value: &str) -> String {
     match value {
         "on" => "true".to_owned(),
         "off" => "false".to_owned(),
@@ -93,6 +140,18 @@ pub(crate) fn written(value: &str) -> String {
 
 /// All settings, in the order in which the template lists them.
 pub const SETTINGS: &[DesignSetting] = &[
+    choice(
+        "architecture",
+        &["leaderless", "raft", "primary"],
+        "leaderless, raft (per partition) or primary",
+    )
+    .always(),
+    choice(
+        "partitioning",
+        &["hash", "range"],
+        "how keys are partitioned: by hash or by range",
+    )
+    .always(),
     store("nodes", "5", "total number of nodes"),
     store(
         "zones",
@@ -100,6 +159,16 @@ pub const SETTINGS: &[DesignSetting] = &[
         "failure domains, such as racks or data centers",
     ),
     store("replication", "3", "replication factor (N)"),
+    store(
+        "partitions",
+        "64",
+        "number of partitions, each with its own leader",
+    ),
+    store(
+        "minreplicas",
+        "0",
+        "replicas that a primary needs to accept writes",
+    ),
     store("conflict", "siblings", "how concurrent writes are resolved"),
     store(
         "sloppy",
@@ -112,7 +181,7 @@ pub const SETTINGS: &[DesignSetting] = &[
     store(
         "purge",
         "safe",
-        "tombstone purge: safe (all confirm), grace (by age)",
+        "tombstone purge: safe (all confirm) or grace (age)",
     )
     .sometimes(),
     store(
@@ -121,27 +190,27 @@ pub const SETTINGS: &[DesignSetting] = &[
         "minimum age of a tombstone before it is purged",
     )
     .sometimes(),
-    client(
+    choice(
         "durability",
         &["synced", "memory"],
-        "acknowledge after fsync (synced) or before (memory)",
+        "acknowledge after fsync (synced), or from memory",
     ),
-    client(
+    choice(
         "retries",
         &["plain", "token"],
         "plain, or token to send an idempotency key",
     ),
-    client(
+    choice(
         "writers",
         &["any", "one"],
         "which node coordinates a hot item: any or one",
     ),
-    client(
+    choice(
         "fencing",
         &["off", "on"],
         "whether the resource checks fencing tokens",
     ),
-    client(
+    choice(
         "split",
         &["1", "4", "16", "64"],
         "number of keys that a hot item is split across",

@@ -2,18 +2,23 @@
 
 use core::fmt::Write;
 
-use kvorum_estimator::{estimate, shown};
-
-use super::load::{self, INPUTS};
 use super::setting::written;
-use super::{DesignSetting, SETTINGS, choices, fitting};
-use crate::scenario::{OperationKind, Scenario};
+use super::{DesignArchitecture, DesignSetting, SETTINGS, choices, fitting};
+use crate::scenario::Scenario;
 
 /// The column at which end-of-line comments start.
-const COMMENT_COLUMN: usize = 26;
+const COMMENT_COLUMN: usize = 28;
 
-/// Returns the design template for a scenario. The template is valid as is, takes its sizes from the capacity estimate,
-/// and lists the claims that the prompt requires.
+const LEVELS_HELP: &str = "
+# Consistency levels. Remove the # from a line to set one.
+#   leaderless: how many replicas must respond (a number, quorum or all)
+#   raft and primary reads: leader (the default) or replica
+#   primary writes: copies before the acknowledgment (1 by default, 2 or all)
+[levels]
+";
+
+/// Returns the design template for a scenario. It is valid and lists the claims that the prompt requires, but it
+/// describes a single copy of the data, so the candidate has to do the designing.
 #[must_use]
 pub fn template(scenario: &Scenario) -> String {
     let mut text = format!(
@@ -26,34 +31,35 @@ pub fn template(scenario: &Scenario) -> String {
     for claim in &scenario.must {
         let _ = writeln!(text, "  \"{claim}\",");
     }
-    text.push_str("]\n\n# Settings for the store and its clients.\n");
-    for setting in SETTINGS {
-        if setting.always || scenario.settings.iter().any(|name| name == setting.name) {
-            let line = format!("{} = {}", setting.name, written(&value(scenario, setting)));
-            commented(&mut text, &line, setting.about);
+    text.push_str("]\n\n# This is a single copy of the data. Turn it into your design.\n");
+    let shown = || SETTINGS.iter().filter(|it| it.matters_in(scenario));
+    let everywhere = |it: &&DesignSetting| {
+        let mut all = DesignArchitecture::ALL.into_iter();
+        all.all(|architecture| it.applies_to(architecture))
+    };
+    for setting in shown().filter(everywhere) {
+        setting_line(&mut text, scenario, setting, setting.name != "ttl");
+    }
+    for (architecture, heading) in [
+        (DesignArchitecture::Leaderless, "leaderless"),
+        (DesignArchitecture::Primary, "raft or primary"),
+    ] {
+        let _ = writeln!(
+            text,
+            "\n# Only for {heading}. Remove the # from a line to set it."
+        );
+        for setting in shown().filter(|it| !everywhere(it) && it.applies_to(architecture)) {
+            setting_line(&mut text, scenario, setting, false);
+            if setting.name == "conflict" {
+                let _ = writeln!(text, "#   one of: {}", fitting(scenario).join(", "));
+            }
         }
     }
-    let ways = fitting(scenario).join(", ");
-    let _ = writeln!(text, "# conflict: {ways}");
-    text.push_str(
-        "\n# Consistency levels: how many replicas must respond (a number, quorum or all).\n[levels]\n",
-    );
+    text.push_str(LEVELS_HELP);
     for operation in &scenario.operations {
-        let what = if operation.kind == OperationKind::Read {
-            "R"
-        } else {
-            "W"
-        };
-        let line = format!("{} = \"quorum\"", operation.name);
-        commented(&mut text, &line, &format!("{what}: {}", operation.about));
+        let line = format!("# {} = \"quorum\"", operation.name);
+        commented(&mut text, &line, &operation.about);
     }
-    text.push_str("\n# The workload that the design must handle.\n[load]\n");
-    for (name, about) in INPUTS {
-        if let Some(value) = scenario.load.get(*name) {
-            commented(&mut text, &format!("{name} = \"{value}\""), about);
-        }
-    }
-    text.push_str(&worksheet(scenario));
     text.push_str("\n# Available claims and their meanings. Where you see a|b, pick one word.\n");
     for (sentence, about) in choices(scenario) {
         let _ = writeln!(text, "#   {sentence}\n#       {about}");
@@ -61,44 +67,21 @@ pub fn template(scenario: &Scenario) -> String {
     text
 }
 
-/// Returns a setting's initial value in the template.
-fn value(scenario: &Scenario, setting: &DesignSetting) -> String {
-    if let Some(given) = scenario.given.get(setting.name) {
-        return given.clone();
-    }
-    match setting.name {
-        "zones" => "3".to_owned(),
-        "nodes" => {
-            let sheet = estimate(&load::of(scenario));
-            sheet.map_or_else(|_| "6".to_owned(), |sheet| format!("{:.0}", sheet.nodes))
-        }
-        "conflict" => fitting(scenario)[0].to_owned(),
-        "ttl" => "30m".to_owned(),
-        _ => setting.usual.to_owned(),
-    }
+/// Appends a setting's line, which is commented out unless `is_set`.
+fn setting_line(text: &mut String, scenario: &Scenario, setting: &DesignSetting, is_set: bool) {
+    let given = |name: &str| scenario.given.get(name).map(String::as_str);
+    let value = given(setting.name).unwrap_or(match setting.name {
+        "nodes" => given("zones").unwrap_or("1"),
+        "replication" => "1",
+        "ttl" => "1d",
+        _ => setting.usual,
+    });
+    let is_set = is_set || given(setting.name).is_some();
+    let mark = if is_set { "" } else { "# " };
+    let line = format!("{mark}{} = {}", setting.name, written(value));
+    commented(text, &line, setting.about);
 }
 
 fn commented(text: &mut String, line: &str, about: &str) {
-    let _ = writeln!(text, "{line:COMMENT_COLUMN$}# {about}");
-}
-
-/// Formats the key lines of the capacity estimate as TOML comments.
-fn worksheet(scenario: &Scenario) -> String {
-    let Ok(sheet) = estimate(&load::of(scenario)) else {
-        return String::new();
-    };
-    let shows = [
-        "peak writes",
-        "peak reads",
-        "live data",
-        "data on disks",
-        sheet.decisive,
-    ];
-    let mut text = "# Capacity estimate for 3 replicas in 3 zones, with R = 2:\n".to_owned();
-    for step in &sheet.steps {
-        if shows.contains(&step.name) || step.name.ends_with("to spare") {
-            let _ = writeln!(text, "#   {:26}{}", step.name, shown(step.value, step.unit));
-        }
-    }
-    text
+    let _ = writeln!(text, "{:COMMENT_COLUMN$}# {about}", format!("{line} "));
 }

@@ -14,10 +14,10 @@ impl ReadAnswer {
         if self.is_refused() || self.0 == "(nothing)" {
             return Vec::new();
         }
-        let words = self.0.split([',', ' ', '"', '|']);
+        let words = self.0.split([',', ' ', '|']);
         // Strip the key from a scan's `key=value`, and the suffix from a map's `item:1`.
         let value = |word: &str| word.rfind('=').map_or(0, |at| at + 1);
-        let words = words.map(|word| &word[value(word)..]);
+        let words = words.map(|word| word[value(word)..].trim_matches('"'));
         let words = words.map(|word| word.split(':').next().unwrap_or_default());
         words.filter(|word| !word.is_empty()).collect()
     }
@@ -37,13 +37,12 @@ impl ReadAnswer {
         self.items().contains(&item)
     }
 
-    /// Returns a counter's value. The counter may be one number, numbers in several keys, or a set of client names.
+    /// Returns a counter's value. The counter may be a number, which may have siblings, or a set of client names.
     pub(super) fn total(&self) -> u64 {
         let words = self.words();
         let numbers: Option<Vec<u64>> = words.iter().map(|word| word.parse().ok()).collect();
         match numbers {
-            // Sum the keys of a split counter, but take the maximum of siblings.
-            Some(numbers) if self.0.contains('=') => numbers.iter().sum(),
+            // The clients write only one key of a split counter, so several numbers are always siblings.
             Some(numbers) => numbers.into_iter().max().unwrap_or(0),
             None => words.len() as u64,
         }

@@ -1,103 +1,133 @@
 //! Chooses the nodes that a fault targets and the nodes that the two clients contact.
 
+use core::cmp::Reverse;
+
 use kvorum::blocking::Cluster;
 use kvorum::{NodeId, Zone};
 
-use crate::scenario::Data;
+use super::finding::SimulatedNode;
+use super::setup::usual_operation;
+use super::staging::{ClientSpot, Staging};
+use crate::design::Design;
+use crate::fault::InterviewFault;
 
-/// The nodes that fill the placeholders in a fault's script, for one cluster and one key.
+/// The nodes that fill the placeholders in a fault's script, for one run.
 ///
 /// | Placeholder | Nodes |
 /// |---|---|
-/// | `{near}`, `{far}` | the two clients' coordinators, preferably replicas of the key in different zones |
-/// | `{other}` | another replica, which neither client contacts |
-/// | `{rack}` | the zone with the most replicas of the key |
-/// | `{far side}`, `{near side}` | the zone of `{far}`, and all other zones |
+/// | `{near}`, `{far}` | the nodes that the first and the second client contact |
+/// | `{other}` | the victim, which is each of the key's replicas in turn |
+/// | `{leader}` | the leader of the key's partition before the fault |
+/// | `{rack}`, `{other rack}` | the victim's zone, and a different zone |
+/// | `{far side}`, `{near side}` | the victim's zone (or only the victim, if there is one zone), and all other nodes |
+/// | `{some replicas}` | a varying number of replicas with all nodes that aren't replicas. `{near side}` is the rest. |
+/// | `{write quorum}` | the leader, with as many followers as a write waits for. `{near side}` is the rest. |
 /// | `{all}`, `{new}` | every node, and a node that hasn't joined yet |
 #[derive(Debug)]
 pub(super) struct Cast {
-    pub(super) near: NodeId,
-    pub(super) far: NodeId,
+    /// The nodes that the first and the second client contact at the start.
+    pub(super) contacts: [NodeId; 2],
     pub(super) owners: Vec<NodeId>,
-    other: NodeId,
+    pub(super) all: Vec<NodeId>,
+    pub(super) layout: Vec<SimulatedNode>,
+    victim: NodeId,
     rack: Vec<NodeId>,
+    other_rack: Vec<NodeId>,
     far_side: Vec<NodeId>,
-    all: Vec<NodeId>,
 }
 
 impl Cast {
-    pub(super) fn of(cluster: &Cluster, data: &Data) -> Self {
+    pub(super) fn of(
+        cluster: &Cluster,
+        key: &str,
+        design: &Design,
+        fault: &InterviewFault,
+        staging: &Staging,
+    ) -> Self {
         let members = cluster.placement().members();
         let all: Vec<NodeId> = members.iter().map(|member| member.node).collect();
         let zone = |node: NodeId| {
             let member = members.iter().find(|member| member.node == node);
             member.map_or(Zone(1), |member| member.zone)
         };
-        let owners = cluster.owners(data.key.as_bytes());
-        let owned = |of: NodeId| {
-            owners
-                .iter()
-                .filter(|owner| zone(**owner) == zone(of))
-                .count()
+        let nodes = |keep: &dyn Fn(NodeId) -> bool| -> Vec<NodeId> {
+            all.iter().copied().filter(|node| keep(*node)).collect()
         };
-        // If several zones have equally many replicas, fail the second replica's zone, which leaves the first and last
-        // for the clients.
-        let places = owners.iter().enumerate();
-        let struck = places.max_by_key(|(place, owner)| (owned(**owner), *place == 1));
-        let struck = struck.map_or(Zone(1), |(_, owner)| zone(*owner));
-        let (rack, left): (Vec<_>, Vec<_>) =
-            all.iter().copied().partition(|node| zone(*node) == struck);
-        // Prefer surviving replicas as coordinators, then other surviving nodes, then any node.
-        let lives = |node: &&NodeId| left.contains(node);
-        let asked: Vec<NodeId> = owners
-            .iter()
-            .filter(lives)
-            .chain(&left)
-            .chain(&owners)
-            .chain(&all)
+        let owners = cluster.owners(key.as_bytes());
+        let leader = owners
+            .first()
             .copied()
-            .collect();
-        let near = asked[0];
-        let others = || asked.iter().copied().filter(|node| *node != near);
-        let elsewhere = others().find(|node| zone(*node) != zone(near) && zone(*node) != struck);
-        let without = || others().find(|node| owned(*node) == 0);
-        let bare = data.everywhere.then(without).flatten();
-        let far = bare
-            .or(elsewhere)
-            .or_else(|| others().next())
-            .unwrap_or(near);
-        let far_side = match zone(far) == zone(near) {
-            true => vec![far],
-            false => all
-                .iter()
-                .copied()
-                .filter(|node| zone(*node) == zone(far))
-                .collect(),
+            .filter(|_| design.architecture().has_leaders());
+        let copies_beside = |node| owners.iter().filter(|it| zone(**it) == zone(node)).count();
+        let bystanders = nodes(&|node| !owners.contains(&node));
+
+        // The most damaging victims come first: the leader, and then the replicas in the fullest zone.
+        let mut victims = owners.clone();
+        victims.sort_by_key(|node| (Some(*node) != leader, Reverse(copies_beside(*node))));
+        victims.extend(nodes(&|node| copies_beside(node) == 0));
+        let mut victim = victims[staging.victim % victims.len()];
+        let rack = nodes(&|node| zone(node) == zone(victim));
+        let far_side = if fault.mentions("{some replicas}") {
+            let count = (staging.victim + 1) % owners.len();
+            let side = [&victims[..count], &bystanders].concat();
+            victim = side.first().copied().unwrap_or(victim);
+            side
+        } else if fault.mentions("{write quorum}") {
+            let write = usual_operation(design, false);
+            owners[..write.map_or(1, |write| design.replicas_needed(write))].to_vec()
+        } else if rack.len() == all.len() || fault.mentions("{leader}") {
+            vec![victim]
+        } else {
+            rack.clone()
         };
-        let other = owners.iter().find(|node| ![near, far].contains(node));
+
+        let spared = |first: &[NodeId]| {
+            let mut nodes = first.iter().chain(&all).copied();
+            nodes.find(|node| !far_side.contains(node))
+        };
+        let contacts = staging.spots.map(|spot| match spot {
+            ClientSpot::Victim => victim,
+            ClientSpot::Peer => spared(&owners).unwrap_or(victim),
+            ClientSpot::Bystander => spared(&bystanders).unwrap_or(victim),
+            ClientSpot::Any(index) => all[index % all.len()],
+        });
+        let elsewhere = nodes(&|node| !rack.contains(&node));
+        let other = elsewhere.get(staging.seed as usize % elsewhere.len().max(1));
+        let layout = all.iter().map(|&node| SimulatedNode {
+            node: node.to_string(),
+            zone: zone(node).to_string(),
+            replica: owners.contains(&node),
+            leader: Some(node) == leader,
+        });
         Self {
-            other: other.copied().unwrap_or(far),
-            near,
-            far,
+            layout: layout.collect(),
+            other_rack: nodes(&|node| other.is_some_and(|other| zone(*other) == zone(node))),
+            contacts,
             owners,
+            all,
+            victim,
             rack,
             far_side,
-            all,
         }
     }
 
     /// Replaces the placeholders in a script line with node names. Returns `None` if a placeholder matches no nodes.
     pub(super) fn fill(&self, line: &str) -> Option<String> {
         let near_side = self.all.iter().filter(|node| !self.far_side.contains(node));
-        let places = [
-            ("{near side}", near_side.copied().collect()),
-            ("{far side}", self.far_side.clone()),
-            ("{near}", vec![self.near]),
-            ("{far}", vec![self.far]),
-            ("{other}", vec![self.other]),
-            ("{rack}", self.rack.clone()),
-            ("{all}", self.all.clone()),
-            ("{new}", vec![NodeId(self.all.len() as u32 + 1)]),
+        let near_side: Vec<NodeId> = near_side.copied().collect();
+        let places: [(&str, &[NodeId]); 12] = [
+            ("{near side}", &near_side),
+            ("{far side}", &self.far_side),
+            ("{some replicas}", &self.far_side),
+            ("{write quorum}", &self.far_side),
+            ("{near}", &self.contacts[..1]),
+            ("{far}", &self.contacts[1..]),
+            ("{other}", &[self.victim]),
+            ("{leader}", &self.owners[..1]),
+            ("{rack}", &self.rack),
+            ("{other rack}", &self.other_rack),
+            ("{all}", &self.all),
+            ("{new}", &[NodeId(self.all.len() as u32 + 1)]),
         ];
         let mut filled = line.to_owned();
         for (place, nodes) in places {

@@ -1,79 +1,187 @@
-//! Runs the check for each kind of claim. A check simulates two clients during a fault and ends with an assertion.
+//! Decides which faults a claim covers, and carries out a single run of its check.
 
 use core::time::Duration;
 
 use kvorum::script::ScriptError;
-use kvorum::sim::trace::TraceKeep;
 
-use super::rehearsal::{Client, Rehearsal};
-use crate::design::{Claim, Design, span};
-use crate::fault::InterviewFault;
+use super::finding::ExampleRun;
+use super::rehearsal::Rehearsal;
+use super::setup::RunNeeds;
+use super::staging::{FaultTiming, Staging};
+use crate::design::{Claim, Design, DesignArchitecture};
+use crate::fault::{self, InterviewFault};
 use crate::scenario::OperationKind;
 
-/// For expiration claims longer than this, gossip and repair run less often, so that the simulation stays fast.
-const LONG: Duration = Duration::from_secs(300);
-/// The number of gossip and repair rounds to run while waiting for a long TTL to expire.
-const CALM_ROUNDS: u32 = 30;
+/// The number of seeds to try for a claim about heavy load, whose runs are expensive.
+const LOAD_SEEDS: u64 = 4;
+/// The most partitions to simulate when measuring how evenly load is spread.
+const LOAD_PARTITIONS_MAX: u32 = 24;
 
-/// The outcome of testing one claim under one fault.
+/// What the clients observed in a run. The script's assertions decide whether that contradicts the claim.
 #[derive(Debug)]
-pub(super) struct ClaimRun {
-    pub(super) held: bool,
-    /// A one-sentence explanation of the outcome.
-    pub(super) why: String,
-    pub(super) script: String,
-    /// The 1-based number of the script line that failed, if any.
-    pub(super) step: Option<usize>,
+pub(crate) enum Observed {
+    /// The run tested the claim.
+    Tested(String),
+    /// The run tested the claim, and a request was rejected or retried in a way that the claim allows.
+    Degraded(String),
+    /// The run says nothing about the claim, for this reason.
+    Nothing(String),
 }
 
-/// Returns whether `claim` should be tested under `fault`.
-pub(super) fn concerns(claim: &Claim, fault: &InterviewFault) -> bool {
+/// The outcome of one run.
+#[derive(Debug)]
+pub(crate) enum RunResult {
+    Passed {
+        run: ExampleRun,
+        degraded: bool,
+    },
+    Failed(ExampleRun),
+    /// The run says nothing about the claim, for this reason.
+    Inconclusive(String),
+    /// The generated script was invalid. This is a bug in Kvorum and says nothing about the design.
+    Broken(ScriptError),
+}
+
+/// Returns the faults under which a claim is judged: those of the scenario that it covers, and then the built-in faults
+/// that threaten this kind of claim in this architecture.
+pub(super) fn covered(design: &Design, claim: &Claim) -> Vec<&'static InterviewFault> {
+    let has_leaders = design.architecture().has_leaders();
+    let mut extra = Vec::new();
+    if has_leaders {
+        extra.extend(["leader-crash", "leader-cut"]);
+    }
     match claim {
+        Claim::Kept(_) | Claim::OneWins(_) if has_leaders => {
+            extra.extend(["leader-lag", "disk-loss", "power"])
+        }
+        Claim::Kept(_) | Claim::OneWins(_) => extra.extend(["disk-loss", "power"]),
+        Claim::Shows { .. } => extra.push("divide"),
+        Claim::StaysDeleted if has_leaders => extra.push("leader-lag"),
+        _ => {}
+    }
+    let needs_one_history = matches!(
+        claim,
+        Claim::Kept(_) | Claim::Shows { .. } | Claim::StaysDeleted | Claim::OneWins(_)
+    );
+    if needs_one_history && design.architecture() == DesignArchitecture::Primary {
+        extra.push("split-brain");
+    }
+    let scenario = design.scenario;
+    extra.retain(|id| scenario.fault(id).is_none());
+    let faults = scenario.faults.iter();
+    let faults = faults.chain(extra.into_iter().map(fault::built_in));
+    let covers = |fault: &&InterviewFault| match claim {
+        // A store that acknowledges from memory doesn't wait for its disk.
+        _ if fault.mentions(" slow=") && design.setting("durability") == "memory" => false,
         Claim::MinorityRefuses(_) => fault.cuts(),
         Claim::EvenLoad(_) | Claim::FewVersions(..) => fault.is_quiet(),
+        // A long fault is simulated with slow heartbeats, which would make followers look staler than they are.
+        Claim::Shows { .. } => !(has_leaders && fault.is_long()),
         _ => true,
-    }
+    };
+    faults.filter(covers).collect()
 }
 
-/// Tests one claim of a design under one fault.
+/// Plans the runs for a claim under one fault.
+pub(super) fn stagings(design: &Design, claim: &Claim, fault: &InterviewFault) -> Vec<Staging> {
+    use FaultTiming::{AtOnce, Midway, Settled};
+
+    let timings: &[FaultTiming] = match claim {
+        Claim::EvenLoad(_) | Claim::FewVersions(..) => return Staging::seeds(LOAD_SEEDS),
+        // A p99 describes the steady state, and not the moment of a failover.
+        Claim::Fast(..) => &[Settled],
+        Claim::Answered(_) | Claim::MajorityServed(_) | Claim::Ends(_) => &[Settled, AtOnce],
+        Claim::MinorityRefuses(_) => &[Settled, AtOnce, Midway],
+        _ => FaultTiming::ALL,
+    };
+    let mut stagings = Staging::plan(design, fault, timings);
+    if matches!(claim, Claim::Fast(..)) {
+        // The scenario states its network delay, and a latency target is judged against that.
+        for staging in &mut stagings {
+            staging.jitter = false;
+        }
+    }
+    stagings
+}
+
+/// Tests one claim in one run.
 pub(super) fn judge(
     design: &Design,
     claim: &Claim,
     fault: &InterviewFault,
-) -> Result<ClaimRun, ScriptError> {
-    let mut settings = fault.settings.clone();
-    if let Claim::Ends(within) = claim
-        && *within > LONG
-        && settings.is_empty()
-    {
-        let pause = Duration::from_secs(within.as_secs() / u64::from(CALM_ROUNDS));
-        settings = format!("gossip={0} repair={0}", span(pause));
+    staging: Staging,
+) -> RunResult {
+    let deletes = match claim {
+        Claim::Kept(write) | Claim::Shows { write, .. } => {
+            design.scenario.operation(write).map(|it| it.kind) == Some(OperationKind::Delete)
+        }
+        _ => *claim == Claim::StaysDeleted,
+    };
+    let mut needs = RunNeeds {
+        deletes,
+        is_brief: matches!(
+            claim,
+            Claim::Answered(_) | Claim::MajorityServed(_) | Claim::Fast(..)
+        ),
+        ..RunNeeds::default()
+    };
+    let mut plain = None;
+    match claim {
+        Claim::Ends(within) | Claim::Shows { within, .. } => needs.wait = *within,
+        Claim::EvenLoad(_) => {
+            needs.partitions = Some(LOAD_PARTITIONS_MAX);
+            // `load` writes plain values, and the placement of keys doesn't depend on the data type.
+            plain = design.with("conflict", "lww");
+        }
+        _ => {}
     }
     let heading = format!("Claim: {claim}. {}", fault.title);
-    let plain;
-    let design = match claim {
-        // Switch to last write wins, because `load` writes plain values and key placement doesn't depend on the data
-        // type.
-        Claim::EvenLoad(_) => {
-            plain = design
-                .with("conflict", "lww")
-                .unwrap_or_else(|| design.clone());
-            &plain
-        }
-        _ => design,
-    };
-    let mut scene = Rehearsal::open(design, &settings, &heading, TraceKeep::Nothing)?;
-    let why = scene.judge(claim, fault)?;
-    Ok(ClaimRun {
-        held: scene.play.fell.is_none(),
-        why,
-        script: scene.play.script(),
-        step: scene.play.fell,
+    let design = plain.as_ref().unwrap_or(design);
+    rehearse(design, fault, staging, needs, &heading, &|scene| {
+        scene.judge(claim)
     })
 }
 
+/// Builds the cluster for one run and calls `check` on it.
+pub(crate) fn rehearse(
+    design: &Design,
+    fault: &InterviewFault,
+    staging: Staging,
+    needs: RunNeeds,
+    heading: &str,
+    check: &dyn Fn(&mut Rehearsal<'_>) -> Result<Observed, ScriptError>,
+) -> RunResult {
+    let attempt = || {
+        let mut scene = Rehearsal::staged(design, fault, staging, needs, heading)?;
+        if !scene.can_strike() {
+            let why = "The cluster has too few nodes for the failures that this claim covers.";
+            return Ok(RunResult::Inconclusive(why.to_owned()));
+        }
+        let (why, degraded) = match check(&mut scene)? {
+            Observed::Nothing(why) if scene.play.fell.is_none() => {
+                return Ok(RunResult::Inconclusive(why));
+            }
+            Observed::Tested(why) | Observed::Nothing(why) => (why, false),
+            Observed::Degraded(why) => (why, true),
+        };
+        let run = ExampleRun {
+            fault: fault.id.clone(),
+            title: fault.title.clone(),
+            why,
+            script: scene.play.script(),
+            step: scene.play.fell,
+            hit: scene.footprint(),
+        };
+        Ok(match run.step {
+            Some(_) => RunResult::Failed(run),
+            None => RunResult::Passed { run, degraded },
+        })
+    };
+    attempt().unwrap_or_else(RunResult::Broken)
+}
+
 impl Rehearsal<'_> {
-    fn judge(&mut self, claim: &Claim, fault: &InterviewFault) -> Result<String, ScriptError> {
+    fn judge(&mut self, claim: &Claim) -> Result<Observed, ScriptError> {
         let known = self.design.scenario;
         let operation = |name: &str| {
             known
@@ -82,28 +190,38 @@ impl Rehearsal<'_> {
         };
         match claim {
             Claim::Kept(write) => match operation(write) {
-                write if write.kind == OperationKind::Put => self.last_is_kept(write, fault),
-                write if write.kind == OperationKind::Delete => self.stays_deleted(fault),
-                write => self.all_is_kept(write, fault),
+                write if write.kind == OperationKind::Delete => self.stays_deleted(),
+                write if self.has_lone_writer() => self.one_is_kept(write),
+                write if write.kind == OperationKind::Put => self.last_is_kept(write),
+                write => self.all_is_kept(write),
             },
-            Claim::Answered(name) => {
-                self.answered(operation(name), &[Client::Near, Client::Far], fault)
-            }
-            Claim::MajorityServed(write) => self.answered(operation(write), &[Client::Near], fault),
+            Claim::Answered(name) => self.answered(operation(name), &|_, _| true),
+            Claim::MajorityServed(write) => self.answered(operation(write), &|scene, client| {
+                scene.side_of(client).is_none_or(|side| side.is_gt())
+            }),
             Claim::Shows {
                 read,
                 write,
                 within,
-            } => self.shows(operation(read), operation(write), *within, fault),
-            Claim::StaysDeleted => self.stays_deleted(fault),
-            Claim::MinorityRefuses(write) => self.minority_refuses(operation(write), fault),
-            Claim::OneWins(take) => self.one_wins(operation(take), fault),
-            Claim::CountsOnce(count) => self.counts_once(operation(count), fault),
-            Claim::Fast(name, under) => self.fast(operation(name), *under, fault),
-            Claim::Ends(within) => self.ends(*within, fault),
+            } => self.shows(operation(read), operation(write), *within),
+            Claim::StaysDeleted => self.stays_deleted(),
+            Claim::MinorityRefuses(write) => self.minority_refuses(operation(write)),
+            Claim::OneWins(take) => self.one_wins(operation(take)),
+            Claim::CountsOnce(count) => self.counts_once(operation(count)),
+            Claim::Fast(name, under) => self.fast(operation(name), *under),
+            Claim::Ends(within) => self.ends(*within),
             Claim::EvenLoad(times) => self.even_load(*times),
-            Claim::LimitHolds(times) => self.limit_holds(*times, fault),
+            Claim::LimitHolds(times) => self.limit_holds(*times),
             Claim::FewVersions(read, most) => self.few_versions(operation(read), *most),
+        }
+    }
+
+    /// Returns how long a client waits before it retries a rejected request.
+    pub(super) fn retry_delay(&self) -> Duration {
+        let has_settled = self.staging.timing == FaultTiming::Settled;
+        match has_settled && self.fault.between.is_empty() {
+            true => Duration::from_secs(1),
+            false => self.setup.failover,
         }
     }
 }

@@ -4,7 +4,9 @@
 use kvorum::script::ScriptError;
 
 use super::answer::{ReadAnswer, is_served, is_success};
-use super::rehearsal::{Client, Joining, Rehearsal, usual_level};
+use super::rehearsal::{Client, Joining, Rehearsal, key, prefix};
+use super::setup::usual_operation;
+use crate::design::DesignArchitecture;
 use crate::scenario::{ClientOperation, OperationKind};
 
 /// The response that a check expects for a request.
@@ -15,25 +17,16 @@ pub(super) enum WantedAnswer {
     Refusal,
     /// The request must fail because another client won the race.
     Conflict,
+    /// The request must fail, or return a fencing token above this one.
+    TokenAbove(u64),
 }
 
 impl Rehearsal<'_> {
-    /// Returns the key that an operation uses. A split collection has one key per item. For a split counter, both
-    /// clients use the same shard, as many clients would in practice.
-    pub(super) fn key(&self, kind: OperationKind, word: &str) -> String {
-        let key = &self.scenario().data.key;
-        match (self.is_split(), kind) {
-            (true, OperationKind::Add | OperationKind::Delete) => format!("{key}:{word}"),
-            (true, OperationKind::Count) => format!("{key}:1"),
-            _ => key.clone(),
-        }
-    }
-
     /// Returns whether this kind of operation requires a read before the write.
     fn looks_first(&self, kind: OperationKind) -> bool {
         match kind {
             OperationKind::Read => false,
-            OperationKind::Put => matches!(self.store(), Joining::Versions | Joining::Agreed),
+            OperationKind::Put => self.store() == Joining::Versions || self.design.is_agreed(),
             OperationKind::Add | OperationKind::Delete if self.is_split() => false,
             OperationKind::Delete if self.scenario().doing(OperationKind::Add).is_none() => false,
             OperationKind::Add | OperationKind::Delete => {
@@ -48,7 +41,7 @@ impl Rehearsal<'_> {
     }
 
     /// Performs the read that precedes a write, or returns `None` if the operation doesn't need one.
-    fn look(
+    pub(super) fn look(
         &mut self,
         kind: OperationKind,
         word: &str,
@@ -58,7 +51,7 @@ impl Rehearsal<'_> {
         if !self.looks_first(kind) {
             return Ok(None);
         }
-        let (key, via, name) = (self.key(kind, word), self.via(side), self.name(side));
+        let (key, via, name) = (key(self.design, word), self.via(side), self.name(side));
         let line = format!("get {key} via {via} as ${name}");
         let printed = match want == WantedAnswer::Success && !self.can_put_beside(kind) {
             true => self.play.claim(&line, "(nothing)", is_served)?,
@@ -82,9 +75,11 @@ impl Rehearsal<'_> {
         seen: Option<&ReadAnswer>,
     ) -> Result<String, String> {
         let (kind, store) = (operation.kind, self.store());
-        let (key, via, name) = (self.key(kind, word), self.via(side), self.name(side));
+        let (key, via, name) = (key(self.design, word), self.via(side), self.name(side));
         let mut known = match store {
-            Joining::Agreed => format!(" if=version:${name}"),
+            Joining::Agreed if seen.is_some() => format!(" if=version:${name}"),
+            // Without a leader, a write to a register has to state a condition.
+            Joining::Agreed if self.design.is_agreed() => " if=any".to_owned(),
             Joining::Versions | Joining::Latest if seen.is_some() => format!(" context=${name}"),
             _ => String::new(),
         };
@@ -104,10 +99,7 @@ impl Rehearsal<'_> {
             (OperationKind::Add, Joining::Fields) => format!("set {key} {word}:1"),
             (OperationKind::Delete, Joining::Items) => format!("remove {key} {word}"),
             (OperationKind::Delete, Joining::Fields) => format!("unset {key} {word}"),
-            (OperationKind::Delete, Joining::Agreed) if seen.is_none() => {
-                format!("delete {key} if=any")
-            }
-            (OperationKind::Delete, _) if seen.is_none() => format!("delete {key}"),
+            (OperationKind::Delete, _) if seen.is_none() => format!("delete {key}{known}"),
             (OperationKind::Count, Joining::Counter | Joining::Agreed) => format!("incr {key}"),
             (OperationKind::Count, Joining::Items) => format!("add {key} {name}"),
             (OperationKind::Take, _) if !there.is_empty() => {
@@ -135,9 +127,6 @@ impl Rehearsal<'_> {
                 match (value.is_empty(), store) {
                     (true, _) => format!("delete {key}{known}"),
                     (false, Joining::Register) => format!("set {key} {value}"),
-                    (false, Joining::Agreed) if seen.is_none() => {
-                        format!("put {key} {value} if=any")
-                    }
                     (false, _) => format!("put {key} {value}{known}"),
                 }
             }
@@ -159,26 +148,32 @@ impl Rehearsal<'_> {
     }
 
     pub(super) fn read_line(&self, rest: &str) -> String {
-        let key = &self.scenario().data.key;
         match self.is_split() {
-            true => format!("scan prefix={key}:{rest}"),
-            false => format!("get {key}{rest}"),
+            true => format!("scan prefix={}{rest}", prefix(self.design)),
+            false => format!("get {}{rest}", self.scenario().data.key),
         }
     }
 
     /// Returns the `read=` or `write=` option for an operation, or an empty string if it uses the cluster's default
     /// consistency level.
     fn level(&self, operation: &ClientOperation) -> String {
-        let level = self.design.level(&operation.name);
+        let design = self.design;
+        let level = design.level(&operation.name);
         let is_read = operation.kind == OperationKind::Read;
-        let usual = match self.design.is_agreed() {
+        let usual = match design.is_agreed() {
             true => "serial",
-            false => usual_level(self.design, is_read),
+            false => usual_operation(design, is_read).map_or(level, |it| design.level(&it.name)),
         };
-        if usual == level {
-            return String::new();
+        match (design.architecture(), is_read) {
+            (DesignArchitecture::Leaderless, true) if level != usual => format!(" read={level}"),
+            (DesignArchitecture::Leaderless, false) if level != usual => format!(" write={level}"),
+            (DesignArchitecture::Leaderless, _) => String::new(),
+            (_, true) if design.reads_one_replica(operation) => " read=one".to_owned(),
+            (DesignArchitecture::Primary, false) if level != usual => {
+                format!(" wait={}", design.replicas_needed(operation) - 1)
+            }
+            _ => String::new(),
         }
-        format!(" {}={level}", if is_read { "read" } else { "write" })
     }
 
     /// Runs a complete operation for one client, including any preceding read, and returns the response.
@@ -199,10 +194,41 @@ impl Rehearsal<'_> {
         want: WantedAnswer,
     ) -> Result<String, ScriptError> {
         let seen = self.look(operation.kind, word, side, want)?;
-        match self.line(operation, word, side, seen.as_ref()) {
-            Ok(line) => self.wanted(operation.kind, &line, want),
+        self.write_after(seen.as_ref(), operation, word, side, want)
+    }
+
+    /// Completes an operation whose preceding read, if it needs one, returned `seen`.
+    pub(super) fn write_after(
+        &mut self,
+        seen: Option<&ReadAnswer>,
+        operation: &ClientOperation,
+        word: &str,
+        side: Client,
+        want: WantedAnswer,
+    ) -> Result<String, ScriptError> {
+        match self.line(operation, word, side, seen) {
+            Ok(line) => self.send(&line, |scene, line| {
+                scene.wanted(operation.kind, line, want)
+            }),
             Err(refused) => Ok(refused),
         }
+    }
+
+    /// Sends a request, injects the fault if it is due during or right after it, and returns the response. `finish`
+    /// runs the line that prints the response.
+    pub(super) fn send(
+        &mut self,
+        request: &str,
+        finish: impl FnOnce(&mut Self, &str) -> Result<String, ScriptError>,
+    ) -> Result<String, ScriptError> {
+        if self.strikes_in_flight() {
+            let unsent = self.play.start("first", request)?;
+            self.strike_in_flight()?;
+            return unsent.map_or_else(|| finish(self, "wait first"), Ok);
+        }
+        let told = finish(self, request)?;
+        self.strike_if_deferred()?;
+        Ok(told)
     }
 
     fn wanted(
@@ -223,6 +249,9 @@ impl Rehearsal<'_> {
             WantedAnswer::Conflict => self
                 .play
                 .claim(line, "error conflict", |told| !is_success(told)),
+            WantedAnswer::TokenAbove(token) => self.play.claim(line, "error conflict", |told| {
+                !is_success(told) || told.parse().is_ok_and(|next: u64| next > token)
+            }),
             WantedAnswer::Refusal => self
                 .play
                 .claim(line, "error unavailable", |told| !is_success(told)),
@@ -246,12 +275,16 @@ impl Rehearsal<'_> {
         let mut told = [String::new(), String::new()];
         for (side, seen) in &lines {
             match self.line(operation, self.word(*side), *side, seen.as_ref()) {
-                Ok(line) => self
-                    .play
-                    .act(&format!("start {}: {line}", self.name(*side)))?,
+                Ok(line) => {
+                    told[*side as usize] = self
+                        .play
+                        .start(self.name(*side), &line)?
+                        .unwrap_or_default()
+                }
                 Err(refused) => told[*side as usize] = refused,
             }
         }
+        self.strike_in_flight()?;
         for side in sides {
             if told[side as usize].is_empty() {
                 let line = format!("wait {}", self.name(side));
@@ -265,6 +298,7 @@ impl Rehearsal<'_> {
                 };
             }
         }
+        self.strike_if_deferred()?;
         Ok(told)
     }
 
@@ -273,17 +307,22 @@ impl Rehearsal<'_> {
     pub(super) fn look_at_all(
         &mut self,
         right: &str,
-        holds: impl FnOnce(&ReadAnswer) -> bool,
+        holds: impl Fn(&ReadAnswer) -> bool,
     ) -> Result<ReadAnswer, ScriptError> {
-        let level = if self.design.is_agreed() {
-            ""
-        } else {
-            " read=all"
+        let level = match self.store() {
+            Joining::Agreed => "",
+            _ => " read=all",
         };
-        let line = self.read_line(&format!(" via {}{level}", self.cast.near));
-        let printed = self
+        let line = self.read_line(&format!(" via {}{level}", self.via(Client::Near)));
+        let holds = |told: &str| holds(&ReadAnswer(told.to_owned()));
+        let mut printed = self
             .play
-            .claim(&line, right, |told| holds(&ReadAnswer(told.to_owned())))?;
+            .claim(&line, right, |told| !is_success(told) || holds(told))?;
+        if !is_success(&printed) {
+            // The cluster may still be recovering, which isn't the same as having lost the data.
+            self.wait(self.setup.failover)?;
+            printed = self.play.claim(&line, right, holds)?;
+        }
         Ok(ReadAnswer(printed))
     }
 

@@ -1,11 +1,12 @@
 //! Checks for claims about hot items: load balance, rate limits, and sibling growth under concurrent writes.
 
+use core::time::Duration;
+
 use kvorum::script::ScriptError;
 
-use super::answer::is_success;
+use super::checks::Observed;
 use super::client::WantedAnswer;
-use super::rehearsal::{Client, Joining, Rehearsal};
-use crate::fault::InterviewFault;
+use super::rehearsal::{Client, Joining, Rehearsal, key, prefix};
 use crate::scenario::{ClientOperation, OperationKind};
 
 /// The number of writes that bots send in one trial.
@@ -15,10 +16,12 @@ const BOT_RATE: u32 = 500;
 
 /// The number of requests sent to a hot item to measure load balance.
 const HOT_REQUESTS: u32 = 400;
+/// The time between two bursts of requests to a rate limiter, which is enough for replication on a healthy network.
+const BURST_GAP: Duration = Duration::from_millis(250);
 
 impl Rehearsal<'_> {
-    pub(super) fn even_load(&mut self, times: f64) -> Result<String, ScriptError> {
-        let key = &self.scenario().data.key;
+    pub(super) fn even_load(&mut self, times: f64) -> Result<Observed, ScriptError> {
+        let prefix = prefix(self.design);
         let split = self.design.number("split").max(1);
         let nodes = self.cluster().nodes().len() as f64;
         let most = times / nodes * 100.0;
@@ -27,66 +30,89 @@ impl Rehearsal<'_> {
             let share = busiest.split([' ', '%']).nth(1).unwrap_or_default();
             share.parse().unwrap_or(100.0)
         };
-        let line = format!("load {HOT_REQUESTS} keys={split} prefix={key}: mix=0%");
+        let line = format!("load {HOT_REQUESTS} keys={split} prefix={prefix} mix=0%");
         let right = format!("the busiest at most {most:.1}%");
         let told = self
             .play
             .claim(&line, &right, |told| busiest(told) <= most)?;
-        Ok(format!(
-            "The busiest node handles {:.1} times the average load.",
+        Ok(Observed::Tested(format!(
+            "The busiest of {nodes} simulated nodes handles {:.1} times the average load.",
             busiest(&told) / 100.0 * nodes
-        ))
+        )))
     }
 
-    /// Checks a rate limit claim. Each client reads the counter and, if it is unused, tries to admit a full limit's
-    /// worth of requests.
-    pub(super) fn limit_holds(
-        &mut self,
-        times: f64,
-        fault: &InterviewFault,
-    ) -> Result<String, ScriptError> {
-        let data = &self.scenario().data;
-        let limit = data.limit.expect("a claim about a limit has one");
+    /// Checks a rate limit claim. Three bursts arrive at different nodes, and each is as large as the limit. In some
+    /// runs without a fault, there are two bursts at the same moment instead.
+    pub(super) fn limit_holds(&mut self, times: f64) -> Result<Observed, ScriptError> {
+        let limit = self
+            .scenario()
+            .data
+            .limit
+            .expect("a claim about a limit has one");
         let most = (times * limit as f64) as u64;
-        self.strike(fault)?;
-        let sides = [Client::Near, Client::Far];
-        let mut has_room = [true, true];
-        if self.store() != Joining::Agreed {
-            for side in sides {
-                let line = format!(
-                    "get {} via {} as ${}",
-                    data.key,
-                    self.via(side),
-                    self.name(side)
-                );
-                // A client whose read fails admits no requests.
-                has_room[side as usize] = self.play.ask(&line)? == "(nothing)";
-            }
-        }
         let mut through = 0;
-        for side in sides.into_iter().filter(|side| has_room[*side as usize]) {
-            let (key, via, name) = (&data.key, self.via(side), self.name(side));
-            let line = match self.store() {
-                Joining::Counter | Joining::Agreed => format!("incr {key} {limit} via {via}"),
-                Joining::Register => format!("set {key} {limit} via {via}"),
-                _ => format!("put {key} {limit} context=${name} via {via}"),
-            };
-            // If the increment returns a total above the limit, the client knows to reject the requests.
-            let lets = |told: &str| {
-                is_success(told) && told.parse::<u64>().is_ok_and(|sum| sum <= limit)
-                    || told == "ok"
-            };
-            let told = self.play.claim(&line, "error conflict", |told| {
-                !lets(told) || through + limit <= most
-            })?;
-            if lets(&told) {
-                through += limit;
+        self.strike()?;
+        if self.fault.is_quiet() && self.staging.seed.is_multiple_of(2) {
+            let has_room = [self.has_room(Client::Near)?, self.has_room(Client::Far)?];
+            for side in Client::BOTH
+                .into_iter()
+                .filter(|side| has_room[*side as usize])
+            {
+                through += self.admit(side, limit, through + limit <= most)?;
+            }
+        } else {
+            for (burst, side) in [Client::Near, Client::Far, Client::Near]
+                .into_iter()
+                .enumerate()
+            {
+                if burst == 1 {
+                    self.go_between()?;
+                    self.wait(self.retry_delay())?;
+                } else if burst == 2 {
+                    self.wait(BURST_GAP)?;
+                    let is_new =
+                        |node: &_| !self.contacts.contains(node) && self.cluster().is_up(*node);
+                    let third = self.cast.all.iter().copied().find(is_new);
+                    self.contacts[0] = third.unwrap_or(self.contacts[0]);
+                }
+                if self.has_room(side)? {
+                    through += self.admit(side, limit, through + limit <= most)?;
+                }
             }
         }
-        self.end(fault)?;
-        Ok(format!(
-            "The limit is {limit} requests, and {through} got through."
-        ))
+        Ok(match through {
+            0 => Observed::Nothing("The store rejected every request.".to_owned()),
+            _ => Observed::Tested(format!(
+                "The limit is {limit} requests, and {through} got through."
+            )),
+        })
+    }
+
+    /// Reads the counter, unless an increment returns the total. A client whose read fails admits no requests.
+    fn has_room(&mut self, side: Client) -> Result<bool, ScriptError> {
+        if self.store() == Joining::Agreed {
+            return Ok(true);
+        }
+        let (key, via, name) = (key(self.design, ""), self.via(side), self.name(side));
+        Ok(self.play.ask(&format!("get {key} via {via} as ${name}"))? == "(nothing)")
+    }
+
+    /// Counts a burst of `limit` requests, and returns how many the client then lets through.
+    fn admit(&mut self, side: Client, limit: u64, is_allowed: bool) -> Result<u64, ScriptError> {
+        let (key, via, name) = (key(self.design, ""), self.via(side), self.name(side));
+        let line = match self.store() {
+            Joining::Counter | Joining::Agreed => format!("incr {key} {limit} via {via}"),
+            Joining::Register => format!("set {key} {limit} via {via}"),
+            _ => format!("put {key} {limit} context=${name} via {via}"),
+        };
+        // If the increment returns a total above the limit, the client knows to reject the requests.
+        let lets = |told: &str| told == "ok" || told.parse().is_ok_and(|sum: u64| sum <= limit);
+        let told = self.send(&line, |scene, line| {
+            scene
+                .play
+                .claim(line, "error conflict", |told| is_allowed || !lets(told))
+        })?;
+        Ok(if lets(&told) { limit } else { 0 })
     }
 
     /// Checks the number of siblings after bots write the item. The writes are concurrent, unless the design sends them
@@ -95,13 +121,13 @@ impl Rehearsal<'_> {
         &mut self,
         read: &ClientOperation,
         most: f64,
-    ) -> Result<String, ScriptError> {
+    ) -> Result<Observed, ScriptError> {
         let key = &self.scenario().data.key;
         if matches!(self.store(), Joining::Versions | Joining::Latest) {
             // `load` appends a number from 0 to its prefix. With `keys=1`, stripping the key's final 0 makes it write
             // exactly this key.
             let (prefix, keys) = match self.is_split() {
-                true => (format!("{key}:"), self.design.setting("split")),
+                true => (prefix(self.design), self.design.setting("split")),
                 false => (key.strip_suffix('0').unwrap_or(key).to_owned(), "1"),
             };
             let rate = match self.design.setting("writers") {
@@ -135,9 +161,9 @@ impl Rehearsal<'_> {
         let seen = self.read(read, Client::Near, &right, |seen| {
             versions(&seen.0) as f64 <= most
         })?;
-        Ok(match versions(&seen.0) {
+        Ok(Observed::Tested(match versions(&seen.0) {
             1 => "A read returns one version.".to_owned(),
             versions => format!("A read returns {versions} versions."),
-        })
+        }))
     }
 }

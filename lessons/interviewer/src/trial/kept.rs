@@ -2,235 +2,311 @@
 
 use core::time::Duration;
 
+use kvorum::base::time::Mono;
 use kvorum::script::ScriptError;
 
 use super::answer::{ReadAnswer, is_success};
+use super::checks::Observed;
 use super::client::WantedAnswer;
 use super::rehearsal::{Client, Rehearsal};
-use crate::design::span;
-use crate::fault::InterviewFault;
+use super::staging::{ClientSpot, FaultTiming};
+use crate::fault::duration;
 use crate::scenario::{ClientOperation, OperationKind};
 
+/// The time between two writes that are meant to be in order. Timestamps can't order writes in the same millisecond.
+const WRITE_GAP: Duration = Duration::from_millis(2);
+
 impl Rehearsal<'_> {
-    /// Has both clients write concurrently during the fault, then checks that every acknowledged write survived.
-    pub(super) fn all_is_kept(
+    /// Returns whether only one client should write in this run. A second write would hide the loss of one that the
+    /// fault's victim acknowledged at the last moment.
+    pub(super) fn has_lone_writer(&self) -> bool {
+        let timing = self.staging.timing;
+        matches!(timing, FaultTiming::AtOnce | FaultTiming::AfterAnswer)
+            && self.staging.spots[0] == ClientSpot::Victim
+    }
+
+    /// Has one client write, then checks that the write survived the fault if it was acknowledged.
+    pub(crate) fn one_is_kept(&mut self, write: &ClientOperation) -> Result<Observed, ScriptError> {
+        self.strike()?;
+        let begun = self.cluster().now();
+        let told = self.do_one(write, Client::Near, WantedAnswer::Any)?;
+        let done = is_success(&told).then_some(Client::Near);
+        self.find_writes(write, done.as_slice(), begun)
+    }
+
+    /// Has both clients write concurrently, then checks that every acknowledged write survived the fault.
+    pub(crate) fn all_is_kept(&mut self, write: &ClientOperation) -> Result<Observed, ScriptError> {
+        self.strike()?;
+        let begun = self.cluster().now();
+        let told = self.race(write, WantedAnswer::Any)?;
+        let mut done = Client::BOTH.to_vec();
+        done.retain(|side| is_success(&told[*side as usize]));
+        self.find_writes(write, &done, begun)
+    }
+
+    /// Ends the fault, and checks that a read returns the writes of the clients in `done`.
+    fn find_writes(
         &mut self,
         write: &ClientOperation,
-        fault: &InterviewFault,
-    ) -> Result<String, ScriptError> {
-        self.strike(fault)?;
-        let told = self.race(write, WantedAnswer::Any)?;
-        self.go_between(fault)?;
-        self.end(fault)?;
-        let sides = [Client::Near, Client::Far];
-        let done = sides
-            .into_iter()
-            .filter(|side| is_success(&told[*side as usize]));
-        let done: Vec<Client> = done.collect();
-        if write.kind == OperationKind::Count {
-            let right = done.len().to_string();
-            let seen = self.look_at_all(&right, |seen| seen.total() >= done.len() as u64)?;
-            return Ok(match seen.total() {
-                found if found < done.len() as u64 => {
-                    format!(
-                        "The store acknowledged {} of 2 increments, but the count is {found}.",
-                        done.len()
-                    )
-                }
-                _ => "Every acknowledged increment was counted.".to_owned(),
-            });
+        done: &[Client],
+        begun: Mono,
+    ) -> Result<Observed, ScriptError> {
+        if done.is_empty() {
+            return Ok(unacknowledged(write));
         }
-        let written = |side: &Client| match write.kind {
-            OperationKind::Take => self.name(*side),
-            _ => self.word(*side),
+        self.end()?;
+        if self.may_have_expired(write, begun) {
+            return Ok(expired());
+        }
+        let words: Vec<&str> = done.iter().map(|side| self.written(write, *side)).collect();
+        let counts = write.kind == OperationKind::Count;
+        let is_kept = |seen: &ReadAnswer| match counts {
+            true => seen.total() >= done.len() as u64,
+            false => words.iter().all(|word| seen.has(word)),
         };
-        let words: Vec<&str> = done.iter().map(written).collect();
-        let seen = self.look_at_all(&words.join(", "), |seen| {
-            words.iter().all(|word| seen.has(word))
-        })?;
-        Ok(match words.iter().find(|word| !seen.has(word)) {
-            Some(lost) => format!(
+        let right = match counts {
+            true => done.len().to_string(),
+            false => words.join(", "),
+        };
+        let seen = self.look_at_all(&right, is_kept)?;
+        let lost = words.iter().find(|word| !seen.has(word));
+        Ok(Observed::Tested(match lost {
+            _ if is_kept(&seen) => "Every acknowledged write is still there.".to_owned(),
+            _ if seen.is_refused() => unreadable(&seen),
+            Some(lost) if !counts => format!(
                 "The write of '{lost}' was acknowledged, but it was lost. A read returns '{}'.",
                 seen.0
             ),
-            None if words.is_empty() => {
-                "No write was acknowledged, so none could be lost.".to_owned()
-            }
-            None => "Every acknowledged write is still there.".to_owned(),
-        })
+            _ => format!(
+                "The acknowledged count is {right}, but a read returns '{}'.",
+                seen.0
+            ),
+        }))
     }
 
-    /// Has the clients write one after the other during the fault, then checks that the last acknowledged value
-    /// survived.
+    /// Has the clients write one after the other, then checks that the last acknowledged value survived the fault.
     pub(super) fn last_is_kept(
         &mut self,
         write: &ClientOperation,
-        fault: &InterviewFault,
-    ) -> Result<String, ScriptError> {
-        self.strike(fault)?;
+    ) -> Result<Observed, ScriptError> {
+        self.strike()?;
+        let begun = self.cluster().now();
         let mut last = None;
-        // A later write with an unknown outcome may legitimately replace the last acknowledged value.
-        let mut perhaps = None;
-        for side in [Client::Near, Client::Far] {
+        // A write with an unknown outcome may take effect at any later time, and replace an acknowledged value.
+        let mut unknown = Vec::new();
+        for side in Client::BOTH {
             let told = self.do_one(write, side, WantedAnswer::Any)?;
             if is_success(&told) {
-                (last, perhaps) = (Some(self.word(side)), None);
+                last = Some(self.word(side));
             } else if told == "error ambiguous" {
-                perhaps = Some(self.word(side));
+                unknown.push(self.word(side));
             }
             if side == Client::Near {
-                self.go_between(fault)?;
+                self.go_between()?;
+                self.wait(WRITE_GAP)?;
             }
         }
-        self.end(fault)?;
         let Some(last) = last else {
-            return Ok("No write was acknowledged, so none could be lost.".to_owned());
+            return Ok(unacknowledged(write));
         };
-        let stands =
-            |seen: &ReadAnswer| seen.has(last) || perhaps.is_some_and(|word| seen.has(word));
-        let seen = self.look_at_all(last, stands)?;
-        Ok(match stands(&seen) {
+        self.end()?;
+        if self.may_have_expired(write, begun) {
+            return Ok(expired());
+        }
+        let is_kept = |seen: &ReadAnswer| seen.has(last) || unknown.iter().any(|it| seen.has(it));
+        let seen = self.look_at_all(last, is_kept)?;
+        Ok(Observed::Tested(match is_kept(&seen) {
             true if seen.has(last) => {
                 format!("A read returns '{last}', the last acknowledged write.")
             }
             true => format!(
-                "A read returns '{}', from a later write whose outcome was unknown.",
+                "A read returns '{}', from a write whose outcome was unknown.",
                 seen.0
             ),
+            false if seen.is_refused() => unreadable(&seen),
             false => format!(
                 "The last acknowledged write was '{last}', but a read returns '{}'.",
                 seen.0
             ),
-        })
+        }))
     }
 
-    pub(super) fn shows(
+    /// Has one client write and the other read. If that works, they swap roles.
+    pub(crate) fn shows(
         &mut self,
         read: &ClientOperation,
         write: &ClientOperation,
         within: Duration,
-        fault: &InterviewFault,
-    ) -> Result<String, ScriptError> {
+    ) -> Result<Observed, ScriptError> {
         let deletes = write.kind == OperationKind::Delete;
         if deletes {
             self.prepare()?;
         }
-        self.strike(fault)?;
-        let mut refused = false;
-        let mut written = 0;
-        for (writer, reader) in [(Client::Near, Client::Far), (Client::Far, Client::Near)] {
-            let word = match write.kind {
-                OperationKind::Delete => self.scenario().data.first.as_str(),
-                OperationKind::Take => self.name(writer),
-                _ => self.word(writer),
-            };
+        self.strike()?;
+        let begun = self.cluster().now();
+        let mut observed = unacknowledged(write);
+        for (count, writer, reader) in [
+            (1, Client::Near, Client::Far),
+            (2, Client::Far, Client::Near),
+        ] {
+            let word = self.written(write, writer);
             if !is_success(&self.do_word(write, word, writer, WantedAnswer::Any)?) {
-                continue;
+                break;
             }
-            written += 1;
+            self.go_between()?;
             if !within.is_zero() {
-                self.play.act(&format!("run {}", span(within)))?;
+                self.wait(within)?;
             }
             let shows = |seen: &ReadAnswer| match write.kind {
                 _ if seen.is_refused() => true,
                 OperationKind::Delete => !seen.has(word),
-                OperationKind::Count => seen.total() >= written,
+                OperationKind::Count => seen.total() >= count,
                 _ => seen.has(word),
             };
             let right = match write.kind {
                 OperationKind::Delete => "(nothing)".to_owned(),
-                OperationKind::Count => written.to_string(),
+                OperationKind::Count => count.to_string(),
                 _ => word.to_owned(),
             };
-            let seen = self.read(read, reader, &right, shows)?;
-            if !shows(&seen) {
-                let (writer, reader) = (self.name(writer), self.name(reader));
-                return Ok(match write.kind {
-                    OperationKind::Count => format!(
-                        "The acknowledged count is {written}, but client {reader} reads '{}'.",
+            // A rejected read isn't stale, but the next one may be: after the failover, or just after the fault ends.
+            for attempt in 0..3 {
+                match attempt {
+                    0 => {}
+                    1 if self.staging.timing == FaultTiming::Settled => continue,
+                    1 => self.wait(self.setup.failover)?,
+                    _ => self.end_abruptly()?,
+                }
+                if self.may_have_expired(write, begun) {
+                    return Ok(expired());
+                }
+                let seen = self.read(read, reader, &right, shows)?;
+                if !shows(&seen) {
+                    return Ok(Observed::Tested(format!(
+                        "The {} from client {} was acknowledged, but client {} then reads '{}'.",
+                        write.name,
+                        self.name(writer),
+                        self.name(reader),
                         seen.0
-                    ),
-                    _ => format!(
-                        "The {} from client {writer} was acknowledged, but client {reader} still reads '{}'.",
-                        write.name, seen.0
-                    ),
-                });
+                    )));
+                }
+                if seen.is_refused() {
+                    let why = "A read was rejected instead of returning stale data.";
+                    observed = Observed::Degraded(why.to_owned());
+                    continue;
+                }
+                if attempt == 0 {
+                    let why = "The reader saw what the other client had written.";
+                    observed = Observed::Tested(why.to_owned());
+                }
+                break;
             }
-            refused |= seen.is_refused();
-            // Skip the reverse direction for a delete, because the item is already gone.
-            if deletes {
+            if deletes || matches!(observed, Observed::Degraded(_)) {
                 break;
             }
         }
-        Ok(match (written, refused) {
-            (0, _) => format!(
-                "No {} was acknowledged, so none could be missed.",
-                write.name
-            ),
-            (_, true) => "A read was rejected instead of returning stale data.".to_owned(),
-            _ => "Each client saw what the other had written.".to_owned(),
-        })
+        Ok(observed)
     }
 
-    pub(super) fn stays_deleted(&mut self, fault: &InterviewFault) -> Result<String, ScriptError> {
+    pub(super) fn stays_deleted(&mut self) -> Result<Observed, ScriptError> {
         let known = self.scenario();
         let delete = known
             .doing(OperationKind::Delete)
             .expect("a claim about deletes has one");
         let first = known.data.first.as_str();
         self.prepare()?;
-        self.strike(fault)?;
-        let told = self.do_word(delete, first, Client::Near, WantedAnswer::Any)?;
-        // The other client may not have seen the delete, and adds an item based on what it reads.
-        if let Some(add) = known.doing(OperationKind::Add) {
-            self.do_one(add, Client::Far, WantedAnswer::Any)?;
+        // The other client adds an item to what it has read. In half of the runs, it reads before the delete.
+        let (add, word) = (known.doing(OperationKind::Add), self.word(Client::Far));
+        let early = match add.filter(|_| self.staging.seed.is_multiple_of(2)) {
+            Some(add) => self.look(add.kind, word, Client::Far, WantedAnswer::Any)?,
+            None => None,
+        };
+        self.strike()?;
+        if !is_success(&self.do_word(delete, first, Client::Near, WantedAnswer::Any)?) {
+            return Ok(unacknowledged(delete));
         }
-        self.end(fault)?;
-        if !is_success(&told) {
-            return Ok(format!("No {} was acknowledged.", delete.name));
+        self.go_between()?;
+        if let Some(add) = add {
+            match &early {
+                Some(seen) => {
+                    self.write_after(Some(seen), add, word, Client::Far, WantedAnswer::Any)?
+                }
+                None => self.do_one(add, Client::Far, WantedAnswer::Any)?,
+            };
         }
+        self.end()?;
         let seen = self.look_at_all("(nothing)", |seen| !seen.has(first))?;
         Ok(match seen.has(first) {
-            true => format!(
+            true => Observed::Tested(format!(
                 "The item '{first}' was deleted, but it came back. A read returns '{}'.",
                 seen.0
-            ),
-            false => format!("The item '{first}' stayed deleted."),
+            )),
+            false if seen.is_refused() => Observed::Nothing(unreadable(&seen)),
+            false => Observed::Tested(format!("The item '{first}' stayed deleted.")),
         })
     }
 
-    pub(super) fn ends(
-        &mut self,
-        within: Duration,
-        fault: &InterviewFault,
-    ) -> Result<String, ScriptError> {
+    pub(super) fn ends(&mut self, within: Duration) -> Result<Observed, ScriptError> {
         let known = self.scenario();
         let read = known
             .doing(OperationKind::Read)
             .expect("every scenario reads");
-        let ends = |write: &&ClientOperation| {
-            !matches!(write.kind, OperationKind::Read | OperationKind::Delete)
-        };
-        let write = known.operations.iter().find(ends);
-        let write = write.expect("every scenario writes");
-        self.strike(fault)?;
-        let told = self.do_one(write, Client::Near, WantedAnswer::Any)?;
-        self.go_between(fault)?;
-        self.play.act(&format!("run {}", span(within)))?;
-        for side in [Client::Near, Client::Far] {
+        let write = known.writing().expect("every scenario writes");
+        self.strike()?;
+        if !is_success(&self.do_one(write, Client::Near, WantedAnswer::Any)?) {
+            return Ok(unacknowledged(write));
+        }
+        let written = self.cluster().now();
+        self.go_between()?;
+        let left = within.saturating_sub(self.cluster().now().since(written));
+        if !left.is_zero() {
+            self.wait(left)?;
+        }
+        let mut observed = Observed::Nothing("Every read was rejected.".to_owned());
+        for side in Client::BOTH {
             let gone = |seen: &ReadAnswer| seen.items().is_empty();
             let seen = self.read(read, side, "(nothing)", gone)?;
             if !gone(&seen) {
-                return Ok(format!(
-                    "Client {} still reads '{}'.",
-                    self.name(side),
-                    seen.0
-                ));
+                let why = format!("Client {} still reads '{}'.", self.name(side), seen.0);
+                return Ok(Observed::Tested(why));
+            }
+            if !seen.is_refused() {
+                observed = Observed::Tested("The value expired, and no client read it.".to_owned());
             }
         }
-        Ok(match is_success(&told) {
-            true => "The value expired, and no client can read it.".to_owned(),
-            false => "The write was rejected, and no client can read the value.".to_owned(),
-        })
+        Ok(observed)
     }
+
+    /// Returns the word that a client's write adds to the item, or removes from it.
+    fn written(&self, write: &ClientOperation, side: Client) -> &'static str {
+        match write.kind {
+            OperationKind::Delete => &self.scenario().data.first,
+            OperationKind::Take => self.name(side),
+            _ => self.word(side),
+        }
+    }
+
+    /// Returns whether a write sent at `begun` could expire before the next read finishes. A value that expires isn't
+    /// lost.
+    fn may_have_expired(&self, write: &ClientOperation, begun: Mono) -> bool {
+        let lease = self.scenario().data.lease.as_deref();
+        let lease = lease.filter(|_| write.kind == OperationKind::Take && self.uses_leases());
+        let ttl = duration(lease.unwrap_or(self.design.setting("ttl")));
+        let age = self.cluster().now().since(begun) + self.fault.clock_skew() + Self::READ_TIME_MAX;
+        write.kind != OperationKind::Delete && ttl.is_some_and(|ttl| age >= ttl)
+    }
+}
+
+pub(super) fn unacknowledged(write: &ClientOperation) -> Observed {
+    Observed::Nothing(format!("No {} was acknowledged.", write.name))
+}
+
+fn expired() -> Observed {
+    Observed::Nothing("The value's TTL ran out before it could be checked.".to_owned())
+}
+
+fn unreadable(seen: &ReadAnswer) -> String {
+    format!(
+        "A write was acknowledged, but the store doesn't recover, and a read returns '{}'.",
+        seen.0
+    )
 }

@@ -1,91 +1,204 @@
-//! Suggests a fix for a failed claim by simulating the design again with one setting changed at a time.
+//! Finds a cure for a fallen claim by putting variants of the design through the same search.
 
-use super::checks::{concerns, judge};
-use crate::design::{Claim, Design, SETTINGS, fitting, written};
+use super::checks::{RunResult, covered, judge, stagings};
+use super::finding::{SearchProgress, VerifiedCure};
+use super::staging::Staging;
+use crate::design::{Claim, Design, DesignArchitecture, SETTINGS, fitting, written};
 use crate::fault::InterviewFault;
-use crate::scenario::ClientOperation;
+use crate::scenario::OperationKind;
 
 /// The alternative values to try for each setting, cheapest changes first.
 const VALUES: &[(&str, &[&str])] = &[
     ("retries", &["token"]),
     ("fencing", &["on"]),
     ("writers", &["one"]),
-    ("split", &["16"]),
+    ("split", &["16", "64"]),
+    ("partitioning", &["hash"]),
+    ("partitions", &["64"]),
     ("purge", &["safe"]),
-    ("durability", &["synced"]),
-    ("ttl", &["25m", "7d"]),
+    ("durability", &["synced", "memory"]),
+    ("minreplicas", &["0", "1"]),
     ("sloppy", &["off", "on"]),
     ("zones", &["3"]),
     ("replication", &["3", "5"]),
 ];
-const LEVELS: &[&str] = &["1", "quorum", "all", "local_serial", "serial"];
+/// The TTLs to try for a claim that depends on when values expire, longest first.
+const TTLS: &[&str] = &["7d", "25m", "10m"];
 
-/// Returns whether a claim passes under every relevant fault.
-fn holds(design: &Design, claim: &Claim) -> bool {
-    let faults = &design.scenario.faults;
-    let mut concerned = faults.iter().filter(|fault| concerns(claim, fault));
-    concerned.all(|fault| holds_under(design, claim, fault))
+/// One planned run: the claim's index, its fault and its staging.
+type PlannedRun = (usize, &'static InterviewFault, Staging);
+
+/// The search for one cure.
+struct CureSearch<'a> {
+    /// The claim to cure, followed by the claims that must keep holding.
+    claims: Vec<&'a Claim>,
+    /// The runs that have refuted earlier variants. They are likely to refute the next one, so they go first.
+    refuting: Vec<PlannedRun>,
+    runs: u32,
+    progress: &'a mut dyn FnMut(SearchProgress),
 }
 
-fn holds_under(design: &Design, claim: &Claim, fault: &InterviewFault) -> bool {
-    judge(design, claim, fault).is_ok_and(|judged| judged.held)
-}
-
-/// Describes a single change that makes a failed claim pass. Prefers a change that keeps all of `others` passing, and
-/// otherwise names the claim that would break. Returns `None` if no single change works.
-pub(super) fn mend(
+/// Finds a change to the design with which `claim` passes every run of [`search_claim`](super::search_claim).
+///
+/// It prefers a change with which the claims in `keep` pass too, and otherwise names one that falls. It tries single
+/// settings first, then other architectures, and then the scenario's reference designs. Returns `None` if none works.
+pub fn find_cure(
     design: &Design,
     claim: &Claim,
-    fell: &InterviewFault,
-    others: &[Claim],
-) -> Option<String> {
-    let mut priced = None;
-    for (change, other) in changes(design) {
-        if !holds_under(&other, claim, fell) || !holds(&other, claim) {
-            continue;
-        }
-        match others.iter().find(|claim| !holds(&other, claim)) {
-            None => return Some(format!("The claim passes with {change}.")),
-            Some(lost) => {
-                let words =
-                    || format!("The claim passes with {change}, but then \"{lost}\" fails.");
-                priced.get_or_insert_with(words);
-            }
+    keep: &[Claim],
+    progress: &mut dyn FnMut(SearchProgress),
+) -> Option<VerifiedCure> {
+    let mut search = CureSearch {
+        claims: [claim].into_iter().chain(keep).collect(),
+        refuting: Vec::new(),
+        runs: 0,
+        progress,
+    };
+    let mut costly = Vec::new();
+    for variant in variants(design, claim) {
+        match search.test(&variant, search.claims.len()) {
+            Ok(runs) => return Some(described(design, &variant, runs, None)),
+            Err(Some(fallen)) if fallen > 0 => costly.push((variant, &keep[fallen - 1])),
+            Err(_) => {}
         }
     }
-    priced
+    costly.into_iter().find_map(|(variant, breaks)| {
+        let runs = search.test(&variant, 1).ok()?;
+        Some(described(design, &variant, runs, Some(breaks)))
+    })
 }
 
-/// Returns every variant of the design with one setting or consistency level changed, each with the changed line of the
-/// file.
-fn changes(design: &Design) -> Vec<(String, Design)> {
+impl CureSearch<'_> {
+    /// Tests a variant against the first `count` claims, and returns the number of runs for the claim to cure. The
+    /// error is the index of a claim that fell, or `None` if a claim couldn't be tested.
+    fn test(&mut self, variant: &Design, count: usize) -> Result<u32, Option<usize>> {
+        let mut plan = Vec::new();
+        for (index, claim) in self.claims.iter().enumerate().take(count) {
+            for fault in covered(variant, claim) {
+                let stagings = stagings(variant, claim, fault).into_iter();
+                plan.extend(stagings.map(|staging| (index, fault, staging)));
+            }
+        }
+        let is_refuting = |(index, fault, staging): &PlannedRun| {
+            let mut known = self.refuting.iter();
+            known.any(|it| (it.0, &it.1.id, it.2) == (*index, &fault.id, *staging))
+        };
+        // Go breadth-first over the faults, because most variants fall in one of a fault's first runs.
+        plan.sort_by_cached_key(|run| (!is_refuting(run), run.2.seed, run.0));
+        let mut is_tested = vec![false; count];
+        for &(index, fault, staging) in &plan {
+            let result = judge(variant, self.claims[index], fault, staging);
+            self.runs += 1;
+            (self.progress)(SearchProgress {
+                claim: self.claims[0].to_string(),
+                curing: true,
+                runs: self.runs,
+            });
+            match result {
+                RunResult::Passed { .. } => is_tested[index] = true,
+                RunResult::Inconclusive(_) => {}
+                RunResult::Broken(_) => return Err(None),
+                RunResult::Failed(_) => {
+                    self.refuting.push((index, fault, staging));
+                    return Err(Some(index));
+                }
+            }
+        }
+        match is_tested.contains(&false) {
+            true => Err(None),
+            false => Ok(plan.iter().filter(|run| run.0 == 0).count() as u32),
+        }
+    }
+}
+
+fn described(design: &Design, cured: &Design, runs: u32, breaks: Option<&Claim>) -> VerifiedCure {
+    let changes = design.edits_to(cured);
+    let mut lines = Vec::new();
+    for change in &changes {
+        let name = change.key.trim_start_matches("levels.");
+        match &change.value {
+            Some(value) => lines.push(format!("{name} = {}", written(value))),
+            None if name == "ttl" => lines.push("no ttl".to_owned()),
+            // The setting no longer applies, which the change of architecture or partitioning implies.
+            None => {}
+        }
+    }
+
+    let last = lines.pop().unwrap_or_default();
+    let listed = match lines.is_empty() {
+        true => last,
+        false => format!("{} and {last}", lines.join(", ")),
+    };
+    VerifiedCure {
+        text: match breaks {
+            None => format!("The claim passes with {listed}."),
+            Some(lost) => format!("The claim passes with {listed}, but then \"{lost}\" fails."),
+        },
+        changes,
+        breaks: breaks.map(Claim::to_string),
+        runs,
+    }
+}
+
+/// Returns the variants of a design to try, with the smallest changes first.
+fn variants(design: &Design, claim: &Claim) -> Vec<Design> {
     let scenario = design.scenario;
-    let is_asked = |name: &str| {
-        let of_file = SETTINGS
-            .iter()
-            .any(|setting| setting.name == name && setting.always);
-        of_file || scenario.settings.iter().any(|asked| asked == name)
-    };
-    let set = |name: &'static str, values: &[&str]| {
-        let changes = values.iter().filter_map(|value| {
-            let changed = (design.setting(name) != *value).then(|| design.with(name, value))??;
-            Some((format!("{name} = {}", written(value)), changed))
+    let mut variants = Vec::new();
+    let ttls = matches!(claim, Claim::Ends(_) | Claim::OneWins(_)).then_some(&("ttl", TTLS));
+    for (name, values) in VALUES.iter().chain(ttls) {
+        let mut settings = SETTINGS.iter();
+        if settings.any(|it| it.name == *name && it.matters_in(scenario) && design.uses(it)) {
+            // Giving up durability is worth suggesting only for a latency target.
+            let is_sensible =
+                |value: &&&str| **value != "memory" || matches!(claim, Claim::Fast(..));
+            let values = values.iter().filter(is_sensible);
+            variants.extend(values.map(|value| design.with(name, value)));
+        }
+    }
+    for operation in &scenario.operations {
+        let levels: &[&str] = match (design.architecture(), operation.kind) {
+            (DesignArchitecture::Leaderless, _) => {
+                &["1", "quorum", "all", "local_serial", "serial"]
+            }
+            (_, OperationKind::Read) => &["leader", "replica"],
+            _ => &["1", "quorum", "all"],
+        };
+        let changed = |level: &&str| design.with_level(&operation.name, level);
+        variants.extend(levels.iter().map(changed));
+    }
+    let mut operations = scenario.operations.iter();
+    variants
+        .push(operations.try_fold(design.clone(), |all, it| all.with_level(&it.name, "quorum")));
+    if !design.architecture().has_leaders() {
+        let sloppy = scenario
+            .writing()
+            .and_then(|write| design.with_level(&write.name, "quorum"));
+        variants.push(sloppy.and_then(|it| it.with("sloppy", "on")));
+        let policies = fitting(scenario).iter();
+        variants.extend(policies.map(|policy| design.with("conflict", policy)));
+    }
+    let spread = ["zones", "replication"]
+        .into_iter()
+        .try_fold(design.clone(), |wider, name| match wider.number(name) < 3 {
+            true => wider.with(name, "3"),
+            false => Some(wider),
         });
-        changes.collect::<Vec<_>>()
+    for base in [Some(design), spread.as_ref()].into_iter().flatten() {
+        variants.push(Some(base.clone()));
+        variants.extend(["raft", "leaderless", "primary"].map(|it| base.with("architecture", it)));
+    }
+    let sound = scenario.designs.iter().filter(|it| it.falls.is_empty());
+    let models = sound.filter_map(|sample| Design::read_for(scenario, sample.text).ok());
+    let mut models: Vec<Design> = models.filter_map(|it| design.modeled_on(&it)).collect();
+    models.sort_by_cached_key(|model| design.edits_to(model).len());
+
+    let mut seen = vec![Vec::new()];
+    let is_new = |variant: &Design| {
+        let edits = design.edits_to(variant);
+        let is_new = !seen.contains(&edits);
+        seen.push(edits);
+        is_new
     };
-    let level = |operation: &ClientOperation| {
-        let changes = LEVELS.iter().filter_map(|level| {
-            let is_other = design.level(&operation.name) != *level;
-            let changed = is_other.then(|| design.with_level(operation, level))??;
-            Some((format!("{} = {}", operation.name, written(level)), changed))
-        });
-        changes.collect::<Vec<_>>()
-    };
-    let asked = VALUES.iter().filter(|(name, _)| is_asked(name));
-    let mut changes: Vec<(String, Design)> =
-        asked.flat_map(|(name, values)| set(name, values)).collect();
-    changes.extend(scenario.operations.iter().flat_map(level));
-    // Try other conflict policies last, because they amount to a different design.
-    changes.extend(set("conflict", fitting(scenario)));
-    changes
+    let variants = variants.into_iter().flatten().chain(models);
+    variants.filter(is_new).collect()
 }

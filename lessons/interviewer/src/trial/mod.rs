@@ -1,38 +1,102 @@
-//! Tests a design in the simulator by injecting the interviewer's faults and checking each claim.
+//! Tests a design in the simulator by searching for a counterexample to each of its claims.
 //!
-//! For each claim and fault, a script is generated as it runs (`written_script`). Two clients on opposite sides of the
-//! fault (`cast`) send requests that suit the design's data model (`client`). The checks are in `kept`, `served` and
-//! `crowd`, and each ends with an assertion. No outcome is hard-coded: the engine produces the responses, and `kvorum
-//! run` reproduces them from the same script.
+//! ```text
+//!   search --> each fault that the claim covers (checks) --> each planned run (staging)
+//!                                                                 |
+//!     cluster line (setup) + victims and clients (cast) + timing (injection) + requests (client)
+//!                                                                 |
+//!                                              a check in kept, served or crowd --> finding
+//! ```
+//!
+//! Each run writes its script as it goes (`written_script`), and each check ends with an assertion. No outcome is
+//! hard-coded: the engine produces the responses, and `kvorum run` reproduces them from the same script. `mend` puts
+//! variants of the design through the same runs to find a cure. The search is bounded by a number of runs, not by time,
+//! so every machine gets the same result.
 
 mod answer;
 mod cast;
 mod checks;
 mod client;
 mod crowd;
+mod finding;
+mod injection;
 mod kept;
 mod mend;
 mod rehearsal;
+mod search;
 mod served;
+mod setup;
+mod staging;
 mod written_script;
 
+pub(crate) use checks::{Observed, RunResult, rehearse};
+pub use finding::{
+    ClaimFinding, ClaimStatus, DesignFindings, ExampleRun, FaultFootprint, FaultTally,
+    SearchProgress, SimulatedNode, VerifiedCure,
+};
+pub use mend::find_cure;
 pub(super) use rehearsal::{Client, Rehearsal};
+pub use search::{script_error, search_claim};
+pub(crate) use setup::RunNeeds;
+pub(crate) use staging::{ClientSpot, FaultTiming, Staging, victims};
 
 use super::cost::Cost;
 use super::design::{Claim, Design};
-use super::fault::InterviewFault;
+use super::fault::{self, InterviewFault};
 use super::scenario::Scenario;
-use checks::{ClaimRun, concerns, judge};
 
-/// The outcome of testing one claim under a scenario's faults.
+/// Searches for a counterexample to each claim, and for a cure for each claim that falls. It calls `progress` after
+/// every run.
+pub fn search(design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> DesignFindings {
+    let mut runs = 0;
+    let mut count = |step: SearchProgress| {
+        runs += 1;
+        progress(SearchProgress { runs, ..step });
+    };
+    let searched = design
+        .claims
+        .iter()
+        .map(|claim| search_claim(design, claim, &mut count));
+    let mut claims: Vec<ClaimFinding> = searched.collect();
+    let held = design
+        .claims
+        .iter()
+        .zip(&claims)
+        .filter(|(_, it)| it.status == ClaimStatus::Held);
+    let held: Vec<Claim> = held.map(|(claim, _)| claim.clone()).collect();
+    for (claim, finding) in design.claims.iter().zip(&mut claims) {
+        if finding.status == ClaimStatus::Fell {
+            finding.cure = find_cure(design, claim, &held, &mut count);
+        }
+    }
+    DesignFindings {
+        claims,
+        unclaimed: unclaimed(design).iter().map(Claim::to_string).collect(),
+        runs,
+    }
+}
+
+/// Returns the claims that the prompt requires but the design doesn't make.
+#[must_use]
+pub fn unclaimed(design: &Design) -> Vec<Claim> {
+    missing(design.scenario, design)
+}
+
+fn missing(scenario: &Scenario, design: &Design) -> Vec<Claim> {
+    let must = scenario.must.iter();
+    let must = must.filter_map(|claim| Claim::read(scenario, claim).ok());
+    must.filter(|claim| !design.claims.contains(claim))
+        .collect()
+}
+
+/// The outcome of testing one claim under a scenario's faults. [`ClaimFinding`] has more detail.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ClaimOutcome {
     /// The claim that was tested.
     pub claim: Claim,
-    /// Whether the claim passed under every fault.
+    /// Whether the claim was tested, and passed under every fault.
     pub held: bool,
-    /// The fault that `why` and `script` describe. It is the first fault under which the claim failed, or the last one
-    /// tested if the claim passed.
+    /// The fault that `why` and `script` describe. If the claim failed, it is the first fault under which it did.
     pub under: &'static InterviewFault,
     /// A one-sentence explanation of the outcome.
     pub why: String,
@@ -40,7 +104,7 @@ pub struct ClaimOutcome {
     pub script: String,
     /// The 1-based number of the script line that failed, if any.
     pub step: Option<usize>,
-    /// A description of a single design change that makes a failed claim pass, and of any claim that it breaks. `None`
+    /// A description of a design change that makes a failed claim pass, and of any claim that it breaks. `None`
     /// if there is no such change.
     pub would_hold: Option<String>,
 }
@@ -74,23 +138,11 @@ pub fn run(
     design: &Design,
     told: &mut dyn FnMut(&ClaimOutcome),
 ) -> Trial {
-    let tried = design.claims.iter().map(|claim| try_claim(design, claim));
-    let mut claims: Vec<ClaimOutcome> = tried.collect();
-    let held = claims.iter().filter(|outcome| outcome.held);
-    let held: Vec<Claim> = held.map(|outcome| outcome.claim.clone()).collect();
-    for outcome in &mut claims {
-        if !outcome.held {
-            outcome.would_hold = mend::mend(design, &outcome.claim, outcome.under, &held);
-        }
-        told(outcome);
-    }
-    let must = scenario.must.iter();
-    let must = must.filter_map(|claim| Claim::read(scenario, claim).ok());
+    let findings = design.claims.iter().zip(search(design, &mut |_| {}).claims);
+    let claims = findings.map(|(claim, finding)| outcome(design, claim, finding));
     Trial {
-        claims,
-        unclaimed: must
-            .filter(|claim| !design.claims.contains(claim))
-            .collect(),
+        claims: claims.inspect(|outcome| told(outcome)).collect(),
+        unclaimed: missing(scenario, design),
         cost: Cost::of(design),
     }
 }
@@ -98,41 +150,28 @@ pub fn run(
 /// Tests one claim under each relevant fault and stops at the first failure. It doesn't search for a fix.
 #[must_use]
 pub fn try_claim(design: &Design, claim: &Claim) -> ClaimOutcome {
-    let faults = &design.scenario.faults;
-    let concerned: Vec<&InterviewFault> = faults
-        .iter()
-        .filter(|fault| concerns(claim, fault))
-        .collect();
-    let (mut under, mut judged) = (&faults[0], None);
-    for fault in concerned {
-        under = fault;
-        // A script error would be a bug in this module, and the tests cover every claim. Report it as a failed claim.
-        let tried = judge(design, claim, fault).unwrap_or_else(|error| ClaimRun {
-            held: false,
-            why: format!("The simulation could not continue: {error}."),
-            script: String::new(),
-            step: None,
-        });
-        let fell = !tried.held;
-        judged = Some(tried);
-        if fell {
-            break;
-        }
-    }
-    let judged = judged.unwrap_or_else(|| ClaimRun {
-        held: true,
-        why: "None of this scenario's failures tests this claim.".to_owned(),
-        script: String::new(),
-        step: None,
+    outcome(design, claim, search_claim(design, claim, &mut |_| {}))
+}
+
+fn outcome(design: &Design, claim: &Claim, finding: ClaimFinding) -> ClaimOutcome {
+    let scenario = design.scenario;
+    let run = finding.example.as_ref();
+    let under = run.and_then(|run| {
+        scenario
+            .fault(&run.fault)
+            .or(fault::find_built_in(&run.fault))
     });
     ClaimOutcome {
         claim: claim.clone(),
-        held: judged.held,
-        under,
-        why: judged.why,
-        script: judged.script,
-        step: judged.step,
-        would_hold: None,
+        held: finding.status == ClaimStatus::Held,
+        under: under.unwrap_or(&scenario.faults[0]),
+        why: match run {
+            Some(run) => format!("{} {}", run.why, finding.summary),
+            None => finding.summary.clone(),
+        },
+        script: run.map(|run| run.script.clone()).unwrap_or_default(),
+        step: run.and_then(|run| run.step),
+        would_hold: finding.cure.map(|cure| cure.text),
     }
 }
 
@@ -145,6 +184,7 @@ impl Trial {
             match outcome {
                 None => "not claimed".to_owned(),
                 Some(outcome) if outcome.held => "passes".to_owned(),
+                Some(outcome) if outcome.step.is_none() => "untested".to_owned(),
                 Some(outcome) => format!("fails: {}", outcome.under.id),
             }
         };

@@ -1,24 +1,30 @@
 //! The test fixture for a design: a simulated cluster, two clients, and the script of their actions.
 
+use core::time::Duration;
+
 use kvorum::NodeId;
 use kvorum::blocking::Cluster;
 use kvorum::script::ScriptError;
 use kvorum::sim::trace::TraceKeep;
 
 use super::cast::Cast;
+use super::injection::Injection;
+use super::setup::{RunNeeds, RunSetup};
+use super::staging::Staging;
 use super::written_script::WrittenScript;
 use crate::design::Design;
-use crate::fault::InterviewFault;
+use crate::fault::{self, InterviewFault};
 use crate::scenario::{OperationKind, Scenario};
 
-/// The simulation seed that every trial uses.
-const SEED: u32 = 10;
-
-/// One of the two simulated clients, which are on opposite sides of a fault.
+/// One of the two simulated clients. The near one sends its request first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Client {
     Near,
     Far,
+}
+
+impl Client {
+    pub(super) const BOTH: [Self; 2] = [Self::Near, Self::Far];
 }
 
 /// The conflict resolution policies, grouped by how clients have to write.
@@ -36,7 +42,7 @@ pub(super) enum Joining {
     Counter,
     /// A register that holds one value and is written without a context.
     Register,
-    /// Every write goes through consensus among the replicas.
+    /// Writes are applied one at a time, in an order that consensus or a leader decides.
     Agreed,
 }
 
@@ -44,28 +50,81 @@ pub(super) enum Joining {
 #[derive(Debug)]
 pub(crate) struct Rehearsal<'a> {
     pub(super) design: &'a Design,
+    pub(super) fault: &'a InterviewFault,
+    pub(super) staging: Staging,
+    pub(super) setup: RunSetup,
     pub(super) cast: Cast,
+    pub(super) injection: Injection,
+    /// The node that each client contacts now.
+    pub(super) contacts: [NodeId; 2],
     pub(super) play: WrittenScript,
     /// The idempotency key to attach to subsequent writes, if any.
     pub(super) token: Option<u32>,
 }
 
 impl<'a> Rehearsal<'a> {
-    /// Creates the design's simulated cluster and starts a script with `heading` as a comment.
+    /// An upper bound on the time that a read takes, including its timeout.
+    pub(super) const READ_TIME_MAX: Duration = Duration::from_secs(1);
+
+    /// Creates the design's simulated cluster without a fault, and starts a script with `heading` as a comment.
+    /// `settings` are added to the script's `cluster` line.
     pub(crate) fn open(
         design: &'a Design,
         settings: &str,
         heading: &str,
         keep: TraceKeep,
     ) -> Result<Self, ScriptError> {
+        let (fault, needs) = (fault::built_in("quiet"), RunNeeds::default());
+        let mut setup = RunSetup::of(design, fault, &Staging::PLAIN, needs);
+        setup.line = format!("{} {settings}", setup.line).trim_end().to_owned();
+        Self::start(design, fault, Staging::PLAIN, setup, false, heading, keep)
+    }
+
+    /// Creates the cluster for one run of a search.
+    pub(super) fn staged(
+        design: &'a Design,
+        fault: &'a InterviewFault,
+        staging: Staging,
+        needs: RunNeeds,
+        heading: &str,
+    ) -> Result<Self, ScriptError> {
+        let setup = RunSetup::of(design, fault, &staging, needs);
+        Self::start(
+            design,
+            fault,
+            staging,
+            setup,
+            needs.deletes,
+            heading,
+            TraceKeep::Nothing,
+        )
+    }
+
+    fn start(
+        design: &'a Design,
+        fault: &'a InterviewFault,
+        staging: Staging,
+        setup: RunSetup,
+        deletes: bool,
+        heading: &str,
+        keep: TraceKeep,
+    ) -> Result<Self, ScriptError> {
         let mut play = WrittenScript::new(keep);
         play.say(heading);
-        play.act(&cluster_line(design, settings))?;
+        play.act(&setup.line)?;
         let cluster = play.cluster().expect("a cluster line has made one");
-        let cast = Cast::of(cluster, &design.scenario.data);
+        let data = &design.scenario.data;
+        let key = key(design, if deletes { &data.first } else { &data.words[0] });
+
+        let cast = Cast::of(cluster, &key, design, fault, &staging);
         let mut scene = Self {
             design,
+            fault,
+            staging,
+            setup,
+            contacts: cast.contacts,
             cast,
+            injection: Injection::default(),
             play,
             token: None,
         };
@@ -101,28 +160,6 @@ impl<'a> Rehearsal<'a> {
         self.design.scenario
     }
 
-    pub(super) fn strike(&mut self, fault: &InterviewFault) -> Result<(), ScriptError> {
-        self.all(&fault.strikes)
-    }
-
-    /// Runs the fault's script lines that come between the two clients' requests.
-    pub(super) fn go_between(&mut self, fault: &InterviewFault) -> Result<(), ScriptError> {
-        self.all(&fault.between)
-    }
-
-    pub(super) fn end(&mut self, fault: &InterviewFault) -> Result<(), ScriptError> {
-        self.all(&fault.ends)
-    }
-
-    fn all(&mut self, lines: &[String]) -> Result<(), ScriptError> {
-        for line in lines {
-            if let Some(line) = self.cast.fill(line) {
-                self.play.act(&line)?;
-            }
-        }
-        Ok(())
-    }
-
     pub(super) fn name(&self, side: Client) -> &'static str {
         &self.scenario().data.clients[side as usize]
     }
@@ -132,14 +169,12 @@ impl<'a> Rehearsal<'a> {
     }
 
     pub(super) fn via(&self, side: Client) -> NodeId {
-        match side {
-            Client::Near => self.cast.near,
-            Client::Far => self.cast.far,
-        }
+        self.contacts[side as usize]
     }
 
     pub(super) fn store(&self) -> Joining {
         match self.design.setting("conflict") {
+            _ if self.design.architecture().has_leaders() => Joining::Agreed,
             "lww" | "lww-wall" => Joining::Latest,
             "orset" => Joining::Items,
             "map" => Joining::Fields,
@@ -151,74 +186,57 @@ impl<'a> Rehearsal<'a> {
     }
 
     pub(super) fn is_split(&self) -> bool {
-        self.design.number("split") > 1
+        self.design.spreads_item()
+    }
+
+    /// Returns whether a lock is acquired with the `lease` command, which needs conditional writes.
+    pub(super) fn uses_leases(&self) -> bool {
+        self.store() == Joining::Agreed && self.scenario().data.lease.is_some()
     }
 
     /// Writes the scenario's initial value to every replica.
     pub(crate) fn prepare(&mut self) -> Result<(), ScriptError> {
         let first = self.scenario().data.first.clone();
-        let key = self.key(OperationKind::Add, &first);
-        let via = self.cast.near;
+        let key = key(self.design, &first);
+        let via = self.via(Client::Near);
         let request = match self.store() {
             Joining::Items => format!("add {key} {first} write=all"),
             Joining::Fields => format!("set {key} {first}:1 write=all"),
             Joining::Counter => format!("incr {key} write=all"),
             Joining::Register => format!("set {key} {first} write=all"),
-            Joining::Agreed => format!("put {key} {first} if=any"),
+            Joining::Agreed if self.design.is_agreed() => format!("put {key} {first} if=any"),
+            Joining::Agreed => format!("put {key} {first}"),
             Joining::Versions | Joining::Latest => format!("put {key} {first} write=all"),
         };
         self.play.ask(&format!("{request} via {via}"))?;
         match self.store() {
-            // Consensus waits only for a majority, so give the other replicas time to catch up.
+            // The write may not wait for every replica, so give the other replicas time to catch up.
             Joining::Agreed => self.rest(),
             _ => Ok(()),
         }
     }
 }
 
-/// Returns the cluster's default consistency level for reads or writes, which is the level of the first operation of
-/// that kind.
-pub(super) fn usual_level(design: &Design, reads: bool) -> &str {
-    let mut operations = design.scenario.operations.iter();
-    let first = operations.find(|operation| (operation.kind == OperationKind::Read) == reads);
-    first.map_or("quorum", |operation| design.level(&operation.name))
+/// Returns the prefix of the keys over which a design spreads a hot item.
+pub(super) fn prefix(design: &Design) -> String {
+    let key = &design.scenario.data.key;
+    let is_spread = design.number("split") > 1;
+    match is_spread && design.is_ranged() && !design.architecture().has_leaders() {
+        // The hash tag keeps the keys on the same replicas, as a range would.
+        true => format!("{{{key}}}:"),
+        false => format!("{key}:"),
+    }
 }
 
-/// Builds the script's `cluster` line for a design, scaled down to the number of nodes that a trial needs.
-fn cluster_line(design: &Design, settings: &str) -> String {
-    let data = &design.scenario.data;
-    let (zones, copies) = (design.number("zones"), design.number("replication"));
-    let enough = (zones * data.nodes_a_zone).max(copies);
-    let mut line = format!("cluster nodes={}", design.number("nodes").min(enough));
-    let names = [
-        "zones",
-        "replication",
-        "placement",
-        "tokens",
-        "conflict",
-        "sloppy",
-        "ttl",
-        "purge",
-        "grace",
-    ];
-    for name in names {
-        let value = design.setting(name);
-        if design.says_other(name) {
-            line.push_str(&format!(" {name}={value}"));
-        }
+/// Returns the key that stores `word`. A split collection has one key per element. For a split counter, both clients
+/// use the same shard, as many clients would in practice.
+pub(super) fn key(design: &Design, word: &str) -> String {
+    match (
+        design.spreads_item(),
+        design.scenario.doing(OperationKind::Add),
+    ) {
+        (true, Some(_)) => format!("{}{word}", prefix(design)),
+        (true, None) => format!("{}1", prefix(design)),
+        (false, _) => design.scenario.data.key.clone(),
     }
-    if !design.is_agreed() {
-        for (name, reads) in [("read", true), ("write", false)] {
-            let level = usual_level(design, reads);
-            let is_two = level == "2" || level == "quorum" && (2..=3).contains(&copies);
-            if !is_two {
-                line.push_str(&format!(" {name}={level}"));
-            }
-        }
-    }
-    let settings = match settings.is_empty() {
-        true => String::new(),
-        false => format!(" {settings}"),
-    };
-    format!("{line} delay={}{settings} seed={SEED}", data.delay)
 }

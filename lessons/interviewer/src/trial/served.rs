@@ -6,131 +6,169 @@ use kvorum::base::time::Pretty;
 use kvorum::script::ScriptError;
 
 use super::answer::{is_served, is_success};
+use super::checks::Observed;
 use super::client::WantedAnswer;
+use super::kept::unacknowledged;
 use super::rehearsal::{Client, Rehearsal};
+use super::staging::FaultTiming;
 use crate::design::span;
-use crate::fault::InterviewFault;
 use crate::scenario::{ClientOperation, OperationKind};
 
-/// The script line that waits before a client retries a request whose response was lost.
-const RETRY_AFTER: &str = "run 1s";
+/// The longest that a client waits before it tries again to acquire a resource. It is shorter than any lease.
+const ACQUIRE_DELAY_MAX: Duration = Duration::from_secs(5);
 /// The idempotency key of a retried request.
 const TOKEN: u32 = 7;
 
 impl Rehearsal<'_> {
-    pub(super) fn answered(
+    /// Checks that the clients for which `is_covered` is true get a response. A client may retry once, after the
+    /// cluster has had time to fail over.
+    pub(crate) fn answered(
         &mut self,
         operation: &ClientOperation,
-        sides: &[Client],
-        fault: &InterviewFault,
-    ) -> Result<String, ScriptError> {
+        is_covered: &dyn Fn(&Self, Client) -> bool,
+    ) -> Result<Observed, ScriptError> {
         if operation.kind == OperationKind::Read {
             self.prepare()?;
         }
-        self.strike(fault)?;
-        for &side in sides {
+        self.strike()?;
+        let mut observed =
+            Observed::Nothing("No client could reach a majority of the nodes.".to_owned());
+        for side in Client::BOTH {
+            if side == Client::Far {
+                self.go_between()?;
+            }
+            if !is_covered(self, side) {
+                continue;
+            }
+            if is_served(&self.do_one(operation, side, WantedAnswer::Any)?) {
+                if matches!(observed, Observed::Nothing(_)) {
+                    observed = Observed::Tested("Every request was served.".to_owned());
+                }
+                continue;
+            }
+            self.wait(self.retry_delay())?;
             let told = self.do_one(operation, side, WantedAnswer::Success)?;
             if !is_served(&told) {
-                let name = self.name(side);
-                return Ok(format!(
-                    "The {} request from client {name} returned '{told}'.",
-                    operation.name
-                ));
+                let cause = match told.as_str() {
+                    "error invalid-argument" => "because its zone has no replica of the key",
+                    _ => "even when it was retried",
+                };
+                return Ok(Observed::Tested(format!(
+                    "The {} request from client {} returned '{told}', {cause}.",
+                    operation.name,
+                    self.name(side)
+                )));
             }
+            let why = "A request failed before the cluster had reacted, and its retry succeeded.";
+            observed = Observed::Degraded(why.to_owned());
         }
-        Ok("Every request was served.".to_owned())
+        Ok(observed)
     }
 
     pub(super) fn minority_refuses(
         &mut self,
         write: &ClientOperation,
-        fault: &InterviewFault,
-    ) -> Result<String, ScriptError> {
-        self.strike(fault)?;
-        let told = self.do_one(write, Client::Far, WantedAnswer::Refusal)?;
-        let name = self.name(Client::Far);
-        Ok(match is_success(&told) {
-            true => {
-                format!("Client {name} is on the minority side, but its write returned '{told}'.")
+    ) -> Result<Observed, ScriptError> {
+        self.strike()?;
+        for side in Client::BOTH {
+            if self.side_of(side).is_some_and(|side| side.is_lt()) {
+                let told = self.do_one(write, side, WantedAnswer::Refusal)?;
+                let client = format!("Client {} is on the minority side", self.name(side));
+                return Ok(Observed::Tested(match is_success(&told) {
+                    true => format!("{client}, but its write returned '{told}'."),
+                    false => format!("{client}, and its write wasn't acknowledged."),
+                }));
             }
-            false => format!("Client {name} is on the minority side, and its write was rejected."),
+            self.go_between()?;
+        }
+        let why = "No network partition left a client with fewer than half of the nodes.";
+        Ok(Observed::Nothing(why.to_owned()))
+    }
+
+    /// Has both clients try to acquire a resource at the same moment.
+    pub(crate) fn one_wins_race(
+        &mut self,
+        take: &ClientOperation,
+    ) -> Result<Observed, ScriptError> {
+        self.strike()?;
+        let told = self.race(take, WantedAnswer::Conflict)?;
+        Ok(match told.iter().filter(|told| is_success(told)).count() {
+            0 => unacknowledged(take),
+            1 => Observed::Tested(
+                "Two clients tried at the same time, and only one succeeded.".to_owned(),
+            ),
+            _ => self.both_won(),
         })
     }
 
-    pub(super) fn one_wins(
-        &mut self,
-        take: &ClientOperation,
-        fault: &InterviewFault,
-    ) -> Result<String, ScriptError> {
-        let (first, second) = (self.name(Client::Near), self.name(Client::Far));
+    pub(super) fn one_wins(&mut self, take: &ClientOperation) -> Result<Observed, ScriptError> {
         let lease = self.scenario().data.lease.is_some();
-        let both = || format!("Clients {first} and {second} both succeeded.");
-        if fault.is_quiet() {
-            let told = self.race(take, WantedAnswer::Conflict)?;
-            return Ok(match told.iter().all(|told| is_success(told)) {
-                true => both(),
-                false => "Two clients tried at the same time, and one was rejected.".to_owned(),
-            });
+        let fenced = lease && self.design.setting("fencing") == "on";
+        let races = match self.fault.is_quiet() {
+            true => self.staging.seed.is_multiple_of(2),
+            false => self.staging.timing == FaultTiming::InFlight && !fenced,
+        };
+        if races {
+            return self.one_wins_race(take);
         }
-        self.strike(fault)?;
+        let (first, second) = (self.name(Client::Near), self.name(Client::Far));
+        self.strike()?;
         let told = self.do_one(take, Client::Near, WantedAnswer::Any)?;
         if !is_success(&told) {
-            return Ok(format!("The first client, {first}, was rejected."));
+            return Ok(unacknowledged(take));
         }
-        self.go_between(fault)?;
-        let fenced = lease && self.design.setting("fencing") == "on";
-        let want = if fenced {
-            WantedAnswer::Any
-        } else {
-            WantedAnswer::Conflict
-        };
-        // A rejected attempt writes to the replicas too, which can push the first client's write to disk. So half of the
-        // seeds make no attempt until the fault has ended.
-        if lease || self.cluster().config().seed % 2 == 1 {
-            let again = self.do_one(take, Client::Far, want)?;
-            if is_success(&again) {
-                return Ok(match fenced && again != told {
-                    true => format!(
-                        "Client {second} has fencing token {again}, so the resource rejects client {first}'s token {told}."
-                    ),
-                    false => both(),
-                });
-            }
+        self.go_between()?;
+        // With fencing, a second holder is harmless if its token is higher, because the resource then rejects the first.
+        let token = told.parse::<u64>().ok().filter(|_| fenced);
+        let want = token.map_or(WantedAnswer::Conflict, WantedAnswer::TokenAbove);
+        let mut again = self.do_one(take, Client::Far, want)?;
+        if !is_served(&again) {
+            self.wait(self.setup.failover.min(ACQUIRE_DELAY_MAX))?;
+            again = self.do_one(take, Client::Far, want)?;
         }
-        // A lease eventually expires. Anything acquired without a lease must still be held after the fault ends.
-        if !lease {
-            self.end(fault)?;
-            if is_success(&self.do_one(take, Client::Far, WantedAnswer::Conflict)?) {
-                return Ok(both());
-            }
+        // A lease may expire while the cluster recovers. Everything else, including the order of fencing tokens, must last.
+        if (!lease || fenced) && !is_success(&again) {
+            self.end()?;
+            again = self.do_one(take, Client::Far, want)?;
         }
-        Ok(format!(
-            "Client {first} succeeded, and client {second} was rejected."
-        ))
+        Ok(match (is_success(&again), token) {
+            (false, _) => Observed::Tested(format!(
+                "Client {first} succeeded, and client {second} was rejected."
+            )),
+            (true, Some(_)) if self.play.fell.is_none() => Observed::Degraded(format!(
+                "Client {second} has fencing token {again}, so the resource rejects client {first}'s token {told}."
+            )),
+            (true, Some(_)) => Observed::Tested(format!(
+                "Client {first} got fencing token {told} and client {second} then got {again}, so the resource can't \
+                 tell which one holds the lock."
+            )),
+            (true, None) => self.both_won(),
+        })
     }
 
-    pub(super) fn counts_once(
-        &mut self,
-        count: &ClientOperation,
-        fault: &InterviewFault,
-    ) -> Result<String, ScriptError> {
+    fn both_won(&self) -> Observed {
+        let [first, second] = Client::BOTH.map(|side| self.name(side));
+        Observed::Tested(format!("Clients {first} and {second} both succeeded."))
+    }
+
+    pub(super) fn counts_once(&mut self, count: &ClientOperation) -> Result<Observed, ScriptError> {
         if self.design.setting("retries") == "token" {
             self.token = Some(TOKEN);
         }
-        self.strike(fault)?;
-        let first = self.do_one(count, Client::Near, WantedAnswer::Any)?;
+        self.strike()?;
+        self.do_one(count, Client::Near, WantedAnswer::Any)?;
         self.play
-            .say("The response is lost, so the client retries.");
-        self.play.act(RETRY_AFTER)?;
-        let second = self.do_one(count, Client::Near, WantedAnswer::Any)?;
-        self.end(fault)?;
+            .say("The response is lost, so the client retries through another node.");
+        self.go_between()?;
+        self.wait(self.retry_delay())?;
+        self.contacts[0] = self.contacts[1];
+        self.do_one(count, Client::Near, WantedAnswer::Any)?;
+        self.end()?;
         let seen = self.look_at_all("1", |seen| seen.total() <= 1)?;
         Ok(match seen.total() {
-            0 | 1 if !is_success(&first) && !is_success(&second) => {
-                "The request was rejected both times.".to_owned()
-            }
-            0 | 1 => "The request was sent twice and counted once.".to_owned(),
-            more => format!("One {} was counted {more} times.", count.name),
+            0 => Observed::Nothing("Neither attempt was counted.".to_owned()),
+            1 => Observed::Tested("The request was sent twice and counted once.".to_owned()),
+            more => Observed::Tested(format!("One {} was counted {more} times.", count.name)),
         })
     }
 
@@ -138,31 +176,39 @@ impl Rehearsal<'_> {
         &mut self,
         operation: &ClientOperation,
         under: Duration,
-        fault: &InterviewFault,
-    ) -> Result<String, ScriptError> {
+    ) -> Result<Observed, ScriptError> {
         if operation.kind == OperationKind::Read {
             self.prepare()?;
         }
-        self.strike(fault)?;
-        let mut slowest = Duration::ZERO;
-        for side in [Client::Near, Client::Far] {
+        self.strike()?;
+        let mut slowest = None;
+        for side in Client::BOTH {
             // Ignore rejected requests, because availability is a separate claim.
-            let Some((took, held)) = self.timed(operation, side, Some(under))? else {
+            let mut timed = self.timed(operation, side, None)?;
+            if timed.is_some_and(|(took, _)| took >= under) {
+                // One slow request isn't a percentile. The claim falls if this client's requests stay slow.
+                self.rest()?;
+                timed = self.timed(operation, side, Some(under))?;
+            }
+            let Some((took, held)) = timed else {
                 continue;
             };
-            slowest = slowest.max(took);
+            slowest = slowest.max(Some(took));
             if !held {
-                return Ok(format!(
-                    "The {} request from client {} took {}.",
+                return Ok(Observed::Tested(format!(
+                    "The {} request from client {} took {}, and the one before it was too slow as well.",
                     operation.name,
                     self.name(side),
                     Pretty(took)
-                ));
+                )));
             }
         }
-        Ok(match slowest.is_zero() {
-            true => "No successful request had to wait.".to_owned(),
-            false => format!("The slowest request took {}.", Pretty(slowest)),
+        Ok(match slowest {
+            None => Observed::Nothing("Every request was rejected.".to_owned()),
+            Some(Duration::ZERO) => {
+                Observed::Tested("No request had to wait for another node.".to_owned())
+            }
+            Some(took) => Observed::Tested(format!("The slowest request took {}.", Pretty(took))),
         })
     }
 

@@ -39,12 +39,21 @@ impl WrittenScript {
     fn run(&mut self, line: &str) -> Result<Step, ScriptError> {
         let number = self.lines.len() + 1;
         let step = self.session.execute(FILE, number, line)?;
-        step.ok_or_else(|| ScriptError {
-            file: FILE.to_owned(),
-            line: number,
-            column: 1,
-            message: format!("'{line}' is not a command"),
-        })
+        // Only an assertion may fail. Any other failed line is invalid, and its output must not pass for a response.
+        match step {
+            Some(step) if step.ok || line.starts_with("expect ") || lacks_local_replica(&step) => {
+                Ok(step)
+            }
+            step => Err(ScriptError {
+                file: FILE.to_owned(),
+                line: number,
+                column: 1,
+                message: format!(
+                    "'{line}' failed: {:?}",
+                    step.map(|step| (step.printed, step.detail))
+                ),
+            }),
+        }
     }
 
     /// Runs and records a line whose output doesn't matter, such as a fault or a wait.
@@ -52,6 +61,22 @@ impl WrittenScript {
         self.run(line)?;
         self.lines.push(line.to_owned());
         Ok(())
+    }
+
+    /// Sends a request without waiting for it. Returns the error if it can't be sent, because its node is down.
+    pub(super) fn start(
+        &mut self,
+        label: &str,
+        request: &str,
+    ) -> Result<Option<String>, ScriptError> {
+        let line = format!("start {label}: {request}");
+        let printed = self.run(&line)?.printed;
+        let error = printed.starts_with("error ").then_some(printed);
+        self.lines.push(match &error {
+            Some(error) => format!("{line} -> {error}"),
+            None => line,
+        });
+        Ok(error)
     }
 
     /// Runs a request, records it with its actual response, and returns the response.
@@ -104,4 +129,11 @@ impl WrittenScript {
         script.push('\n');
         script
     }
+}
+
+/// Returns whether a request was rejected because it has a zone-local consistency level, and the coordinator's zone has
+/// no replica. The engine calls that an invalid argument, but here it is a consequence of the design.
+fn lacks_local_replica(step: &Step) -> bool {
+    let detail = step.detail.as_deref().unwrap_or_default();
+    detail.contains("no replica of this key is in")
 }

@@ -1,0 +1,231 @@
+//! Checks a candidate's capacity estimates against the scenario's load and against their own design.
+
+use kvorum_estimator::{Inputs, Worksheet, estimate, shown};
+use kvorum_quiz::typed;
+use serde::{Deserialize, Serialize};
+
+use crate::design::{Design, scenario_load};
+use crate::scenario::Scenario;
+
+/// How far a rate or a size may be from the computed one, as a factor in either direction.
+const TOLERANCE: f64 = 2.0;
+/// The same for a node count, which also depends on assumptions about the hardware.
+const NODES_TOLERANCE: f64 = 3.0;
+
+/// The quantities to estimate, as id, label, unit and the name of the worksheet's step.
+#[rustfmt::skip]
+const QUANTITIES: [(&str, &str, &str, &str); 5] = [
+    ("peak_reads", "Peak reads per second", "/s", "peak reads"),
+    ("peak_writes", "Peak writes per second", "/s", "peak writes"),
+    ("data", "Size of one copy of the data", "B", "live data"),
+    ("stored", "Total storage, with replicas", "B", "data on disks"),
+    ("nodes", "Number of nodes", "nodes", "nodes, one zone to spare"),
+];
+
+/// A quantity for the candidate to estimate.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EstimateQuestion {
+    /// The quantity's id, such as `peak_reads`.
+    pub id: String,
+    /// The name to display.
+    pub label: String,
+    /// The unit: `/s`, `B` or `nodes`.
+    pub unit: String,
+    /// How to type the answer, and what to assume.
+    pub hint: String,
+}
+
+/// The result of checking one number.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EstimateCheck {
+    /// The id of the quantity or check.
+    pub id: String,
+    /// The name to display.
+    pub label: String,
+    /// Whether the number is close enough.
+    pub ok: bool,
+    /// The candidate's number, with its unit.
+    pub given: String,
+    /// The computed number, with its unit.
+    pub expected: String,
+    /// How the number was computed, and how close it has to be.
+    pub explanation: String,
+}
+
+/// Lists the quantities to estimate in a scenario.
+#[must_use]
+pub fn estimate_questions(scenario: &Scenario) -> Vec<EstimateQuestion> {
+    let question = |(id, label, unit, _): (&str, &str, &str, &str)| EstimateQuestion {
+        id: id.to_owned(),
+        label: label.to_owned(),
+        unit: unit.to_owned(),
+        hint: match unit {
+            "/s" => "A number such as 500 or 40k.".to_owned(),
+            "B" => "A size such as 50 GB or 2 TB.".to_owned(),
+            _ => format!("Assume that {}.", hardware(&scenario_load(scenario))),
+        },
+    };
+    QUANTITIES.map(question).into()
+}
+
+/// Parses the candidate's answer for a quantity, such as `35k/s` or `200 GB`.
+///
+/// # Errors
+/// Returns a message with examples if the text isn't a positive number in the quantity's unit.
+pub fn read_estimate(id: &str, text: &str) -> Result<f64, String> {
+    let known = QUANTITIES.iter().find(|known| known.0 == id);
+    let (.., unit, _) = known.ok_or_else(|| format!("there is no estimate called '{id}'"))?;
+    let units: &[&str] = match *unit {
+        "B" => return typed::size(text).map(|size| size.bytes),
+        "/s" => &["/s", "/sec", "per second", "qps", "rps"],
+        _ => &["nodes", "node", "servers", "machines"],
+    };
+    let text = text.trim();
+    let number = units.iter().find_map(|unit| {
+        let (number, rest) = text.split_at_checked(text.len().checked_sub(unit.len())?)?;
+        rest.eq_ignore_ascii_case(unit).then_some(number)
+    });
+    match typed::count(number.unwrap_or(text))? {
+        value if value > 0.0 && value.is_finite() => Ok(value),
+        _ => Err(format!("'{text}' must be more than 0")),
+    }
+}
+
+/// Compares an estimate with the scenario's load. Storage and node counts use the design's replicas, zones and read
+/// path, or three replicas in three zones if there is no design yet. Returns `None` for an unknown id.
+#[must_use]
+pub fn check_estimate(
+    scenario: &Scenario,
+    design: Option<&Design>,
+    id: &str,
+    value: f64,
+) -> Option<EstimateCheck> {
+    let (id, label, unit, step) = *QUANTITIES.iter().find(|known| known.0 == id)?;
+    let load = scenario_load(scenario);
+    let inputs = design.map_or(load, |design| design.inputs_for(load));
+    let sheet = estimate(&inputs).ok()?;
+    let expected = sheet.steps.iter().find(|it| it.name == step)?.value;
+    let number = |value: f64| shown(value, "/s").trim_end_matches("/s").to_owned();
+    let rate = |share: f64, what: &str| {
+        format!(
+            "{} users × {} requests per day ÷ 86,400 s × {} at peak × {}% {what}",
+            number(inputs.users),
+            number(inputs.requests_a_day),
+            inputs.peak,
+            (share * 1e6).round() / 1e4
+        )
+    };
+    let data = format!(
+        "{} items × {}",
+        number(inputs.items),
+        shown(inputs.item_bytes, "B")
+    );
+    let working = match id {
+        "peak_reads" => rate(1.0 - inputs.write_share, "reads"),
+        "peak_writes" => rate(inputs.write_share, "writes"),
+        "data" => data,
+        "stored" => format!(
+            "{data} × a replication factor of {} × {} for overhead",
+            inputs.copies, inputs.space_amplification
+        ),
+        _ => sizing(&inputs, &sheet),
+    };
+    let tolerance = if id == "nodes" {
+        NODES_TOLERANCE
+    } else {
+        TOLERANCE
+    };
+    Some(EstimateCheck {
+        id: id.to_owned(),
+        label: label.to_owned(),
+        ok: is_near(value, expected, tolerance),
+        given: shown(value, unit),
+        expected: shown(expected, unit),
+        explanation: format!(
+            "The computed value is {}. {working}. An answer within a factor of {tolerance} counts.",
+            shown(expected, unit)
+        ),
+    })
+}
+
+/// Checks that a design has enough nodes for the scenario's load and, given the candidate's estimate of the node count,
+/// that the design follows that estimate.
+#[must_use]
+pub fn check_capacity(design: &Design, estimated_nodes: Option<f64>) -> Vec<EstimateCheck> {
+    let inputs = design.inputs_for(scenario_load(design.scenario));
+    let nodes = f64::from(design.number("nodes"));
+    let mut checks = Vec::new();
+    if let Ok(sheet) = estimate(&inputs) {
+        let mut explanation = format!(
+            "{}. Hardware varies, so at least 1/{NODES_TOLERANCE} of that counts. Your design has {}.",
+            sizing(&inputs, &sheet),
+            shown(nodes, "nodes")
+        );
+        let replicas = f64::from(design.number("partitions")) * inputs.copies;
+        let mut usable = nodes;
+        if design.architecture().has_leaders() && replicas < nodes {
+            usable = replicas;
+            explanation.push_str(&format!(
+                " Your partitions have {replicas} replicas in all, so the other nodes are idle. Add partitions."
+            ));
+        }
+        checks.push(EstimateCheck {
+            id: "capacity".to_owned(),
+            label: "The design can carry the load".to_owned(),
+            ok: usable * NODES_TOLERANCE >= sheet.nodes && usable >= inputs.copies,
+            given: shown(usable, "nodes"),
+            expected: shown(sheet.nodes, "nodes"),
+            explanation,
+        });
+    }
+    checks.extend(estimated_nodes.map(|estimated| EstimateCheck {
+        id: "consistency".to_owned(),
+        label: "The design follows your estimate".to_owned(),
+        ok: is_near(nodes, estimated, TOLERANCE),
+        given: shown(nodes, "nodes"),
+        expected: shown(estimated, "nodes"),
+        explanation: format!(
+            "Your design has {}, and you estimated {}. They should be within a factor of {TOLERANCE}.", shown(nodes, "nodes"), shown(estimated, "nodes")
+        ),
+    }));
+    checks
+}
+
+fn is_near(value: f64, expected: f64, tolerance: f64) -> bool {
+    (expected / tolerance..=expected * tolerance).contains(&value)
+}
+
+fn is_in_memory(inputs: &Inputs) -> bool {
+    inputs.miss_rate == 0.0
+}
+
+fn hardware(inputs: &Inputs) -> String {
+    let size = shown(inputs.disk_bytes, "B");
+    match is_in_memory(inputs) {
+        true => format!("a node has {size} of memory"),
+        false => format!(
+            "a node has a {size} disk that sustains {}",
+            shown(inputs.disk_rate, "B/s")
+        ),
+    }
+}
+
+/// Explains what decides the node count.
+fn sizing(inputs: &Inputs, sheet: &Worksheet) -> String {
+    let limit = match sheet.decisive {
+        "N" => "the replication factor",
+        "nodes by space" if is_in_memory(inputs) => "memory",
+        "nodes by space" => "disk space",
+        "nodes by network" => "network bandwidth",
+        _ => "disk throughput, including compaction",
+    };
+    let spare = match inputs.zones > 1.0 {
+        true => format!(", with one of {} zones to spare", inputs.zones),
+        false => String::new(),
+    };
+    format!(
+        "If {}, the load needs {}{spare}. The deciding factor is {limit}",
+        hardware(inputs),
+        shown(sheet.nodes, "nodes")
+    )
+}

@@ -1,0 +1,89 @@
+//! Derives variants of a design, and describes how two designs differ.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Design, SETTINGS};
+
+/// One changed line of a design file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SettingEdit {
+    /// The name of a setting, or `levels.` followed by the name of an operation.
+    pub key: String,
+    /// The new value in script syntax, or `None` to remove the line.
+    pub value: Option<String>,
+}
+
+impl Design {
+    /// Returns a copy of the design with one setting changed, or `None` if the result is invalid. The copy drops the
+    /// settings and levels that no longer apply, and has more nodes if its zones or replicas need them.
+    pub(crate) fn with(&self, name: &'static str, value: &str) -> Option<Self> {
+        let mut other = self.clone();
+        other.settings.insert(name, value.to_owned());
+        let unused = SETTINGS.iter().filter(|known| !other.uses(known));
+        for setting in unused.collect::<Vec<_>>() {
+            other.settings.remove(setting.name);
+        }
+        if self.architecture() != other.architecture() || self.is_agreed() != other.is_agreed() {
+            other.levels.clear();
+        }
+        other.validated(self.number("nodes"))
+    }
+
+    /// Returns a copy of the design with one operation's consistency level changed, or `None` if the result is invalid.
+    pub(crate) fn with_level(&self, operation: &str, level: &str) -> Option<Self> {
+        let mut other = self.clone();
+        other.levels.insert(operation.to_owned(), level.to_owned());
+        other.validated(self.number("nodes"))
+    }
+
+    /// Returns a copy of the design with the settings and levels of `model`, except for its size.
+    pub(crate) fn modeled_on(&self, model: &Self) -> Option<Self> {
+        let mut other = self.clone();
+        other.settings.clone_from(&model.settings);
+        other.levels.clone_from(&model.levels);
+        if let Some(partitions) = other.settings.get_mut("partitions") {
+            self.setting("partitions").clone_into(partitions);
+        }
+        // The model may rely on a second node in each zone, for example as a fallback node.
+        let least = model.number("nodes").min(2 * model.number("zones"));
+        other.validated(self.number("nodes").max(least))
+    }
+
+    fn validated(mut self, nodes: u32) -> Option<Self> {
+        let least = self.number("zones").max(self.number("replication"));
+        self.settings.insert("nodes", nodes.max(least).to_string());
+        self.check().is_ok().then_some(self)
+    }
+
+    /// Returns the edits that turn this design's file into one for `other`.
+    pub(crate) fn edits_to(&self, other: &Self) -> Vec<SettingEdit> {
+        let mut edits = Vec::new();
+        let mut edit = |key: String, value: Option<&str>| {
+            let value = value.map(str::to_owned);
+            edits.push(SettingEdit { key, value });
+        };
+        for setting in SETTINGS {
+            let (name, value) = (setting.name, other.setting(setting.name));
+            let differs = self.setting(name) != value;
+            if other.uses(setting) && !value.is_empty() {
+                if differs {
+                    edit(name.to_owned(), Some(value));
+                }
+            } else if self.settings.contains_key(name) {
+                edit(name.to_owned(), None);
+            }
+        }
+        for operation in &self.scenario.operations {
+            let name = &operation.name;
+            let (was_set, level) = (self.levels.contains_key(name), other.level(name));
+            let before = match was_set {
+                true => self.level(name),
+                false => other.default_level(name),
+            };
+            if before != level {
+                edit(format!("levels.{name}"), Some(level));
+            }
+        }
+        edits
+    }
+}

@@ -1,0 +1,339 @@
+//! Multiple-choice questions about what a candidate's own design will do. The simulator supplies the right answers.
+
+use core::time::Duration;
+
+use kvorum::script::ScriptError;
+use serde::{Deserialize, Serialize};
+
+use crate::design::{Design, DesignArchitecture};
+use crate::fault::{self, InterviewFault};
+use crate::scenario::{ClientOperation, OperationKind};
+use crate::trial::{
+    Client, ClientSpot, ExampleRun, FaultTiming, Observed, Rehearsal, RunNeeds, RunResult, Staging,
+    rehearse, victims,
+};
+
+/// A question about a design, with the answer that the simulator found.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DesignPrediction {
+    /// The kind of question: `zone`, `isolated`, `loss`, `stale` or `race`.
+    pub id: String,
+    /// The text of the question.
+    pub question: String,
+    /// The possible answers. They depend only on the question, so their wording doesn't give the answer away.
+    pub choices: Vec<String>,
+    /// The index of the right answer in `choices`.
+    pub answer: usize,
+    /// The settings that decide the answer, and what the simulator observed.
+    pub explanation: String,
+    /// The number of runs behind the answer.
+    pub runs: u32,
+    /// A run that shows the answer.
+    pub example: ExampleRun,
+}
+
+/// The runs for one question.
+#[derive(Default)]
+struct PredictionSurvey {
+    failed: Option<ExampleRun>,
+    degraded: Option<ExampleRun>,
+    clean: Option<ExampleRun>,
+    runs: u32,
+    is_broken: bool,
+}
+
+/// Returns the questions for a design. It leaves out any that the simulator can't answer, such as one about a network
+/// partition in a cluster of one node.
+#[must_use]
+pub fn predictions(design: &Design) -> Vec<DesignPrediction> {
+    let Some(write) = design.scenario.writing() else {
+        return Vec::new();
+    };
+    let questions = [zone, isolated, loss, stale, race];
+    let asked = questions.iter().filter_map(|ask| ask(design, write));
+    asked.collect()
+}
+
+fn zone(design: &Design, write: &ClientOperation) -> Option<DesignPrediction> {
+    let question = format!(
+        "One zone goes down. Once the cluster has noticed, do {} requests for a given key succeed?",
+        write.name
+    );
+    let fault = fault::built_in("zone");
+    let stagings = each_victim(victims(design, fault), ClientSpot::Peer);
+    let survey = PredictionSurvey::of(design, fault, stagings, &question, &|scene| {
+        scene.answered(write, &|_, client| client == Client::Near)
+    });
+    let choices = [
+        "Yes, whichever zone it is",
+        "It depends on which zone it is",
+        "No, whichever zone it is",
+    ];
+    let answer = survey.always_sometimes_never();
+    survey.asked(
+        "zone",
+        question,
+        &choices,
+        answer,
+        &write_rule(design, write),
+    )
+}
+
+fn isolated(design: &Design, write: &ClientOperation) -> Option<DesignPrediction> {
+    let what = match design.number("zones") {
+        1 => "one of a key's replicas",
+        _ => "a zone that holds a replica of a key",
+    };
+    let question = format!(
+        "A long network partition cuts off {what}. Do {} requests succeed for a client that can reach only that side?",
+        write.name
+    );
+    let stagings = each_victim(design.number("replication") as usize, ClientSpot::Victim);
+    let fault = fault::built_in("cut");
+    let survey = PredictionSurvey::of(design, fault, stagings, &question, &|scene| {
+        scene.answered(write, &|_, client| client == Client::Near)
+    });
+    let choices = [
+        "Yes, whichever replica is cut off",
+        "It depends on which replica is cut off",
+        "No, whichever replica is cut off",
+    ];
+    let answer = survey.always_sometimes_never();
+    survey.asked(
+        "isolated",
+        question,
+        &choices,
+        answer,
+        &write_rule(design, write),
+    )
+}
+
+fn loss(design: &Design, write: &ClientOperation) -> Option<DesignPrediction> {
+    let who = match design.architecture() {
+        DesignArchitecture::Leaderless => "A replica coordinates a write. It",
+        DesignArchitecture::Raft => "The leader",
+        DesignArchitecture::Primary => "The primary",
+    };
+    let question = format!(
+        "{who} acknowledges the {}, and then fails permanently before it can send anything else. Can that write be lost?",
+        write.name
+    );
+    let fault = fault::built_in("disk-loss");
+    let timings = [
+        FaultTiming::AtOnce,
+        FaultTiming::AfterAnswer,
+        FaultTiming::InFlight,
+    ];
+    let mut stagings = Staging::plan(design, fault, &timings);
+    for staging in &mut stagings {
+        (staging.victim, staging.spots[0]) = (0, ClientSpot::Victim);
+    }
+    let survey = PredictionSurvey::of(design, fault, stagings, &question, &|scene| {
+        scene.one_is_kept(write)
+    });
+    let choices = ["Yes, it can be lost", "No, another node always has it"];
+    let answer = usize::from(survey.failed.is_none());
+    survey.asked(
+        "loss",
+        question,
+        &choices,
+        answer,
+        &write_rule(design, write),
+    )
+}
+
+fn stale(design: &Design, write: &ClientOperation) -> Option<DesignPrediction> {
+    let read = design.scenario.doing(OperationKind::Read)?;
+    let question = format!(
+        "A network partition separates two clients. One client's {} is acknowledged, and then the other sends its {} \
+         request. What is the worst that can happen?",
+        write.name, read.name
+    );
+    let mut faults = vec!["divide", "cut"];
+    if design.architecture() == DesignArchitecture::Primary {
+        faults.push("split-brain");
+    }
+    let mut survey = PredictionSurvey::default();
+    for fault in faults.into_iter().map(fault::built_in) {
+        let stagings = Staging::plan(design, fault, FaultTiming::ALL);
+        survey.add(design, fault, stagings, &question, &|scene| {
+            scene.shows(read, write, Duration::ZERO)
+        });
+    }
+    let choices = [
+        "The read succeeds but misses the write",
+        "The read is rejected, but it is never stale",
+        "Nothing: the read always returns the write",
+    ];
+    let answer = match (&survey.failed, &survey.degraded) {
+        (Some(_), _) => 0,
+        (None, Some(_)) => 1,
+        (None, None) => 2,
+    };
+    let rule = format!("{} {}", write_rule(design, write), read_rule(design, read));
+    survey.asked("stale", question, &choices, answer, &rule)
+}
+
+fn race(design: &Design, write: &ClientOperation) -> Option<DesignPrediction> {
+    let write = design.scenario.doing(OperationKind::Take).unwrap_or(write);
+    let (asked, choices) = match write.kind {
+        OperationKind::Take => (
+            "Can both succeed?",
+            ["Yes, both can succeed", "No, at most one succeeds"],
+        ),
+        OperationKind::Add | OperationKind::Count => (
+            "Can one of them be acknowledged and then lost?",
+            [
+                "Yes, one can overwrite the other",
+                "No, every acknowledged one is kept",
+            ],
+        ),
+        _ => return None,
+    };
+    let question = format!(
+        "Nothing fails. Two clients send their {} requests for the same item at the same moment. {asked}",
+        write.name
+    );
+    let fault = fault::built_in("quiet");
+    let stagings = Staging::plan(design, fault, FaultTiming::ALL);
+    let survey = PredictionSurvey::of(
+        design,
+        fault,
+        stagings,
+        &question,
+        &|scene| match write.kind {
+            OperationKind::Take => scene.one_wins_race(write),
+            _ => scene.all_is_kept(write),
+        },
+    );
+    let rule = match design.architecture() {
+        _ if design.is_agreed() => "The key's replicas agree on one write at a time.".to_owned(),
+        DesignArchitecture::Leaderless => format!(
+            "No node puts the writes in order, so the result depends on conflict = \"{}\" and on the keys that they use.",
+            design.setting("conflict")
+        ),
+        _ => "The partition's leader applies one write at a time.".to_owned(),
+    };
+    let answer = usize::from(survey.failed.is_none());
+    survey.asked("race", question, &choices, answer, &rule)
+}
+
+/// Plans two runs for each victim, in which the cluster has had time to fail over.
+fn each_victim(victims: usize, spot: ClientSpot) -> Vec<Staging> {
+    let mut stagings = Staging::seeds(2 * victims as u64);
+    for (index, staging) in stagings.iter_mut().enumerate() {
+        (staging.victim, staging.spots[0]) = (index % victims, spot);
+    }
+    stagings
+}
+
+/// States what a write has to wait for in this design.
+fn write_rule(design: &Design, write: &ClientOperation) -> String {
+    let (needed, copies) = (design.replicas_needed(write), design.number("replication"));
+    let zones = match design.number("zones") {
+        1 => "one zone".to_owned(),
+        zones => format!("{zones} zones"),
+    };
+    let rule = match design.architecture() {
+        DesignArchitecture::Primary => format!(
+            "A write is acknowledged with {needed} of {copies} copies, counting the primary's. A primary learns only \
+             after a timeout that it has lost the majority of the nodes, which then promote a replica"
+        ),
+        DesignArchitecture::Leaderless
+            if design.setting("sloppy") == "on" && !design.is_agreed() =>
+        {
+            format!(
+                "A write needs W = {needed} of N = {copies} replicas, or fallback nodes in their place"
+            )
+        }
+        DesignArchitecture::Leaderless if !design.is_agreed() => match design.level(&write.name) {
+            level if level.contains('_') => {
+                format!("A write needs {level} of N = {copies} replicas")
+            }
+            _ => format!("A write needs W = {needed} of N = {copies} replicas"),
+        },
+        _ => format!("A write needs a majority, which is {needed} of {copies} replicas"),
+    };
+    format!("{rule}. The cluster has {zones}.")
+}
+
+/// States where a read gets its answer in this design.
+fn read_rule(design: &Design, read: &ClientOperation) -> String {
+    match design.architecture().has_leaders() {
+        true if design.reads_one_replica(read) => "Any one replica can answer a read.".to_owned(),
+        true => "Reads go to the partition's leader.".to_owned(),
+        false => format!("A read needs R = {}.", design.replicas_needed(read)),
+    }
+}
+
+impl PredictionSurvey {
+    fn of(
+        design: &Design,
+        fault: &InterviewFault,
+        stagings: Vec<Staging>,
+        question: &str,
+        check: &dyn Fn(&mut Rehearsal<'_>) -> Result<Observed, ScriptError>,
+    ) -> Self {
+        let mut survey = Self::default();
+        survey.add(design, fault, stagings, question, check);
+        survey
+    }
+
+    fn add(
+        &mut self,
+        design: &Design,
+        fault: &InterviewFault,
+        stagings: Vec<Staging>,
+        question: &str,
+        check: &dyn Fn(&mut Rehearsal<'_>) -> Result<Observed, ScriptError>,
+    ) {
+        for staging in stagings {
+            self.runs += 1;
+            let needs = RunNeeds::default();
+            let (slot, run) = match rehearse(design, fault, staging, needs, question, check) {
+                RunResult::Failed(run) => (&mut self.failed, run),
+                RunResult::Passed {
+                    run,
+                    degraded: true,
+                } => (&mut self.degraded, run),
+                RunResult::Passed { run, .. } => (&mut self.clean, run),
+                RunResult::Inconclusive(_) => continue,
+                RunResult::Broken(_) => {
+                    self.is_broken = true;
+                    continue;
+                }
+            };
+            slot.get_or_insert(run);
+        }
+    }
+
+    /// Returns 0 if every run passed, 1 if only some did, and 2 if none did.
+    fn always_sometimes_never(&self) -> usize {
+        let passed = self.clean.is_some() || self.degraded.is_some();
+        usize::from(self.failed.is_some()) + usize::from(!passed)
+    }
+
+    fn asked(
+        self,
+        id: &str,
+        question: String,
+        choices: &[&str],
+        answer: usize,
+        rule: &str,
+    ) -> Option<DesignPrediction> {
+        let example = self.failed.or(self.degraded).or(self.clean);
+        let example = example.filter(|_| !self.is_broken)?;
+        Some(DesignPrediction {
+            id: id.to_owned(),
+            question,
+            choices: choices.iter().map(|&choice| choice.to_owned()).collect(),
+            answer,
+            explanation: format!(
+                "{rule} The simulator tried {} runs. Here is one of them: {}",
+                self.runs, example.why
+            ),
+            runs: self.runs,
+            example,
+        })
+    }
+}

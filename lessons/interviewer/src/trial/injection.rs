@@ -1,0 +1,212 @@
+//! Injects a fault at the planned moment of a run, and tracks what it has hit.
+
+use core::time::Duration;
+
+use kvorum::NodeId;
+use kvorum::script::ScriptError;
+
+use super::finding::FaultFootprint;
+use super::rehearsal::{Client, Rehearsal};
+use super::staging::FaultTiming;
+use crate::design::span;
+
+/// The placeholder in a fault's script for the time that the cluster gets to fail over or recover.
+const FAILOVER: &str = "{failover}";
+
+/// How far a run has got through its fault's script, and what the fault has done.
+#[derive(Debug, Default)]
+pub(super) struct Injection {
+    /// Whether the fault is waiting for the first write.
+    is_deferred: bool,
+    is_past_between: bool,
+    has_ended: bool,
+    /// The nodes that a network partition currently separates from the others.
+    cut_off: Vec<NodeId>,
+    hit: Vec<NodeId>,
+    links: Vec<[NodeId; 2]>,
+}
+
+impl Rehearsal<'_> {
+    /// Returns whether the cluster is large enough for the fault. For example, one node can't be partitioned.
+    pub(super) fn can_strike(&self) -> bool {
+        let mut faults = self.fault.strikes.iter().filter(|line| !is_wait(line));
+        let is_possible = |line: &String| {
+            self.cast.fill(line).is_some()
+                && (self.cast.all.len() > 1 || !line.contains("{leader}"))
+        };
+        self.fault.strikes.is_empty() || faults.any(is_possible)
+    }
+
+    /// Injects the fault, or arranges for the first write to trigger it.
+    pub(super) fn strike(&mut self) -> Result<(), ScriptError> {
+        let strikes = self.fault.strikes.as_slice();
+        let before_wait = match strikes.split_last() {
+            Some((last, before)) if is_wait(last) => before,
+            _ => strikes,
+        };
+        match self.staging.timing {
+            FaultTiming::Settled => self.inject(strikes),
+            FaultTiming::AtOnce => self.inject(before_wait),
+            FaultTiming::Midway => {
+                self.inject(before_wait)?;
+                // From 12% to 24% of the failover time is about when nodes time out and hold an election.
+                let percent = 12 + (self.staging.seed % 5) as u32 * 3;
+                self.wait(self.setup.failover * percent / 100)
+            }
+            FaultTiming::AfterAnswer | FaultTiming::InFlight => {
+                self.injection.is_deferred = true;
+                Ok(())
+            }
+        }
+    }
+
+    /// Returns whether the fault is due while the next write is in flight.
+    pub(super) fn strikes_in_flight(&self) -> bool {
+        self.injection.is_deferred && self.staging.timing == FaultTiming::InFlight
+    }
+
+    /// Lets the started requests travel for up to four hops, and then injects the fault if it is due.
+    pub(super) fn strike_in_flight(&mut self) -> Result<(), ScriptError> {
+        if !self.strikes_in_flight() {
+            return Ok(());
+        }
+        let half_hops = 1 + 2 * (self.staging.seed % 4) as u32;
+        self.wait(self.setup.delay * half_hops / 2)?;
+        self.strike_if_deferred()
+    }
+
+    /// Injects a fault that was waiting for the first write, without any pause.
+    pub(super) fn strike_if_deferred(&mut self) -> Result<(), ScriptError> {
+        match core::mem::take(&mut self.injection.is_deferred) {
+            true => self.inject(self.fault.strikes.iter().filter(|line| !is_wait(line))),
+            false => Ok(()),
+        }
+    }
+
+    /// Runs the fault's lines that come between the two clients' requests, unless they have run.
+    pub(super) fn go_between(&mut self) -> Result<(), ScriptError> {
+        self.strike_if_deferred()?;
+        match core::mem::replace(&mut self.injection.is_past_between, true) {
+            true => Ok(()),
+            false => self.inject(&self.fault.between),
+        }
+    }
+
+    /// Ends the fault and lets the cluster recover.
+    pub(super) fn end(&mut self) -> Result<(), ScriptError> {
+        self.go_between()?;
+        // A fault that struck just before the requests has to last long enough for another node to take over.
+        let was_cut_short = self.staging.timing == FaultTiming::AtOnce
+            && self.fault.strikes.last().is_some_and(|line| is_wait(line));
+        if was_cut_short && self.design.architecture().has_leaders() {
+            self.wait(self.setup.failover)?;
+        }
+        self.finish(self.fault.ends.len())
+    }
+
+    /// Ends the fault, but doesn't wait for the cluster to recover.
+    pub(super) fn end_abruptly(&mut self) -> Result<(), ScriptError> {
+        let ends = &self.fault.ends;
+        let waits = ends.last().is_some_and(|line| is_wait(line));
+        self.finish(ends.len() - usize::from(waits))
+    }
+
+    fn finish(&mut self, lines: usize) -> Result<(), ScriptError> {
+        self.go_between()?;
+        match core::mem::replace(&mut self.injection.has_ended, true) {
+            true => Ok(()),
+            false => self.inject(&self.fault.ends[..lines]),
+        }
+    }
+
+    pub(super) fn wait(&mut self, time: Duration) -> Result<(), ScriptError> {
+        self.play.act(&format!("run {}", span(time)))
+    }
+
+    fn inject<'l>(
+        &mut self,
+        lines: impl IntoIterator<Item = &'l String>,
+    ) -> Result<(), ScriptError> {
+        for line in lines {
+            let line = line.replace(FAILOVER, &span(self.setup.failover));
+            if let Some(line) = self.cast.fill(&line) {
+                self.play.act(&line)?;
+                self.injection.record(&line, &self.cast.all);
+                self.reconnect();
+            }
+        }
+        Ok(())
+    }
+
+    /// Moves each client whose node is down to the next running node, as a load balancer would.
+    fn reconnect(&mut self) {
+        let contacts = self.contacts.map(|node| {
+            let later = self.cast.all.iter().filter(|other| **other >= node);
+            let mut nodes = later.chain(&self.cast.all).copied();
+            let running = nodes.find(|node| self.cluster().is_up(*node));
+            running.unwrap_or(node)
+        });
+        self.contacts = contacts;
+    }
+
+    /// Compares the number of running nodes that a client can reach with half of the cluster. Returns `None` if there
+    /// is no network partition.
+    pub(super) fn side_of(&self, client: Client) -> Option<core::cmp::Ordering> {
+        let cut_off = &self.injection.cut_off;
+        let side = cut_off.contains(&self.via(client));
+        let reachable =
+            |node: &&NodeId| cut_off.contains(node) == side && self.cluster().is_up(**node);
+        let reachable = self.cast.all.iter().filter(reachable).count();
+        (!cut_off.is_empty()).then(|| (2 * reachable).cmp(&self.cast.all.len()))
+    }
+
+    pub(super) fn footprint(&self) -> FaultFootprint {
+        let layout = self.cast.layout.clone();
+        let nodes: Vec<String> = self.injection.hit.iter().map(NodeId::to_string).collect();
+        let is_hit = |zone: &String| {
+            let mut members = layout.iter().filter(|it| it.zone == *zone);
+            members.all(|it| nodes.contains(&it.node))
+        };
+        let zones = layout.iter().map(|it| it.zone.clone());
+        let mut zones: Vec<String> = zones.filter(is_hit).collect();
+        zones.sort();
+        zones.dedup();
+        let links = self.injection.links.iter();
+        let client = |side| [self.name(side).to_owned(), self.via(side).to_string()];
+        FaultFootprint {
+            nodes,
+            zones,
+            links: links.map(|link| link.map(|end| end.to_string())).collect(),
+            layout,
+            clients: Client::BOTH.map(client).into(),
+        }
+    }
+}
+
+impl Injection {
+    /// Notes the effect of a line of the fault's script. The last group of a `partition` is the one that is cut off.
+    fn record(&mut self, line: &str, all: &[NodeId]) {
+        let verb = line.split(' ').next().unwrap_or_default();
+        let words = line.rsplit('|').next().unwrap_or_default().split(' ');
+        let named = words.filter_map(|word| word.strip_prefix('n')?.parse().ok());
+        let named: Vec<NodeId> = named.map(NodeId).collect();
+        match verb {
+            "heal" => self.cut_off.clear(),
+            "restart" => return,
+            "partition" | "isolate" => {
+                for other in all.iter().filter(|node| !named.contains(node)) {
+                    self.links.extend(named.iter().map(|node| [*node, *other]));
+                }
+                self.cut_off.clone_from(&named);
+            }
+            _ => {}
+        }
+        self.hit.extend(named);
+        self.hit.sort();
+        self.hit.dedup();
+    }
+}
+
+fn is_wait(line: &str) -> bool {
+    line.starts_with("run ")
+}

@@ -1,0 +1,107 @@
+//! Searches for a counterexample to a claim.
+
+use kvorum::script::ScriptError;
+
+use super::checks::{RunResult, covered, judge, stagings};
+use super::finding::{ClaimFinding, ClaimStatus, ExampleRun, FaultTally, SearchProgress};
+use crate::design::{Claim, Design};
+
+/// Tries every planned run of a claim, one fault after another, and stops at the first counterexample. It calls
+/// `progress` after each run, and doesn't look for a cure.
+pub fn search_claim(
+    design: &Design,
+    claim: &Claim,
+    progress: &mut dyn FnMut(SearchProgress),
+) -> ClaimFinding {
+    let mut finding = ClaimFinding {
+        claim: claim.to_string(),
+        status: ClaimStatus::Untested,
+        runs: 0,
+        summary: "None of this scenario's failures tests this claim.".to_owned(),
+        faults: Vec::new(),
+        example: None,
+        cure: None,
+    };
+    let mut best: Option<(usize, ExampleRun)> = None;
+    let mut broken = 0;
+    for fault in covered(design, claim) {
+        for staging in stagings(design, claim, fault) {
+            let result = judge(design, claim, fault, staging);
+            finding.runs += 1;
+            progress(SearchProgress {
+                claim: finding.claim.clone(),
+                curing: false,
+                runs: finding.runs,
+            });
+            match result {
+                RunResult::Failed(run) => {
+                    tally(&mut finding.faults, &run);
+                    finding.status = ClaimStatus::Fell;
+                    finding.summary = format!("Run {} found this counterexample.", finding.runs);
+                    finding.example = Some(run);
+                    return finding;
+                }
+                RunResult::Passed { run, degraded } => {
+                    tally(&mut finding.faults, &run);
+                    // The most instructive passing run has a visible fault that the clients noticed.
+                    let interest = usize::from(!run.hit.nodes.is_empty()) + usize::from(degraded);
+                    if best.as_ref().is_none_or(|(most, _)| interest > *most) {
+                        best = Some((interest, run));
+                    }
+                }
+                RunResult::Inconclusive(why) => finding.summary = why,
+                RunResult::Broken(_) => broken += 1,
+            }
+        }
+    }
+    let runs = finding.runs;
+    if broken > 0 {
+        finding.summary = format!(
+            "The simulator couldn't finish {broken} of {runs} runs, so this claim isn't judged. \
+             That is a bug in Kvorum, and says nothing about your design."
+        );
+    } else if let Some((_, run)) = best {
+        let tested: u32 = finding.faults.iter().map(|fault| fault.runs).sum();
+        let faults = finding.faults.iter().filter(|fault| fault.id != "quiet");
+        let under = match faults.count() {
+            0 => "without a failure".to_owned(),
+            1 => "under 1 kind of failure".to_owned(),
+            count => format!("under {count} kinds of failure"),
+        };
+        finding.status = ClaimStatus::Held;
+        finding.example = Some(run);
+        finding.summary = match tested == runs {
+            true => format!("No counterexample in {runs} runs {under}."),
+            false => format!(
+                "No counterexample in {runs} runs, of which {tested} tested the claim {under}."
+            ),
+        };
+    } else if runs > 0 {
+        finding.summary = format!("None of {runs} runs tested this claim. {}", finding.summary);
+    }
+    finding
+}
+
+/// Returns the first error in the scripts that test a claim. Such an error is a bug in this crate or in a fault file,
+/// so only tests and scenario authors need it.
+#[must_use]
+pub fn script_error(design: &Design, claim: &Claim) -> Option<ScriptError> {
+    covered(design, claim).into_iter().find_map(|fault| {
+        let mut stagings = stagings(design, claim, fault).into_iter();
+        stagings.find_map(|staging| match judge(design, claim, fault, staging) {
+            RunResult::Broken(error) => Some(error),
+            _ => None,
+        })
+    })
+}
+
+fn tally(faults: &mut Vec<FaultTally>, run: &ExampleRun) {
+    match faults.iter_mut().find(|fault| fault.id == run.fault) {
+        Some(fault) => fault.runs += 1,
+        None => faults.push(FaultTally {
+            id: run.fault.clone(),
+            title: run.title.clone(),
+            runs: 1,
+        }),
+    }
+}

@@ -1,0 +1,207 @@
+//! Translates a design into the `cluster` line of a script.
+
+use core::fmt::Write;
+use core::time::Duration;
+
+use kvorum::script;
+
+use super::staging::Staging;
+use crate::design::{Design, DesignArchitecture, span};
+use crate::fault::{InterviewFault, LONG_WAIT, duration};
+use crate::scenario::{ClientOperation, OperationKind};
+
+/// The default interval between failure detector rounds, and the longest that the engine allows.
+const GOSSIP: Duration = Duration::from_secs(1);
+const GOSSIP_MAX: Duration = Duration::from_secs(3600);
+/// The default interval between a leader's heartbeats.
+const HEARTBEAT: Duration = Duration::from_millis(100);
+/// The default election timeout, in heartbeats.
+const ELECTION_HEARTBEATS: u32 = 5;
+/// The time allowed for a failover, in failure detector rounds without a leader and in heartbeats with one.
+const FAILOVER_ROUNDS: u32 = 60;
+const FAILOVER_HEARTBEATS: u32 = 40;
+/// The number of rounds or heartbeats into which a long wait is divided.
+const LONG_WAIT_ROUNDS: u32 = 30;
+/// The age at which the engine stops replaying a hint.
+const HINT_WINDOW: Duration = Duration::from_secs(3 * 3600);
+/// The most partitions to simulate for an item that is spread over many keys.
+const PARTITIONS_MAX: u32 = 3;
+
+/// What a run needs from its cluster, apart from the design.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct RunNeeds {
+    /// The time that the check itself waits, for example for a TTL.
+    pub(crate) wait: Duration,
+    /// Whether the check is over before the fault ends.
+    pub(crate) is_brief: bool,
+    /// Whether the check deletes the scenario's initial item, whose key the fault should then target.
+    pub(crate) deletes: bool,
+    /// The most partitions to simulate, if the check measures how load is spread over them.
+    pub(crate) partitions: Option<u32>,
+}
+
+/// The cluster of one run.
+#[derive(Debug)]
+pub(super) struct RunSetup {
+    /// The script's `cluster` line.
+    pub(super) line: String,
+    /// The time that this cluster gets to detect a failure and fail over, or to recover afterward.
+    pub(super) failover: Duration,
+    /// The shortest one-way network delay.
+    pub(super) delay: Duration,
+}
+
+impl RunSetup {
+    /// Scales the design down to the nodes and partitions that a run needs.
+    pub(super) fn of(
+        design: &Design,
+        fault: &InterviewFault,
+        staging: &Staging,
+        needs: RunNeeds,
+    ) -> Self {
+        let data = &design.scenario.data;
+        let mut line = format!("cluster nodes={}", nodes(design, fault));
+        let mut set = |name: &str, value: &str| {
+            let _ = write!(line, " {name}={value}");
+        };
+        for name in [
+            "zones",
+            "replication",
+            "placement",
+            "tokens",
+            "conflict",
+            "sloppy",
+            "minreplicas",
+            "ttl",
+            "purge",
+            "grace",
+        ] {
+            if design.says_other(name) {
+                set(name, design.setting(name));
+            }
+        }
+        replication(design, needs, &mut set);
+        if !needs.is_brief && fault.waits() > HINT_WINDOW && !design.architecture().has_leaders() {
+            // Hints would expire during the fault, and until then a node would look at them every simulated second.
+            set("hints", "off");
+        }
+        let failover = timers(design, fault, needs.wait, &mut set);
+        let delay = duration(&data.delay).unwrap_or_default();
+        match staging.jitter {
+            true => set("delay", &format!("{}..{}", data.delay, span(delay * 3 / 2))),
+            false => set("delay", &data.delay),
+        }
+        set("seed", &staging.seed.to_string());
+        Self {
+            line,
+            failover,
+            delay,
+        }
+    }
+}
+
+/// Returns the fewest nodes with which the cluster behaves as the full design would.
+fn nodes(design: &Design, fault: &InterviewFault) -> u32 {
+    let (zones, copies) = (design.number("zones"), design.number("replication"));
+    let quorum = usual_operation(design, false).map_or(1, |it| design.replicas_needed(it)) as u32;
+    // Three nodes are the fewest that can be divided into a majority and a minority.
+    let mut enough = (zones * design.scenario.data.nodes_a_zone)
+        .max(copies)
+        .max(3);
+    if design.setting("sloppy") == "on" {
+        // An isolated zone needs enough fallback nodes, and so does a side with no replica at all.
+        enough = enough.max(zones * quorum).max(copies + quorum);
+    }
+    if fault.mentions("{write quorum}") {
+        // The other side needs a majority of the nodes to elect a new primary.
+        enough = enough.max(2 * quorum + 1);
+    }
+    design.number("nodes").min(enough.next_multiple_of(zones))
+}
+
+/// Returns the operation whose consistency level is the cluster's default for reads or for writes. For writes, it is
+/// the one that acquires a resource if there is one, because the `lease` command can't choose its own level.
+pub(super) fn usual_operation(design: &Design, reads: bool) -> Option<&'static ClientOperation> {
+    let scenario = design.scenario;
+    match reads {
+        true => scenario.doing(OperationKind::Read),
+        false => scenario.doing(OperationKind::Take).or(scenario.writing()),
+    }
+}
+
+/// Sets the replication mode and the default consistency levels.
+fn replication(design: &Design, needs: RunNeeds, set: &mut dyn FnMut(&str, &str)) {
+    let architecture = design.architecture();
+    if architecture.has_leaders() {
+        // Only the partitions that hold the item matter. With range partitioning, its keys are all in one.
+        let most = match design.spreads_item() && !design.is_ranged() {
+            true => PARTITIONS_MAX,
+            false => 1,
+        };
+        let most = needs
+            .partitions
+            .filter(|_| !design.is_ranged())
+            .unwrap_or(most);
+        set("mode", architecture.name());
+        let partitions = design.number("partitions").min(most);
+        set("partitions", &partitions.to_string());
+        let copies = usual_operation(design, false).map_or(1, |it| design.replicas_needed(it));
+        if architecture == DesignArchitecture::Primary && copies > 1 {
+            set("wait", &(copies - 1).to_string());
+        }
+        return;
+    }
+    if design.is_ranged() && design.number("split") > 1 {
+        // The engine always hashes keys. A hash tag puts the item's keys on the same replicas, as a range would.
+        set("placement", "slots");
+    }
+    for (name, reads) in [("read", true), ("write", false)] {
+        if let Some(operation) = usual_operation(design, reads).filter(|_| !design.is_agreed()) {
+            let level = design.level(&operation.name);
+            let is_default =
+                matches!(level, "2" | "quorum") && design.replicas_needed(operation) == 2;
+            if !is_default {
+                set(name, level);
+            }
+        }
+    }
+}
+
+/// Slows the cluster's timers if the run includes a long wait, so that it stays cheap. Returns the failover time.
+fn timers(
+    design: &Design,
+    fault: &InterviewFault,
+    wait: Duration,
+    set: &mut dyn FnMut(&str, &str),
+) -> Duration {
+    let architecture = design.architecture();
+    let total = wait + fault.waits();
+    let round = Duration::from_secs((total / LONG_WAIT_ROUNDS).as_secs()).min(GOSSIP_MAX);
+    let round = (total > LONG_WAIT).then_some(round);
+    let mut gossip = GOSSIP;
+    for word in fault.settings.split_whitespace() {
+        let line = format!("cluster mode={} {word}", architecture.name());
+        let applies = script::check("fault", &line);
+        if let Some((name, value)) = word.split_once('=').filter(|_| applies.is_ok()) {
+            set(name, value);
+            if name == "gossip" {
+                gossip = duration(value).unwrap_or(gossip);
+            }
+        }
+    }
+    if let Some(round) = round.filter(|_| fault.settings.is_empty()) {
+        gossip = round;
+        set("gossip", &span(round));
+        if !architecture.has_leaders() {
+            set("repair", &span(round));
+        }
+    }
+    if !architecture.has_leaders() {
+        return gossip * FAILOVER_ROUNDS;
+    }
+    if let Some(round) = round {
+        set("heartbeat", &span(round));
+        set("election", &span(round * ELECTION_HEARTBEATS));
+    }
+    round.unwrap_or(HEARTBEAT) * FAILOVER_HEARTBEATS
+}

@@ -1,0 +1,148 @@
+//! Plans the runs of a search: which replica a fault hits, when it strikes, where the clients are, and the seed.
+//!
+//! There are thousands of combinations, but most are equivalent. The plan starts with the combinations in which bugs
+//! are known to hide, with one client on each side of the fault, and then adds random ones.
+
+use kvorum::base::rng::Rng;
+
+use crate::design::Design;
+use crate::fault::InterviewFault;
+
+/// The simulation seed of the first run. Each later run uses the next number.
+const FIRST_SEED: u64 = 10;
+/// The number of random runs that are added for each fault.
+const RANDOM_RUNS: usize = 4;
+
+/// When a fault strikes, relative to the clients' requests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum FaultTiming {
+    /// Long enough before the requests for failure detection and failover to finish.
+    Settled,
+    /// Immediately before the requests.
+    AtOnce,
+    /// Immediately after the first write is answered.
+    AfterAnswer,
+    /// While the first write is in flight.
+    InFlight,
+    /// Shortly before the requests, so that they arrive during the failover.
+    Midway,
+}
+
+impl FaultTiming {
+    pub(crate) const ALL: &[Self] = &[
+        Self::Settled,
+        Self::AtOnce,
+        Self::AfterAnswer,
+        Self::InFlight,
+        Self::Midway,
+    ];
+}
+
+/// The node that a client contacts, relative to the fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ClientSpot {
+    /// The node that the fault hits.
+    Victim,
+    /// A replica that the fault spares.
+    Peer,
+    /// A node that the fault spares and that doesn't store the key.
+    Bystander,
+    /// The node with this index, modulo the number of nodes.
+    Any(usize),
+}
+
+/// The choices that define one run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Staging {
+    /// The simulation seed, which decides the placement of keys, the election timers and the message delays.
+    pub(crate) seed: u64,
+    /// The index of the node that the fault hits. The key's replicas come first, starting with the leader.
+    pub(crate) victim: usize,
+    /// Where the first and the second client are.
+    pub(crate) spots: [ClientSpot; 2],
+    pub(crate) timing: FaultTiming,
+    /// Whether message delays vary.
+    pub(crate) jitter: bool,
+}
+
+impl Staging {
+    /// The staging for drawings and latency measurements, in which the first client contacts the first replica.
+    pub(crate) const PLAIN: Self = Self {
+        seed: FIRST_SEED,
+        victim: 0,
+        spots: [ClientSpot::Victim, ClientSpot::Peer],
+        timing: FaultTiming::Settled,
+        jitter: false,
+    };
+
+    /// Returns `count` stagings that differ only in their seeds.
+    pub(crate) fn seeds(count: u64) -> Vec<Self> {
+        let seeded = |seed| Self {
+            seed,
+            ..Self::PLAIN
+        };
+        (FIRST_SEED..FIRST_SEED + count).map(seeded).collect()
+    }
+
+    /// Plans the runs for one fault, using those of `timings` that make a difference to it.
+    pub(crate) fn plan(
+        design: &Design,
+        fault: &InterviewFault,
+        timings: &[FaultTiming],
+    ) -> Vec<Self> {
+        use ClientSpot::{Any, Bystander, Peer, Victim};
+
+        let timings = distinct(fault, timings);
+        let victims = victims(design, fault);
+        let mut runs = Vec::new();
+        for &timing in &timings {
+            runs.push((0, [Victim, Peer], timing));
+            runs.push((0, [Peer, Victim], timing));
+        }
+        runs.extend((1..victims).map(|victim| (victim, [Victim, Peer], timings[0])));
+        runs.push((0, [Bystander, Victim], timings[0]));
+        let planned = runs.len();
+        // Days of simulated time are expensive, so a long fault gets only the planned runs.
+        let random = if fault.is_long() { 0 } else { RANDOM_RUNS };
+        let name = fault.id.bytes().map(u64::from).sum();
+        let mut rng = Rng::from_seed(name);
+        for _ in 0..random {
+            let spots = [Any(rng.index(1 << 16)), Any(rng.index(1 << 16))];
+            runs.push((rng.index(victims), spots, timings[rng.index(timings.len())]));
+        }
+        let staged = |(index, (victim, spots, timing))| Self {
+            seed: FIRST_SEED + index as u64,
+            victim,
+            spots,
+            timing,
+            jitter: index >= planned,
+        };
+        runs.into_iter().enumerate().map(staged).collect()
+    }
+}
+
+/// Returns the number of different nodes that a fault can hit: each replica, and one node that isn't a replica if some
+/// zone has no replicas.
+pub(crate) fn victims(design: &Design, fault: &InterviewFault) -> usize {
+    let (zones, copies) = (design.number("zones"), design.number("replication"));
+    match fault.mentions("{leader}") || fault.mentions("{write quorum}") {
+        true => 1,
+        false => copies as usize + usize::from(zones > copies),
+    }
+}
+
+/// Drops the timings that would repeat another one under this fault.
+fn distinct(fault: &InterviewFault, timings: &[FaultTiming]) -> Vec<FaultTiming> {
+    let Some(last) = fault.strikes.last() else {
+        return vec![FaultTiming::Settled];
+    };
+    let waits = last.starts_with("run ");
+    let differs = |timing: &FaultTiming| match timing {
+        FaultTiming::Settled => waits || !timings.contains(&FaultTiming::AtOnce),
+        FaultTiming::AtOnce => !waits || !fault.is_long(),
+        FaultTiming::AfterAnswer => true,
+        FaultTiming::InFlight => !fault.is_long(),
+        FaultTiming::Midway => waits && !fault.is_long(),
+    };
+    timings.iter().copied().filter(differs).collect()
+}

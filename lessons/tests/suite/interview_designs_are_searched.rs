@@ -1,0 +1,229 @@
+//! Tests what the search reports about a design, and the checks of a candidate's estimates.
+
+use kvorum_lessons::interview::cost::{
+    check_capacity, check_estimate, estimate_questions, read_estimate,
+};
+use kvorum_lessons::interview::design::{Design, template};
+use kvorum_lessons::interview::predict::predictions;
+use kvorum_lessons::interview::scenario::{self, Scenario};
+use kvorum_lessons::interview::trial::{ClaimFinding, ClaimStatus, search, search_claim};
+
+/// Builds a design's text from lines that are separated by semicolons.
+fn text(scenario: &str, claim: &str, lines: &str) -> String {
+    let lines = lines.replace("; ", "\n").replace('\'', "\"");
+    format!("scenario = \"{scenario}\"\nclaims = [\"{claim}\"]\n{lines}\n")
+}
+
+fn design(scenario: &str, claim: &str, lines: &str) -> Design {
+    Design::read(&text(scenario, claim, lines)).unwrap()
+}
+
+fn finding(scenario: &str, claim: &str, lines: &str) -> ClaimFinding {
+    let design = design(scenario, claim, lines);
+    search_claim(&design, &design.claims[0], &mut |_| {})
+}
+
+#[test]
+fn quorums_that_need_not_overlap_give_a_stale_read() {
+    let claim = "history shows every acknowledged send";
+    let lines = "nodes = 6; zones = 3; replication = 2; [levels]; send = 1; history = 1";
+    assert_eq!(finding("chat", claim, lines).status, ClaimStatus::Fell);
+}
+
+#[test]
+fn a_claim_about_the_majority_is_not_judged_where_there_is_none() {
+    let lines = "nodes = 5; zones = 3; replication = 5; conflict = 'cas'";
+    let found = finding("locks", "no lock is refused by the majority", lines);
+    assert_eq!(found.status, ClaimStatus::Held);
+    let faults: Vec<&str> = found.faults.iter().map(|it| it.id.as_str()).collect();
+    assert!(
+        faults.contains(&"cut") && !faults.contains(&"flap"),
+        "{faults:?}"
+    );
+    assert!(found.summary.contains(&format!("{} runs", found.runs)));
+}
+
+#[test]
+fn a_claim_that_no_run_tests_does_not_hold() {
+    let found = finding(
+        "locks",
+        "the minority refuses every publish",
+        "nodes = 4; zones = 2",
+    );
+    assert_eq!(found.status, ClaimStatus::Untested);
+    assert!(found.example.is_none() && found.summary.contains("half of the nodes"));
+}
+
+#[test]
+fn splitting_a_key_does_not_cure_a_lost_update() {
+    let claim = "no acknowledged like is lost";
+    let split = finding("likes", claim, "nodes = 9; zones = 3; split = 16");
+    assert_eq!(split.status, ClaimStatus::Fell);
+    let mut reported = Vec::new();
+    let design = design("likes", claim, "nodes = 9; zones = 3");
+    let findings = search(&design, &mut |progress| reported.push(progress.runs));
+    let cure = findings.claims[0].cure.as_ref().unwrap();
+    assert_eq!(cure.text, "The claim passes with conflict = \"counter\".");
+    assert_eq!(reported, Vec::from_iter(1..=findings.runs));
+}
+
+#[test]
+fn a_cure_can_change_the_architecture() {
+    let lines = "architecture = 'primary'; nodes = 9; zones = 3";
+    let mut design = design("kv", "no acknowledged put is lost", lines);
+    let available = self::design("kv", "no put is refused by the majority", lines);
+    design.claims.extend(available.claims);
+    let cure = search(&design, &mut |_| {}).claims.remove(0).cure.unwrap();
+    assert_eq!(cure.text, "The claim passes with architecture = \"raft\".");
+}
+
+#[test]
+fn a_single_node_loses_its_data_with_its_disk() {
+    let found = finding(
+        "cart",
+        "no acknowledged add is lost",
+        "nodes = 1; replication = 1",
+    );
+    assert!(
+        found
+            .explanation()
+            .contains("was acknowledged, but it was lost"),
+        "{found:?}"
+    );
+}
+
+#[test]
+fn a_broken_fault_script_is_not_blamed_on_the_design() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/10-mock-interview/interview");
+    let file = |path: &str| match path {
+        "faults/cut.kv" => Some("# A mistake.\nkill n99\n...\n"),
+        _ => Some(
+            &*std::fs::read_to_string(format!("{folder}/{path}"))
+                .ok()?
+                .leak(),
+        ),
+    };
+    let scenario = Box::leak(Box::new(Scenario::read("kv", &file).unwrap()));
+    let text = text(
+        "kv",
+        "no put is refused by the majority",
+        "nodes = 6; zones = 3",
+    );
+    let found = search(&Design::read_for(scenario, &text).unwrap(), &mut |_| {})
+        .claims
+        .remove(0);
+    assert_eq!(found.status, ClaimStatus::Untested);
+    assert!(found.summary.contains("bug in Kvorum") && !found.summary.contains("n99"));
+}
+
+#[test]
+fn a_counterexample_names_what_the_fault_hits() {
+    let lines = "architecture = 'raft'; nodes = 6; zones = 3";
+    let run = finding("cart", "no add is refused", lines).example.unwrap();
+    let leader = run.hit.layout.iter().find(|it| it.leader).unwrap();
+    assert_eq!(
+        (run.fault.as_str(), &run.hit.zones[..]),
+        ("cut", &[leader.zone.clone()][..])
+    );
+    assert!(
+        run.script
+            .contains(&format!("| {}\n", run.hit.nodes.join(" ")))
+    );
+    assert_eq!((run.hit.nodes.len(), run.hit.links.len()), (2, 2 * 4));
+    assert_eq!(run.hit.clients[0], ["phone", leader.node.as_str()]);
+}
+
+#[test]
+fn no_template_is_a_working_answer() {
+    for scenario in scenario::all() {
+        let design = Design::read(&template(scenario)).unwrap();
+        let falls = |claim| search_claim(&design, claim, &mut |_| {}).status == ClaimStatus::Fell;
+        assert!(design.claims.iter().any(falls), "{}", scenario.id);
+        assert!(predictions(&design).len() >= 2, "{}", scenario.id);
+    }
+}
+
+#[test]
+fn a_setting_that_does_not_fit_the_architecture_says_what_to_do() {
+    for (lines, part) in [
+        (
+            "architecture = 'raft'; sloppy = true",
+            "architecture = \"raft\"; remove this line",
+        ),
+        ("architecture = 'raft'; minreplicas = 1", "remove this line"),
+        ("nodes = 5; partitions = 4", "remove this line"),
+        (
+            "partitioning = 'range'; tokens = 4",
+            "partitioning = \"range\"",
+        ),
+        ("architecture = 'raft'; [levels]; put = 1", "use \"quorum\""),
+        (
+            "architecture = 'raft'; [levels]; get = 2",
+            "\"leader\" or \"replica\"",
+        ),
+        ("architecture = 'primary'; [levels]; put = 4", "from 1 to 3"),
+        ("architecture = 'primary'; minreplicas = 3", "from 0 to 2"),
+        ("architecture = 'raft'; partitions = 0", "from 1 to 100000"),
+        (
+            "nodes = 5; architecture = 'paxos'",
+            "leaderless or raft or primary",
+        ),
+        ("nodes = 5; ttl = '1s loss=50%'", "one word"),
+    ] {
+        let text = text("kv", "no put is refused", lines);
+        let problems = Design::read(&text).unwrap_err();
+        assert_eq!(problems.len(), 1, "{lines}: {problems:?}");
+        assert_eq!(problems[0].line, text.lines().count(), "{lines}");
+        assert!(problems[0].message.contains(part), "{lines}: {problems:?}");
+    }
+}
+
+#[test]
+fn estimates_are_compared_with_the_scenario_and_the_design() {
+    let cart = scenario::find("cart").unwrap();
+    let is_ok = |design: Option<&Design>, id: &str, typed: &str| {
+        check_estimate(cart, design, id, read_estimate(id, typed).unwrap())
+            .unwrap()
+            .ok
+    };
+    // 100 million users send 10 requests per day, with a threefold peak, and a cart has 2 KB.
+    let typed = ["28k/s", "7,000 QPS", "200 GB", "600GB", "9 nodes"];
+    for (question, typed) in estimate_questions(cart).iter().zip(typed) {
+        assert!(is_ok(None, &question.id, typed), "{typed}");
+    }
+    assert!(!is_ok(None, "data", "200 PB") && !is_ok(None, "peak_writes", "28k"));
+    for typed in ["", "many", "0", "-5", "é"] {
+        assert!(read_estimate("nodes", typed).is_err(), "{typed}");
+    }
+    for architecture in ["leaderless", "raft", "primary"] {
+        let lines = format!(
+            "architecture = '{architecture}'; nodes = 2; replication = 1; [load]; items = 5"
+        );
+        let single = design("cart", "no add is refused", &lines);
+        assert!(
+            is_ok(Some(&single), "stored", "200 GB") && !is_ok(Some(&single), "stored", "600 GB")
+        );
+    }
+}
+
+#[test]
+fn a_design_needs_enough_nodes_and_partitions_for_the_load() {
+    let oks = |lines: &str, estimated| {
+        let checks = check_capacity(&design("kv", "no put is refused", lines), Some(estimated));
+        checks.iter().map(|check| check.ok).collect::<Vec<_>>()
+    };
+    // Three copies of 10 TB fill about 57 disks of 1 TB to 60%.
+    assert_eq!(oks("nodes = 90; zones = 3", 80.0), [true, true]);
+    assert_eq!(oks("nodes = 6; zones = 3", 80.0), [false, false]);
+    assert_eq!(
+        oks("architecture = 'raft'; nodes = 90; zones = 3", 9.0),
+        [true, false]
+    );
+    assert_eq!(
+        oks(
+            "architecture = 'raft'; nodes = 90; zones = 3; partitions = 1",
+            90.0
+        ),
+        [false, true]
+    );
+}
