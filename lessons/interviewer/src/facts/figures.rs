@@ -1,0 +1,59 @@
+//! Fills a fact's placeholders from the scenario's `[load]`, so that the two can't disagree.
+
+use kvorum_quiz::typed;
+
+use crate::scenario::Scenario;
+
+const SECONDS_PER_DAY: f64 = 86_400.0;
+
+/// Returns each placeholder, such as `{peak_qps}`, with its value as the interviewer says it.
+pub(super) fn of(scenario: &Scenario) -> Result<Vec<(&'static str, String)>, String> {
+    let text = |name: &str| scenario.load.get(name).map_or("", String::as_str);
+    let users = typed::count(text("users"))?;
+    let requests = typed::count(text("requests"))?;
+    let peak = typed::count(text("peak"))?;
+    let writes = typed::share(text("writes"))?;
+    let items = typed::count(text("items"))?;
+    let item_bytes = typed::size(text("item"))?.bytes;
+    let daily = users * requests;
+    let qps = daily / SECONDS_PER_DAY;
+    Ok(vec![
+        ("{users}", count(users)),
+        ("{requests}", count(requests)),
+        ("{daily}", count(daily)),
+        ("{daily_reads}", count(daily * (1.0 - writes))),
+        ("{daily_writes}", count(daily * writes)),
+        ("{qps}", count(qps)),
+        ("{read_qps}", count(qps * (1.0 - writes))),
+        ("{write_qps}", count(qps * writes)),
+        ("{peak}", count(peak)),
+        ("{peak_qps}", count(qps * peak)),
+        ("{reads}", format!("{:.0}%", 100.0 * (1.0 - writes))),
+        ("{writes}", format!("{:.0}%", 100.0 * writes)),
+        ("{items}", count(items)),
+        ("{item}", size(item_bytes)),
+        ("{total}", size(items * item_bytes)),
+    ])
+}
+
+/// Rounds a positive number to two significant digits.
+fn rounded(value: f64) -> f64 {
+    format!("{value:.1e}").parse().unwrap_or(value)
+}
+
+fn count(value: f64) -> String {
+    match rounded(value) {
+        value if value >= 1e9 => format!("{} billion", value / 1e9),
+        value if value >= 1e6 => format!("{} million", value / 1e6),
+        value if value >= 1e3 => format!("{},{:03}", value as u32 / 1000, value as u32 % 1000),
+        value => value.to_string(),
+    }
+}
+
+fn size(bytes: f64) -> String {
+    let mut units = [(1e12, "TB"), (1e9, "GB"), (1e6, "MB"), (1e3, "KB")].into_iter();
+    let (scale, unit) = units
+        .find(|(scale, _)| bytes >= *scale)
+        .unwrap_or((1.0, "bytes"));
+    format!("{} {unit}", rounded(bytes / scale))
+}

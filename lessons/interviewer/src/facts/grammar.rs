@@ -1,0 +1,235 @@
+//! Tells questions from statements, and finds the part of a sentence that asks.
+
+use super::words::stem;
+
+/// Words that can come before a question without changing it.
+const LEAD_INS: &str = ", so ok okay and also um uh hmm hi hello hey well then now next first second finally lastly \
+    sorry please pls plz thanks great cool alright right but or just roughly approximately about around sir actually oh btw";
+const QUESTION_WORDS: &str = "what wat how which who where when why";
+const AUXILIARIES: &str =
+    "is are am was were do does did can could should shall will would may might must has have";
+const SUBJECTS: &str = "i we you it they there this that these those the a an our my your";
+/// Phrases that make a sentence a request for information, wherever they occur.
+const REQUESTS: &[&str] = &[
+    "tell me",
+    "give me",
+    "remind me",
+    "let me know",
+    "like to know",
+    "want to know",
+    "need to know",
+    "love to know",
+    "wanted to know",
+    "like to understand",
+    "want to understand",
+    "need to understand",
+    "help me understand",
+    "like to ask",
+    "want to ask",
+    "wanted to ask",
+    "like to clarify",
+    "want to clarify",
+    "i wonder",
+    "wondering",
+    "curious",
+    "walk me through",
+    "talk to me",
+    "please",
+    "pls",
+    "plz",
+    "kindly",
+    "not sure if",
+    "not sure whether",
+    "not sure how",
+    "not sure what",
+    "say that again",
+    "say again",
+    "come again",
+    "not catch",
+    "pardon",
+    "i missed the question",
+    "helpful to know",
+    "help to know",
+    "good to know how",
+    "get a sense",
+    "i have a doubt",
+];
+/// Words that start a request, such as "any latency targets" or "describe the traffic".
+const REQUEST_OPENERS: &str = "any anything describe explain clarify repeat confirm";
+/// Words that show a fragment to be a statement.
+const STATEMENT_WORDS: &str = "i we you it that this is are was will would must should can matters matter comes means \
+    let has have needs use uses wins then because so";
+/// Words that start a clause which sets the scene for a question, such as "if a zone fails".
+const CONDITIONS: &str = "if when once after during in for at under across say suppose even";
+/// Phrases after which the speaker gives a reason or an example instead of asking.
+const ASIDES: &[&str] = &[
+    "because",
+    "since",
+    "so that",
+    "so i",
+    "so we",
+    "as that",
+    "as this",
+    "as it",
+    "that will",
+    "that would",
+    "such as",
+    "for example",
+    "for instance",
+    "e g",
+    "eg",
+    ", like",
+    ", say",
+    ", i",
+    ", that",
+    "before i",
+    "before we",
+];
+/// The longest fragment, such as "read write ratio", that counts as a question without any sign of being one.
+const FRAGMENT_WORDS_MAX: usize = 6;
+
+fn among(list: &str, word: &str) -> bool {
+    list.split(' ').any(|one| one == word)
+}
+
+/// Returns the position of the first occurrence of `phrase`.
+fn position(words: &[String], phrase: &str) -> Option<usize> {
+    let phrase: Vec<&str> = phrase.split(' ').collect();
+    words.windows(phrase.len()).position(|some| some == phrase)
+}
+
+/// Splits a message into sentences, each with its final punctuation.
+pub(super) fn sentences(text: &str) -> Vec<&str> {
+    let mut sentences = Vec::new();
+    let mut start = 0;
+    for (at, letter) in text.char_indices() {
+        let end = at + letter.len_utf8();
+        let at_space = text[end..].chars().next().is_none_or(char::is_whitespace);
+        let mut abbreviations = ["e.g", "i.e", "vs", "approx", "avg"].into_iter();
+        let ends = match letter {
+            '?' | '？' | '!' | ';' | '\n' => true,
+            ':' => at_space,
+            '.' => at_space && !abbreviations.any(|short| text[..at].ends_with(short)),
+            _ => false,
+        };
+        if ends {
+            sentences.push(text[start..end].trim());
+            start = end;
+        }
+    }
+    sentences.push(text[start..].trim());
+    sentences.retain(|sentence| sentence.chars().any(char::is_alphanumeric));
+    sentences
+}
+
+/// Returns whether `words` start like a question. Within a sentence, the test is stricter, because a clause such as
+/// "which is fine" or "can fail" doesn't ask anything.
+fn opens_question(words: &[String], within_sentence: bool) -> bool {
+    let words = words.iter().map(String::as_str);
+    let mut words = words.skip_while(|word| among(LEAD_INS, word) || *word == "#");
+    let [first, second, third] = [(); 3].map(|()| words.next().unwrap_or_default());
+    match first {
+        "when" | "where" | "why" => among(AUXILIARIES, second),
+        "which" | "who" if within_sentence => matches!(second, "one" | "of" | "do" | "are"),
+        "which" => second != "means",
+        // "What I'd do is..." and "What matters is..." are statements.
+        _ if among(QUESTION_WORDS, first) => {
+            !among("i we matters", second) || among("need should", third)
+        }
+        "do" | "have" if !within_sentence => !among("not a it", second),
+        _ if among(AUXILIARIES, first) => {
+            among(SUBJECTS, second) || !(within_sentence || among("be do use not", second))
+        }
+        _ => !within_sentence && among(REQUEST_OPENERS, first) && !among("node replica", second),
+    }
+}
+
+/// Returns the positions at which a question starts within a sentence.
+fn question_starts(words: &[String]) -> impl Iterator<Item = usize> {
+    (0..words.len()).filter(move |&at| match at.checked_sub(1) {
+        None => opens_question(words, false),
+        Some(before) => {
+            among(", and also", &words[before])
+                && !among(LEAD_INS, &words[at])
+                && (opens_question(&words[at..], true)
+                    || words[before] == "," && among(AUXILIARIES, &words[at]) && is_scene(words))
+        }
+    })
+}
+
+/// Returns whether the words start with a condition, such as "if" or "during".
+pub(super) fn is_scene(words: &[String]) -> bool {
+    words
+        .first()
+        .is_some_and(|word| CONDITIONS.split(' ').any(|one| stem(one) == stem(word)))
+}
+
+/// Returns whether a sentence without a question mark is phrased as a question or a request.
+pub(super) fn is_question(words: &[String]) -> bool {
+    let has = |phrase: &str| position(words, phrase).is_some();
+    // "We have how many users" asks, but "that decides how many nodes we need" doesn't.
+    let asks_amount = words.windows(3).any(|three| {
+        among(
+            "have has is are be need handle support store expect",
+            &three[0],
+        ) && three[1] == "how"
+            && among("many much big long", &three[2])
+    });
+    let is_plan = ["i will", "i would", "let me", "i"]
+        .iter()
+        .any(|start| position(words, start) == Some(0));
+    !is_plan && question_starts(words).next().is_some()
+        || REQUESTS.iter().any(|phrase| has(phrase))
+        || asks_amount && !has("that is how")
+        || words.ends_with(&["or".to_owned(), "not".to_owned()]) && !has("whether")
+        || words.ends_with(&[",".to_owned(), "right".to_owned()])
+}
+
+/// Returns whether the words are a short fragment without a verb, such as "read write ratio".
+pub(super) fn is_fragment(words: &[String]) -> bool {
+    let is_stating = |word: &String| word == "#" || among(STATEMENT_WORDS, word);
+    let mut clauses = words.split(|word| word == ",");
+    clauses.all(|clause| clause.len() <= FRAGMENT_WORDS_MAX) && !words.iter().any(is_stating)
+}
+
+/// One question within a sentence.
+#[derive(Debug)]
+pub(super) struct AskingClause<'w> {
+    /// The words that ask, with any condition that comes before them.
+    pub(super) asking: &'w [String],
+    /// The same words, with the preamble, reasons and examples around them.
+    pub(super) whole: &'w [String],
+}
+
+/// Splits a sentence such as "how many users are there, and where are they?" into its questions.
+pub(super) fn clauses(words: &[String]) -> Vec<AskingClause<'_>> {
+    let mut starts: Vec<usize> = question_starts(words).collect();
+    starts.dedup_by(|later, earlier| {
+        words[*earlier..*later]
+            .iter()
+            .all(|word| among(LEAD_INS, word))
+    });
+    match starts.first_mut() {
+        None => starts.push(0),
+        Some(first) => {
+            let mut scenes = (0..*first).filter(|&at| at == 0 || among(LEAD_INS, &words[at - 1]));
+            *first = scenes.find(|&at| is_scene(&words[at..])).unwrap_or(*first);
+        }
+    }
+    let ends = starts.iter().skip(1).copied().chain([words.len()]);
+    let clause = |(index, (&start, end)): (usize, (&usize, usize))| {
+        let asking = &words[start..end];
+        // An aside only counts after the first few words, because a sentence can also open with one.
+        let skipped = question_starts(asking)
+            .next()
+            .map_or(asking.len(), |at| asking.len().min(at + 2));
+        let asides = ASIDES
+            .iter()
+            .filter_map(|aside| position(&asking[skipped..], aside));
+        AskingClause {
+            asking: &asking[..asides.min().map_or(asking.len(), |at| skipped + at)],
+            whole: &words[if index == 0 { 0 } else { start }..end],
+        }
+    };
+    starts.iter().zip(ends).enumerate().map(clause).collect()
+}

@@ -1,0 +1,295 @@
+//! Answers the candidate's clarifying questions from the scenario's fact sheet.
+//!
+//! A message is split into sentences, and each sentence that asks something is matched against the phrase patterns in
+//! `topics.toml`. If no single topic clearly matches, the interviewer offers the closest ones instead of guessing.
+
+mod figures;
+mod grammar;
+mod lookup;
+mod pattern;
+mod sheet;
+mod words;
+
+use std::sync::OnceLock;
+
+use grammar::AskingClause;
+pub use sheet::FactSheet;
+use sheet::{SheetTopic, TopicRole};
+
+use crate::phase::Phase;
+use crate::scenario::{self, Scenario};
+
+const TOPICS: &str = include_str!("../../../10-mock-interview/interview/topics.toml");
+/// The most questions of one message that get a reply.
+const QUESTIONS_MAX: usize = 25;
+/// After the requirements phase, a question that is followed by more words than this is taken to be rhetorical.
+const AFTERTHOUGHT_WORDS_MAX: usize = 12;
+
+/// One entry of a fact sheet.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SheetFact {
+    /// The topic's id, such as `latency`.
+    pub id: String,
+    /// The topic's name, such as `latency targets`. Sending it as a message asks for this fact.
+    pub topic: String,
+    /// What the interviewer says.
+    pub say: String,
+    /// Whether this is a design choice that the interviewer leaves to the candidate.
+    pub open: bool,
+}
+
+/// The point in the interview at which a message was sent.
+#[derive(Clone, Copy, Debug)]
+pub struct AskedIn<'a> {
+    /// The current phase.
+    pub phase: Phase,
+    /// The interviewer's current question, which the candidate can ask to hear again.
+    pub prompt: &'a str,
+    /// The candidate's previous message, so that "the second one" can pick a topic that was offered in reply to it.
+    pub previous: Option<&'a str>,
+}
+
+/// The interviewer's reply to one question.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Clarification {
+    /// The sentence that asked.
+    pub question: String,
+    /// What kind of reply this is.
+    pub kind: ClarificationKind,
+    /// What the interviewer says.
+    pub say: String,
+}
+
+/// The kinds of reply to a question.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ClarificationKind {
+    /// The question clearly matched this fact.
+    Fact(&'static SheetFact),
+    /// The question was unclear, and these are the closest topics.
+    Unsure(Vec<&'static SheetFact>),
+    /// The candidate asked to hear the question again.
+    Repeat,
+    /// The candidate checked in, as in "does that sound good?".
+    GoAhead,
+}
+
+/// The interviewer's replies to one message.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Clarified {
+    /// The replies, in order and without duplicates. A statement gets none.
+    pub replies: Vec<Clarification>,
+    /// Whether the interviewer stays on the current question after replying.
+    pub waits: bool,
+}
+
+/// Returns a scenario's whole fact sheet.
+///
+/// # Panics
+/// Panics if the scenario isn't embedded or its files are invalid, which the tests rule out.
+#[must_use]
+pub fn sheet(scenario: &Scenario) -> &'static [SheetFact] {
+    &embedded(scenario).facts
+}
+
+/// Returns the interviewer's replies to the questions in a message.
+///
+/// # Panics
+/// Panics in the same cases as [`sheet()`].
+#[must_use]
+pub fn respond(scenario: &Scenario, text: &str, asked_in: &AskedIn<'_>) -> Clarified {
+    embedded(scenario).respond(text, asked_in)
+}
+
+fn embedded(scenario: &Scenario) -> &'static FactSheet {
+    const FILES: &[&str] = &scenario::each_file!("facts.toml");
+    static SHEETS: [OnceLock<FactSheet>; FILES.len()] = [const { OnceLock::new() }; FILES.len()];
+    let index = scenario::index(scenario);
+    SHEETS[index].get_or_init(|| {
+        FactSheet::read(scenario, TOPICS, FILES[index]).unwrap_or_else(|error| panic!("{error}"))
+    })
+}
+
+/// A sentence of the candidate's message.
+struct CandidateSentence<'t> {
+    text: &'t str,
+    words: Vec<String>,
+    asks: bool,
+}
+
+impl FactSheet {
+    /// Returns the interviewer's replies to the questions in a message.
+    #[must_use]
+    pub fn respond(&'static self, text: &str, asked_in: &AskedIn<'_>) -> Clarified {
+        let mut clarified = Clarified::default();
+        if let Some(topic) = self.named(text).or_else(|| self.picked(text, asked_in)) {
+            clarified.answer(text.trim(), topic, asked_in);
+            return clarified;
+        }
+        let sentences = self.sentences(text, asked_in.phase);
+        let mut unclear = Vec::new();
+        let questions = sentences.iter().enumerate().filter(|(_, one)| one.asks);
+        let mut questions = questions.flat_map(|(at, one)| {
+            let clauses = grammar::clauses(&one.words).into_iter();
+            clauses.map(move |clause| (at, one.text, clause))
+        });
+        for (at, question, clause) in questions.by_ref().take(QUESTIONS_MAX) {
+            let mut topics = self.lookup(&clause);
+            // In "I'll assume a million users. Is that right?", the statement names the topic.
+            let refers_back = self.is_empty_of_meaning(clause.asking) && topics.is_empty()
+                || topics.iter().any(|topic| topic.role == TopicRole::CheckIn);
+            if refers_back && asked_in.phase == Phase::Requirements {
+                let before = at.checked_sub(1).map(|before| &sentences[before]);
+                let before = before
+                    .filter(|before| !before.asks)
+                    .map(|before| before.words.as_slice());
+                let context = [Some(clause.whole), before].into_iter().flatten();
+                let mut found = context.map(|words| {
+                    self.lookup(&AskingClause {
+                        asking: words,
+                        whole: words,
+                    })
+                });
+                let is_requirement = |topics: &Vec<&SheetTopic>| matches!(topics[..], [one] if one.role == TopicRole::Fact);
+                topics = found.find(is_requirement).unwrap_or(topics);
+            }
+            if topics.is_empty() {
+                unclear.push((question, clause.whole));
+            }
+            for topic in topics {
+                clarified.answer(question, topic, asked_in);
+            }
+        }
+        // "Roughly?" after a question that was answered needs no reply of its own.
+        unclear
+            .retain(|(_, words)| clarified.replies.is_empty() || !self.is_empty_of_meaning(words));
+        let is_answered = !clarified.replies.is_empty() || unclear.len() > 1;
+        for (question, words) in unclear {
+            clarified.offer(question, &self.closest(words), is_answered);
+        }
+        // "Can I ask something? How many users are there?" needs only the fact.
+        let is_go_ahead = |reply: &Clarification| reply.kind == ClarificationKind::GoAhead;
+        if !clarified.replies.iter().all(is_go_ahead) {
+            clarified.replies.retain(|reply| !is_go_ahead(reply));
+        }
+        if let Some((_, question, _)) = questions.next() {
+            let say = "That's a lot of questions at once. Ask me the rest in your next message.";
+            clarified.push(question, ClarificationKind::GoAhead, say.to_owned());
+        }
+        clarified
+    }
+
+    /// Splits a message into sentences, and decides which of them ask something.
+    fn sentences<'t>(&self, text: &'t str, phase: Phase) -> Vec<CandidateSentence<'t>> {
+        let is_clarifying = phase == Phase::Requirements;
+        let sentence = |text: &'t str| {
+            let words: Vec<String> = words::split(text)
+                .iter()
+                .map(|word| self.known.corrected(word))
+                .collect();
+            let asks = text.ends_with(['?', '？']) || grammar::is_question(&words);
+            CandidateSentence { text, words, asks }
+        };
+        let mut sentences: Vec<_> = grammar::sentences(text).into_iter().map(sentence).collect();
+        let is_terse = |one: &CandidateSentence<'_>| {
+            grammar::is_fragment(&one.words)
+                && !one.text.ends_with(':')
+                && self.is_only_topics(&one.words)
+        };
+        // Fragments such as "read write ratio" ask only if the message states nothing. Otherwise, they're notes.
+        if is_clarifying && sentences.iter().all(|one| one.asks || is_terse(one)) {
+            sentences.iter_mut().for_each(|one| one.asks = true);
+        }
+        // In "What if a node dies? Then a follower takes over", the candidate isn't waiting for a reply.
+        let (mut words_after, mut is_answered) = (0, false);
+        for one in sentences.iter_mut().rev().filter(|_| !is_clarifying) {
+            if one.asks {
+                one.asks = !is_answered && words_after <= AFTERTHOUGHT_WORDS_MAX;
+            } else {
+                words_after += one.words.len();
+                is_answered = !one
+                    .words
+                    .first()
+                    .is_some_and(|word| ["i", "thanks", "just"].contains(&&**word));
+            }
+        }
+        sentences
+    }
+
+    /// Returns the offered topic that a message such as "2" or "the second one" picks.
+    fn picked(&'static self, text: &str, asked_in: &AskedIn<'_>) -> Option<&'static SheetTopic> {
+        const ORDINALS: [[&str; 3]; 3] = [
+            ["1", "1st", "first"],
+            ["2", "2nd", "second"],
+            ["3", "3rd", "third"],
+        ];
+        const PADDING: [&str; 11] = [
+            "", "the", "one", "number", "option", "topic", "please", "i", "mean", "meant", "yes",
+        ];
+        let text = text.to_lowercase();
+        let words = text.split(|letter: char| !letter.is_alphanumeric());
+        let words: Vec<&str> = words.filter(|word| !PADDING.contains(word)).collect();
+        let [word] = words[..] else { return None };
+        let index = ORDINALS.iter().position(|names| names.contains(&word))?;
+        let earlier = self.respond(
+            asked_in.previous?,
+            &AskedIn {
+                previous: None,
+                ..*asked_in
+            },
+        );
+        earlier
+            .replies
+            .iter()
+            .rev()
+            .find_map(|reply| match &reply.kind {
+                ClarificationKind::Unsure(offered) => self.named(&offered.get(index)?.topic),
+                _ => None,
+            })
+    }
+}
+
+impl Clarified {
+    fn answer(&mut self, question: &str, topic: &'static SheetTopic, asked_in: &AskedIn<'_>) {
+        let say = topic.fact.say.clone();
+        let (kind, say) = match topic.role {
+            TopicRole::Fact | TopicRole::Open => (ClarificationKind::Fact(&topic.fact), say),
+            TopicRole::Repeat => (
+                ClarificationKind::Repeat,
+                format!("{say} {}", asked_in.prompt),
+            ),
+            TopicRole::CheckIn | TopicRole::Invite => (ClarificationKind::GoAhead, say),
+        };
+        self.waits |= topic.role != TopicRole::CheckIn;
+        self.push(question, kind, say);
+    }
+
+    /// Offers the closest topics. If the message had several questions, the reply says that one of them was unclear.
+    fn offer(&mut self, question: &str, topics: &[&'static SheetTopic], is_one_of_several: bool) {
+        let names = topics.iter().zip(1..);
+        let names: Vec<String> = names
+            .map(|(topic, number)| format!("({number}) {}", topic.fact.topic))
+            .collect();
+        let opening = match is_one_of_several {
+            true => "I'm not sure that I understood all of your questions.",
+            false => "I'm not sure what you're asking.",
+        };
+        let say = format!(
+            "{opening} The closest topics I have are {}. Pick one, ask another way, or tell me what you're assuming.",
+            names.join(", ")
+        );
+        self.waits = true;
+        let offered = topics.iter().map(|topic| &topic.fact).collect();
+        self.push(question, ClarificationKind::Unsure(offered), say);
+    }
+
+    fn push(&mut self, question: &str, kind: ClarificationKind, say: String) {
+        if self.replies.iter().all(|reply| reply.say != say) {
+            let question = question.to_owned();
+            self.replies.push(Clarification {
+                question,
+                kind,
+                say,
+            });
+        }
+    }
+}

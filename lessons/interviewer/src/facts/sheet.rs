@@ -1,0 +1,190 @@
+//! Loads a scenario's fact sheet from the shared `topics.toml` and the scenario's own `facts.toml`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::Deserialize;
+
+use super::pattern::{self, TopicPattern};
+use super::words::{self, KnownWords};
+use super::{SheetFact, figures};
+use crate::scenario::Scenario;
+
+/// The word classes whose words don't count as unexplained, because they say nothing about the topic.
+const NEUTRAL_CLASSES: [&str; 7] = ["filler", "item", "user", "request", "read", "write", "ok"];
+
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+struct TopicFile {
+    ordinary: String,
+    words: BTreeMap<String, String>,
+    say: BTreeMap<String, String>,
+    topic: Vec<TopicEntry>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct TopicEntry {
+    id: String,
+    name: Option<String>,
+    say: Option<String>,
+    #[serde(default)]
+    role: TopicRole,
+    #[serde(default)]
+    exact: String,
+    #[serde(default)]
+    sure: String,
+    #[serde(default)]
+    fair: String,
+    #[serde(default)]
+    vague: String,
+    #[serde(default)]
+    related: String,
+}
+
+/// What kind of reply a topic gets.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum TopicRole {
+    /// A requirement.
+    #[default]
+    Fact,
+    /// A design choice, which is the candidate's to make.
+    Open,
+    /// A request to repeat the question.
+    Repeat,
+    /// A check-in, after which the interview moves on.
+    CheckIn,
+    /// A request to ask questions or to think, after which the interviewer waits.
+    Invite,
+}
+
+/// How strongly a pattern indicates its topic, from weakest to strongest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum PatternStrength {
+    Vague,
+    Fair,
+    Sure,
+    Exact,
+}
+
+/// A fact, with the patterns that recognize a question about it.
+#[derive(Debug)]
+pub(super) struct SheetTopic {
+    pub(super) fact: SheetFact,
+    pub(super) role: TopicRole,
+    pub(super) patterns: Vec<(PatternStrength, TopicPattern)>,
+    /// The stems of words that suggest this topic without naming it.
+    pub(super) related: BTreeSet<String>,
+    /// The stems of the words in the topic's name and answer.
+    spoken: BTreeSet<String>,
+}
+
+/// Everything that the interviewer knows about one scenario, and the phrases that ask for it.
+#[derive(Debug)]
+pub struct FactSheet {
+    pub(super) topics: Vec<SheetTopic>,
+    pub(super) facts: Vec<SheetFact>,
+    pub(super) known: KnownWords,
+    pub(super) neutral: BTreeSet<String>,
+}
+
+impl FactSheet {
+    /// Loads a sheet from the text of `topics.toml` (`shared`) and of the scenario's `facts.toml` (`own`).
+    ///
+    /// # Errors
+    /// Returns a message that names the invalid file or topic.
+    pub fn read(scenario: &Scenario, shared: &str, own: &str) -> Result<Self, String> {
+        let path = format!("{}/facts.toml", scenario.id);
+        let shared: TopicFile =
+            toml::from_str(shared).map_err(|error| format!("topics.toml: {error}"))?;
+        let mut own: TopicFile = toml::from_str(own).map_err(|error| format!("{path}: {error}"))?;
+        let mut known = KnownWords::default();
+        for word in shared.ordinary.split_whitespace() {
+            known.accept(word);
+        }
+        let mut classes = BTreeMap::new();
+        for name in shared.words.keys().chain(own.words.keys()) {
+            let lists = [&shared, &own]
+                .into_iter()
+                .filter_map(|file| file.words.get(name));
+            let phrases = lists.flat_map(|list| list.split_whitespace());
+            classes.insert(name.clone(), pattern::synonyms(phrases, &mut known));
+        }
+        let neutral = NEUTRAL_CLASSES.iter().filter_map(|name| classes.get(*name));
+        let neutral = neutral
+            .flat_map(|class| class.iter().flatten().cloned())
+            .collect();
+
+        let figures = figures::of(scenario)?;
+        let mut topics: Vec<SheetTopic> = Vec::new();
+        for entry in shared.topic.into_iter().chain(own.topic) {
+            let mut patterns = Vec::new();
+            for (strength, list) in [
+                (PatternStrength::Exact, &entry.exact),
+                (PatternStrength::Sure, &entry.sure),
+                (PatternStrength::Fair, &entry.fair),
+                (PatternStrength::Vague, &entry.vague),
+            ] {
+                for text in list
+                    .split([',', '\n'])
+                    .filter(|text| !text.trim().is_empty())
+                {
+                    patterns.push((strength, TopicPattern::read(text, &classes, &mut known)?));
+                }
+            }
+            let related = entry.related.split_whitespace();
+            let mut related = related.map(|word| known.learn(word)).collect();
+            // A scenario can add patterns to a shared topic.
+            if let Some(topic) = topics.iter_mut().find(|topic| topic.fact.id == entry.id) {
+                topic.patterns.append(&mut patterns);
+                topic.related.append(&mut related);
+                continue;
+            }
+            let missing = |field| format!("{path}: the topic '{}' has no {field}", entry.id);
+            let topic = entry.name.ok_or_else(|| missing("name"))?;
+            let say = own.say.remove(&entry.id).or(entry.say);
+            let say = say.ok_or_else(|| missing("answer in [say]"))?;
+            let spoken = words::split(&format!("{topic} {say}"));
+            let spoken = spoken.iter().map(|word| known.accept(word)).collect();
+            let fill = |say: String, (name, value): &(&str, String)| say.replace(name, value);
+            let fact = SheetFact {
+                id: entry.id,
+                topic,
+                say: figures.iter().fold(say, fill),
+                open: entry.role == TopicRole::Open,
+            };
+            topics.push(SheetTopic {
+                fact,
+                role: entry.role,
+                patterns,
+                related,
+                spoken,
+            });
+        }
+        if let Some(id) = own.say.keys().next() {
+            return Err(format!(
+                "{path}: [say] answers '{id}', which isn't in topics.toml"
+            ));
+        }
+        let facts = topics.iter().filter(|topic| topic.is_fact());
+        let facts = facts.map(|topic| topic.fact.clone()).collect();
+        Ok(Self {
+            topics,
+            facts,
+            known,
+            neutral,
+        })
+    }
+}
+
+impl SheetTopic {
+    /// Returns whether a word is one that a question about this topic might well contain.
+    pub(super) fn explains(&self, stem: &str) -> bool {
+        self.related.contains(stem) || self.spoken.contains(stem)
+    }
+
+    /// Returns whether the topic is about the problem, as opposed to the conversation.
+    pub(super) fn is_fact(&self) -> bool {
+        matches!(self.role, TopicRole::Fact | TopicRole::Open)
+    }
+}

@@ -1,0 +1,211 @@
+//! Follow-up questions. They are chosen from the design's settings, its results and the candidate's level, and never
+//! from the words in an answer.
+
+use std::collections::BTreeMap;
+use std::sync::{LazyLock, OnceLock};
+
+use serde::Deserialize;
+
+use crate::design::Design;
+use crate::phase::{Level, Phase};
+use crate::scenario::{self, OperationKind, Scenario};
+
+/// A question that the interviewer asks only about certain designs or results.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FollowUpQuestion {
+    /// A name that is unique among the shared follow-ups and the scenario's own.
+    pub id: String,
+    /// The phase in which the question is asked.
+    pub phase: Phase,
+    /// The lowest level at which the question is asked.
+    #[serde(default)]
+    pub from: Level,
+    /// The text of the question.
+    pub say: String,
+    /// A strong answer.
+    pub strong: String,
+    #[serde(default)]
+    when: FollowUpCondition,
+}
+
+/// What the interviewer knows about the candidate's design.
+#[derive(Clone, Debug, Default)]
+pub struct DesignSituation<'a> {
+    /// The current design, if it parses.
+    pub design: Option<&'a Design>,
+    /// How many times a design has been run.
+    pub runs: usize,
+    /// The text and the fault id of each claim that fell in the latest run.
+    pub fell: Vec<(String, String)>,
+    /// Whether a claim fell in an earlier run.
+    pub fell_before: bool,
+}
+
+/// The conditions for asking a question. All of those that are present must hold.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+struct FollowUpCondition {
+    /// The values of the design's settings, defaults included.
+    design: BTreeMap<String, AcceptedValues>,
+    /// The consistency level of at least one read operation.
+    reads: Option<AcceptedValues>,
+    /// The consistency level of at least one write operation.
+    writes: Option<AcceptedValues>,
+    quorums: Option<QuorumOverlap>,
+    run: Option<LatestRun>,
+    /// Part of the text of a claim that fell.
+    fell: Option<AcceptedValues>,
+    /// The fault under which that claim fell.
+    under: Option<AcceptedValues>,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(untagged)]
+enum AcceptedValues {
+    One(String),
+    Several(Vec<String>),
+}
+
+/// Whether R + W > N for every pair of a read and a write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum QuorumOverlap {
+    Overlap,
+    Disjoint,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum LatestRun {
+    Fell,
+    Held,
+    Fixed,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct FollowUpFile {
+    ask: Vec<FollowUpQuestion>,
+}
+
+/// Returns the follow-ups that apply now. Those about the latest results come first, then the scenario's own.
+///
+/// # Panics
+/// Panics in the same cases as [`all`].
+#[must_use]
+pub fn matching(
+    scenario: &Scenario,
+    phase: Phase,
+    level: Level,
+    situation: &DesignSituation<'_>,
+) -> Vec<&'static FollowUpQuestion> {
+    let applies = |ask: &&FollowUpQuestion| {
+        ask.phase == phase && ask.from <= level && ask.when.holds(situation)
+    };
+    let mut asks: Vec<_> = all(scenario).filter(applies).collect();
+    asks.sort_by_key(|ask| ask.when.run.is_none() && !ask.when.is_about_a_fall());
+    asks
+}
+
+/// Returns the scenario's own follow-ups, and then the shared ones.
+///
+/// # Panics
+/// Panics if the scenario isn't embedded or a `follow-ups.toml` is invalid, which the tests rule out.
+pub fn all(scenario: &Scenario) -> impl Iterator<Item = &'static FollowUpQuestion> + use<> {
+    const FILES: &[&str] = &scenario::each_file!("follow-ups.toml");
+    static OWN: [OnceLock<Vec<FollowUpQuestion>>; FILES.len()] =
+        [const { OnceLock::new() }; FILES.len()];
+    static SHARED: LazyLock<Vec<FollowUpQuestion>> = LazyLock::new(|| {
+        read(
+            ".",
+            include_str!("../../10-mock-interview/interview/follow-ups.toml"),
+        )
+    });
+    let index = scenario::index(scenario);
+    let own = OWN[index].get_or_init(|| read(&scenario.id, FILES[index]));
+    own.iter().chain(SHARED.iter())
+}
+
+fn read(folder: &str, text: &str) -> Vec<FollowUpQuestion> {
+    let file: FollowUpFile =
+        toml::from_str(text).unwrap_or_else(|error| panic!("{folder}/follow-ups.toml: {error}"));
+    file.ask
+}
+
+impl AcceptedValues {
+    fn any(&self, test: impl Fn(&str) -> bool) -> bool {
+        match self {
+            Self::One(value) => test(value),
+            Self::Several(values) => values.iter().any(|value| test(value)),
+        }
+    }
+}
+
+impl FollowUpCondition {
+    fn is_about_a_fall(&self) -> bool {
+        self.fell.is_some() || self.under.is_some()
+    }
+
+    fn holds(&self, situation: &DesignSituation<'_>) -> bool {
+        let design = situation.design;
+        let has_setting = |(name, values): (&String, &AcceptedValues)| {
+            design.is_some_and(|design| values.any(|value| design.setting(name) == value))
+        };
+        let has_level = |values: &AcceptedValues, of_reads| {
+            let mut levels = design
+                .into_iter()
+                .flat_map(|design| levels(design, of_reads));
+            levels.any(|level| values.any(|value| value == level))
+        };
+        let is_this_fall = |(claim, fault): &(String, String)| {
+            self.fell
+                .iter()
+                .all(|parts| parts.any(|part| claim.contains(part)))
+                && self.under.iter().all(|ids| ids.any(|id| id == fault))
+        };
+        let latest = match (situation.fell.is_empty(), situation.fell_before) {
+            (false, _) => LatestRun::Fell,
+            (true, false) => LatestRun::Held,
+            (true, true) => LatestRun::Fixed,
+        };
+        self.design.iter().all(has_setting)
+            && self.reads.iter().all(|values| has_level(values, true))
+            && self.writes.iter().all(|values| has_level(values, false))
+            && self
+                .quorums
+                .is_none_or(|wanted| design.and_then(overlap) == Some(wanted))
+            && self
+                .run
+                .is_none_or(|wanted| situation.runs > 0 && wanted == latest)
+            && (!self.is_about_a_fall() || situation.fell.iter().any(is_this_fall))
+    }
+}
+
+/// Returns the consistency levels of a design's reads, or of its writes.
+fn levels(design: &Design, of_reads: bool) -> impl Iterator<Item = &str> {
+    let operations = design.scenario.operations.iter();
+    let operations =
+        operations.filter(move |operation| (operation.kind == OperationKind::Read) == of_reads);
+    operations.map(|operation| design.level(&operation.name))
+}
+
+/// Compares R + W with N. Returns `None` for a design that doesn't use plain quorums.
+fn overlap(design: &Design) -> Option<QuorumOverlap> {
+    if design.setting("architecture") != "leaderless" || design.is_agreed() {
+        return None;
+    }
+    let replicas = design.number("replication") as usize;
+    let needed = |level: &str| {
+        let named = kvorum::node::Level::NAMED
+            .iter()
+            .find(|(name, _)| *name == level);
+        let named = named.map(|(_, level)| kvorum::blocking::owners_needed(*level, replicas));
+        named.or_else(|| level.parse().ok()).unwrap_or(1)
+    };
+    let fewest = |of_reads| levels(design, of_reads).map(needed).min();
+    Some(match fewest(true)? + fewest(false)? > replicas {
+        true => QuorumOverlap::Overlap,
+        false => QuorumOverlap::Disjoint,
+    })
+}

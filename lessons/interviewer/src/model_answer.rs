@@ -1,0 +1,111 @@
+//! The model answer for each phase of each scenario, and the key points that candidates compare their own answer with.
+
+use std::sync::OnceLock;
+
+use serde::Deserialize;
+
+use crate::phase::Phase;
+use crate::scenario::{self, Scenario};
+
+/// What a strong candidate says in one phase.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PhaseAnswer {
+    /// The phase that this answers.
+    pub phase: Phase,
+    /// The answer as plain text, with a blank line between paragraphs.
+    pub answer: String,
+    /// The points that the candidate can tick.
+    pub points: Vec<AnswerPoint>,
+}
+
+/// One thing that a strong answer does.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AnswerPoint {
+    /// The phase and the point's position in it, such as `api-2`. Transcripts store this, so don't reorder points.
+    pub id: String,
+    /// The id of the rubric dimension that the point counts toward.
+    pub dimension: String,
+    /// The rubric level, from 2 to 4, that the point is evidence for.
+    pub level: u8,
+    /// The point, as the candidate would confirm it.
+    pub text: String,
+    /// Whether the point is that the candidate raised a limitation without being asked.
+    pub own_limit: bool,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct AnswersFile {
+    phase: Vec<AnswerEntry>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct AnswerEntry {
+    id: Phase,
+    answer: String,
+    /// Each point's level and text.
+    points: Vec<(u8, String)>,
+}
+
+/// The wrap-up also scores communication, which is the same skill in every scenario. The last point is `own_limit`.
+const COMMUNICATION: [(u8, &str); 3] = [
+    (
+        2,
+        "I answered the questions that were asked, and my summary would make sense to someone who just walked in.",
+    ),
+    (
+        3,
+        "I led the discussion: I said what I'd cover next, and I checked in with the interviewer.",
+    ),
+    (
+        4,
+        "I raised a real limitation of my design before I was asked, and I openly revised anything that turned out wrong.",
+    ),
+];
+
+/// Returns the model answer for one phase of a scenario.
+///
+/// # Panics
+/// Panics if the scenario isn't embedded or its `answers.toml` is invalid, which the tests rule out.
+#[must_use]
+pub fn of(scenario: &Scenario, phase: Phase) -> &'static PhaseAnswer {
+    const FILES: &[&str] = &scenario::each_file!("answers.toml");
+    static ANSWERS: [OnceLock<Vec<PhaseAnswer>>; FILES.len()] =
+        [const { OnceLock::new() }; FILES.len()];
+    let (id, index) = (&scenario.id, scenario::index(scenario));
+    let answers = ANSWERS[index].get_or_init(|| {
+        let file: AnswersFile = toml::from_str(FILES[index])
+            .unwrap_or_else(|error| panic!("{id}/answers.toml: {error}"));
+        file.phase.into_iter().map(answer).collect()
+    });
+    let found = answers.iter().find(|answer| answer.phase == phase);
+    found.unwrap_or_else(|| panic!("{id}/answers.toml has no phase '{}'", phase.name()))
+}
+
+fn answer(entry: AnswerEntry) -> PhaseAnswer {
+    let phase = entry.id;
+    let dimension = match phase {
+        Phase::DeepDive => "deep-dives",
+        Phase::WrapUp => "trade-offs",
+        _ => phase.name(),
+    };
+    let own = entry
+        .points
+        .iter()
+        .map(|(level, text)| (dimension, *level, text.as_str()));
+    let shared = COMMUNICATION.iter().filter(|_| phase == Phase::WrapUp);
+    let shared = shared.map(|&(level, text)| ("communication", level, text));
+    let point = |((dimension, level, text), number): ((&str, u8, &str), usize)| AnswerPoint {
+        id: format!("{}-{number}", phase.name()),
+        dimension: dimension.to_owned(),
+        level,
+        text: text.to_owned(),
+        own_limit: dimension == "communication" && level == 4,
+    };
+    PhaseAnswer {
+        phase,
+        answer: entry.answer.trim().to_owned(),
+        points: own.chain(shared).zip(1..).map(point).collect(),
+    }
+}

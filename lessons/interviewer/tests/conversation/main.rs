@@ -1,0 +1,6 @@
+//! Tests of the interviewer's side of the conversation: facts, model answers and follow-ups.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+mod clarifying_questions;
+mod follow_ups;
+mod model_answers;
