@@ -274,7 +274,7 @@ pub struct WrongAnswer {
 /// A point that a short answer should make.
 #[derive(Clone, Debug)]
 pub struct KeyPoint {
-    /// Word prefixes or phrases. An answer that contains any of them makes the point.
+    /// Word prefixes or phrases that are typical of the point. Grading ignores these, `denied` and `opposite`.
     pub any: Vec<String>,
     /// Phrases that make the point only when negated, such as "help" in "does not help".
     pub denied: Vec<String>,
@@ -286,8 +286,7 @@ pub struct KeyPoint {
     pub point: String,
     /// The feedback for an answer that omits this point.
     pub missing: String,
-    /// The misconception that omitting this point reveals, if any. If `opposite` isn't empty, only an answer that
-    /// claims the opposite reveals it.
+    /// The misconception that a failing answer reveals by omitting this point, if any.
     pub misconception: Option<Arc<Misconception>>,
 }
 

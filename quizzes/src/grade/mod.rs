@@ -101,7 +101,7 @@ impl DrawnQuestion<'_> {
                 AnswerInput::Order(order),
             ) => ordering::judge(self, items, *swapped, wrong, order),
             (Body::Short { points, need }, AnswerInput::Text(text)) => {
-                short::judge(points, *need, text)
+                short::ungraded(points, *need, text)
             }
             (
                 Body::Numeric {

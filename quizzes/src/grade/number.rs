@@ -12,7 +12,33 @@ const ROUNDING: f64 = 1e-9;
 /// An estimate is accepted if it is within this factor of the correct answer.
 const MAGNITUDE_FACTOR: f64 = 2.0;
 
+/// The fewest significant digits that a rounded answer must keep.
+const DIGITS_MIN: i32 = 2;
+/// The most significant digits that are tried when matching a rounded answer.
+const DIGITS_MAX: i32 = 6;
+/// The largest relative error that rounding may introduce.
+const ROUNDED_OFF_MAX: f64 = 0.05;
+
 impl Scale {
+    /// Returns whether `given` is `target` rounded or without its decimals, such as 14 for 14.21. A question without a
+    /// tolerance asks for an exact count, which can't be rounded.
+    fn is_rounded(&self, target: f64, given: f64) -> bool {
+        // Near 100%, the remainder is what matters: an availability of 99.5% is not "about 100%".
+        let size = match self.unit.as_str() {
+            "%" => target.abs().min((100.0 - target).abs()),
+            _ => target.abs(),
+        };
+        if self.tolerance == 0.0 || (given - target).abs() > ROUNDED_OFF_MAX * size || size == 0.0 {
+            return false;
+        }
+        let is_given = |rounded: f64| (given - rounded).abs() <= ROUNDING * target.abs();
+        let leading = target.abs().log10().floor() as i32;
+        let mut steps = (DIGITS_MIN..=DIGITS_MAX).map(|digits| 10_f64.powi(leading + 1 - digits));
+        is_given(target.round())
+            || is_given(target.trunc())
+            || steps.any(|step| is_given((target / step).round() * step))
+    }
+
     /// Returns whether `given` is within the tolerance of `target`.
     pub(crate) fn accepts(&self, target: f64, given: f64) -> bool {
         (given - target).abs() <= self.tolerance + ROUNDING * target.abs().max(1.0)
@@ -34,11 +60,16 @@ pub(super) fn judge(
     given: f64,
 ) -> Grading {
     let near = |target: f64| scale.accepts(target, given);
-    let exact = near(key);
+    let is_known = |wrong: &WrongAnswer| {
+        let value = asked.value(&wrong.answer);
+        near(value) || scale.is_rounded(value, given)
+    };
+    // A rounded answer is right unless it could just as well come from a known mistake.
+    let exact = near(key) || scale.is_rounded(key, given) && !wrong.iter().any(is_known);
     let off = |wrong: &WrongAnswer| (given - asked.value(&wrong.answer)).abs();
     let known = wrong
         .iter()
-        .filter(|wrong| !exact && near(asked.value(&wrong.answer)))
+        .filter(|wrong| !exact && is_known(wrong))
         .min_by(|one, other| off(one).total_cmp(&off(other)));
     let by_magnitude = !exact && known.is_none() && scale.is_magnitude(key, given);
     let answer = with_unit(given, scale);

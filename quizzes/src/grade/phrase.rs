@@ -1,8 +1,8 @@
-//! Keyword matching that detects whether a sentence contains or negates a phrase. It can't follow an argument, so its
-//! results are only suggestions.
+//! Keyword matching that detects whether a sentence contains or negates a phrase. It can't follow an argument, so no
+//! grade depends on it.
 
 /// Words that negate the text after them. `t` is the last part of a contraction such as "don't" after normalization.
-pub(super) const DENIALS: [&str; 13] = [
+const DENIALS: [&str; 13] = [
     "no", "not", "t", "never", "cannot", "nor", "neither", "nothing", "hardly", "dont", "doesnt",
     "wont", "wouldnt",
 ];

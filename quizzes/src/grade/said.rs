@@ -1,7 +1,7 @@
 //! Compares a free-text prediction with a script's output by meaning. The prediction may use synonyms, list unordered
 //! values in any order, or give an approximate value for a number in a report.
 
-use crate::typed::{numeral, same_unit, seconds, small_number};
+use crate::typed::{is_qualifier, numeral, same_unit, seconds, small_number};
 
 /// The explanation of the numeric tolerance of [`agrees`], to show with a verdict.
 pub const TOLERANCE: &str =
@@ -13,23 +13,31 @@ const EXACT_UP_TO: f64 = 100.0;
 
 /// The word that precedes an error's name in the output. It adds no information, so the comparison ignores it.
 const ERROR: &str = "error";
+/// The output for a key without a value.
+const NOTHING: &str = "nothing";
 
 /// Filler words that are ignored in a prediction, unless the actual output contains them too.
 const AROUND: &str = "it prints print printed will would returns return gives shows says reads the answer is are be i \
                       think guess say maybe probably perhaps surely just only still both a an of value values siblings \
-                      result error fails with about around roughly approximately exactly at all";
+                      result error fails with about around roughly approximately exactly at all \
+                      read write get scan output should then";
+
+/// Words that introduce the learner's reasoning, which isn't part of the prediction.
+const REASONS: [&str; 2] = ["because", "since"];
 
 /// Words that appear in script output, each with its synonyms separated by `|`.
-const SYNONYMS: [(&str, &str); 5] = [
+const SYNONYMS: [(&str, &str); 7] = [
     (
-        "nothing",
-        "no value|no output|no result|not found|none|null|nil|empty",
+        NOTHING,
+        "no value|no values|no keys|no hints|no output|no result|not found|none|null|nil|empty",
     ),
     (
         "ok",
         "okay|succeeds|success|acknowledged|served|answered|succeed",
     ),
     ("errors", "refused|rejected|failed|failures"),
+    ("keeps", "holds|stores"),
+    ("ambiguous", "times out|timed out|timeout"),
     ("p50", "median"),
     ("%", "per cent|percent"),
 ];
@@ -42,8 +50,61 @@ pub fn agrees(printed: &str, prediction: &str) -> bool {
         .into_iter()
         .filter(|word| word != ERROR)
         .collect();
-    let told = meant(&words(prediction), &came);
-    !told.iter().all(|word| is_mark(word)) && (same_values(&came, &told) || reports(&came, &told))
+    let mut told = words(prediction);
+    let is_own = |word: &String| !came.contains(word);
+    let is_reason = |word: &String| REASONS.contains(&word.as_str()) && is_own(word);
+    told.truncate(told.iter().position(is_reason).unwrap_or(told.len()));
+    // The comparison skips words that it doesn't know, so "not 6" would otherwise match `6`.
+    if told.iter().any(|word| is_qualifier(word) && is_own(word)) {
+        return false;
+    }
+    let mut told = meant(&with_pairs(told, &came), &came);
+    // "It times out with error ambiguous" names one outcome twice.
+    told.dedup_by(|one, other| {
+        one == other
+            && SYNONYMS
+                .iter()
+                .any(|(word, _)| word == one && *word != NOTHING)
+    });
+    !told.iter().all(|word| is_mark(word))
+        && (same_values(&came, &told)
+            || same_values(&came, &without_counted(&told, &came))
+            || reports(&came, &told))
+}
+
+/// Writes the key-value pairs in the prediction `told` as the output does. If the output has `c=3`, then `c: 3`, `c:3`
+/// and `c is 3` become `c=3`. If it is a single value, the key in `cart=milk` is dropped.
+fn with_pairs(told: Vec<String>, came: &[String]) -> Vec<String> {
+    let keys = came.iter().filter_map(|word| Some(word.split_once('=')?.0));
+    let keys: Vec<&str> = keys.collect();
+    let mut joined = Vec::new();
+    let mut told = told.into_iter().peekable();
+    while let Some(word) = told.next() {
+        let pair = if keys.contains(&word.as_str()) {
+            told.next_if(|next| next == "is");
+            let value = told.next_if(|next| !is_mark(next) && !next.contains('='));
+            value.map(|value| format!("{word}={value}"))
+        } else if keys.is_empty() && came.len() == 1 {
+            word.split_once('=').map(|(_, value)| value.to_owned())
+        } else {
+            let pair = word.rsplit_once(':').filter(|(key, _)| keys.contains(key));
+            pair.map(|(key, value)| format!("{key}={value}"))
+        };
+        joined.push(pair.unwrap_or(word));
+    }
+    joined
+}
+
+/// Removes the nouns that say what a number counts, such as "hints" in `n1 keeps 3 hints for n2`.
+fn without_counted(told: &[String], came: &[String]) -> Vec<String> {
+    let is_counted = |at: usize| {
+        let word = &told[at];
+        let follows_count = at > 0 && told[at - 1].parse::<u64>().is_ok();
+        let is_noun = word.chars().all(char::is_alphabetic) && !is_unit(word);
+        follows_count && is_noun && !came.contains(word)
+    };
+    let kept = (0..told.len()).filter(|at| !is_counted(*at));
+    kept.map(|at| told[at].clone()).collect()
 }
 
 /// Removes the filler words from the prediction `told`. If a list item consists only of filler words, it is kept as a
@@ -72,7 +133,16 @@ fn answer_of(printed: &str) -> &str {
 /// numbers are normalized.
 fn words(text: &str) -> Vec<String> {
     let mut plain = String::new();
-    let lower = text.trim().to_lowercase();
+    let lower = text.trim().to_lowercase().replace('\u{2019}', "'");
+    let lower = lower
+        .replace("it's ", "it is ")
+        .replace("i'd ", "i would ")
+        .replace("!=", " not ");
+    let lower = ["->", "=>", "\u{2192}"]
+        .iter()
+        .fold(lower, |text, arrow| text.replace(arrow, "="));
+    let sides: Vec<&str> = lower.split('=').map(str::trim).collect();
+    let lower = sides.join("=");
     let mut rest = lower.as_str();
     while let Some(sign) = rest.chars().next() {
         // Parse numbers first, so that the comma in `6,900` isn't treated as a separator.
@@ -91,7 +161,7 @@ fn words(text: &str) -> Vec<String> {
             '"' | '\'' | '`' | '[' | ']' | '{' | '}' | '(' | ')' | '~' | '\u{2248}' | '!' | '?' => {
                 plain.push(' ')
             }
-            ',' | ';' => plain.push_str(&format!(" {sign} ")),
+            ',' | ';' | '<' | '>' => plain.push_str(&format!(" {sign} ")),
             '&' | '+' | '\n' => plain.push_str(" , "),
             ':' if !rest.starts_with(char::is_alphanumeric) => plain.push(' '),
             '.' if !rest.starts_with(char::is_alphanumeric) => plain.push(' '),
@@ -158,12 +228,12 @@ fn same_values(came: &[String], told: &[String]) -> bool {
 }
 
 /// Strips the key from a predicted value such as `bob eggs`, `bob=eggs` or `bob: eggs` by keeping the last `count`
-/// words. Keeps every word if that would drop a "not".
+/// words. Keeps every word if that would drop a "no".
 fn without_key(told: &[String], count: usize) -> Vec<String> {
     let words = told.iter().flat_map(|word| word.split(['=', ':']));
     let words: Vec<String> = words.map(str::to_owned).collect();
     let key = words.len().saturating_sub(count);
-    match words[..key].iter().any(|word| word == "not") {
+    match words[..key].iter().any(|word| word == "no") {
         true => words,
         false => words[key..].to_vec(),
     }
@@ -315,7 +385,11 @@ fn is_reported(came: &[Labelled<'_>], claim: &Labelled<'_>) -> bool {
             // an idle clock's, doesn't count.
             (false, true) => at == 0 || figure.figure.is_measured() && figure.figure.value != 0.0,
             // The prediction has a label that isn't in the report, so it can only match an unlabeled number.
-            (false, false) => figure.labels.is_empty(),
+            (false, false) => {
+                figure.labels.is_empty()
+                    && claim.labels.len() <= LABELS_MAX
+                    && !claim.labels.contains(&"no")
+            }
         };
         is_meant && figure.figure.is(&claim.figure)
     })

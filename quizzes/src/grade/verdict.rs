@@ -11,8 +11,8 @@ pub struct AnswerVerdict {
     pub right: bool,
     /// Whether the answer was accepted only because it is an estimate within a factor of two.
     pub by_magnitude: bool,
-    /// Whether the grade is only a suggestion from keyword matching, which the learner can override with
-    /// [`crate::DrawnQuestion::mark`].
+    /// Whether this is a short answer that the learner has yet to grade with [`crate::DrawnQuestion::mark`]. Until
+    /// then, it isn't right, and `notes` lists the key points with none ticked.
     pub is_proposed: bool,
     /// The partial score, for an answer that has several parts.
     pub partial: Option<Partial>,

@@ -1,11 +1,12 @@
 //! Parses numbers with units, such as `2KB`, `1.5 TB`, `20%`, `200m`, `6.9k writes/s` and `90 min`.
 
 use super::number::{arithmetic, numeral, small_number};
+use super::qualifier::is_qualifier;
 
 /// Filler phrases that are ignored before a number, separated by `|`. `AFTER` lists those ignored after it.
 const BEFORE: &str = "~|\u{2248}|=|it prints|it will print|it returns|it is|it's|it takes|that is|that's|i think|i guess|\
                       i say|the answer is|answer:|about|approximately|approx.|approx|around|roughly|circa|ca.|nearly|\
-                      almost";
+                      almost|maybe|probably|exactly|up to";
 const AFTER: [&str; 4] = ["or so", ".", "!", "?"];
 
 /// The words and one-letter suffixes for each power of 1,000, starting with 1,000 itself.
@@ -18,7 +19,7 @@ const THOUSANDS: [&str; 5] = [
 ];
 
 /// The names of each time unit, with its length in seconds.
-const TIMES: [(&str, f64); 8] = [
+const TIMES: [(&str, f64); 10] = [
     ("ns", 1e-9),
     ("us \u{b5}s \u{3bc}s microsecond", 1e-6),
     ("ms msec millisecond", 1e-3),
@@ -27,7 +28,23 @@ const TIMES: [(&str, f64); 8] = [
     ("h hr hour", 3600.0),
     ("d day", 86_400.0),
     ("w wk week", 604_800.0),
+    ("mo month", 2_629_800.0),
+    ("y yr year", 31_557_600.0),
 ];
+
+/// Abbreviations for a count per second, such as queries or transactions per second.
+const PER_SECOND: &str = "qps rps tps wps ops iops hz";
+
+/// The things that questions count. A learner may use any of these names for the one in the question.
+const COUNTED: &str = "request req query querie read write put get op operation call lookup search searche transaction \
+                       order page key record item message node server machine host instance replica member shard \
+                       partition hop round level probe ping run sstable file pair collision unit rcu wcu time x";
+
+/// Words that start a remark after a quantity, as in `90% of the keys` or `400 MB/s per node`.
+const REMARKS: &str = "of per in on at for each total left";
+
+/// A bare number above this is the count itself, even if the question asks for thousands or millions.
+const MULTIPLE_MAX: f64 = 10_000.0;
 
 /// The prefixes of byte units, in order of increasing powers of 1,000.
 const POWERS: &str = "kMGTP";
@@ -237,7 +254,7 @@ pub fn seconds(text: &str) -> Result<f64, String> {
 /// # Errors
 /// Returns a message if the text isn't a number or has an incompatible unit.
 pub fn in_unit(text: &str, unit: &str) -> Result<f64, String> {
-    let plain = unhedged(text);
+    let plain = unhedged(without_remark(unhedged(text)));
     if unit == "%"
         && let Some((above, below)) = plain.split_once('/')
         && let (Some((above, "")), Some((below, ""))) =
@@ -254,6 +271,11 @@ pub fn in_unit(text: &str, unit: &str) -> Result<f64, String> {
     {
         return Ok(told.bytes / one.bytes);
     }
+    if let Some((multiple, "")) = thousands(unit).filter(|_| unit.len() > 1) {
+        let value = read(plain, |rest| factor(rest, "")).ok_or("that is not a number")?;
+        let is_count = value.abs() > MULTIPLE_MAX;
+        return Ok(if is_count { value / multiple } else { value });
+    }
     if let Some(value) = read(plain, |rest| factor(rest, unit)) {
         return Ok(value);
     }
@@ -268,9 +290,25 @@ pub fn in_unit(text: &str, unit: &str) -> Result<f64, String> {
     })
 }
 
+/// Strips a remark such as "of the keys" from the end of a quantity. A remark that could change the value is kept, so
+/// that the text is rejected.
+fn without_remark(text: &str) -> &str {
+    let lower = text.to_ascii_lowercase();
+    let start = lower.match_indices(' ').map(|(at, _)| at).find(|at| {
+        let words: Vec<&str> = lower[*at..].split_whitespace().collect();
+        let is_harmless = |word: &&str| {
+            word.chars().all(char::is_alphabetic) && !is_qualifier(word) && time(word).is_none()
+        };
+        words.first().is_some_and(|first| is_among(REMARKS, first))
+            && words.iter().all(is_harmless)
+            && words != ["per", "cent"]
+    });
+    start.map_or(text, |start| &text[..start])
+}
+
 /// Returns whether `text` is more than a bare number, for example because it has a unit or is a fraction.
 pub(crate) fn has_unit(text: &str) -> bool {
-    !matches!(numeral(unhedged(text)), Some((_, "")))
+    !matches!(numeral(without_remark(unhedged(text))), Some((_, "")))
 }
 
 /// Returns whether two unit names are equivalent, such as `percent` and `%`, or `writes per second` and `writes/s`.
@@ -282,8 +320,9 @@ pub(crate) fn same_unit(one: &str, other: &str) -> bool {
 /// it.
 fn read(text: &str, factor: impl Fn(&str) -> Option<f64>) -> Option<f64> {
     let plain = unhedged(text);
-    if let Some(word) = small_number(plain) {
-        return Some(f64::from(word));
+    let (first, rest) = plain.split_once(' ').unwrap_or((plain, ""));
+    if let Some(word) = small_number(first) {
+        return Some(f64::from(word) * factor(rest.trim())?);
     }
     let simple = numeral(plain).and_then(|(number, rest)| Some(number * factor(rest.trim())?));
     // In an arithmetic expression, the unit follows the whole expression.
@@ -300,6 +339,11 @@ fn factor(rest: &str, wanted: &str) -> Option<f64> {
     let (told, wanted) = (unit(rest), unit(wanted));
     let (told_plain, told_rate) = without_rate(&told);
     let (wanted_plain, wanted_rate) = without_rate(&wanted);
+    if let Some((amount, period)) = told.rsplit_once('/').or_else(|| told.rsplit_once("per "))
+        && let (true, false, Some(seconds)) = (wanted_rate, told_rate, time(period))
+    {
+        return Some(factor(amount, &wanted_plain)? / seconds);
+    }
     // The learner may omit "per second" or the name of the thing being counted.
     let fits = |told: &str| told.is_empty() || told == wanted || told == wanted_plain;
     if fits(&told) || (told_rate && wanted_rate && told_plain.is_empty()) {
@@ -317,13 +361,23 @@ fn factor(rest: &str, wanted: &str) -> Option<f64> {
     if wanted == "%" {
         return None;
     }
-    if wanted.is_empty() && thousands(&told_plain).is_none_or(|(_, rest)| !rest.is_empty()) {
-        // A plain count may be followed by a noun, such as "nodes", but not by a unit of time or size.
-        let is_thing = told.chars().all(|c| c.is_alphabetic() || c == ' ') && time(&told).is_none();
-        return (is_thing && bytes_of(&told).is_none()).then_some(1.0);
-    }
-    let (factor, thing) = thousands(&told_plain)?;
-    (thing.is_empty() || thing == wanted_plain).then_some(factor)
+    // The learner may call the things being counted by another name, such as "requests" for "queries".
+    let (factor, thing) = thousands(&told_plain).unwrap_or((1.0, &told_plain));
+    let is_known = |word: &str| {
+        let singular = word.strip_suffix('s').unwrap_or(word);
+        word == wanted_plain || is_among(COUNTED, word) || is_among(COUNTED, singular)
+    };
+    let names_it = thing.is_empty() || wanted.is_empty() || thing.split_whitespace().any(is_known);
+    (names_it && thing.split_whitespace().all(is_noun)).then_some(factor)
+}
+
+/// Returns whether `word` can name something that is counted, as opposed to a unit or a qualifier.
+fn is_noun(word: &str) -> bool {
+    word.chars().all(char::is_alphabetic)
+        && time(word).is_none()
+        && bytes_of(word).is_none()
+        && thousands(word).is_none()
+        && !is_qualifier(word)
 }
 
 /// Parses a leading multiplier such as `k` or `million`, and returns its value with the remaining text.
@@ -388,14 +442,26 @@ fn unit(text: &str) -> String {
         ("per cent", "%"),
         ("percent", "%"),
         ("pct", "%"),
-        (" per second", "/s"),
         ("per second", "/s"),
-        (" a second", "/s"),
+        ("per sec", "/s"),
+        ("a second", "/s"),
+        ("each second", "/s"),
+        ("every second", "/s"),
+        ("/ ", "/"),
         ("/second", "/s"),
         ("/sec", "/s"),
-        (" /s", "/s"),
+        (" /", "/"),
+        ("\u{d7}", "x"),
     ] {
         text = text.replace(long, short);
+    }
+    let mut abbreviations = PER_SECOND.split(' ');
+    let amount = abbreviations.find_map(|short| text.strip_suffix(short));
+    // Only a multiplier may precede the abbreviation, so that "hops" and "laptops" stay nouns.
+    if let Some(amount) = amount.map(str::trim)
+        && (amount.is_empty() || thousands(amount).is_some_and(|(_, rest)| rest.is_empty()))
+    {
+        return format!("{amount} request/s").trim_start().to_owned();
     }
     let (plain, is_rate) = without_rate(&text);
     let one = match plain.strip_suffix('s') {

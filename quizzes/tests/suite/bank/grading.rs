@@ -244,69 +244,84 @@ fn judged(question: &Question, text: &str) -> AnswerVerdict {
 }
 
 #[test]
-fn a_short_answer_is_judged_by_its_points() {
-    let bank = bank();
-    let question = question(&bank, "product page");
-    let strong = "No. One key is one point on the ring; I'd CACHE it and salt the key into copies.";
-    let strong = judged(question, strong);
-    assert!(strong.right && strong.partial.unwrap().hit == 3);
-    // The bank's own spoken answer passes.
-    assert!(judged(question, &question.interview).right);
-    let weak = judged(question, "Yes, more virtual nodes spread the load.");
-    assert!(!weak.right);
-    assert_eq!(weak.misconceptions[0].id, "vnodes-cure-hot-key");
-    // Braces are the learner's own text.
-    assert_eq!(judged(question, "{{nodes}} }} {{").notes.len(), 3);
-}
-
-/// Each point by its first phrase: what a rubric must at least let pass.
-#[test]
-fn every_point_made_passes() {
+fn no_text_makes_a_short_answer_right_or_ticks_a_point() {
+    let mut checked = 0;
     for question in bank().questions() {
         let Body::Short { points, .. } = &question.body else {
             continue;
         };
-        let said: Vec<&str> = points.iter().map(|point| point.any[0].as_str()).collect();
-        let text = said.join(". ");
-        let verdict = judged(question, &text);
-        assert!(verdict.right, "{text}: {:?}", verdict.notes);
+        let keywords: Vec<&str> = points.iter().map(|point| point.any[0].as_str()).collect();
+        for text in [
+            &keywords.join(". "),
+            &question.interview,
+            "Yes, it is enough: two concurrent clients can never both read it as free, so there is no race and no \
+             need for compare-and-set or consensus.",
+            "It is safe: a pause cannot make the lease expire, so fencing tokens are unnecessary and the storage \
+             need not reject anything.",
+            "{{nodes}} }} {{",
+        ] {
+            let verdict = judged(question, text);
+            assert!(verdict.is_proposed && !verdict.right, "{text}");
+            assert_eq!(verdict.notes.len(), points.len());
+            assert!(verdict.notes.iter().all(|note| !note.right), "{text}");
+            assert!(verdict.misconceptions.is_empty(), "{text}");
+        }
+        let all: Vec<usize> = (1..=points.len()).collect();
+        assert!(DrawnQuestion::new(question, 0).mark(&all).unwrap().right);
+        checked += 1;
     }
+    assert!(checked > 0);
 }
 
 #[test]
-fn a_short_answer_that_claims_the_opposite_is_wrong_however_much_it_adds() {
+fn the_ticks_decide_a_short_answer() {
     let bank = bank();
-    let question = question(&bank, "product page");
-    let judge = |text: &str| judged(question, text);
-    for text in [
-        "Yes, more virtual nodes would help a lot, and I would add a cache and more replicas",
-        "More virtual nodes spread the same key over more nodes; I would also cache it and split it.",
-        "No doubt more virtual nodes would help. A single key needs a cache and copies.",
+    let asked = DrawnQuestion::new(question(&bank, "product page"), 0);
+    let brief = asked.mark(&[1, 2]).unwrap();
+    assert!(brief.right && brief.misconceptions.is_empty());
+    // The first point is required, however many others are made.
+    let beside = asked.mark(&[2, 3]).unwrap();
+    assert!(!beside.right && beside.partial.unwrap().hit == 2);
+    assert_eq!(beside.misconceptions[0].id, "vnodes-cure-hot-key");
+}
+
+/// Grades `line` for the first variant of a question whose answer starts with `key`.
+fn is_right_where(id: &str, key: &str, line: &str) -> bool {
+    let bank = bank();
+    let mut questions = bank.questions().iter();
+    let question = questions.find(|one| one.id.to_string().starts_with(id));
+    let mut verdicts = (0..200).map(|seed| {
+        let asked = DrawnQuestion::new(question.unwrap(), seed);
+        asked.grade(&asked.parse(line).unwrap()).unwrap()
+    });
+    let verdict = verdicts.find(|verdict| verdict.key.starts_with(key));
+    verdict
+        .unwrap_or_else(|| panic!("{id} is never {key}"))
+        .right
+}
+
+#[test]
+fn a_rounded_answer_is_right_and_a_different_number_is_not() {
+    for (id, key, line, is_right) in [
+        ("52d08eb0", "33.33", "33/s", true),
+        ("52d08eb0", "33.33", "34/s", false),
+        ("52d08eb0", "33.33", "30 pages per second", false),
+        ("b47d1c6f", "14.21", "14 months", true),
+        ("b47d1c6f", "14.21", "about 1.18 years", true),
+        ("b47d1c6f", "14.21", "15 months", false),
+        ("f52fcae7", "100 ", "100 qps", true),
+        ("f52fcae7", "100 ", "1k qps", false),
+        ("7b32f235", "99.", "100%", false),
+        ("7b32f235", "99.", "99%", false),
+        (
+            "2d419217",
+            "n1 keeps 3 for n2",
+            "n1 keeps 3 hints for n2",
+            true,
+        ),
     ] {
-        let verdict = judge(text);
-        assert!(!verdict.right, "{text}");
-        let shown: Vec<_> = verdict.misconceptions.iter().map(|m| &m.id).collect();
-        assert_eq!(shown, ["vnodes-cure-hot-key"], "{text}");
-        assert_eq!(verdict.partial.unwrap().hit, 2, "{text}");
+        assert_eq!(is_right_where(id, key, line), is_right, "{id}: {line}");
     }
-    for text in [
-        "The hot key lives on one partition; put memcached in front and replicate it more widely",
-        "No, more virtual nodes don't help. I'd cache the page and keep copies under salted names.",
-        "Virtual nodes spread keys, but not this one: it needs a cache or salting.",
-        "They would not help: the same key hashes to the same nodes. Redis in front, and batching.",
-    ] {
-        let verdict = judge(text);
-        assert!(verdict.right && verdict.misconceptions.is_empty(), "{text}");
-        assert_eq!(
-            verdict.partial.unwrap().hit,
-            3,
-            "{text}: {:?}",
-            verdict.notes
-        );
-    }
-    // The point that the question asks for is missing; to be brief is no misconception.
-    let silent = judge("I would put a cache in front and replicate it.");
-    assert!(!silent.right && silent.misconceptions.is_empty());
 }
 
 #[test]
