@@ -3,6 +3,7 @@
 use std::io::Write as _;
 use std::path::Path;
 
+pub(crate) use kvorum_quiz::plan::MINUTES_USUAL;
 use kvorum_quiz::plan::{StudyPlan, interview_on, render_plan};
 use kvorum_quiz::record::InterviewPlan;
 use kvorum_quiz::{Clock as _, Record, SystemClock};
@@ -13,9 +14,6 @@ use crate::exit::{Exit, Stop};
 use crate::name::typed;
 use crate::record;
 use crate::terminal::Terminal;
-
-/// The default daily study time, in minutes.
-pub(crate) const MINUTES_USUAL: u32 = 30;
 
 /// Prints today's study plan and its expected benefit. Saves the interview date and the daily study time if they are
 /// given.
@@ -60,7 +58,8 @@ pub fn plan(args: &PlanArgs, db: Option<&Path>, terminal: &mut Terminal) -> Resu
     let (columns, colour) = (terminal.columns(), terminal.is_coloured());
     let text = render_plan(&outlook, columns, colour);
     write!(terminal, "{}", typed(&text))?;
-    if interview_ms.is_none() {
+    // A date that was cleared in the browser is saved as 0.
+    if interview_ms.is_none_or(|interview_ms| interview_ms == 0) {
         let hint = "This plan assumes that your interview is in three weeks. To set the date, run: kvorum plan \
              --interview DATE";
         terminal.note(hint);

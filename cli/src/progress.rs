@@ -5,9 +5,10 @@ use std::io::{self, BufRead, BufReader, BufWriter, Write as _};
 use std::path::Path;
 
 use kvorum_quiz::record::{Imported, Reset};
-use kvorum_quiz::{Clock as _, Progress, RecordError, SystemClock, render_progress};
+use kvorum_quiz::{Clock as _, Progress, RecordError, SystemClock, render_report};
 
 use crate::args::{ProgressAction, ProgressArgs};
+use crate::exercise::offers;
 use crate::exit::{Exit, Stop};
 use crate::files::{Existing, STANDARD, unwritable, write_whole};
 use crate::name::typed;
@@ -37,13 +38,15 @@ fn show(json: bool, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, 
     let record = record::open_to_read(db, terminal)?;
     let bank = record::bank()?;
     let now_ms = SystemClock.now_ms();
+    let offers = offers(db, terminal)?;
+    let progress =
+        Progress::with_offers(&record, &bank, now_ms, &offers).map_err(record::refused)?;
     if json {
-        let progress = Progress::gather(&record, &bank, now_ms).map_err(record::refused)?;
         writeln!(terminal, "{}", serde_json::json!(progress))?;
     } else {
         let (columns, colour) = (terminal.columns(), terminal.is_coloured());
-        let text = render_progress(&record, &bank, now_ms, columns, colour);
-        write!(terminal, "{}", typed(&text.map_err(record::refused)?))?;
+        let text = render_report(&progress, now_ms, columns, colour);
+        write!(terminal, "{}", typed(&text))?;
     }
     Ok(Exit::Done)
 }

@@ -80,6 +80,11 @@ fn each_command_of_the_first_days_and_the_last_ones_works() {
     for passing in [1, 1, 1, 15, 1, 1, 1] {
         let mut blocks = today(&place);
         assert!(!blocks.is_empty());
+        let next = |command: &str| {
+            let out = place.run(&[command]).ends_with(0).out;
+            out.rsplit_once("\nNext: ").unwrap().1.to_owned()
+        };
+        assert_eq!(next("plan"), next("progress"));
         if blocks[0]["work"] == "placement" {
             kinds.push(does(&place, &blocks[0]));
             // The placement test determines where the learner starts, so reload the rest of today's plan.
@@ -101,6 +106,8 @@ fn each_command_of_the_first_days_and_the_last_ones_works() {
         "review",
         "speaking",
         "exam",
+        "drill",
+        "interview",
     ] {
         assert!(
             kinds.iter().any(|had| had == kind),

@@ -2,15 +2,13 @@
 
 use serde::Serialize;
 
+use super::mocks::{DRILL_MINUTES, INTERVIEW_MINUTES};
+use super::reading::ReadingLength;
 use crate::lesson::lesson_title;
 use crate::screen_text::counted;
 
-/// The time to read one lesson, in minutes.
-pub(super) const READING_MINUTES: u32 = 20;
 /// The time to answer one speaking prompt and read its key points, in minutes.
-const SPEAKING_MINUTES: u32 = 2;
-/// The time to read the cheat sheet for the whole course, in minutes.
-pub(super) const SHEET_MINUTES: u32 = 5;
+pub(super) const SPEAKING_MINUTES: u32 = 2;
 
 /// The kind of a study activity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -32,6 +30,12 @@ pub enum StudyKind {
     Exam,
     /// Reading the cheat sheet for the whole course.
     Sheet,
+    /// Reading a lesson's "In the interview" section, which has its model answer.
+    ModelAnswer,
+    /// A ten-minute drill of one interview phase.
+    Drill,
+    /// A full mock interview. This is the only activity that may exceed the daily study time.
+    Interview,
 }
 
 /// One activity in a day's study plan.
@@ -106,24 +110,85 @@ impl StudyBlock {
         }
     }
 
-    pub(super) fn placement(lessons: u32) -> Self {
-        let what = "a placement test, one question per lesson".to_owned();
+    /// Creates a placement test of `least` to `most` questions. Its feedback is brief, so two fit in a minute.
+    pub(super) fn placement(least: u32, most: u32) -> Self {
+        let questions = counted(most as usize, "question");
+        let what = match least < most {
+            true => format!("take a placement test of {least} to {questions}"),
+            false => format!("take a placement test of {questions}"),
+        };
         let (why, command) = ("find out where to start", "kvorum quiz --place".to_owned());
-        let minutes = lessons.div_ceil(2) + 1;
         Self {
-            count: lessons,
-            ..Self::new(StudyKind::Placement, minutes, what, why, command)
+            count: most,
+            ..Self::new(StudyKind::Placement, most.div_ceil(2), what, why, command)
         }
     }
 
-    pub(super) fn reading(lesson: u8, minutes: u32, why: &str) -> Self {
+    /// Returns the ways to read a lesson, from the most thorough to the quickest.
+    pub(super) fn readings(lesson: u8, why: &str) -> [Self; 3] {
         let title = lesson_title(lesson).unwrap_or_default();
-        let what = format!("read lesson {lesson}, {title}");
+        let essentials = ReadingLength::essentials(lesson);
+        let without_labs = ReadingLength {
+            labs: 0,
+            ..essentials
+        };
+        [
+            (
+                essentials,
+                "read",
+                " (the Essentials, with their labs)",
+                "read",
+            ),
+            (
+                without_labs,
+                "read",
+                " (the Essentials, without the labs)",
+                "read",
+            ),
+            (
+                ReadingLength::LESSON_SHEET,
+                "skim",
+                " (its cheat sheet)",
+                "cheatsheet",
+            ),
+        ]
+        .map(|(length, verb, part, command)| {
+            let what = format!("{verb} lesson {lesson}, {title}{part}");
+            let command = format!("kvorum {command} {lesson}");
+            Self {
+                lesson: Some(lesson),
+                ..Self::new(StudyKind::Reading, length.minutes(), what, why, command)
+            }
+        })
+    }
+
+    pub(super) fn model_answer(lesson: u8) -> Self {
+        let what = format!("read \"In the interview\" in lesson {lesson}");
+        let why = "see what to draw and what to say";
+        let minutes = ReadingLength::model_answer(lesson).minutes();
         let command = format!("kvorum read {lesson}");
         Self {
             lesson: Some(lesson),
-            ..Self::new(StudyKind::Reading, minutes, what, why, command)
+            ..Self::new(StudyKind::ModelAnswer, minutes, what, why, command)
         }
+    }
+
+    pub(super) fn drill(phase: &str, about: &str) -> Self {
+        let what = format!("do an interview drill on {about}");
+        let why = "get used to the format, one phase at a time";
+        let command = format!("kvorum interview --phase {phase}");
+        Self::new(StudyKind::Drill, DRILL_MINUTES, what, why, command)
+    }
+
+    /// Creates a full mock interview. `extra` is the number of minutes by which it exceeds the daily study time.
+    pub(super) fn interview(extra: u32) -> Self {
+        let why = match extra {
+            0 => "rehearse the whole interview against the clock".to_owned(),
+            extra => format!("it needs one sitting, so set aside {extra} extra minutes today"),
+        };
+        let what = "do a full mock interview".to_owned();
+        let command = format!("kvorum interview --minutes {INTERVIEW_MINUTES}");
+        Self::new(StudyKind::Interview, INTERVIEW_MINUTES, what, &why, command)
     }
 
     pub(super) fn questions(lesson: u8, count: u32, why: &str) -> Self {
@@ -182,7 +247,13 @@ impl StudyBlock {
     pub(super) fn sheet(why: &str) -> Self {
         let what = "read the course cheat sheet".to_owned();
         let command = "kvorum cheatsheet".to_owned();
-        Self::new(StudyKind::Sheet, SHEET_MINUTES, what, why, command)
+        Self::new(
+            StudyKind::Sheet,
+            ReadingLength::COURSE_SHEET.minutes(),
+            what,
+            why,
+            command,
+        )
     }
 
     /// Returns the rest of this activity after `answered` of its questions, or marks it as done if none are left.
@@ -220,6 +291,9 @@ impl StudyBlock {
             StudyKind::Speaking => "speaking practice".to_owned(),
             StudyKind::Exam => "exam".to_owned(),
             StudyKind::Sheet => "cheat sheet".to_owned(),
+            StudyKind::ModelAnswer => format!("model answer of lesson {lesson}"),
+            StudyKind::Drill => "interview drill".to_owned(),
+            StudyKind::Interview => "mock interview".to_owned(),
         }
     }
 }

@@ -1,8 +1,10 @@
 //! The planner's model of the learner's progress, which it advances as it schedules each day.
 
-use super::block::{Offer, READING_MINUTES, StudyBlock, StudyKind};
+use super::block::{Offer, StudyBlock, StudyKind};
+use super::mocks::MockSchedule;
+use super::reading::ReadingLength;
 use crate::bank::Bank;
-use crate::choose::is_known;
+use crate::choose::{is_known, next_placement};
 use crate::learner::{ANSWERS_TO_OPEN, Learner};
 
 /// The placement test is skipped once the learner has answered this many distinct questions.
@@ -17,7 +19,7 @@ pub(super) const LAST_DAYS: i64 = 3;
 /// The final days are reserved for review only if the learner has read at least this many lessons.
 const READ_TO_REVIEW: usize = 3;
 /// The number of a lesson's questions to ask soon after the learner reads it.
-const ASKED_SOON: u32 = 10;
+const ASKED_SOON: u32 = 8;
 /// An exercise with fewer minutes than this remaining counts as finished, rather than being scheduled on another day.
 const MINUTES_LOOSE: u32 = 8;
 /// The estimated fraction of the answered questions that becomes due for review each day.
@@ -38,8 +40,9 @@ pub(super) struct CourseState {
     pub finished: u32,
     /// The number of exam questions that haven't been asked yet.
     pub held_back: u32,
-    /// The number of lessons without any answers, or 0 if the learner no longer needs the placement test.
-    pub unplaced: u32,
+    /// The placement test, unless the learner no longer needs it.
+    pub placement: Option<StudyBlock>,
+    pub mocks: MockSchedule,
 }
 
 /// The learner's actual or projected progress in one lesson.
@@ -50,11 +53,15 @@ pub(super) struct LessonState {
     pub is_read: bool,
     /// Whether the learner's answers show that they can skip the lesson.
     is_known: bool,
+    /// Whether the learner has read the lesson's model answer and practiced it aloud.
+    pub is_rehearsed: bool,
     /// The number of practice questions answered at least once. `open` counts the unanswered ones.
     pub met: u32,
     pub open: u32,
     /// The estimated number of questions that are due for review.
     pub due: f64,
+    /// The number of reviews that the plan has scheduled.
+    pub reviewed: f64,
     /// The lesson's priority when time is short. It is higher for common interview topics that the learner doesn't know
     /// yet.
     worth: f64,
@@ -87,6 +94,8 @@ impl CourseState {
             LessonState {
                 number,
                 is_known,
+                is_rehearsed: false,
+                reviewed: 0.0,
                 is_read: met >= ANSWERS_TO_OPEN || is_closed(number) || is_known,
                 met,
                 open,
@@ -96,13 +105,15 @@ impl CourseState {
         });
         let lessons: Vec<LessonState> = lessons.collect();
         let is_new = learner.course().answers < ANSWERS_PLACED;
-        let unplaced = lessons.iter().filter(|lesson| is_new && lesson.met == 0);
+        let placement = next_placement(bank, learner, &[]).filter(|_| is_new);
         let held_back = bank
             .questions()
             .iter()
             .filter(|question| question.is_exam && learner.state(question).is_none());
         Self {
-            unplaced: count(unplaced.count()),
+            placement: placement
+                .map(|first| StudyBlock::placement(count(first.at_least), count(first.of))),
+            mocks: MockSchedule::default(),
             held_back: count(held_back.count()),
             lessons,
             offers: Vec::new(),
@@ -119,6 +130,27 @@ impl CourseState {
     pub(super) fn unasked(&self) -> impl Iterator<Item = &LessonState> {
         self.read()
             .filter(|lesson| !lesson.is_known && lesson.met < ASKED_SOON && lesson.open > 0)
+    }
+
+    /// Returns the lesson where new questions help most, among those that were read and that `is_allowed` accepts.
+    pub(super) fn least_practiced(&self, is_allowed: impl Fn(u8) -> bool) -> Option<&LessonState> {
+        let need =
+            |one: &LessonState| one.worth * f64::from(one.open) / f64::from(one.open + one.met);
+        let open = self
+            .read()
+            .filter(|one| one.open > 0 && is_allowed(one.number));
+        open.rev().max_by(|a, b| need(a).total_cmp(&need(b)))
+    }
+
+    pub(super) fn unread(&self) -> impl DoubleEndedIterator<Item = &LessonState> {
+        self.lessons.iter().filter(|lesson| !lesson.is_read)
+    }
+
+    /// Returns the minutes needed to read the remaining lessons and answer the first questions on each.
+    fn unread_minutes(&self) -> f64 {
+        let minutes =
+            |one: &LessonState| ReadingLength::essentials(one.number).minutes() + ASKING_MINUTES;
+        f64::from(self.unread().map(minutes).sum::<u32>())
     }
 
     /// Returns whether a day that is `days` days before the interview is reserved for review and speaking practice.
@@ -138,13 +170,14 @@ impl CourseState {
     /// Returns the next lesson to read, and whether there is time for all the remaining lessons. If there is, they come
     /// in course order. Otherwise, the lesson with the highest priority comes first.
     pub(super) fn next_lesson(&self, days: i64, minutes: u32) -> Option<(u8, bool)> {
-        let left = || self.lessons.iter().filter(|lesson| !lesson.is_read);
-        let wanted = left().count() as f64 * f64::from(READING_MINUTES + ASKING_MINUTES);
-        let has_time = wanted <= self.minutes_left(days, minutes);
+        let has_time = self.unread_minutes() <= self.minutes_left(days, minutes);
         let next = match has_time {
-            true => left().next(),
+            true => self.unread().next(),
             // `max_by` returns the last maximum, so reversing breaks ties in course order.
-            false => left().rev().max_by(|a, b| a.worth.total_cmp(&b.worth)),
+            false => self
+                .unread()
+                .rev()
+                .max_by(|a, b| a.worth.total_cmp(&b.worth)),
         };
         next.map(|lesson| (lesson.number, has_time))
     }
@@ -157,8 +190,7 @@ impl CourseState {
             return begun;
         }
         let (read, all) = (self.read().count(), self.lessons.len());
-        let unread = (all - read) as f64 * f64::from(READING_MINUTES + ASKING_MINUTES);
-        let spare = (self.minutes_left(days, minutes) - unread).max(0.0);
+        let spare = (self.minutes_left(days, minutes) - self.unread_minutes()).max(0.0);
         let built = f64::from(self.built);
         let share = (spare + built) * read as f64 / all.max(1) as f64;
         let fits = |offer: &Offer| read == all || built + f64::from(offer.minutes) <= share;
@@ -173,14 +205,17 @@ impl CourseState {
         })
     }
 
-    /// Updates the projected progress as if the learner had completed `block`.
-    pub(super) fn worked(&mut self, block: &StudyBlock) {
+    /// Updates the projected progress as if the learner had completed `block`, `days` days before the interview.
+    pub(super) fn worked(&mut self, block: &StudyBlock, days: i64) {
         let lesson = self
             .lessons
             .iter_mut()
             .find(|lesson| Some(lesson.number) == block.lesson);
         match (block.work, lesson) {
             (StudyKind::Reading, Some(lesson)) => lesson.is_read = true,
+            (StudyKind::ModelAnswer, Some(lesson)) => lesson.is_rehearsed = true,
+            (StudyKind::Drill, _) => self.mocks.completed(true, days),
+            (StudyKind::Interview, _) => self.mocks.completed(false, days),
             (StudyKind::Questions, Some(lesson)) => {
                 let new = block.count.min(lesson.open);
                 lesson.met += new;
@@ -189,7 +224,9 @@ impl CourseState {
             (StudyKind::Review, _) => {
                 let share = f64::from(block.count) / f64::from(self.due().max(1));
                 for lesson in &mut self.lessons {
-                    lesson.due *= (1.0 - share).max(0.0);
+                    let reviewed = lesson.due * share.min(1.0);
+                    lesson.reviewed += reviewed;
+                    lesson.due -= reviewed;
                 }
             }
             (StudyKind::Exercise, _) => {
@@ -206,7 +243,7 @@ impl CourseState {
                 self.built += block.minutes;
             }
             (StudyKind::Exam, _) => self.held_back = self.held_back.saturating_sub(block.count),
-            (StudyKind::Placement, _) => self.unplaced = 0,
+            (StudyKind::Placement, _) => self.placement = None,
             _ => {}
         }
     }

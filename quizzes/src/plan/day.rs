@@ -1,17 +1,24 @@
 //! Fills one day's study time with a mix of activities.
 
-use super::block::{READING_MINUTES, StudyBlock, StudyKind, minutes_for, questions_in};
+use super::block::{SPEAKING_MINUTES, StudyBlock, StudyKind, minutes_for, questions_in};
 use super::course::{CourseState, LAST_DAYS};
+use super::mocks::{DRILL_MINUTES, INTERVIEW_MINUTES};
 
 /// The smallest number of questions that is worth scheduling as an activity.
 const QUESTIONS_MIN: u32 = 3;
 /// The maximum number of questions on one lesson in a single activity.
 const QUESTIONS_MAX: u32 = 8;
-/// The minimum remaining time for starting a lesson or an exercise, in minutes.
+/// The minimum remaining time for starting an exercise, in minutes.
 const WORK_MIN: u32 = 10;
-/// The shortest reading session worth scheduling, in minutes. On a short day, half the daily time is enough.
-const READING_LEAST: u32 = 15;
-/// One spoken answer is scheduled per this many minutes of daily study time.
+/// The time that is kept for other work on the day of a mock interview, in minutes.
+const BESIDE_INTERVIEW_MINUTES: u32 = 15;
+/// The shortest day that has both an exercise and a useful number of new questions, in minutes.
+const BOTH_MINUTES: u32 = 60;
+/// The typical time for a lesson and its first questions, in minutes.
+const LESSON_MINUTES: u32 = 22;
+/// The number of study days that may go to a drill or a mock interview when lessons are still unread.
+const SPARE_DAYS: i64 = 3;
+/// One spoken answer and one model answer are scheduled per this many minutes of daily study time.
 const MINUTES_AN_ANSWER: u32 = 30;
 /// Review normally gets the daily study time divided by this number. It gets more if the backlog exceeds one day.
 const REVIEW_USUAL: u32 = 6;
@@ -36,9 +43,23 @@ pub(super) fn work(
         left,
         blocks: Vec::new(),
     };
+    let read = day.course.read().count();
+    let has_interview = day.course.mocks.has_interview(days, read);
+    // An interview can't be split across days, so a short day gets longer instead.
+    let longer = minutes.max(INTERVIEW_MINUTES + minutes.min(BESIDE_INTERVIEW_MINUTES));
+    if has_interview {
+        day.left = (left + longer - minutes).saturating_sub(INTERVIEW_MINUTES);
+    }
     match is_last {
         true => day.rehearse(),
         false => day.study(),
+    }
+    if has_interview {
+        day.left += INTERVIEW_MINUTES;
+        let planned: u32 = day.blocks.iter().map(|block| block.minutes).sum();
+        day.add(StudyBlock::interview(
+            (planned + INTERVIEW_MINUTES).saturating_sub(left),
+        ));
     }
     day.blocks
 }
@@ -58,7 +79,7 @@ impl Day<'_> {
             return false;
         }
         self.left -= block.minutes;
-        self.course.worked(&block);
+        self.course.worked(&block, self.days);
         self.blocks.push(block);
         true
     }
@@ -66,49 +87,109 @@ impl Day<'_> {
     fn study(&mut self) {
         if self.days <= LAST_DAYS {
             self.add(StudyBlock::sheet("get an overview, because time is short"));
-        } else if self.course.unplaced > 0 {
-            self.add(StudyBlock::placement(self.course.unplaced));
+        } else if let Some(placement) = self.course.placement.clone() {
+            self.add(placement);
         }
-        let latest = self.course.read().next_back().map(|lesson| lesson.number);
-        let answers = (self.minutes + 10) / MINUTES_AN_ANSWER;
-        let aloud =
-            latest.map(|lesson| StudyBlock::speaking(Some(lesson), answers.min(ANSWERS_MAX)));
-        let aloud = aloud.filter(|aloud| aloud.minutes < self.left);
-        let kept = aloud.as_ref().map_or(0, |aloud| aloud.minutes);
-        self.left -= kept;
+        let read = self.course.read().count();
+        // The first drill displaces a lesson only on every other day, so that skipping it doesn't stall the course.
+        let is_whole_day = self.left == self.minutes;
+        let is_drill_day = self.days <= LAST_DAYS || read > 0 && is_whole_day && self.days % 2 == 0;
+        if self.course.mocks.is_untried() && is_drill_day && self.days > 0 {
+            self.drill();
+        }
         let has_backlog = self.course.due() > questions_in(self.minutes);
-        self.review(match has_backlog {
-            true => self.left * 2 / 3,
-            false => self.minutes / REVIEW_USUAL,
-        });
-        if self.course.unasked().count() >= UNASKED_MAX {
-            for _ in 0..UNASKED_MAX {
-                self.ask_soon();
-            }
+        let is_caught_up = !has_backlog && self.course.unasked().count() < UNASKED_MAX;
+        if is_caught_up || self.is_pressed() {
+            while self.read() && self.is_pressed() {}
         }
-        while self.left >= WORK_MIN && (self.build() || self.read()) {}
+        if read > 0 {
+            self.drill();
+        }
+        let answers = ((self.minutes + 10) / MINUTES_AN_ANSWER).min(ANSWERS_MAX);
+        let answers = answers.min(self.left / SPEAKING_MINUTES);
+        let aloud = self.model_answers(answers);
+        let kept: u32 = aloud.iter().map(|block| block.minutes).sum();
+        self.left -= kept;
+        let has_new_work = self.course.lessons.iter().any(|lesson| lesson.open > 0);
+        self.review(match has_backlog || !has_new_work {
+            true => self.left * 2 / 3,
+            false => self.left.min(self.minutes / REVIEW_USUAL),
+        });
+        // Exercises leave room for new questions. A short day can't hold both, so they take turns.
+        let mut building = match has_new_work {
+            true if self.minutes < BOTH_MINUTES && self.days % 2 == 0 => 0,
+            true => (self.minutes / 2).max(WORK_MIN),
+            false => self.minutes,
+        };
+        while self.build(&mut building) || is_caught_up && self.read() {}
         self.ask_more();
         self.left += kept;
-        if let Some(aloud) = aloud {
-            self.add(aloud);
+        for block in aloud {
+            self.add(block);
         }
+    }
+
+    /// Returns whether the remaining lessons need all the remaining study days.
+    fn is_pressed(&self) -> bool {
+        let per_day = i64::from((self.minutes / LESSON_MINUTES).max(1));
+        let room = (self.days - LAST_DAYS - SPARE_DAYS).max(0) * per_day;
+        self.course.unread().count() as i64 > room
+    }
+
+    fn drill(&mut self) {
+        let read = self.course.read().count();
+        if let Some((phase, about)) = self.course.mocks.drill(self.days, read) {
+            self.add(StudyBlock::drill(phase, about));
+        }
+    }
+
+    /// Returns the day's speaking practice, with at most `answers` spoken answers. A lesson's first spoken answer
+    /// follows its model answer, and so shows in the progress database that the model answer was read.
+    fn model_answers(&self, answers: u32) -> Vec<StudyBlock> {
+        let (mut blocks, mut left, mut spoken) = (Vec::new(), self.left, 0);
+        for lesson in self.course.read().filter(|lesson| !lesson.is_rehearsed) {
+            let reading = StudyBlock::model_answer(lesson.number);
+            let minutes = reading.minutes + SPEAKING_MINUTES;
+            if spoken == answers || minutes > left {
+                break;
+            }
+            blocks.extend([reading, StudyBlock::speaking(Some(lesson.number), 1)]);
+            (left, spoken) = (left - minutes, spoken + 1);
+        }
+        let latest = self.course.read().rfind(|lesson| lesson.is_rehearsed);
+        if let Some(lesson) = latest.filter(|_| blocks.is_empty() && answers > 0) {
+            let has_others = self
+                .course
+                .lessons
+                .iter()
+                .any(|lesson| !lesson.is_rehearsed);
+            blocks.push(StudyBlock::speaking(
+                has_others.then_some(lesson.number),
+                answers,
+            ));
+        }
+        blocks
     }
 
     /// Plans one of the final days, with the exam, review and speaking practice. The day of the interview gets only a
     /// light warm-up.
     fn rehearse(&mut self) {
-        match self.days {
-            0 => self.left /= 2,
-            1 => {}
-            _ => self.exam(questions_in(self.left / 2)),
+        if self.days == 0 {
+            self.left /= 2;
         }
         if self.days <= 1 {
             self.add(StudyBlock::sheet("review only, with no new material"));
         }
-        if self.days > 0 {
-            self.review(self.left / 2);
+        if self.course.mocks.is_untried() && self.left >= DRILL_MINUTES + SPEAKING_MINUTES {
+            self.drill();
         }
-        let answers = (self.left / 2).min(ANSWERS_MAX);
+        if self.days > 1 {
+            self.exam(questions_in(self.left / 2));
+        }
+        if self.days > 0 {
+            self.review(self.left * 2 / 3);
+        }
+        let answers = (self.left / SPEAKING_MINUTES).min(ANSWERS_MAX);
         if answers > 0 {
             self.add(StudyBlock::speaking(None, answers));
         }
@@ -128,29 +209,18 @@ impl Day<'_> {
         }
     }
 
-    /// Schedules questions on the first lesson that was read but barely practiced.
-    fn ask_soon(&mut self) {
-        let count = questions_in(self.left / 2).min(QUESTIONS_MAX);
-        let Some(lesson) = self.course.unasked().next() else {
-            return;
-        };
-        let (lesson, count) = (lesson.number, count.min(lesson.open));
-        if count >= QUESTIONS_MIN {
-            self.add(StudyBlock::questions(
-                lesson,
-                count,
-                "check what you remember",
-            ));
-        }
-    }
-
-    /// Schedules as much of the next exercise as fits in the day. Returns whether anything was scheduled.
-    fn build(&mut self) -> bool {
-        let Some(at) = self.course.next_exercise(self.days, self.minutes) else {
+    /// Schedules as much of the next exercise as fits in the day and in `budget` minutes, which it reduces. Returns
+    /// whether anything was scheduled.
+    fn build(&mut self, budget: &mut u32) -> bool {
+        let room = self.left.min(*budget);
+        let next = self.course.next_exercise(self.days, self.minutes);
+        let Some(at) = next.filter(|_| room >= WORK_MIN) else {
             return false;
         };
         let offer = &self.course.offers[at];
-        self.add(StudyBlock::exercise(offer, offer.minutes.min(self.left)))
+        let minutes = offer.minutes.min(room);
+        *budget -= minutes;
+        self.add(StudyBlock::exercise(offer, minutes))
     }
 
     /// Schedules the next lesson, followed by a few questions while it is fresh. Those answers also show in the
@@ -163,11 +233,23 @@ impl Day<'_> {
             true => "this is your next lesson",
             false => "time is short, and this topic comes up most in interviews",
         };
-        let minutes = READING_MINUTES.min(self.left - minutes_for(QUESTIONS_MIN));
-        if minutes < READING_LEAST.min(self.minutes / 2) {
+        // A lesson waits for a day with room for it. It is shortened only if no day has room, or none is to spare.
+        let has_read = self
+            .blocks
+            .iter()
+            .any(|block| block.work == StudyKind::Reading);
+        let room = match self.is_pressed() && !has_read {
+            true => self.left,
+            false => self.minutes,
+        };
+        let fits =
+            |block: &StudyBlock, minutes| block.minutes + minutes_for(QUESTIONS_MIN) <= minutes;
+        let mut readings = StudyBlock::readings(lesson, why).into_iter();
+        let reading = readings.find(|block| fits(block, room));
+        let Some(reading) = reading.filter(|block| fits(block, self.left)) else {
             return false;
-        }
-        self.add(StudyBlock::reading(lesson, minutes, why))
+        };
+        self.add(reading)
             && self.add(StudyBlock::questions(
                 lesson,
                 QUESTIONS_MIN,
@@ -175,35 +257,38 @@ impl Day<'_> {
             ))
     }
 
-    /// Uses the leftover time to extend the day's final set of questions, or else to practice the lesson with the most
-    /// unseen questions.
+    /// Spends the leftover time on new questions. It extends today's sets of questions, and then adds a set for each
+    /// other lesson, starting with those that were barely practiced.
     fn ask_more(&mut self) {
-        let spare = questions_in(self.left);
-        let last = self.blocks.last_mut();
-        if let Some(last) = last.filter(|last| last.work == StudyKind::Questions) {
-            let lesson = last.lesson.unwrap_or_default();
+        let mut asked = Vec::new();
+        for block in &mut self.blocks {
             let mut lessons = self.course.lessons.iter();
-            let open = lessons.find(|one| one.number == lesson);
-            let more = open.map_or(0, |lesson| lesson.open);
-            let more = more
-                .min(spare)
-                .min(QUESTIONS_MAX.saturating_sub(last.count));
-            let whole = StudyBlock::questions(lesson, last.count + more, &last.why);
-            self.left = (self.left + last.minutes).saturating_sub(whole.minutes);
-            self.course.worked(&StudyBlock::questions(lesson, more, ""));
-            *last = whole;
-            return;
+            let lesson = lessons.find(|one| Some(one.number) == block.lesson);
+            let Some(&lesson) = lesson.filter(|_| block.work == StudyKind::Questions) else {
+                continue;
+            };
+            let most = questions_in(self.left + block.minutes).min(QUESTIONS_MAX);
+            let more = most.saturating_sub(block.count).min(lesson.open);
+            let whole = StudyBlock::questions(lesson.number, block.count + more, &block.why);
+            self.left = self.left + block.minutes - whole.minutes;
+            self.course
+                .worked(&StudyBlock::questions(lesson.number, more, ""), self.days);
+            *block = whole;
+            asked.push(lesson.number);
         }
-        let richest = self.course.read().max_by_key(|lesson| lesson.open);
-        if let Some(lesson) = richest {
-            let (lesson, count) = (lesson.number, spare.min(lesson.open).min(QUESTIONS_MAX));
-            if count >= QUESTIONS_MIN {
-                self.add(StudyBlock::questions(
-                    lesson,
-                    count,
-                    "you haven't seen these yet",
-                ));
-            }
+        while questions_in(self.left) >= QUESTIONS_MIN {
+            let is_allowed = |lesson| !asked.contains(&lesson);
+            let unasked = self.course.unasked().find(|one| is_allowed(one.number));
+            let Some(lesson) = unasked.or_else(|| self.course.least_practiced(is_allowed)) else {
+                return;
+            };
+            let count = questions_in(self.left).min(lesson.open).min(QUESTIONS_MAX);
+            asked.push(lesson.number);
+            self.add(StudyBlock::questions(
+                lesson.number,
+                count,
+                "you haven't seen these yet",
+            ));
         }
     }
 }

@@ -6,12 +6,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
 use super::block::{StudyBlock, StudyKind};
+use super::mocks::{self, CompletedMock};
 use crate::bank::Bank;
 use crate::choose::{Depth, placing};
 use crate::error::QuizError;
+use crate::finished::finishes_lesson;
 use crate::learner::Learner;
 use crate::learner::memory::is_in_future;
-use crate::record::{Attempt, AttemptFilter, AttemptKind, Record};
+use crate::store::{Attempt, AttemptKind, StudyStore};
 use crate::typed::today;
 
 const MINUTE_MS: u64 = 60_000;
@@ -23,44 +25,36 @@ pub(super) struct StudyHistory {
     pub morning: Learner,
     /// The number of placement test answers from today.
     pub placed: u32,
-    /// Lessons whose closing poll was answered before today.
+    /// Lessons that were marked as read, or whose closing poll was answered, before today.
     pub closed: BTreeSet<u8>,
+    /// Lessons with a spoken answer before today.
+    pub spoken: BTreeSet<u8>,
+    /// The drills and mock interviews before today.
+    pub mocks: Vec<CompletedMock>,
+    mocks_today: Vec<CompletedMock>,
     /// The time spent on each exercise before today, in milliseconds.
     built_ms: BTreeMap<String, u64>,
     today: Vec<Attempt>,
 }
 
 impl StudyHistory {
-    pub(super) fn of(record: &Record, bank: &Bank, now_ms: i64) -> Result<Self, QuizError> {
-        // The resets are sorted by time, so the map keeps the latest one for each lesson.
-        let mut resets = BTreeMap::new();
-        resets.extend(
-            record
-                .resets()?
-                .iter()
-                .map(|reset| (reset.lesson, reset.at_ms)),
-        );
-        let counts = |attempt: &Attempt| {
-            resets
-                .get(&attempt.lesson)
-                .is_none_or(|reset_ms| *reset_ms < attempt.at_ms)
-        };
-        // If an answer was regraded, the later entry replaces the earlier one in the map.
-        let mut answers = BTreeMap::new();
-        for kept in record.attempts(&AttemptFilter::default())? {
-            let attempt = kept.attempt;
-            if counts(&attempt) {
-                answers.insert((attempt.at_ms, attempt.item.clone(), attempt.seed), attempt);
-            }
-        }
+    pub(super) fn of(record: &dyn StudyStore, bank: &Bank, now_ms: i64) -> Result<Self, QuizError> {
         let date = today(now_ms);
-        let (misdated, answers): (Vec<Attempt>, Vec<Attempt>) = answers
-            .into_values()
+        let attempts = record.counted_attempts()?;
+        let (mocks_today, mocks) = mocks::completed(&attempts)
+            .into_iter()
+            .partition(|mock| today(mock.at_ms) >= date && !is_in_future(mock.at_ms, now_ms));
+        let (misdated, answers): (Vec<Attempt>, Vec<Attempt>) = attempts
+            .into_iter()
             .partition(|attempt| is_in_future(attempt.at_ms, now_ms));
         let (before, of_today): (Vec<Attempt>, Vec<Attempt>) = answers
             .into_iter()
             .partition(|attempt| today(attempt.at_ms) < date);
-        let mut history = Self::default();
+        let mut history = Self {
+            mocks,
+            mocks_today,
+            ..Self::default()
+        };
         // An answer that is dated in the future was given at some unknown time in the past, so it goes first.
         for attempt in misdated.into_iter().chain(before) {
             history.take(attempt, bank);
@@ -96,8 +90,11 @@ impl StudyHistory {
             AttemptKind::Exercise => {
                 *self.built_ms.entry(attempt.item).or_default() += attempt.elapsed_ms;
             }
-            AttemptKind::Poll if is_closing(&attempt) => {
+            AttemptKind::Poll if finishes_lesson(&attempt) => {
                 self.closed.insert(attempt.lesson);
+            }
+            AttemptKind::Mock if is_spoken(&attempt) => {
+                self.spoken.insert(attempt.lesson);
             }
             AttemptKind::Poll | AttemptKind::Mock => {}
         }
@@ -119,7 +116,8 @@ impl StudyHistory {
             .iter()
             .filter(|block| block.work == StudyKind::Review);
         let planned: u32 = planned.map(|block| block.count).sum();
-        let (mut reviewed, mut examined, mut spoken) = (0, 0, 0);
+        let (mut reviewed, mut examined) = (0, 0);
+        let mut spoken: Vec<u8> = Vec::new();
         let mut asked: BTreeMap<u8, u32> = BTreeMap::new();
         let mut begun = BTreeSet::new();
         for attempt in &self.today {
@@ -134,11 +132,11 @@ impl StudyHistory {
                     begun.insert(attempt.lesson);
                     *asked.entry(attempt.lesson).or_default() += 1;
                 }
-                AttemptKind::Poll if is_closing(attempt) => {
+                AttemptKind::Poll if finishes_lesson(attempt) => {
                     begun.insert(attempt.lesson);
                 }
-                AttemptKind::Mock => spoken += 1,
-                AttemptKind::Poll | AttemptKind::Exercise => {}
+                AttemptKind::Mock if is_spoken(attempt) => spoken.push(attempt.lesson),
+                AttemptKind::Poll | AttemptKind::Mock | AttemptKind::Exercise => {}
             }
         }
         let marked = blocks.into_iter().map(|block| {
@@ -146,7 +144,23 @@ impl StudyHistory {
             match block.work {
                 StudyKind::Review => block.after(reviewed),
                 StudyKind::Exam => block.after(examined),
-                StudyKind::Speaking => block.after(spoken),
+                StudyKind::Speaking => {
+                    let is_about = |one: &&u8| block.lesson.is_none_or(|lesson| lesson == **one);
+                    let count = spoken.iter().filter(is_about).count();
+                    block.after(u32::try_from(count).unwrap_or(u32::MAX))
+                }
+                StudyKind::ModelAnswer => StudyBlock {
+                    is_done: spoken.contains(&lesson),
+                    ..block
+                },
+                StudyKind::Drill => StudyBlock {
+                    is_done: !self.mocks_today.is_empty(),
+                    ..block
+                },
+                StudyKind::Interview => StudyBlock {
+                    is_done: self.mocks_today.iter().any(|mock| !mock.is_drill),
+                    ..block
+                },
                 StudyKind::Questions => {
                     let asked = asked.entry(lesson).or_default();
                     let taken = block.count.min(*asked);
@@ -164,7 +178,13 @@ impl StudyHistory {
                 StudyKind::Placement | StudyKind::Sheet => block,
             }
         });
-        marked.collect()
+        let mut marked: Vec<StudyBlock> = marked.collect();
+        // Reading the cheat sheet leaves no trace, so it counts as done once the learner has finished a later step.
+        let last_done = marked.iter().rposition(|block| block.is_done).unwrap_or(0);
+        for block in &mut marked[..last_done] {
+            block.is_done |= block.work == StudyKind::Sheet;
+        }
+        marked
     }
 
     /// Returns whether, today, the learner has passed one of the lesson's exercises or spent the `planned` minutes on
@@ -181,8 +201,9 @@ impl StudyHistory {
     }
 }
 
-fn is_closing(attempt: &Attempt) -> bool {
-    attempt.item.ends_with("/closing")
+/// Returns whether a `Mock` attempt answers a speaking prompt, whose id is a UUID, and isn't part of an interview.
+fn is_spoken(attempt: &Attempt) -> bool {
+    attempt.item.parse::<Uuid>().is_ok()
 }
 
 fn minutes(ms: u64) -> u32 {

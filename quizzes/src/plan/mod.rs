@@ -1,15 +1,17 @@
 //! Builds a daily study plan and estimates its benefit.
 //!
-//! A plan mixes reading, questions, exercises, speaking practice and the exam. Its inputs are the answers up to the
-//! start of today, the daily study time and the interview date. It lists today's activities with their commands, and
-//! plans each later day by assuming that the previous one was completed. If time is short, the most common interview
-//! topics come first. The final days are reserved for review and speaking practice.
+//! A plan mixes reading, questions, exercises, speaking practice, mock interviews and the exam. Its inputs are the
+//! answers up to the start of today, the daily study time and the interview date. It lists today's activities with
+//! their commands, and plans each later day by assuming that the previous one was completed. If time is short, the most
+//! common interview topics come first. The final days are reserved for review and speaking practice.
 
 mod block;
 mod course;
 mod dates;
 mod day;
 mod history;
+mod mocks;
+mod reading;
 mod render;
 
 use serde::Serialize;
@@ -17,23 +19,24 @@ use serde::Serialize;
 pub use block::{Offer, StudyBlock, StudyKind};
 pub use dates::{DAYS_AHEAD_MAX, day_text, days_between, interview_on};
 pub(crate) use dates::{days_text, is_upcoming};
+pub use reading::ReadingLength;
 pub use render::{render_plan, render_today};
 
 use crate::bank::Bank;
 use crate::error::QuizError;
-use crate::progress::{Grounds, Readiness};
-use crate::record::Record;
+use crate::progress::{Grounds, NextStep, PlannedWork, Readiness};
+use crate::store::StudyStore;
 use course::CourseState;
 use history::StudyHistory;
 
-/// The maximum number of future days to plan. Later days are left empty.
-const DAYS_PLANNED_MAX: i64 = 60;
+/// The daily study time of a learner who hasn't set one, in minutes.
+pub const MINUTES_USUAL: u32 = 30;
+/// The number of questions to suggest when the plan has nothing left to do.
+const EXTRA_QUESTIONS: u32 = 8;
 /// The number of upcoming days that the plan lists after today.
 const DAYS_TOLD: usize = 3;
 /// The minimum remaining time assumed for an exercise that hasn't been passed yet, in minutes.
 const BUILDING_MIN: u32 = 10;
-/// The assumed fraction of the practiced questions that the learner remembers at the interview, given regular review.
-const KEPT: f64 = 0.9;
 
 /// Today's study plan, with a forecast for the day of the interview.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -83,13 +86,35 @@ pub struct LessonOutlook {
 }
 
 impl StudyPlan {
+    /// Plans for the interview date and daily study time that the learner has saved, or for the defaults.
+    ///
+    /// # Errors
+    /// Returns [`QuizError::Record`] if the progress database can't be read.
+    pub fn current(
+        record: &dyn StudyStore,
+        bank: &Bank,
+        now_ms: i64,
+        offers: &[Offer],
+    ) -> Result<Self, QuizError> {
+        let saved = record.plan()?;
+        let minutes = saved.map_or(MINUTES_USUAL, |plan| plan.minutes);
+        Self::gather(
+            record,
+            bank,
+            saved.map(|plan| plan.interview_ms),
+            minutes,
+            now_ms,
+            offers,
+        )
+    }
+
     /// Plans the days until `interview_ms`, with `minutes` of study per day. `offers` lists the available exercises in
     /// priority order.
     ///
     /// # Errors
     /// Returns [`QuizError::Record`] if the progress database can't be read.
     pub fn gather(
-        record: &Record,
+        record: &dyn StudyStore,
         bank: &Bank,
         interview_ms: Option<i64>,
         minutes: u32,
@@ -102,16 +127,23 @@ impl StudyPlan {
         let is_closed = |lesson| history.closed.contains(&lesson);
         let mut course = CourseState::of(&history.morning, bank, is_closed, now_ms);
         course.built = history.built_in_all();
+        for lesson in &mut course.lessons {
+            lesson.is_rehearsed = history.spoken.contains(&lesson.number);
+        }
+        for mock in &history.mocks {
+            let days = days_between(mock.at_ms.min(now_ms), interview_ms);
+            course.mocks.completed(mock.is_drill, days);
+        }
         course.offers = offers
             .iter()
             .map(|offer| left_of(offer, &history))
             .collect();
 
         let mut today = Vec::new();
-        if history.placed > 0 && course.unplaced == 0 {
+        if history.placed > 0 && course.placement.is_none() {
             today.push(StudyBlock {
                 is_done: true,
-                ..StudyBlock::placement(history.placed)
+                ..StudyBlock::placement(history.placed, history.placed)
             });
         }
         let placed = today.iter().map(|block| block.minutes).sum();
@@ -121,7 +153,7 @@ impl StudyPlan {
 
         let mut ahead = Vec::new();
         let mut with_more_time = None;
-        for day in 1..=days.min(DAYS_PLANNED_MAX) {
+        for day in 1..=days.min(DAYS_AHEAD_MAX) {
             course.slept();
             let blocks = day::work(&mut course, days - day, minutes, minutes);
             if ahead.len() < DAYS_TOLD {
@@ -143,13 +175,18 @@ impl StudyPlan {
                 .collect()
         };
         let without = grounds(interview_ms.max(now_ms));
-        let with = without
-            .iter()
-            .zip(&course.lessons)
-            .map(|(grounds, lesson)| {
-                let met = f64::from(lesson.met) / f64::from((lesson.met + lesson.open).max(1));
-                grounds.learning(KEPT * met)
-            });
+        // The projection starts from this morning, so the work that is already done today must not count again.
+        let so_far = CourseState::of(&learner, bank, is_closed, now_ms);
+        let lessons = so_far.lessons.iter().zip(&course.lessons);
+        let with = without.iter().zip(lessons).map(|(grounds, (now, end))| {
+            let all = f64::from((now.met + now.open).max(1));
+            grounds.after(PlannedWork {
+                is_read: end.is_read && !now.is_read,
+                met: f64::from(now.met) / all,
+                new: f64::from(end.met.saturating_sub(now.met)) / all,
+                reviews: end.reviewed / all,
+            })
+        });
         let with: Vec<Grounds> = with.collect();
         let share = |grounds: &[Grounds]| Readiness::on(bank, grounds).share;
         let weakest = numbers().zip(&with).map(|(lesson, grounds)| LessonOutlook {
@@ -178,6 +215,36 @@ impl StudyPlan {
     #[must_use]
     pub fn next(&self) -> Option<&StudyBlock> {
         self.today.iter().find(|block| !block.is_done)
+    }
+
+    /// Returns the one activity to recommend now, for every command and page that recommends one. Once today's plan
+    /// is done, this is optional extra work.
+    #[must_use]
+    pub fn next_block(&self) -> StudyBlock {
+        let planned = self.next().or(self.with_more_time.as_ref());
+        planned.cloned().unwrap_or_else(|| {
+            let lesson = self.weakest.first().map_or(1, |weakest| weakest.lesson);
+            StudyBlock::questions(lesson, EXTRA_QUESTIONS, "this is your weakest lesson")
+        })
+    }
+
+    /// Describes [`Self::next_block`] in a sentence.
+    #[must_use]
+    pub fn next_step(&self) -> NextStep {
+        let block = self.next_block();
+        let what = match block.work {
+            StudyKind::Questions | StudyKind::Review | StudyKind::Exam => {
+                format!("answer {}", block.what)
+            }
+            _ => block.what,
+        };
+        NextStep {
+            text: match self.next() {
+                Some(_) => format!("{what} ({} min).", block.minutes),
+                None => format!("you're done for today. If you have more time, {what}."),
+            },
+            command: block.command,
+        }
     }
 }
 

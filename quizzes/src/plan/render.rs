@@ -49,6 +49,9 @@ pub fn render_plan(plan: &StudyPlan, width: usize, colour: bool) -> String {
             &format!("{}.", weakest.join(", ")),
         );
     }
+    let next = plan.next_step();
+    text.raw("\n").labelled("Next", &next.text);
+    text.raw(&format!("    {}\n", next.command));
     text.into_text()
 }
 
@@ -94,7 +97,7 @@ fn reach(plan: &StudyPlan) -> String {
         [most @ .., last] => (format!("lessons {} and {last}", most.join(", ")), sheets),
     };
     format!(
-        "you have time for {lessons}{exercises}.{others} The last {LAST_DAYS} days are for review, the exam and \
-         speaking practice."
+        "you have time for {lessons}{exercises}.{others} The last {LAST_DAYS} days are for review, the exam, \
+         speaking practice and a mock interview."
     )
 }

@@ -9,16 +9,16 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 pub use history::Trend;
-pub(crate) use readiness::Grounds;
 pub use readiness::Readiness;
-pub use render::render_progress;
+pub(crate) use readiness::{Grounds, PlannedWork};
+pub use render::{render_progress, render_report};
 
 use crate::bank::Bank;
 use crate::error::QuizError;
 use crate::learner::Learner;
 use crate::lesson::lesson_title;
-use crate::plan::is_upcoming;
-use crate::record::{AttemptKind, Calibration, InterviewPlan, LessonCount, Record};
+use crate::plan::{Offer, StudyPlan};
+use crate::store::{AttemptKind, Calibration, InterviewPlan, LessonCount, StudyStore};
 
 /// The learner's progress report, which is rendered as text or serialized as JSON.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -42,7 +42,7 @@ pub struct Progress {
     pub lessons: Vec<LessonProgress>,
     /// The misconceptions that the latest answers still reveal, most frequent first.
     pub weak: Vec<WeakMisconception>,
-    /// The recommended next step.
+    /// The study plan's next step.
     pub next: NextStep,
 }
 
@@ -116,12 +116,36 @@ pub struct NextStep {
     pub command: String,
 }
 
+impl NextStep {
+    /// Returns the step that ends a quiz session. It defers to the plan, which also knows the learner's exercises.
+    pub(crate) fn follow_plan() -> Self {
+        Self {
+            text: "follow today's study plan.".to_owned(),
+            command: "kvorum plan".to_owned(),
+        }
+    }
+}
+
 impl Progress {
-    /// Computes the learner's progress as of `now_ms`.
+    /// Computes the learner's progress as of `now_ms`, with a next step that is never an exercise.
     ///
     /// # Errors
     /// Returns [`QuizError::Record`] if the progress database can't be read.
-    pub fn gather(record: &Record, bank: &Bank, now_ms: i64) -> Result<Self, QuizError> {
+    pub fn gather(record: &dyn StudyStore, bank: &Bank, now_ms: i64) -> Result<Self, QuizError> {
+        Self::with_offers(record, bank, now_ms, &[])
+    }
+
+    /// Computes the learner's progress as of `now_ms`. The next step comes from the study plan, which chooses its
+    /// exercises from `offers`.
+    ///
+    /// # Errors
+    /// Returns [`QuizError::Record`] if the progress database can't be read.
+    pub fn with_offers(
+        record: &dyn StudyStore,
+        bank: &Bank,
+        now_ms: i64,
+        offers: &[Offer],
+    ) -> Result<Self, QuizError> {
         let learner = record.learner()?;
         let quiz = by_lesson(record.lesson_counts(AttemptKind::Quiz)?);
         let exercises = by_lesson(record.lesson_counts(AttemptKind::Exercise)?);
@@ -147,25 +171,19 @@ impl Progress {
                 progress.exercise_minutes = record.exercise_ms(lesson)?.div_ceil(60_000);
                 progress.last_ms = progress.last_ms.max(Some(exercises.last_ms));
             }
+            progress.last_ms = progress.last_ms.map(|last_ms| last_ms.min(now_ms));
             lessons.push(progress);
         }
         let plan = record.plan()?;
-        let has_plan = plan.is_some_and(|plan| is_upcoming(plan.interview_ms, now_ms));
         Ok(Self {
             readiness: Readiness::of(&learner, bank, None, now_ms),
             measured: learner.course().answers,
             raises: raises(&learner, bank, &lessons, now_ms),
             plan,
             due: lessons.iter().map(|lesson| lesson.due).sum(),
-            trend: Trend::of(&record.days()?, now_ms),
+            trend: Trend::gather(record, now_ms)?,
             calibration: record.calibration()?,
-            next: match has_plan {
-                true => NextStep {
-                    text: "follow today's study plan.".to_owned(),
-                    command: "kvorum plan".to_owned(),
-                },
-                false => next_step(&lessons),
-            },
+            next: StudyPlan::current(record, bank, now_ms, offers)?.next_step(),
             weak: weak(record, bank)?,
             lessons,
         })
@@ -201,7 +219,7 @@ impl LessonProgress {
     }
 }
 
-fn weak(record: &Record, bank: &Bank) -> Result<Vec<WeakMisconception>, QuizError> {
+fn weak(record: &dyn StudyStore, bank: &Bank) -> Result<Vec<WeakMisconception>, QuizError> {
     let counts = record.weak_misconceptions()?;
     Ok(counts
         .into_iter()
@@ -239,34 +257,4 @@ fn raises(
     });
     let open = raises.filter(|raise| raise.questions > 0);
     open.reduce(|best, next| if next.gain > best.gain { next } else { best })
-}
-
-/// Recommends finishing the unseen and missed questions of a started lesson before beginning a new one.
-fn next_step(lessons: &[LessonProgress]) -> NextStep {
-    let started = |lesson: &&LessonProgress| lesson.seen > 0 && lesson.known < lesson.questions;
-    let untouched = |lesson: &&LessonProgress| lesson.seen == 0 && lesson.questions > 0;
-    let lesson = lessons
-        .iter()
-        .find(started)
-        .or_else(|| lessons.iter().find(untouched));
-    let Some(lesson) = lesson else {
-        return NextStep {
-            text:
-                "you answered every question correctly last time. Review them to keep them fresh."
-                    .to_owned(),
-            command: "kvorum quiz".to_owned(),
-        };
-    };
-    let unseen = lesson.questions - lesson.seen;
-    let missed = lesson.seen - lesson.known;
-    let name = format!("lesson {}, {}", lesson.lesson, lesson.title);
-    let text = match (unseen, missed) {
-        (0, missed) => format!("{name}: retry the {missed} that you missed."),
-        (unseen, 0) => format!("{name}: {unseen} not seen yet."),
-        (unseen, missed) => format!("{name}: {unseen} not seen yet, {missed} missed."),
-    };
-    NextStep {
-        text,
-        command: format!("kvorum quiz --lesson {}", lesson.lesson),
-    }
 }

@@ -2,7 +2,9 @@
 //!
 //! The estimate combines two signals. One is the ability shown by first answers. The other is the practiced material
 //! that the learner still remembers, part of which transfers to new questions. The weights are fitted to simulated
-//! learners, and [`crate::simulate::examined`] checks the estimate against them.
+//! learners, from beginners to experts. The `simulate` module checks the estimate and the forecast against them.
+
+use std::collections::BTreeMap;
 
 use serde::Serialize;
 
@@ -10,14 +12,28 @@ use crate::bank::{Bank, Question};
 use crate::learner::Learner;
 use crate::learner::ability::Challenge;
 
-/// The model's intercept: the readiness of a learner with no answers, in logits.
-const AT_FIRST: f64 = -0.71;
+/// The model's intercept: the ability of a learner with no answers, in logits.
+const AT_FIRST: f64 = 0.21;
 /// The weight of the learner's ability rating in the readiness model.
-const PER_ABILITY: f64 = 0.54;
-/// The readiness gained from remembering all of a lesson's questions, in logits.
-const PER_LEARNT: f64 = 1.81;
+const PER_ABILITY: f64 = 0.53;
+/// The extra weight of the course rating, which fades as the answers add up. The rating moves in small steps, so after
+/// a few answers it has covered only part of the way to the learner's real ability.
+const PER_EARLY_ABILITY: f64 = 1.36;
+/// The correction for a learner who has answered all the questions in their lessons, in logits. Later questions in a
+/// lesson are easier because of the earlier ones, which inflates the rating. The value is for a rating of 0, and shrinks
+/// for a strong learner, who would have known those questions anyway.
+const PER_DEPTH: f64 = -0.96;
+/// The fraction of the otherwise unknown questions that a learner can answer by remembering all of a lesson's questions.
+const PER_LEARNT: f64 = 0.37;
+/// The same fraction for planned work: for reading the lesson, and for coming to remember all its questions.
+const PER_READING: f64 = 0.16;
+const PER_PLANNED: f64 = 0.36;
+/// The probability of remembering a planned question at the interview, without reviews and after many.
+const KEPT: (f64, f64) = (0.7, 0.95);
+/// The number of reviews per question that closes half of the gap between the two.
+const REVIEWS_HALF: f64 = 1.0;
 /// The standard deviation of the estimate in logits, before the first answer and after many answers.
-const UNSURE: (f64, f64) = (0.95, 0.42);
+const UNSURE: (f64, f64) = (1.1, 0.25);
 /// The number of first answers that carries as much weight as the prior for a typical learner.
 const ANSWERS_TELLING: f64 = 60.0;
 /// The half-width of a 90% interval of the normal distribution, in standard deviations.
@@ -37,28 +53,71 @@ pub struct Readiness {
 /// The inputs to the readiness estimate for one lesson.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Grounds {
-    /// The learner's ability in the lesson, in logits.
-    ability: f64,
+    /// The learner's rating for the whole course, and the lesson's offset from it, in logits.
+    course: f64,
+    offset: f64,
     /// The number of first answers in the whole course.
     answers: u32,
     /// The expected fraction of the lesson's questions that the learner has practiced and still remembers.
     learnt: f64,
+    /// The fraction of a lesson's questions that the learner has answered, averaged over those questions.
+    depth: f64,
+    /// In a forecast, the fraction of the otherwise unknown questions that the planned work teaches.
+    planned: f64,
+}
+
+/// The work on one lesson that a study plan schedules before the interview. Counts are fractions of its questions.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct PlannedWork {
+    /// Whether the plan has the learner read the lesson.
+    pub is_read: bool,
+    /// The questions that the learner has already answered.
+    pub met: f64,
+    /// The questions that the plan asks for the first time.
+    pub new: f64,
+    /// The planned reviews, which may exceed 1.
+    pub reviews: f64,
 }
 
 impl Grounds {
     pub(crate) fn of(learner: &Learner, bank: &Bank, lesson: u8, at_ms: i64) -> Self {
-        let practised = bank.lesson_questions(lesson);
-        let practised = practised.iter().filter(|question| !question.is_exam);
-        let (mut count, mut remembered) = (0_u32, 0.0);
-        for question in practised {
-            count += 1;
-            let state = learner.state(question);
-            remembered += state.map_or(0.0, |state| state.memory.recall(at_ms));
+        // For each lesson, the number of its practice questions and the number answered.
+        let mut counts: BTreeMap<u8, (f64, f64)> = BTreeMap::new();
+        let mut remembered = 0.0;
+        for question in bank.questions().iter().filter(|question| !question.is_exam) {
+            let (all, met) = counts.entry(question.lesson).or_default();
+            *all += 1.0;
+            let Some(state) = learner.state(question) else {
+                continue;
+            };
+            *met += 1.0;
+            if question.lesson == lesson {
+                remembered += state.memory.recall(at_ms);
+            }
         }
+        let met: f64 = counts.values().map(|(_, met)| met).sum();
+        let depths: f64 = counts.values().map(|(all, met)| met * met / all).sum();
         Self {
-            ability: learner.ability(lesson),
+            course: learner.course().logits,
+            offset: learner.lesson(lesson).logits,
             answers: learner.course().answers,
-            learnt: remembered / f64::from(count.max(1)),
+            learnt: counts.get(&lesson).map_or(0.0, |(all, _)| remembered / all),
+            depth: depths / met.max(1.0),
+            planned: 0.0,
+        }
+    }
+
+    /// Returns these inputs, which must be for the day of the interview, as they would be after the planned `work`.
+    pub(crate) fn after(self, work: PlannedWork) -> Self {
+        let (once, reviewed) = KEPT;
+        let practiced = work.met + work.new;
+        let unreviewed = self.learnt + once * work.new;
+        let refreshed = work.reviews / (work.reviews + REVIEWS_HALF * practiced).max(f64::EPSILON);
+        let learnt = unreviewed + refreshed * (reviewed * practiced - unreviewed).max(0.0);
+        let reading = if work.is_read { PER_READING } else { 0.0 };
+        Self {
+            planned: reading + PER_PLANNED * (learnt - self.learnt),
+            ..self
         }
     }
 
@@ -70,15 +129,26 @@ impl Grounds {
         }
     }
 
+    /// Returns the weight that the prior for a typical learner still has, from 1 before the first answer down to 0.
+    fn prior(&self) -> f64 {
+        1.0 / (1.0 + f64::from(self.answers) / ANSWERS_TELLING)
+    }
+
     fn logits(&self) -> f64 {
-        AT_FIRST + PER_ABILITY * self.ability + PER_LEARNT * self.learnt
+        let early = PER_EARLY_ABILITY * self.prior() * self.course;
+        let inflated = PER_DEPTH * self.depth * (1.0 - self.course.tanh());
+        AT_FIRST + PER_ABILITY * (self.course + self.offset) + early + inflated
+    }
+
+    /// Returns the fraction of the questions that practice doesn't help with.
+    fn unpracticed(&self) -> f64 {
+        (1.0 - PER_LEARNT * self.learnt) * (1.0 - self.planned)
     }
 
     /// Returns the standard deviation of the estimate in logits, which shrinks as the learner answers more questions.
     fn unsure(&self) -> f64 {
         let (at_first, at_last) = UNSURE;
-        let told = f64::from(self.answers) / ANSWERS_TELLING;
-        (at_last.powi(2) + (at_first.powi(2) - at_last.powi(2)) / (1.0 + told)).sqrt()
+        (at_last.powi(2) + (at_first.powi(2) - at_last.powi(2)) * self.prior()).sqrt()
     }
 }
 
@@ -114,8 +184,10 @@ impl Readiness {
         let mean = |off: f64| {
             let right = grounds.iter().flat_map(|lesson| {
                 let logits = lesson.logits() + off * lesson.unsure();
-                exam.iter()
-                    .map(move |challenge| challenge.right(challenge.known(logits)))
+                let unpracticed = lesson.unpracticed();
+                exam.iter().map(move |challenge| {
+                    challenge.right(1.0 - (1.0 - challenge.known(logits)) * unpracticed)
+                })
             });
             right.sum::<f64>() / count
         };

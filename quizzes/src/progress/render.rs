@@ -5,8 +5,8 @@ use crate::bank::Bank;
 use crate::error::QuizError;
 use crate::lesson::lesson_title;
 use crate::plan::{day_text, days_between, days_text, is_upcoming};
-use crate::record::{Calibration, DayCount, Record};
 use crate::screen_text::{ScreenText, Tone, percent};
+use crate::store::{Calibration, DayCount, StudyStore};
 
 /// The maximum number of misconceptions to list. A longer list wouldn't tell the learner where to focus.
 const WEAK_SHOWN_MAX: usize = 5;
@@ -31,13 +31,19 @@ const COUNT_COLUMNS: usize = 33;
 /// # Errors
 /// Returns [`QuizError::Record`] if the progress database can't be read.
 pub fn render_progress(
-    record: &Record,
+    record: &dyn StudyStore,
     bank: &Bank,
     now_ms: i64,
     width: usize,
     colour: bool,
 ) -> Result<String, QuizError> {
     let progress = Progress::gather(record, bank, now_ms)?;
+    Ok(render_report(&progress, now_ms, width, colour))
+}
+
+/// Renders a report that was gathered at `now_ms`, like [`render_progress`].
+#[must_use]
+pub fn render_report(progress: &Progress, now_ms: i64, width: usize, colour: bool) -> String {
     let mut text = ScreenText::new(width, colour);
     let readiness = progress.readiness;
     text.heading(&format!(
@@ -52,7 +58,7 @@ pub fn render_progress(
             "This is how you would score today on questions that you haven't seen, including lucky guesses."
         }
     });
-    text.say(&interview(&progress, now_ms)).raw("\n");
+    text.say(&interview(progress, now_ms)).raw("\n");
     for lesson in &progress.lessons {
         row(&mut text, lesson);
     }
@@ -69,26 +75,19 @@ pub fn render_progress(
     text.listed("Misconception", "  - ", &weak.collect::<Vec<_>>());
     calibration(&mut text, &progress.calibration);
     text.raw("\n");
-    next(&mut text, &progress);
-    Ok(text.into_text())
+    next(&mut text, progress);
+    text.into_text()
 }
 
-/// Renders the lesson that would improve readiness most, or the general next step if there is no such lesson.
+/// Renders the lesson with the most room to improve, and the study plan's next step.
 fn next(text: &mut ScreenText, progress: &Progress) {
-    let Some(raise) = &progress.raises else {
-        text.labelled("Next", &progress.next.text);
-        text.raw(&format!("    {}\n", progress.next.command));
-        return;
-    };
-    let title = lesson_title(raise.lesson).unwrap_or_default();
-    let what = format!(
-        "lesson {}, {title}. Answer its new and due questions ({} in total) to gain about {} points.",
-        raise.lesson,
-        raise.questions,
-        percent(raise.gain).max(1.0)
-    );
-    text.labelled("Best next step", &what);
-    text.raw(&format!("    {}\n", raise.command));
+    if let Some(raise) = progress.raises.as_ref().filter(|_| progress.measured > 0) {
+        let title = lesson_title(raise.lesson).unwrap_or_default();
+        let what = format!("lesson {}, {title}.", raise.lesson);
+        text.labelled("Most room to improve", &what);
+    }
+    text.labelled("Next", &progress.next.text);
+    text.raw(&format!("    {}\n", progress.next.command));
 }
 
 fn interview(progress: &Progress, now_ms: i64) -> String {

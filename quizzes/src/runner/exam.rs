@@ -8,7 +8,7 @@ use crate::bank::Bank;
 use crate::choose::{Chooser, QuestionPool};
 use crate::error::QuizError;
 use crate::lesson::{lesson_title, reading};
-use crate::progress::Progress;
+use crate::progress::NextStep;
 use crate::screen_text::{ScreenText, Tone, counted};
 
 const BAR_COLUMNS: usize = 12;
@@ -40,11 +40,11 @@ pub(super) fn run(mut session: QuizSession<'_>, bank: &Bank) -> Result<Summary, 
         }
         score.count(answered);
     }
-    let next = Progress::gather(session.record, bank, session.clock.now_ms())?.next;
+    let next = NextStep::follow_plan();
     let summary = score.summary(chosen, ending, next);
     let mut text = session.text();
     report(&mut text, &summary);
-    for (number, missed) in (1..).zip(all.iter().filter(|answered| !answered.verdict.right)) {
+    for (number, missed) in (1..).zip(all.iter().filter(|answered| answered.is_missed())) {
         explained(&mut text, number, missed)?;
     }
     if chosen > 0 {
@@ -83,6 +83,7 @@ fn ask_all<'b>(
         let heading = Heading {
             number,
             of: chosen,
+            is_upper_bound: false,
             reason: None,
         };
         if let Some(answered) = session.ask(pick.question, &heading, false)? {
@@ -111,6 +112,13 @@ fn report(text: &mut ScreenText, summary: &Summary) {
     if answered < chosen {
         let open = counted(chosen - answered, "question");
         text.say(&format!("You left {open} of {chosen} unanswered."));
+    }
+    let ungraded = answered - right - summary.missed.len();
+    if ungraded > 0 {
+        let ungraded = counted(ungraded, "short answer");
+        text.say(&format!(
+            "Not graded: {ungraded}. You grade those yourself, at the end of an interactive exam."
+        ));
     }
     text.gap();
     for lesson in &summary.lessons {

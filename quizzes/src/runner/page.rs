@@ -18,6 +18,8 @@ const ROWS_MIN: usize = 8;
 pub(super) struct Heading<'h> {
     pub number: usize,
     pub of: usize,
+    /// Whether the session may end before question number `of`.
+    pub is_upper_bound: bool,
     /// The reason that this question was chosen, if it should be shown.
     pub reason: Option<&'h str>,
 }
@@ -67,7 +69,11 @@ pub(super) fn refusal<T>(
 }
 
 pub(super) fn question(text: &mut ScreenText, asked: &DrawnQuestion<'_>, heading: &Heading<'_>) {
-    let Heading { number, of, reason } = heading;
+    let Heading { number, reason, .. } = heading;
+    let of = match heading.is_upper_bound {
+        true => format!("at most {}", heading.of),
+        false => heading.of.to_string(),
+    };
     let (lesson, difficulty) = (asked.question().lesson, asked.question().difficulty);
     text.raw("\n");
     text.heading(&match text.is_plain() {
@@ -138,7 +144,7 @@ pub(super) fn hint(
 pub(super) fn model(text: &mut ScreenText, interview: &str) {
     text.raw("\n")
         .labelled("A model answer", &format!("\"{interview}\""));
-    text.say("Which of these points did your answer make? The suggested scores below are based on keyword matching.");
+    text.say("Which of these points did your answer make? Your ticks decide the grade.");
 }
 
 /// Renders one key point as a checkbox, which is checked if the learner `had` the point.
@@ -179,6 +185,7 @@ pub(super) fn verdict(text: &mut ScreenText, answered: &Answered<'_>) -> Result<
     let is_marked = is_short && !verdict.is_proposed;
     text.raw("\n");
     match verdict.partial.filter(|partial| partial.hit > 0) {
+        _ if verdict.is_proposed => text.heading("Not graded."),
         _ if verdict.by_magnitude => text.toned(Tone::Good, "Right order of magnitude."),
         _ if verdict.right => text.toned(Tone::Good, "Right."),
         None => text.toned(Tone::Bad, "Not quite."),
@@ -192,11 +199,12 @@ pub(super) fn verdict(text: &mut ScreenText, answered: &Answered<'_>) -> Result<
     };
     if verdict.is_proposed {
         text.say(
-            "This score is based on keyword matching. You can adjust it in an interactive terminal \
-             or in the browser.",
+            "You grade a short answer yourself, in an interactive terminal or in the browser. This one doesn't \
+             count as correct.",
         );
+    } else {
+        notes(text, verdict, is_marked);
     }
-    notes(text, verdict, is_marked);
     text.raw("\n");
     if !is_marked {
         truth(text, answered)?;

@@ -1,65 +1,52 @@
-//! The placement test. It asks an easy question from each lesson that has no answers yet, then a harder one for each
-//! correct answer, until the learner misses two of those. Feedback is brief, because the lessons provide the
-//! explanations.
+//! Runs the placement test in a terminal. Feedback is brief, because the lessons provide the explanations.
 
 use super::Summary;
 use super::page::{self, Heading};
 use super::session::{Interruption, QuizSession, ScoreSheet, ending};
 use crate::bank::{Bank, Question};
-use crate::choose::{Depth, is_known, placing};
+use crate::choose::{PlacementStep, is_known, next_placement};
 use crate::error::QuizError;
-use crate::lesson::lesson_title;
+use crate::learner::Learner;
 use crate::progress::NextStep;
 use crate::screen_text::counted;
 
-/// The placement test stops after this many of the harder questions are missed.
-const MISSES_MAX: u32 = 2;
-
 pub(super) fn run(mut session: QuizSession<'_>, bank: &Bank) -> Result<Summary, QuizError> {
     let learner = session.record.learner()?;
-    let has_answer = |lesson: &u8| {
-        let mut questions = bank.lesson_questions(*lesson).into_iter();
-        questions.any(|question| learner.state(question).is_some())
-    };
-    let unmet = bank
-        .lessons()
-        .into_iter()
-        .filter(|lesson| !has_answer(lesson));
-    let easy: Vec<&Question> = unmet
-        .filter_map(|lesson| placing(bank, lesson, Depth::Easy))
-        .collect();
-    if !easy.is_empty() {
+    if let Some(first) = next_placement(bank, &learner, &[]) {
+        let most = counted(first.of, "question");
         let mut text = session.text();
-        text.heading(&format!(
-            "Placement test: {}",
-            counted(easy.len(), "easy question")
-        ));
+        text.heading(&match first.at_least == first.of {
+            true => format!("Placement test: {most}"),
+            false => format!("Placement test: {} to {most}", first.at_least),
+        });
         text.say(
-            "You get one question from each lesson. It's fine to guess. If you do well, a few harder questions \
-             follow.",
+            "You get an easy question from each lesson, then a harder one for each that you got right. The test ends \
+             early if you miss two of the harder ones. It's fine to guess.",
         );
         session.write(text)?;
     }
-    let mut placement = PlacementRound {
-        score: ScoreSheet::default(),
-        asked: 0,
-        of: easy.len(),
-    };
-    let ending = ending(placement.ask_all(&mut session, bank, &easy))?;
+    let mut placement = PlacementRound::default();
+    let ending = ending(placement.ask_all(&mut session, bank, &learner))?;
     let learner = session.record.learner()?;
-    let mut lessons = bank.lessons().into_iter();
-    let begins = match lessons.find(|lesson| !is_known(&learner, bank, *lesson)) {
-        Some(lesson) => {
-            let title = lesson_title(lesson).unwrap_or_default();
-            format!("start with lesson {lesson}, {title}.")
+    let lessons = bank.lessons();
+    let known = lessons
+        .iter()
+        .filter(|lesson| is_known(&learner, bank, **lesson));
+    let known: Vec<String> = known.map(u8::to_string).collect();
+    let skipped = match known.as_slice() {
+        [] => String::new(),
+        all if all.len() == lessons.len() => {
+            "You already know the basics of every lesson.".to_owned()
         }
-        None => "you already know the basics of every lesson.".to_owned(),
+        [one] => format!("You can skip reading lesson {one}."),
+        [most @ .., last] => format!(
+            "You can skip reading lessons {} and {last}.",
+            most.join(", ")
+        ),
     };
-    let next = NextStep {
-        text: format!("{begins} Your study plan shows what to do today."),
-        command: "kvorum plan".to_owned(),
-    };
-    let summary = placement.score.summary(placement.asked, ending, next);
+    let summary = placement
+        .score
+        .summary(placement.shown, ending, NextStep::follow_plan());
     let mut text = session.text();
     text.raw("\n").heading(&match summary.answered {
         0 if summary.chosen == 0 => {
@@ -68,15 +55,19 @@ pub(super) fn run(mut session: QuizSession<'_>, bank: &Bank) -> Result<Summary, 
         0 => "No questions answered.".to_owned(),
         answered => format!("{} of {answered} correct. All saved.", summary.right),
     });
+    if !skipped.is_empty() {
+        text.say(&skipped);
+    }
     page::next(&mut text, &summary.next);
     session.write(text)?;
     Ok(summary)
 }
 
+#[derive(Default)]
 struct PlacementRound {
     score: ScoreSheet,
-    asked: usize,
-    of: usize,
+    /// The number of questions shown, answered or not.
+    shown: usize,
 }
 
 impl PlacementRound {
@@ -84,22 +75,11 @@ impl PlacementRound {
         &mut self,
         session: &mut QuizSession<'_>,
         bank: &Bank,
-        easy: &[&Question],
+        learner: &Learner,
     ) -> Result<(), Interruption> {
-        let mut known = Vec::new();
-        for question in easy {
-            if self.ask(session, question)? == Some(true) {
-                known.push(question.lesson);
-            }
-        }
-        let mut misses = 0;
-        for lesson in known {
-            if let Some(question) = placing(bank, lesson, Depth::Hard)
-                && misses < MISSES_MAX
-            {
-                self.of = self.asked + 1;
-                misses += u32::from(self.ask(session, question)? == Some(false));
-            }
+        let mut asked: Vec<(&Question, Option<bool>)> = Vec::new();
+        while let Some(step) = next_placement(bank, learner, &asked) {
+            asked.push((step.question, self.ask(session, step)?));
         }
         Ok(())
     }
@@ -109,15 +89,16 @@ impl PlacementRound {
     fn ask(
         &mut self,
         session: &mut QuizSession<'_>,
-        question: &Question,
+        step: PlacementStep<'_>,
     ) -> Result<Option<bool>, Interruption> {
-        self.asked += 1;
+        self.shown = step.number;
         let heading = Heading {
-            number: self.asked,
-            of: self.of.max(self.asked),
+            number: step.number,
+            of: step.of,
+            is_upper_bound: step.at_least < step.of,
             reason: None,
         };
-        let Some(answered) = session.ask(question, &heading, false)? else {
+        let Some(answered) = session.ask(step.question, &heading, false)? else {
             return Ok(None);
         };
         self.score.count(&answered);

@@ -6,7 +6,7 @@ use super::{Ending, Summary};
 use crate::bank::Bank;
 use crate::choose::{Chooser, QuestionPool};
 use crate::error::QuizError;
-use crate::progress::Progress;
+use crate::progress::NextStep;
 use crate::screen_text::{ScreenText, counted};
 
 pub(super) fn run(
@@ -39,7 +39,7 @@ pub(super) fn run(
         practice.welcome(&mut session)?;
     }
     let ending = ending(practice.ask_all(&mut session))?;
-    let next = Progress::gather(session.record, bank, session.clock.now_ms())?.next;
+    let next = NextStep::follow_plan();
     let Practice { chosen, score, .. } = practice;
     let summary = score.summary(chosen, ending, next);
     let mut text = session.text();
@@ -100,6 +100,7 @@ impl Practice<'_> {
             let heading = Heading {
                 number,
                 of: self.chosen,
+                is_upper_bound: false,
                 reason: Some(&pick.reason),
             };
             let Some(mut answered) = session.ask(pick.question, &heading, true)? else {
@@ -116,16 +117,14 @@ impl Practice<'_> {
             // Look ahead on a copy of the chooser to see whether this is the last question, because a missed one may be
             // repeated.
             let mut ahead = self.chooser.clone();
-            let right = answered.verdict.right;
-            ahead.answered(pick.question, right, answered.hints, now_ms);
+            ahead.answered(pick.question, !answered.is_missed(), answered.hints, now_ms);
             let is_last = number == count || ahead.next(now_ms).is_none();
             if read.is_ok() {
                 read = session.pause(is_last, &mut answered);
             }
             self.score.count(&answered);
-            let right = answered.verdict.right;
             self.chooser
-                .answered(pick.question, right, answered.hints, now_ms);
+                .answered(pick.question, !answered.is_missed(), answered.hints, now_ms);
             match read {
                 // Quitting after the last question still counts as completing the session.
                 Err(Interruption::Learner(Ending::Stopped)) if is_last => break,

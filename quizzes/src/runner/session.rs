@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use kvorum::base::hash::hash64_with;
 use uuid::Uuid;
 
 use super::page::{self, Heading};
@@ -21,9 +20,6 @@ use crate::screen_text::ScreenText;
 /// With piped input, a question is skipped after this many lines without a valid answer, so that a session with the
 /// wrong input still terminates.
 const TRIES_MAX: u32 = 5;
-
-/// Limits seeds to 32 bits, so that JavaScript in the web pages can represent them exactly.
-const SEED_MASK: u64 = 0xFFFF_FFFF;
 
 /// The reason that a quiz session ends before its last question.
 #[derive(Debug)]
@@ -75,6 +71,13 @@ pub(super) struct Answered<'a> {
     pub attempt: i64,
     pub verdict: AnswerVerdict,
     pub hints: u32,
+}
+
+impl Answered<'_> {
+    /// Returns whether the answer was graded as wrong. An ungraded short answer is neither right nor missed.
+    pub(super) fn is_missed(&self) -> bool {
+        !self.verdict.right && !self.verdict.is_proposed
+    }
 }
 
 /// The state of a running quiz session.
@@ -139,10 +142,8 @@ impl<'s> QuizSession<'s> {
     /// Generates this session's variant of `question`. Asking the question again produces a different variant.
     pub(super) fn draw<'a>(&mut self, question: &'a Question) -> DrawnQuestion<'a> {
         let times = self.times.entry(question.id).or_insert(0);
-        let seed = hash64_with(self.options.seed, question.id.as_bytes());
-        let seed = seed.wrapping_add(*times) & SEED_MASK;
         *times += 1;
-        DrawnQuestion::new(question, seed)
+        DrawnQuestion::in_session(question, self.options.seed, *times - 1)
     }
 
     /// Asks a question and saves the answer, without showing any feedback. Returns `None` if the question was skipped
@@ -303,15 +304,14 @@ impl<'s> QuizSession<'s> {
         self.write(text)
     }
 
-    /// Lets the learner self-assess a short answer by toggling the key points that keyword matching suggested, and
-    /// saves any change. With piped input, the suggested grade is kept.
+    /// Lets the learner self-assess a short answer by ticking the key points that it made, and saves the grade.
+    /// With piped input, the answer stays ungraded.
     pub(super) fn mark(&mut self, answered: &mut Answered<'_>) -> Result<(), Interruption> {
         if !answered.verdict.is_proposed || !self.terminal.is_typed_into() {
             return Ok(());
         }
         let notes = answered.verdict.notes.clone();
-        let proposed: Vec<bool> = notes.iter().map(|note| note.right).collect();
-        let mut had = proposed.clone();
+        let mut had = vec![false; notes.len()];
         let mut text = self.text();
         page::model(&mut text, &answered.verdict.interview);
         for (place, note) in (1..).zip(&notes) {
@@ -350,10 +350,7 @@ impl<'s> QuizSession<'s> {
             }
         }
         let places: Vec<usize> = (1..=had.len()).filter(|place| had[place - 1]).collect();
-        answered.verdict = match had == proposed {
-            true => answered.asked.mark(&places).map_err(QuizError::from)?,
-            false => mark(self.record, &answered.asked, answered.attempt, &places)?,
-        };
+        answered.verdict = mark(self.record, &answered.asked, answered.attempt, &places)?;
         Ok(())
     }
 
@@ -410,7 +407,7 @@ impl ScoreSheet {
         });
         result.answered += 1;
         result.right += usize::from(right);
-        if !right {
+        if answered.is_missed() {
             self.missed.push(asked.stem());
         }
     }

@@ -39,7 +39,9 @@ pub fn examined(bank: &Bank, law: Law, number: u32, seed: u64) -> Vec<Examined> 
     let asked: Vec<&Question> = practised.iter().map(|index| questions[*index]).collect();
     let seed = hash64_with(seed, format!("examined {} {number}", law.name()).as_bytes());
     let mut luck = Rng::from_seed(seed);
-    let mut mind = Mind::new(law, &questions, START_MS, &mut luck).carrying_over(&mut luck);
+    let mut mind = Mind::new(law, &questions, START_MS, &mut luck)
+        .carrying_over(&mut luck)
+        .with_background(&mut luck);
     let budget_ms = (MINUTES.0 + luck.below(MINUTES.1) as i64) * 60_000;
     let kind = match number % ADAPTIVE_EVERY {
         0 => ScheduleKind::Adaptive,

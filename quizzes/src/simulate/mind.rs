@@ -3,6 +3,8 @@
 //! A schedule sees only a learner's answers, not their internal state. There are three forgetting models, so that no
 //! schedule is evaluated only by the model that it was designed for.
 
+use std::collections::BTreeMap;
+
 use kvorum::base::rng::Rng;
 
 use crate::bank::Question;
@@ -45,6 +47,8 @@ pub struct Mind {
     haste: f64,
     /// The probability of solving an unseen question of medium difficulty when the rest of its lesson is fully known.
     reach: f64,
+    /// The probability that reading a lesson teaches one of its questions of medium difficulty.
+    uptake: f64,
     items: Vec<MemoryTrace>,
 }
 
@@ -59,6 +63,8 @@ struct MemoryTrace {
     difficulty: u8,
     /// Whether the item has been asked during the simulation.
     is_met: bool,
+    /// Whether the learner knows the item from experience, so that it doesn't fade.
+    is_durable: bool,
     state: Recollection,
 }
 
@@ -83,6 +89,16 @@ const ABILITY_SPREAD: f64 = 1.0;
 const ABILITY_MEAN: f64 = -0.5;
 /// The range from which `reach` is drawn for learners who can transfer their knowledge to new questions.
 const REACH: (f64, f64) = (0.3, 0.9);
+/// The range from which `uptake` is drawn.
+const UPTAKE: (f64, f64) = (0.2, 0.6);
+/// The fraction of the learners who have worked with distributed stores.
+const EXPERIENCED: f64 = 0.4;
+/// The mean and standard deviation of their ability, and its standard deviation between lessons, in logits.
+const EXPERIENCE_MEAN: f64 = 0.3;
+const EXPERIENCE_SPREAD: f64 = 1.5;
+const EXPERIENCE_LESSON_SPREAD: f64 = 0.7;
+/// The probability of recalling something known from experience, which allows for slips.
+const DURABLE_RECALL: f64 = 0.95;
 /// The question difficulty at which the probability of transfer equals `reach`.
 const DIFFICULTY_MIDDLING: f64 = 3.0;
 
@@ -119,6 +135,7 @@ impl Mind {
                 lesson: question.lesson,
                 difficulty: question.difficulty,
                 is_met: false,
+                is_durable: false,
                 state: Recollection::Blank,
             };
             if rng.chance(challenge.known(ability)) {
@@ -134,6 +151,7 @@ impl Mind {
             law,
             haste,
             reach: 0.0,
+            uptake: 0.0,
             items,
         }
     }
@@ -145,6 +163,40 @@ impl Mind {
         Self {
             reach: least + (most - least) * rng.unit(),
             ..self
+        }
+    }
+
+    /// Gives this learner a background: how much they learn from reading, and for some learners, work experience.
+    /// Unlike the prior knowledge from [`Self::new`], experience doesn't fade during the course.
+    #[must_use]
+    pub fn with_background(mut self, rng: &mut Rng) -> Self {
+        self.uptake = UPTAKE.0 + (UPTAKE.1 - UPTAKE.0) * rng.unit();
+        if !rng.chance(EXPERIENCED) {
+            return self;
+        }
+        let ability = EXPERIENCE_MEAN + EXPERIENCE_SPREAD * normal(rng);
+        let mut offsets = BTreeMap::new();
+        for item in &mut self.items {
+            let offset = offsets.entry(item.lesson);
+            let offset = *offset.or_insert_with(|| EXPERIENCE_LESSON_SPREAD * normal(rng));
+            let challenge = Challenge {
+                difficulty: item.difficulty,
+                guess: item.guess,
+            };
+            item.is_durable = rng.chance(challenge.known(ability + offset));
+        }
+        self
+    }
+
+    /// Simulates reading a lesson, which teaches some of its questions, and more of the easy ones.
+    pub fn read(&mut self, lesson: u8, at_ms: i64, rng: &mut Rng) {
+        for item in self.items.iter_mut().filter(|item| item.lesson == lesson) {
+            if rng.chance(
+                self.uptake
+                    .powf(f64::from(item.difficulty) / DIFFICULTY_MIDDLING),
+            ) {
+                item.practise(self.law, self.haste, true, at_ms);
+            }
         }
     }
 
@@ -205,6 +257,15 @@ impl Mind {
 
 impl MemoryTrace {
     fn recall(&self, haste: f64, at_ms: i64) -> f64 {
+        let practiced = self.practiced(haste, at_ms);
+        match self.is_durable {
+            true => practiced.max(DURABLE_RECALL),
+            false => practiced,
+        }
+    }
+
+    /// Returns the probability of recall from study alone.
+    fn practiced(&self, haste: f64, at_ms: i64) -> f64 {
         match &self.state {
             Recollection::Blank => 0.0,
             Recollection::Fsrs(memory) => {
@@ -227,7 +288,7 @@ impl MemoryTrace {
     }
 
     fn practise(&mut self, law: Law, haste: f64, recalled: bool, at_ms: i64) {
-        let before = self.recall(haste, at_ms);
+        let before = self.practiced(haste, at_ms);
         let drag = haste * self.hardness;
         self.state = match (law, std::mem::replace(&mut self.state, Recollection::Blank)) {
             (Law::Fsrs, state) => {

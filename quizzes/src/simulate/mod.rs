@@ -5,9 +5,10 @@
 //! practice questions.
 //!
 //! [`examined`] uses the same learners for a different purpose, to check that the readiness estimate predicts their
-//! exam scores.
+//! exam scores. [`followed`] lets them follow the study plan, to check its forecast.
 
 mod examined;
+mod followed;
 mod mind;
 mod report;
 mod schedule;
@@ -16,6 +17,7 @@ use kvorum::base::hash::hash64_with;
 use kvorum::base::rng::Rng;
 
 pub use examined::{Examined, examined};
+pub use followed::{FollowedPlan, followed};
 pub use mind::{Law, Mind};
 pub use report::{ScheduleOutcome, SimulationReport};
 pub use schedule::{Schedule, ScheduleKind};

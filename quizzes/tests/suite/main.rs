@@ -3,6 +3,7 @@
 
 mod adapting_helps;
 mod bank;
+mod forecast_holds;
 mod interviews_count;
 mod readiness_holds;
 mod record;

@@ -369,6 +369,7 @@ fn an_answer_dated_in_the_future_is_due_until_it_is_answered_again() {
     };
     record.append(&attempt("a", 2, true, future_ms)).unwrap();
     assert!(is_due(&record, "a", now_ms));
+    assert!(is_due(&record, "a", now_ms + 46 * DAY_MS));
     record.append(&attempt("a", 2, true, now_ms)).unwrap();
     assert!(!is_due(&record, "a", now_ms + 1));
     assert!(is_due(&record, "a", now_ms + 30 * DAY_MS));

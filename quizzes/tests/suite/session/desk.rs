@@ -166,9 +166,17 @@ pub fn unwrapped(text: &str) -> String {
 
 impl<F: FnMut(&DrawnQuestion<'_>) -> Vec<String>> Terminal for Player<'_, F> {
     fn read_line(&mut self) -> io::Result<Line> {
-        // The proposed marks of a short answer stay as they are.
+        // The player ticks the first two points of a short answer, and then confirms them.
         if unwrapped(&self.shown).ends_with("Enter to confirm.") {
-            return Ok(Line::Text(String::new()));
+            let asked = self.screen.rsplit("A model answer").next().unwrap();
+            let ticks = if asked.contains("[x]") || asked.contains("marked as covered") {
+                ""
+            } else {
+                "1 2"
+            };
+            // A terminal echoes the Enter key.
+            self.screen.push('\n');
+            return Ok(Line::Text(ticks.to_owned()));
         }
         let is_pause = unwrapped(&self.shown).ends_with('.') && self.screen.ends_with(' ');
         if self.typed && is_pause && !self.screen.ends_with("> ") {
@@ -213,10 +221,8 @@ pub fn right_line(asked: &DrawnQuestion<'_>) -> String {
             let shown: Vec<usize> = (1..=count).collect();
             vec![in_order(&key(AnswerInput::Order(shown)), &asked.options())]
         }
-        Body::Short { points, .. } => {
-            let words: Vec<&str> = points.iter().map(|point| point.any[0].as_str()).collect();
-            vec![asked.question().interview.clone(), words.join(". ")]
-        }
+        // Only the learner's ticks can make this one right.
+        Body::Short { .. } => return asked.question().interview.clone(),
         Body::Predict {
             reads: PrintReading::Text,
             ..

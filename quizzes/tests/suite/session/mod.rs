@@ -5,6 +5,7 @@ mod desk;
 mod exam;
 mod exercises_count;
 mod marks;
+mod placement;
 mod plain;
 mod plan_fits;
 mod poll;

@@ -44,7 +44,7 @@ fn every_thing_is_said_in_a_sentence_with_its_label() {
         }
     }
     let (_, screen) = desk.piped(b"q\n", &plain(Mode::Practice));
-    assert!(screen.contains("Command: kvorum quiz"), "{screen}");
+    assert!(screen.contains("Command: kvorum plan"), "{screen}");
 }
 
 #[test]

@@ -1,10 +1,11 @@
 //! A plan fits into its minutes, has every kind of work, begins where the learner stands, and ends with review.
 
 use kvorum_quiz::choose::{Depth, placing};
+use kvorum_quiz::interview::{Mark, keep};
 use kvorum_quiz::learner::ability::Challenge;
 use kvorum_quiz::learner::memory::DAY_MS;
-use kvorum_quiz::plan::{Offer, StudyKind, StudyPlan};
-use kvorum_quiz::{Attempt, AttemptKind, Question};
+use kvorum_quiz::plan::{Offer, ReadingLength, StudyKind, StudyPlan};
+use kvorum_quiz::{Attempt, AttemptKind, Question, mock_completed};
 
 use super::desk::Desk;
 
@@ -77,7 +78,19 @@ fn every_day_fits_into_its_minutes() {
             for days in [0, 1, 2, 3, 5, 10, 21, 400] {
                 let outlook = desk.plans(days, minutes, NOW_MS);
                 let taken: u32 = outlook.today.iter().map(|block| block.minutes).sum();
-                assert!(taken <= minutes, "{outlook:#?}");
+                // A mock interview can't be split, so it may make a short day longer. The plan then says by how much.
+                let mut blocks = outlook.today.iter();
+                match blocks.find(|block| block.work == StudyKind::Interview) {
+                    Some(interview) if taken > minutes => {
+                        let extra = format!("set aside {} extra minutes", taken - minutes);
+                        assert!(interview.why.contains(&extra), "{outlook:#?}");
+                        assert!(
+                            taken <= 60 && taken - interview.minutes <= minutes,
+                            "{outlook:#?}"
+                        );
+                    }
+                    _ => assert!(taken <= minutes, "{outlook:#?}"),
+                }
                 assert!(
                     !(20..=45).contains(&minutes) || 2 * taken >= minutes || days == 0,
                     "{outlook:#?}"
@@ -204,4 +217,95 @@ fn a_day_s_plan_stays_and_is_worked_off() {
             .filter(|block| block.work != StudyKind::Speaking)
             .all(|block| block.is_done)
     );
+}
+
+#[test]
+fn the_day_before_the_interview_has_a_drill_and_a_mock_interview() {
+    let expected = [StudyKind::Sheet, StudyKind::Drill, StudyKind::Interview];
+    assert_eq!(kinds(&Desk::new().plans(1, 30, NOW_MS)), expected);
+}
+
+#[test]
+fn the_plan_knows_which_drills_and_interviews_were_done() {
+    let state = |desk: &Desk, kind: StudyKind, days: i64| {
+        let plan = desk.plans(days, 90, NOW_MS + (7 - days) * DAY_MS);
+        let mut blocks = plan.today.iter();
+        blocks
+            .find(|block| block.work == kind)
+            .map(|block| block.is_done)
+    };
+    let prepared = || {
+        let desk = Desk::new();
+        for lesson in 1..=10 {
+            desk.practises(lesson, 9, NOW_MS - 9 * DAY_MS);
+        }
+        assert_eq!(state(&desk, StudyKind::Drill, 9), Some(false));
+        let drill_ms = NOW_MS - 2 * DAY_MS;
+        desk.record
+            .append(&mock_completed("kv", true, drill_ms - 1, drill_ms))
+            .unwrap();
+        assert_eq!(state(&desk, StudyKind::Drill, 9), Some(true));
+        assert_eq!(state(&desk, StudyKind::Drill, 8), None);
+        assert_eq!(state(&desk, StudyKind::Interview, 7), Some(false));
+        assert_eq!(
+            state(&desk, StudyKind::Interview, 6),
+            Some(false),
+            "it was missed"
+        );
+        desk
+    };
+    let (unscored, released) = (prepared(), prepared());
+    unscored
+        .record
+        .append(&mock_completed("kv", false, NOW_MS - 1, NOW_MS))
+        .unwrap();
+    // Earlier releases saved only the scores.
+    for dimension in ["requirements", "estimation", "api", "design", "failures"] {
+        let mark = Mark {
+            begun_ms: NOW_MS - 1,
+            scenario: "cart".to_owned(),
+            dimension: dimension.to_owned(),
+            mark: 3,
+            difficulty: 3,
+            quote: String::new(),
+        };
+        keep(&released.record, &mark, NOW_MS).unwrap();
+    }
+    for desk in [&unscored, &released] {
+        assert_eq!(state(desk, StudyKind::Interview, 7), Some(true));
+        assert_eq!(
+            state(desk, StudyKind::Speaking, 7),
+            Some(false),
+            "a score is no spoken answer"
+        );
+        assert_eq!(state(desk, StudyKind::Interview, 6), None);
+        assert_eq!(state(desk, StudyKind::Interview, 2), Some(false));
+    }
+}
+
+#[test]
+fn a_reading_is_never_planned_shorter_than_its_text() {
+    let desk = Desk::new();
+    desk.practises(1, 12, NOW_MS - DAY_MS);
+    let essentials = ReadingLength::essentials(2);
+    let text = ReadingLength {
+        labs: 0,
+        ..essentials
+    };
+    for (minutes, length, part) in [
+        (10, ReadingLength::LESSON_SHEET, "cheat sheet"),
+        (15, text, "without the labs"),
+        (45, essentials, "with their labs"),
+    ] {
+        let plan = desk.plans(61, minutes, NOW_MS);
+        let reading = plan
+            .today
+            .iter()
+            .find(|block| block.work == StudyKind::Reading);
+        let reading = reading.unwrap_or_else(|| panic!("{plan:#?}"));
+        assert!(
+            reading.minutes == length.minutes() && reading.what.contains(part),
+            "{reading:?}"
+        );
+    }
 }

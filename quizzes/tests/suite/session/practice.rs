@@ -13,15 +13,27 @@ const NOW_MS: i64 = 2_000_000;
 
 use super::desk::{Desk, Player, options, paragraph, right_line, unwrapped, wrong_line};
 
+fn is_short(desk: &Desk, attempt: &kvorum_quiz::Attempt) -> bool {
+    let question = desk.bank.question(attempt.item.parse().unwrap());
+    question.unwrap().body.kind() == "short"
+}
+
 #[test]
 fn a_learner_who_knows_everything_gets_everything_right() {
     let desk = Desk::new();
     let mut player = Player::new(&desk.bank, |asked| vec!["?".to_owned(), right_line(asked)]);
     let summary = desk.run(&mut player, &options(None, 100)).unwrap();
     let all = summary.chosen;
+    // With piped input, nobody ticks the points of a short answer, so it stays ungraded.
+    let ungraded = desk
+        .attempts()
+        .iter()
+        .filter(|attempt| is_short(&desk, attempt))
+        .count();
+    assert_eq!(player.screen.matches("Not graded.").count(), ungraded);
     assert_eq!(
         (summary.answered, summary.right, summary.ending),
-        (all, all, Ending::Done),
+        (all, all - ungraded, Ending::Done),
         "{}",
         player.screen
     );
@@ -30,7 +42,9 @@ fn a_learner_who_knows_everything_gets_everything_right() {
     assert_eq!(attempts.len(), all);
     for attempt in &attempts {
         assert!(
-            attempt.right && attempt.hints == 1 && attempt.elapsed_ms == 1000,
+            attempt.right != is_short(&desk, attempt)
+                && attempt.hints == 1
+                && attempt.elapsed_ms == 1000,
             "{attempt:?}"
         );
         let question = desk.bank.question(attempt.item.parse().unwrap()).unwrap();
@@ -104,7 +118,7 @@ fn a_miss_is_explained_with_its_misconception_and_the_way_on() {
     });
     let summary = desk.run(&mut player, &options(Some(2), 100)).unwrap();
     assert!(!summary.missed.is_empty());
-    assert_eq!(summary.next.command, "kvorum quiz --lesson 2");
+    assert_eq!(summary.next.command, "kvorum plan");
     for part in [
         "Not quite.",
         "Right.",
@@ -123,7 +137,7 @@ fn a_miss_is_explained_with_its_misconception_and_the_way_on() {
     let wrong: Vec<_> = desk
         .attempts()
         .into_iter()
-        .filter(|attempt| !attempt.right)
+        .filter(|attempt| !attempt.right && !is_short(&desk, attempt))
         .collect();
     assert_eq!(wrong.len(), summary.missed.len());
     assert!(
@@ -298,7 +312,7 @@ fn piped_answers_work_and_the_end_of_the_pipe_ends_the_session() {
         screen.contains("Kvorum quiz: lesson 2, Consistent Hashing, 10 questions"),
         "{screen}"
     );
-    assert!(screen.ends_with("kvorum quiz --lesson 2\n"), "{screen}");
+    assert!(screen.ends_with("kvorum plan\n"), "{screen}");
     let mut output = Vec::new();
     // Some of them are answered by a sentence, for which anything will do; most are not.
     let lines = "zzz\n".repeat(60);
@@ -462,7 +476,7 @@ fn exercises_and_quiz_answers_stand_side_by_side_in_progress() {
     let pool = pool.len();
     assert!(text.contains(&format!("5/{pool} known")), "{text}");
     assert!(text.contains("exercises: 1 passed, 1 attempted"), "{text}");
-    assert!(text.contains("kvorum quiz --lesson "), "{text}");
+    assert!(text.ends_with("kvorum quiz --place\n"), "{text}");
     let coloured = render_progress(&desk.record, &desk.bank, NOW_MS, 80, true).unwrap();
     assert!(coloured.contains("\u{1b}[") && !text.contains('\u{1b}'));
     let progress = kvorum_quiz::Progress::gather(&desk.record, &desk.bank, NOW_MS).unwrap();

@@ -1,0 +1,109 @@
+//! Decides on which days the plan has an interview drill or a full mock interview.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::mock::{DRILL_ITEMS, INTERVIEW_ITEMS};
+use crate::store::{Attempt, AttemptKind};
+
+/// The length of a drill and of a full mock interview, in minutes.
+pub(super) const DRILL_MINUTES: u32 = 10;
+pub(super) const INTERVIEW_MINUTES: u32 = 45;
+
+/// The phases that successive drills practice, each with its description.
+const DRILLS: [(&str, &str); 5] = [
+    ("requirements", "clarifying the requirements"),
+    ("high-level", "the high-level design"),
+    ("estimation", "estimating the load"),
+    ("failures", "handling failures"),
+    ("deep-dive", "a deep dive"),
+];
+/// A drill is due after this many days without any interview practice.
+const DRILL_EVERY_DAYS: i64 = 7;
+/// The mock interviews: the number of days before the real one, and the number of lessons to have read by then. A
+/// missed one is offered again on the next day. All but the last also wait for a first drill.
+const INTERVIEWS: [(i64, usize); 4] = [(14, 10), (7, 3), (2, 3), (1, 0)];
+/// A mock interview up to this many days ahead of its planned day counts as the planned one.
+const EARLY_DAYS_MAX: i64 = 2;
+/// Earlier releases saved only scores. A drill scores one or two dimensions, and a full interview at least this many.
+const DIMENSIONS_FULL: usize = 4;
+
+/// The learner's actual or projected interview practice. A day is given as the number of days before the interview.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct MockSchedule {
+    drills: usize,
+    last_drill: Option<i64>,
+    last_interview: Option<i64>,
+}
+
+impl MockSchedule {
+    pub(super) fn completed(&mut self, is_drill: bool, days: i64) {
+        self.drills += usize::from(is_drill);
+        let last = match is_drill {
+            true => &mut self.last_drill,
+            false => &mut self.last_interview,
+        };
+        *last = Some(last.map_or(days, |last| last.min(days)));
+    }
+
+    /// Returns whether the learner has never done a drill or a mock interview.
+    pub(super) fn is_untried(&self) -> bool {
+        self.last_drill.or(self.last_interview).is_none()
+    }
+
+    /// Returns the phase to drill and its description, if a drill is due on that day. Only the first drill may share
+    /// its day with a full interview.
+    pub(super) fn drill(&self, days: i64, read: usize) -> Option<(&'static str, &'static str)> {
+        if !self.is_untried() && self.has_interview(days, read) {
+            return None;
+        }
+        let mut past = [self.last_drill, self.last_interview].into_iter().flatten();
+        past.all(|last| last - days >= DRILL_EVERY_DAYS)
+            .then(|| DRILLS[self.drills % DRILLS.len()])
+    }
+
+    /// Returns whether a full mock interview is due on that day, for a learner who has read `read` lessons.
+    pub(super) fn has_interview(&self, days: i64, read: usize) -> bool {
+        let is_due = |&(planned, lessons): &(i64, usize)| {
+            let is_done = |last| last <= planned + EARLY_DAYS_MAX;
+            (planned - 1..=planned).contains(&days)
+                && read >= lessons
+                && (planned == 1 || !self.is_untried())
+                && !self.last_interview.is_some_and(is_done)
+        };
+        days > 0 && INTERVIEWS.iter().any(is_due)
+    }
+}
+
+/// A drill or a full mock interview that the learner has done.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct CompletedMock {
+    pub is_drill: bool,
+    pub at_ms: i64,
+}
+
+/// Finds the drills and mock interviews in `attempts`. All the attempts of one interview have the same seed.
+pub(super) fn completed(attempts: &[Attempt]) -> Vec<CompletedMock> {
+    let mut marked = BTreeMap::new();
+    let mut scored: BTreeMap<u64, (BTreeSet<&str>, i64)> = BTreeMap::new();
+    for attempt in attempts.iter().filter(|one| one.kind == AttemptKind::Mock) {
+        let (item, at_ms) = (attempt.item.as_str(), attempt.at_ms);
+        let is_drill = item.starts_with(DRILL_ITEMS);
+        if is_drill || item.starts_with(INTERVIEW_ITEMS) {
+            marked
+                .entry(attempt.seed)
+                .or_insert(CompletedMock { is_drill, at_ms });
+        } else if item.starts_with(crate::interview::ITEMS) {
+            let (dimensions, _) = scored
+                .entry(attempt.seed)
+                .or_insert((BTreeSet::new(), at_ms));
+            dimensions.insert(item);
+        }
+    }
+    for (seed, (dimensions, at_ms)) in scored {
+        let is_drill = dimensions.len() < DIMENSIONS_FULL;
+        marked
+            .entry(seed)
+            .or_insert(CompletedMock { is_drill, at_ms });
+    }
+    marked.into_values().collect()
+}

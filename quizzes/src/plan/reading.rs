@@ -1,0 +1,66 @@
+//! Estimates reading times from the length of each lesson. This crate can't read the lessons, so a test in
+//! `kvorum-lessons` checks the lengths against the text.
+
+/// The assumed speed for reading unfamiliar technical text, in words per minute.
+const WORDS_PER_MINUTE: u32 = 160;
+/// The time to predict a lab's result, run it and read the explanation, in minutes.
+const LAB_MINUTES: u32 = 2;
+
+/// The length of a text that the plan schedules.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ReadingLength {
+    /// The number of words.
+    pub words: u32,
+    /// The number of labs.
+    pub labs: u32,
+}
+
+/// For each lesson: the words and the labs in "Essentials", and the words in "In the interview".
+const LESSONS: [(u32, u32, u32); 10] = [
+    (1419, 3, 820),
+    (1261, 3, 654),
+    (1514, 4, 1136),
+    (1536, 3, 910),
+    (1377, 2, 852),
+    (1428, 3, 910),
+    (1377, 3, 845),
+    (1498, 3, 984),
+    (1417, 2, 932),
+    (1474, 2, 805),
+];
+
+impl ReadingLength {
+    /// The length of the cheat sheet for the whole course.
+    pub const COURSE_SHEET: Self = Self::text(687);
+    /// The length of the longest cheat sheet for one lesson.
+    pub const LESSON_SHEET: Self = Self::text(503);
+
+    const fn text(words: u32) -> Self {
+        Self { words, labs: 0 }
+    }
+
+    /// Returns the length of a lesson's "Essentials" section.
+    #[must_use]
+    pub fn essentials(lesson: u8) -> Self {
+        let (words, labs, _) = row(lesson);
+        Self { words, labs }
+    }
+
+    /// Returns the length of a lesson's "In the interview" section.
+    #[must_use]
+    pub fn model_answer(lesson: u8) -> Self {
+        Self::text(row(lesson).2)
+    }
+
+    /// Returns the time to read the text and run its labs, in minutes.
+    #[must_use]
+    pub fn minutes(self) -> u32 {
+        self.words.div_ceil(WORDS_PER_MINUTE) + self.labs * LAB_MINUTES
+    }
+}
+
+/// Returns a lesson's lengths. A custom bank may have other lesson numbers, which get those of the first lesson.
+fn row(lesson: u8) -> (u32, u32, u32) {
+    let at = usize::from(lesson).saturating_sub(1);
+    LESSONS.get(at).copied().unwrap_or(LESSONS[0])
+}

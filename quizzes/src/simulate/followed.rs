@@ -1,0 +1,240 @@
+//! Checks the accuracy of the study plan's forecast. A simulated learner takes the placement test, is given a forecast,
+//! and then does what the plan says on every day until the interview.
+//!
+//! The learner learns from reading and from questions. Exercises, speaking and mock interviews take their time but
+//! teach nothing, so the forecast gives no credit for them either.
+
+use kvorum::base::hash::hash64_with;
+use kvorum::base::rng::Rng;
+
+use super::{Law, Mind, START_MS};
+use crate::bank::{Bank, Question};
+use crate::challenge::Challenge;
+use crate::choose::{Chooser, QuestionPool, next_placement};
+use crate::error::QuizError;
+use crate::learner::memory::DAY_MS;
+use crate::learner::{Learner, usual_ms};
+use crate::mock::mock_completed;
+use crate::plan::{Offer, StudyBlock, StudyKind, StudyPlan, interview_on};
+use crate::progress::Readiness;
+use crate::store::{Attempt, AttemptKind, InterviewPlan, MemoryStudyStore, StudyStore};
+
+const MINUTE_MS: i64 = 60_000;
+/// The time that each lesson's simulated exercise takes, in minutes.
+const EXERCISE_MINUTES: u32 = 30;
+
+/// What one learner was told after the placement test, and what came true. Scores are expected fractions of right
+/// answers on unseen exam questions.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FollowedPlan {
+    /// The number of right answers in the placement test.
+    pub placed_right: usize,
+    /// The plan after the placement test, with its forecasts.
+    pub forecast: StudyPlan,
+    /// The true score after the placement test.
+    pub at_start: f64,
+    /// The true score on the day of the interview, had the learner stopped after the placement test.
+    pub without: f64,
+    /// The true score on the day of the interview.
+    pub achieved: f64,
+    /// The readiness estimate on the day of the interview.
+    pub told: Readiness,
+    /// The activities of each day, ending with the day of the interview.
+    pub days: Vec<Vec<StudyBlock>>,
+}
+
+/// Simulates one learner who studies for `minutes` per day, for an interview in `days` days.
+///
+/// # Errors
+/// Returns [`QuizError::Record`] if `minutes` is out of range.
+///
+/// # Panics
+/// Panics if the interview is more than three years ahead.
+pub fn followed(
+    bank: &Bank,
+    law: Law,
+    (days, minutes): (u32, u32),
+    seed: u64,
+) -> Result<FollowedPlan, QuizError> {
+    // A stored date is noon UTC. Studying at that time keeps each session within one local day almost everywhere.
+    let start_ms = interview_on("today", START_MS).expect("today is a valid date");
+    let interview_ms =
+        interview_on(&format!("in {days} days"), start_ms).expect("the date is in range");
+    let mut luck = Rng::from_seed(hash64_with(
+        seed,
+        format!("followed {}", law.name()).as_bytes(),
+    ));
+    let questions: Vec<&Question> = bank.questions().iter().collect();
+    let mind = Mind::new(law, &questions, start_ms, &mut luck);
+    let mut learner = PlanFollower {
+        bank,
+        mind: mind.carrying_over(&mut luck).with_background(&mut luck),
+        luck,
+        store: MemoryStudyStore::default(),
+        offers: bank.lessons().into_iter().map(exercise).collect(),
+        now_ms: start_ms,
+    };
+    learner.store.keep_plan(&InterviewPlan {
+        at_ms: start_ms,
+        interview_ms,
+        minutes,
+    })?;
+    let placed_right = learner.place()?;
+    let forecast = learner.plan()?;
+    let (at_start, without) = (learner.score(learner.now_ms), learner.score(interview_ms));
+    let mut done = Vec::new();
+    for day in 0..=i64::from(days) {
+        learner.now_ms = learner.now_ms.max(start_ms + day * DAY_MS);
+        let today = learner.plan()?.today;
+        for block in today.iter().filter(|block| !block.is_done) {
+            learner.work(block)?;
+        }
+        done.push(today);
+    }
+    Ok(FollowedPlan {
+        placed_right,
+        forecast,
+        at_start,
+        without,
+        achieved: learner.score(learner.now_ms),
+        told: Readiness::of(&learner.store.learner()?, bank, None, learner.now_ms),
+        days: done,
+    })
+}
+
+fn exercise(lesson: u8) -> Offer {
+    Offer {
+        item: format!("exercise-{lesson}"),
+        lesson,
+        name: format!("{lesson}.1"),
+        minutes: EXERCISE_MINUTES,
+        is_begun: false,
+        command: format!("kvorum exercise watch {lesson}.1"),
+    }
+}
+
+/// A simulated learner with a progress database.
+struct PlanFollower<'b> {
+    bank: &'b Bank,
+    mind: Mind,
+    luck: Rng,
+    store: MemoryStudyStore,
+    offers: Vec<Offer>,
+    now_ms: i64,
+}
+
+impl PlanFollower<'_> {
+    fn plan(&self) -> Result<StudyPlan, QuizError> {
+        StudyPlan::current(&self.store, self.bank, self.now_ms, &self.offers)
+    }
+
+    fn score(&self, at_ms: i64) -> f64 {
+        let questions = self.bank.questions().iter().enumerate();
+        let exam = questions.filter(|(_, question)| question.is_exam);
+        let right: Vec<f64> = exam.map(|(at, _)| self.mind.right(at, at_ms)).collect();
+        right.iter().sum::<f64>() / right.len().max(1) as f64
+    }
+
+    /// Takes the placement test, and returns the number of right answers.
+    fn place(&mut self) -> Result<usize, QuizError> {
+        let mut asked = Vec::new();
+        while let Some(step) = next_placement(self.bank, &Learner::default(), &asked) {
+            asked.push((step.question, Some(self.answer(step.question)?)));
+        }
+        Ok(asked
+            .iter()
+            .filter(|(_, right)| *right == Some(true))
+            .count())
+    }
+
+    fn answer(&mut self, question: &Question) -> Result<bool, QuizError> {
+        let mut questions = self.bank.questions().iter();
+        let index = questions.position(|one| one.id == question.id);
+        let index = index.expect("the question comes from this bank");
+        self.now_ms += usual_ms(question);
+        // The exam questions also measure the final score, so the learner must not learn their answers.
+        let right = match question.is_exam {
+            true => self.luck.chance(self.mind.right(index, self.now_ms)),
+            false => self.mind.ask(index, self.now_ms, &mut self.luck),
+        };
+        let item = question.id.to_string();
+        self.store.append(&Attempt {
+            right,
+            exam: question.is_exam,
+            challenge: Some(Challenge::of(question)),
+            ..Attempt::new(AttemptKind::Quiz, item, question.lesson, self.now_ms)
+        })?;
+        Ok(right)
+    }
+
+    fn quiz(&mut self, pool: QuestionPool, block: &StudyBlock) -> Result<(), QuizError> {
+        let seed = self.luck.next_u64();
+        let mut chooser = Chooser::new(
+            self.bank,
+            &self.store,
+            pool,
+            block.lesson,
+            seed,
+            self.now_ms,
+        )?;
+        for _ in 0..block.count {
+            let Some(pick) = chooser.next(self.now_ms) else {
+                break;
+            };
+            let right = self.answer(pick.question)?;
+            chooser.answered(pick.question, right, 0, self.now_ms);
+        }
+        Ok(())
+    }
+
+    fn work(&mut self, block: &StudyBlock) -> Result<(), QuizError> {
+        let (lesson, begun_ms) = (block.lesson.unwrap_or(1), self.now_ms);
+        match block.work {
+            StudyKind::Questions => return self.quiz(QuestionPool::Practice, block),
+            StudyKind::Review => return self.quiz(QuestionPool::Review, block),
+            StudyKind::Exam => return self.quiz(QuestionPool::Exam, block),
+            _ => self.now_ms += i64::from(block.minutes) * MINUTE_MS,
+        }
+        let attempt = match block.work {
+            StudyKind::Reading => {
+                self.mind.read(lesson, self.now_ms, &mut self.luck);
+                return Ok(());
+            }
+            StudyKind::Drill | StudyKind::Interview => {
+                mock_completed("kv", block.work == StudyKind::Drill, begun_ms, self.now_ms)
+            }
+            StudyKind::Speaking => {
+                let item = uuid::Uuid::from_u128(lesson.into()).to_string();
+                Attempt::new(AttemptKind::Mock, item, lesson, self.now_ms)
+            }
+            StudyKind::Exercise => self.build(block),
+            _ => return Ok(()),
+        };
+        self.store.append(&attempt)?;
+        Ok(())
+    }
+
+    /// Works on an exercise, and returns a check that records only the time spent.
+    fn build(&mut self, block: &StudyBlock) -> Attempt {
+        let at = self
+            .offers
+            .iter()
+            .position(|offer| offer.command == block.command);
+        let at = at.expect("the plan schedules only the exercises on offer");
+        let offer = &mut self.offers[at];
+        let check = Attempt {
+            elapsed_ms: u64::from(block.minutes) * MINUTE_MS.unsigned_abs(),
+            ..Attempt::new(
+                AttemptKind::Exercise,
+                &offer.item,
+                offer.lesson,
+                self.now_ms,
+            )
+        };
+        // The plan subtracts the time already spent, so a second session finishes the exercise.
+        if std::mem::replace(&mut offer.is_begun, true) || block.minutes == offer.minutes {
+            self.offers.remove(at);
+        }
+        check
+    }
+}

@@ -1,0 +1,116 @@
+//! Simulated learners follow the study plan. Its forecast must match what they achieve, and it must lead them through
+//! a drill and a mock interview.
+
+use kvorum_quiz::Bank;
+use kvorum_quiz::plan::StudyKind;
+use kvorum_quiz::simulate::{FollowedPlan, Law, followed};
+
+/// How far the mean forecast of a group may be from its mean result, from 0 to 1.
+const OFF_MAX: f64 = 0.07;
+
+fn seed() -> u64 {
+    std::env::var("SEED").map_or(1, |seed| seed.parse().unwrap())
+}
+
+fn mean(runs: &[FollowedPlan], value: impl Fn(&FollowedPlan) -> f64) -> f64 {
+    runs.iter().map(value).sum::<f64>() / runs.len() as f64
+}
+
+/// The book's figures come from this test, with `FULL=1` and `--nocapture`.
+#[test]
+fn learners_who_follow_the_plan_achieve_its_forecast() {
+    let bank = Bank::embedded().unwrap();
+    let (learners, horizons): (u64, &[(u32, u32)]) = match std::env::var("FULL").is_ok() {
+        true => (40, &[(7, 45), (21, 30), (21, 60), (60, 20)]),
+        false => (16, &[(21, 30)]),
+    };
+    for (at, &horizon) in (0..).zip(horizons) {
+        let first = seed() * 10_000 + at * learners;
+        let seeds = (first..first + learners).flat_map(|seed| Law::ALL.map(|law| (law, seed)));
+        let runs = seeds.map(|(law, seed)| followed(&bank, law, horizon, seed).unwrap());
+        let runs: Vec<FollowedPlan> = runs.collect();
+        let compare =
+            |name: &str, told: fn(&FollowedPlan) -> f64, came: fn(&FollowedPlan) -> f64| {
+                let (told, came) = (mean(&runs, told), mean(&runs, came));
+                println!("{horizon:?} {name}: predicted {told:.3}, achieved {came:.3}");
+                assert!(
+                    (told - came).abs() < OFF_MAX,
+                    "{horizon:?} {name}: {told} against {came}"
+                );
+            };
+        compare(
+            "after placement",
+            |run| run.forecast.now,
+            |run| run.at_start,
+        );
+        compare(
+            "without study",
+            |run| run.forecast.on_the_day_without,
+            |run| run.without,
+        );
+        compare(
+            "with the plan",
+            |run| run.forecast.on_the_day_with,
+            |run| run.achieved,
+        );
+        compare(
+            "gain",
+            |run| run.forecast.on_the_day_with - run.forecast.on_the_day_without,
+            |run| run.achieved - run.without,
+        );
+        compare(
+            "readiness on the day",
+            |run| run.told.share,
+            |run| run.achieved,
+        );
+    }
+}
+
+#[test]
+fn every_horizon_has_an_early_drill_and_a_late_mock_interview() {
+    let bank = Bank::embedded().unwrap();
+    for (days, minutes) in [
+        (1, 30),
+        (2, 30),
+        (3, 60),
+        (5, 20),
+        (8, 30),
+        (13, 45),
+        (21, 30),
+        (90, 15),
+    ] {
+        let run = followed(&bank, Law::Fsrs, (days, minutes), seed() + u64::from(days)).unwrap();
+        let on = |kind: StudyKind| -> Vec<u32> {
+            let planned = (0..).zip(&run.days);
+            let planned =
+                planned.filter(|(_, blocks)| blocks.iter().any(|block| block.work == kind));
+            planned.map(|(day, _)| day).collect()
+        };
+        let (drills, interviews) = (on(StudyKind::Drill), on(StudyKind::Interview));
+        let told = format!("{days} days: drills on {drills:?}, interviews on {interviews:?}");
+        // With one day left, the placement test takes the time of the drill.
+        assert!(
+            days == 1 || drills.first().is_some_and(|day| *day <= 3),
+            "{told}"
+        );
+        assert!(
+            interviews
+                .last()
+                .is_some_and(|day| (1..=2).contains(&(days - day))),
+            "{told}"
+        );
+        // What was done isn't proposed again on the next days.
+        assert!(
+            drills.windows(2).all(|pair| pair[1] - pair[0] >= 7),
+            "{told}"
+        );
+        assert!(
+            interviews.windows(2).all(|pair| pair[1] - pair[0] >= 3),
+            "{told}"
+        );
+        if days >= 21 {
+            assert!(interviews.len() >= 2, "{told}");
+            assert_eq!(run.forecast.lessons.len(), 10, "{told}");
+        }
+    }
+}

@@ -1,0 +1,88 @@
+//! The placement test says truthfully how long it is, and its result shows in the readiness estimate and the plan.
+
+use kvorum::base::rng::Rng;
+use kvorum_quiz::choose::next_placement;
+use kvorum_quiz::learner::Learner;
+use kvorum_quiz::plan::StudyPlan;
+use kvorum_quiz::{Bank, Mode, Progress, Readiness, SessionOptions};
+
+use super::desk::{Desk, Player, options, right_line};
+
+const NOW_MS: i64 = 1_700_000_000_000;
+
+#[test]
+fn the_announced_bounds_hold_whatever_the_answers() {
+    let bank = Bank::embedded().unwrap();
+    let mut rng = Rng::from_seed(std::env::var("SEED").map_or(1, |seed| seed.parse().unwrap()));
+    for tenths in (0..=10).cycle().take(44) {
+        let (mut asked, mut steps, mut learner) = (Vec::new(), Vec::new(), Learner::default());
+        while let Some(step) = next_placement(&bank, &learner, &asked) {
+            let right = (!rng.chance(0.05)).then(|| rng.chance(f64::from(tenths) / 10.0));
+            if let Some(right) = right {
+                learner.answered(step.question, right, 0, NOW_MS);
+            }
+            asked.push((step.question, right));
+            steps.push(step);
+        }
+        assert_eq!((steps[0].at_least, steps[0].of), (10, 20));
+        for (number, step) in (1..).zip(&steps) {
+            assert_eq!(step.number, number);
+            assert!((step.at_least..=step.of).contains(&steps.len()), "{step:?}");
+        }
+        assert!(steps.windows(2).all(|pair| pair[1].of <= pair[0].of));
+    }
+}
+
+#[test]
+fn a_perfect_placement_test_is_counted_to_twenty_and_shows_a_strong_learner() {
+    let desk = Desk::new();
+    let mut player = Player::new(&desk.bank, |asked| vec![right_line(asked)]);
+    let placing = SessionOptions {
+        mode: Mode::Placement,
+        ..options(None, 10)
+    };
+    let summary = desk.run(&mut player, &placing).unwrap();
+    assert_eq!((summary.answered, summary.right), (20, 20));
+    for part in [
+        "Placement test: 10 to 20 questions",
+        "Question 1 of at most 20",
+        "Question 11 of at most 20",
+        "Question 20 of 20",
+    ] {
+        assert!(player.screen.contains(part), "{part}: {}", player.screen);
+    }
+    let now_ms = NOW_MS + 600_000;
+    let plan = StudyPlan::current(&desk.record, &desk.bank, now_ms, &[]).unwrap();
+    println!(
+        "now {}, without {}, with {}",
+        plan.now, plan.on_the_day_without, plan.on_the_day_with
+    );
+    assert!(plan.now > 0.75, "{plan:#?}");
+    assert!(
+        plan.on_the_day_with > plan.on_the_day_without + 0.025,
+        "{plan:#?}"
+    );
+    let progress = Progress::gather(&desk.record, &desk.bank, now_ms).unwrap();
+    assert_eq!(
+        (progress.next, progress.readiness.share),
+        (plan.next_step(), plan.now)
+    );
+}
+
+/// The estimate corrects for depth and for the number of answers, which may cost a fraction of a point within a
+/// lesson that is already mastered. It must never undo a run of right answers.
+#[test]
+fn right_answers_never_lower_the_estimate_by_a_point() {
+    let bank = Bank::embedded().unwrap();
+    let (mut learner, mut before) = (Learner::default(), 0.0);
+    let practice: Vec<_> = bank.questions().iter().filter(|one| !one.is_exam).collect();
+    for questions in practice.chunks(5) {
+        for question in questions {
+            learner.answered(question, true, 0, NOW_MS);
+        }
+        let share = Readiness::of(&learner, &bank, None, NOW_MS).share;
+        assert!(share > before - 0.01, "{share} after {before}");
+        before = share.max(before);
+    }
+    assert!(before > 0.9, "{before}");
+}
