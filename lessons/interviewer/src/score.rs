@@ -228,6 +228,9 @@ fn verdict_note(session: &Session, scores: &[DimensionScore]) -> String {
         scores.len(),
         counts.collect::<Vec<_>>().join(", ")
     );
+    if scores.iter().any(|one| one.score == Some(*MARKS.start())) {
+        note += " A score of 1 in any dimension rules out \"hire\".";
+    }
     if !is_sound(session) {
         note += &format!(
             " It can't be better than \"{VERDICT_IF_UNSOUND}\", because the simulator didn't confirm every required claim."

@@ -39,14 +39,14 @@ fn right_numbers() -> Value {
 
 /// Stores journals and scores as the page does.
 #[derive(Default)]
-struct Page {
+struct InterviewPageState {
     journals: Vec<StoredJournal>,
     progress: MemoryStudyStore,
     now_ms: Cell<i64>,
     shown: Value,
 }
 
-impl Page {
+impl InterviewPageState {
     fn begin(sent: Value) -> Self {
         let mut page = Self::default();
         page.call("begin", sent);
@@ -118,7 +118,7 @@ impl Page {
     }
 
     /// Takes steps as `candidate` until the step is of the given kind, and returns that step.
-    fn play_until(&mut self, kind: &str, candidate: &Candidate) -> Value {
+    fn play_until(&mut self, kind: &str, candidate: &ScriptedCandidate) -> Value {
         for _ in 0..200 {
             let step = self.step();
             let dimension = &step["review"]["dimension"];
@@ -160,7 +160,7 @@ impl Page {
 }
 
 /// A scripted candidate, who ticks every key point unless they skip the dimension.
-struct Candidate {
+struct ScriptedCandidate {
     says: &'static str,
     numbers: Value,
     design: String,
@@ -168,7 +168,7 @@ struct Candidate {
     skips: Vec<&'static str>,
 }
 
-impl Candidate {
+impl ScriptedCandidate {
     fn strong() -> Self {
         Self {
             says: "Here is my answer.",
@@ -179,8 +179,8 @@ impl Candidate {
         }
     }
 
-    fn interview(&self) -> Page {
-        let mut page = Page::begin(json!({ "scenario": "cart", "minutes": 45 }));
+    fn interview(&self) -> InterviewPageState {
+        let mut page = InterviewPageState::begin(json!({ "scenario": "cart", "minutes": 45 }));
         page.play_until("over", self);
         page
     }
@@ -193,7 +193,7 @@ fn list(value: &Value) -> &[Value] {
 }
 
 /// Returns a dimension's score and source in the report, such as `4 checked`.
-fn score(page: &Page, dimension: &str) -> String {
+fn score(page: &InterviewPageState, dimension: &str) -> String {
     let mut scores = list(&page.shown["step"]["report"]["scores"]).iter();
     let one = scores.find(|one| one["dimension"] == dimension).unwrap();
     format!(
@@ -203,7 +203,7 @@ fn score(page: &Page, dimension: &str) -> String {
     )
 }
 
-fn questions(page: &Page) -> Vec<&str> {
+fn questions(page: &InterviewPageState) -> Vec<&str> {
     let lines = list(&page.shown["said"])
         .iter()
         .filter(|line| line["who"] == "interviewer");
@@ -212,9 +212,9 @@ fn questions(page: &Page) -> Vec<&str> {
 
 #[test]
 fn a_verdict_appears_once_the_last_dimension_is_scored() {
-    let mut page = Candidate {
+    let mut page = ScriptedCandidate {
         skips: vec!["api"],
-        ..Candidate::strong()
+        ..ScriptedCandidate::strong()
     }
     .interview();
     assert_eq!(
@@ -251,9 +251,9 @@ fn a_verdict_appears_once_the_last_dimension_is_scored() {
 fn self_assessment_cannot_lift_an_unsound_design() {
     let unclaimed = sound().replace("\"no add is refused\", ", "");
     for design in [lossy(), unclaimed] {
-        let mut page = Candidate {
+        let mut page = ScriptedCandidate {
             design,
-            ..Candidate::strong()
+            ..ScriptedCandidate::strong()
         }
         .interview();
         assert_eq!(score(&page, "failures"), "2 checked");
@@ -273,14 +273,14 @@ fn self_assessment_cannot_lift_an_unsound_design() {
 #[test]
 fn the_design_chooses_the_follow_ups_and_the_words_do_not() {
     let until_the_run = |says, design| {
-        let mut page = Page::begin(json!({ "scenario": "cart", "minutes": 45 }));
+        let mut page = InterviewPageState::begin(json!({ "scenario": "cart", "minutes": 45 }));
         page.play_until(
             "run",
-            &Candidate {
+            &ScriptedCandidate {
                 says,
                 design,
                 skips: vec!["requirements", "api"],
-                ..Candidate::strong()
+                ..ScriptedCandidate::strong()
             },
         );
         page.call("end", json!({}));
@@ -308,13 +308,13 @@ fn the_design_chooses_the_follow_ups_and_the_words_do_not() {
 #[test]
 fn estimates_are_compared_with_the_load_and_the_design() {
     let scored = |numbers: Value, nodes: &str| {
-        let mut page = Page::begin(json!({ "scenario": "cart", "minutes": 45 }));
+        let mut page = InterviewPageState::begin(json!({ "scenario": "cart", "minutes": 45 }));
         page.play_until(
             "run",
-            &Candidate {
+            &ScriptedCandidate {
                 numbers,
                 design: sound().replace("nodes = 9", nodes),
-                ..Candidate::strong()
+                ..ScriptedCandidate::strong()
             },
         );
         page.call("end", json!({}));
@@ -328,7 +328,7 @@ fn estimates_are_compared_with_the_load_and_the_design() {
     );
     assert_eq!(scored(json!({ "data": " " }), "nodes = 9"), "4 self");
 
-    let mut page = Page::begin(json!({ "scenario": "cart", "phase": "estimation" }));
+    let mut page = InterviewPageState::begin(json!({ "scenario": "cart", "phase": "estimation" }));
     assert_eq!(
         page.refused("estimate", json!({ "values": right_numbers() })),
         409
@@ -351,7 +351,8 @@ fn estimates_are_compared_with_the_load_and_the_design() {
 #[test]
 fn answers_are_withheld_until_the_candidate_has_answered() {
     let cart = scenario::find("cart").unwrap();
-    let mut page = Page::begin(json!({ "scenario": "cart", "phase": "requirements" }));
+    let mut page =
+        InterviewPageState::begin(json!({ "scenario": "cart", "phase": "requirements" }));
     assert!(!page.shown.to_string().contains(&cart.deciding));
     assert_eq!(
         page.refused(
@@ -362,12 +363,12 @@ fn answers_are_withheld_until_the_candidate_has_answered() {
     );
     assert_eq!(page.call("next", json!({}))["settled"], cart.deciding);
 
-    let mut page = Page::begin(json!({ "scenario": "cart", "phase": "failures" }));
+    let mut page = InterviewPageState::begin(json!({ "scenario": "cart", "phase": "failures" }));
     let step = page.play_until(
         "run",
-        &Candidate {
+        &ScriptedCandidate {
             design: lossy(),
-            ..Candidate::strong()
+            ..ScriptedCandidate::strong()
         },
     );
     let fields: Vec<&String> = step["predictions"][0].as_object().unwrap().keys().collect();
@@ -410,13 +411,13 @@ fn answers_are_withheld_until_the_candidate_has_answered() {
         "{rerun}"
     );
     assert_eq!(page.refused("design", json!({ "text": lossy() })), 409);
-    page.play_until("over", &Candidate::strong());
+    page.play_until("over", &ScriptedCandidate::strong());
     assert_eq!(score(&page, "failures"), "2 checked");
 }
 
 #[test]
 fn a_clarifying_question_leaves_the_question_open() {
-    let mut page = Page::begin(json!({ "minutes": 45 }));
+    let mut page = InterviewPageState::begin(json!({ "minutes": 45 }));
     assert_eq!(page.shown["scenario"], "kv");
     let opening = page.step()["say"].clone();
     page.call("say", json!({ "text": "What about the zebras?" }));
@@ -435,7 +436,7 @@ fn a_clarifying_question_leaves_the_question_open() {
 
 #[test]
 fn the_clock_stops_for_pauses_self_assessment_and_absence() {
-    let mut page = Page::begin(json!({ "minutes": 45 }));
+    let mut page = InterviewPageState::begin(json!({ "minutes": 45 }));
     page.wait_minutes(2);
     page.call("pause", json!({}));
     page.wait_minutes(10);
@@ -485,7 +486,7 @@ fn the_clock_stops_for_pauses_self_assessment_and_absence() {
 
 #[test]
 fn a_model_must_quote_and_cannot_change_a_checked_score() {
-    let mut page = Page::begin(json!({ "scenario": "cart", "minutes": 45 }));
+    let mut page = InterviewPageState::begin(json!({ "scenario": "cart", "minutes": 45 }));
     let line = |text: &str| json!({ "model": "tiny", "text": text, "asks": true });
     assert_eq!(page.refused("model-line", line("Why?")), 409);
     for question in ["Why?", "And then?"] {
@@ -509,9 +510,9 @@ fn a_model_must_quote_and_cannot_change_a_checked_score() {
     );
     page.play_until(
         "design",
-        &Candidate {
+        &ScriptedCandidate {
             numbers: json!({ "nodes": "2" }),
-            ..Candidate::strong()
+            ..ScriptedCandidate::strong()
         },
     );
 
@@ -547,7 +548,7 @@ fn a_model_must_quote_and_cannot_change_a_checked_score() {
 }
 
 /// Loads the journals that version 0.1.0 wrote.
-fn released() -> Page {
+fn released() -> InterviewPageState {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/interviews-0.1.0");
     let stored = Journal::stored(&root).into_iter();
     let journals: Vec<StoredJournal> = stored
@@ -562,10 +563,10 @@ fn released() -> Page {
         .map(|entry| entry.at_ms)
         .max()
         .unwrap();
-    Page {
+    InterviewPageState {
         journals,
         now_ms: Cell::new(now_ms),
-        ..Page::default()
+        ..InterviewPageState::default()
     }
 }
 
@@ -610,7 +611,7 @@ fn interviews_from_the_first_release_open_with_truthful_labels() {
         "What does a client call, and what does each call promise?"
     );
     page.journals.retain(|journal| journal.id == "cart-2");
-    page.play_until("over", &Candidate::strong());
+    page.play_until("over", &ScriptedCandidate::strong());
     assert_eq!(
         [score(&page, "estimation"), score(&page, "failures")],
         ["4 self", "4 checked"]
@@ -620,7 +621,8 @@ fn interviews_from_the_first_release_open_with_truthful_labels() {
 /// The page of version 0.1.0 knows only these calls, steps and fields.
 #[test]
 fn the_released_calls_still_reach_a_verdict() {
-    let mut page = Page::begin(json!({ "scenario": "cart", "level": "junior", "minutes": 60 }));
+    let mut page =
+        InterviewPageState::begin(json!({ "scenario": "cart", "level": "junior", "minutes": 60 }));
     while page.step()["kind"] != "over" {
         let proposal = page.step()["proposal"].clone();
         match page.step()["kind"].as_str().unwrap() {
@@ -645,7 +647,7 @@ fn the_released_calls_still_reach_a_verdict() {
 #[test]
 fn a_torn_write_loses_no_later_entry() {
     let root = tempfile::tempdir().unwrap();
-    let entries = Page::begin(json!({ "minutes": 45 }))
+    let entries = InterviewPageState::begin(json!({ "minutes": 45 }))
         .journals
         .remove(0)
         .entries;
@@ -681,7 +683,7 @@ fn no_sequence_of_calls_panics_or_gets_stuck() {
             (state >> 33) as usize % bound
         };
         let scenario = &scenario::all()[seed as usize % scenario::all().len()];
-        let mut page = Page::begin(json!({ "scenario": scenario.id, "minutes": 45 }));
+        let mut page = InterviewPageState::begin(json!({ "scenario": scenario.id, "minutes": 45 }));
         let id = page.shown["id"].clone();
         let names: Vec<&str> = CALLS
             .into_iter()
