@@ -44,6 +44,13 @@ fn a_claim_about_the_majority_is_not_judged_where_there_is_none() {
 }
 
 #[test]
+fn a_client_retries_through_another_node_if_its_own_is_slow() {
+    let lines = "nodes = 44; zones = 4; [levels]; get = 1; put = 2";
+    let found = finding("kv", "no put is refused by the majority", lines);
+    assert_eq!(found.status, ClaimStatus::Held, "{found:?}");
+}
+
+#[test]
 fn a_claim_that_no_run_tests_does_not_hold() {
     let found = finding(
         "locks",
@@ -89,6 +96,27 @@ fn a_single_node_loses_its_data_with_its_disk() {
             .explanation()
             .contains("was acknowledged, but it was lost"),
         "{found:?}"
+    );
+}
+
+#[test]
+fn a_short_ttl_does_not_hide_a_lost_write() {
+    let lines = "nodes = 6; zones = 3; ttl = '10s'";
+    let found = finding(
+        "cache",
+        "no acknowledged set is lost",
+        &format!("{lines}; [levels]; set = 1"),
+    );
+    assert_eq!(found.example.unwrap().fault, "disk-loss");
+    // The store in this scenario has to keep its data, so a value that expires is lost.
+    let findings = search(
+        &design("kv", "no acknowledged put is lost", lines),
+        &mut |_| {},
+    );
+    assert!(findings.claims[0].explanation().contains("its TTL ran out"));
+    assert_eq!(
+        findings.claims[0].cure.as_ref().unwrap().text,
+        "The claim passes with no ttl."
     );
 }
 

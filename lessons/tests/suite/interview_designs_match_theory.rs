@@ -204,15 +204,28 @@ fn random_designs_agree_with_theory() {
         Err(_) if std::env::var_os("FULL").is_some() => (0..FULL_DESIGNS).collect(),
         Err(_) => (0..QUICK_DESIGNS).collect(),
     };
-    let (mut compared, mut wrong) = (0, 0);
-    for &seed in &seeds {
-        let (count, disagreements) = compare(seed);
-        compared += count;
-        wrong += disagreements.len();
-        for disagreement in disagreements {
+    let check = |seed: &u64| {
+        let (compared, wrong) = compare(*seed);
+        for disagreement in &wrong {
             println!("{disagreement}");
         }
-    }
+        (compared, wrong.len())
+    };
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let counts: Vec<(usize, usize)> = std::thread::scope(|scope| {
+        let spawn =
+            |seeds| scope.spawn(move || <[u64]>::iter(seeds).map(check).collect::<Vec<_>>());
+        let workers: Vec<_> = seeds
+            .chunks(seeds.len().div_ceil(threads))
+            .map(spawn)
+            .collect();
+        workers
+            .into_iter()
+            .flat_map(|it| it.join().unwrap())
+            .collect()
+    });
+    let compared: usize = counts.iter().map(|count| count.0).sum();
+    let wrong: usize = counts.iter().map(|count| count.1).sum();
     println!(
         "{} designs, {compared} results compared, {wrong} disagree",
         seeds.len()

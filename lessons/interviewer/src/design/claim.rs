@@ -159,7 +159,7 @@ const FORMS: &[Form] = &[
     ),
     form(
         "no node does more than {number} times its share",
-        "The load from one hot item is spread this evenly across the nodes.",
+        "One hot item's load is this even, in a cluster of two nodes per zone.",
         |places| Claim::EvenLoad(places.number),
     ),
     form(

@@ -128,6 +128,10 @@ pub(super) fn judge(
     let mut plain = None;
     match claim {
         Claim::Ends(within) | Claim::Shows { within, .. } => needs.wait = *within,
+        // Where values are meant to expire, expiry isn't loss, but it would hide a real loss.
+        Claim::Kept(_) if design.scenario.settings.iter().any(|name| name == "ttl") => {
+            plain = design.with("ttl", "")
+        }
         Claim::EvenLoad(_) => {
             needs.partitions = Some(LOAD_PARTITIONS_MAX);
             // `load` writes plain values, and the placement of keys doesn't depend on the data type.

@@ -149,6 +149,16 @@ impl Rehearsal<'_> {
         self.contacts = contacts;
     }
 
+    /// Moves a client away from a node that is running but unhealthy, as a driver does when it retries. A client can't
+    /// escape a network partition this way.
+    pub(super) fn avoid_sick_node(&mut self, client: Client) {
+        let hit = &self.injection.hit;
+        if self.injection.cut_off.is_empty() && hit.contains(&self.via(client)) {
+            let healthy = self.cast.all.iter().find(|node| !hit.contains(node));
+            self.contacts[client as usize] = healthy.copied().unwrap_or(self.via(client));
+        }
+    }
+
     /// Compares the number of running nodes that a client can reach with half of the cluster. Returns `None` if there
     /// is no network partition.
     pub(super) fn side_of(&self, client: Client) -> Option<core::cmp::Ordering> {

@@ -16,6 +16,8 @@ use crate::scenario::{ClientOperation, OperationKind};
 /// The time between two writes that are meant to be in order. Timestamps can't order writes in the same millisecond.
 const WRITE_GAP: Duration = Duration::from_millis(2);
 
+const OUTLIVED: &str = "A write was acknowledged, but it is gone, because its TTL ran out.";
+
 impl Rehearsal<'_> {
     /// Returns whether only one client should write in this run. A second write would hide the loss of one that the
     /// fault's victim acknowledged at the last moment.
@@ -55,7 +57,8 @@ impl Rehearsal<'_> {
             return Ok(unacknowledged(write));
         }
         self.end()?;
-        if self.may_have_expired(write, begun) {
+        let is_late = self.may_have_expired(write, begun);
+        if is_late && self.is_lease(write) {
             return Ok(expired());
         }
         let words: Vec<&str> = done.iter().map(|side| self.written(write, *side)).collect();
@@ -73,6 +76,7 @@ impl Rehearsal<'_> {
         Ok(Observed::Tested(match lost {
             _ if is_kept(&seen) => "Every acknowledged write is still there.".to_owned(),
             _ if seen.is_refused() => unreadable(&seen),
+            _ if is_late => OUTLIVED.to_owned(),
             Some(lost) if !counts => format!(
                 "The write of '{lost}' was acknowledged, but it was lost. A read returns '{}'.",
                 seen.0
@@ -110,9 +114,7 @@ impl Rehearsal<'_> {
             return Ok(unacknowledged(write));
         };
         self.end()?;
-        if self.may_have_expired(write, begun) {
-            return Ok(expired());
-        }
+        let is_late = self.may_have_expired(write, begun);
         let is_kept = |seen: &ReadAnswer| seen.has(last) || unknown.iter().any(|it| seen.has(it));
         let seen = self.look_at_all(last, is_kept)?;
         Ok(Observed::Tested(match is_kept(&seen) {
@@ -124,6 +126,7 @@ impl Rehearsal<'_> {
                 seen.0
             ),
             false if seen.is_refused() => unreadable(&seen),
+            false if is_late => OUTLIVED.to_owned(),
             false => format!(
                 "The last acknowledged write was '{last}', but a read returns '{}'.",
                 seen.0
@@ -285,11 +288,14 @@ impl Rehearsal<'_> {
         }
     }
 
-    /// Returns whether a write sent at `begun` could expire before the next read finishes. A value that expires isn't
-    /// lost.
+    fn is_lease(&self, write: &ClientOperation) -> bool {
+        write.kind == OperationKind::Take && self.uses_leases()
+    }
+
+    /// Returns whether a write sent at `begun` could expire before the next read finishes.
     fn may_have_expired(&self, write: &ClientOperation, begun: Mono) -> bool {
         let lease = self.scenario().data.lease.as_deref();
-        let lease = lease.filter(|_| write.kind == OperationKind::Take && self.uses_leases());
+        let lease = lease.filter(|_| self.is_lease(write));
         let ttl = duration(lease.unwrap_or(self.design.setting("ttl")));
         let age = self.cluster().now().since(begun) + self.fault.clock_skew() + Self::READ_TIME_MAX;
         write.kind != OperationKind::Delete && ttl.is_some_and(|ttl| age >= ttl)

@@ -155,6 +155,9 @@ fn variants(design: &Design, claim: &Claim) -> Vec<Design> {
             variants.extend(values.map(|value| design.with(name, value)));
         }
     }
+    if matches!(claim, Claim::Kept(_)) {
+        variants.push(design.with("ttl", ""));
+    }
     for operation in &scenario.operations {
         let levels: &[&str] = match (design.architecture(), operation.kind) {
             (DesignArchitecture::Leaderless, _) => {

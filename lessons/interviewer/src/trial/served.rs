@@ -47,6 +47,7 @@ impl Rehearsal<'_> {
                 continue;
             }
             self.wait(self.retry_delay())?;
+            self.avoid_sick_node(side);
             let told = self.do_one(operation, side, WantedAnswer::Success)?;
             if !is_served(&told) {
                 let cause = match told.as_str() {
