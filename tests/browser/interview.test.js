@@ -1,166 +1,428 @@
-// The mock interview in the page: held from the first question to the marks, left and taken up again.
+// The mock interview's page, in the static site under a sub-path and under `kvorum learn`.
 import assert from "node:assert/strict";
-import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { test } from "node:test";
+import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { kvorum } from "./programs.js";
-import { folder, open, violations } from "./served.js";
+import { host, KVORUM, kvorum, staticSite } from "./programs.js";
+import { folder, open, record, violations } from "./served.js";
 
-const PAGE = "interview.html";
+const site = await host(staticSite(folder));
+after(site.close);
 
-const answer = async (page, text) => {
-  const room = page.locator("#interview");
-  await room.getByLabel("Your answer").fill(text);
-  await room.getByRole("button", { name: "Answer" }).click();
-  await room.locator(".you", { hasText: text }).waitFor();
+const DESKTOP = { viewport: { width: 1440, height: 900 } };
+const PHONE = { viewport: { width: 360, height: 780 }, hasTouch: true, isMobile: true, colorScheme: "dark" };
+const STATIC = `${site.home}interview.html`;
+const SERVED = "interview.html";
+const FRESH = "get shows every acknowledged put";
+
+const control = (page, role, name) => page.getByRole(role, { name, exact: true });
+const field = (page) => control(page, "textbox", "Your answer");
+/** Waits until the page is ready for the next action, and returns its step. */
+const step = (page) => page.locator('[data-app="interview"][data-busy="false"]').getAttribute("data-step");
+const press = async (page, name) => {
+  await control(page, "button", name).click();
+  return step(page);
 };
-
-/** Takes the first way on that the page offers, until the marks stand. */
-const goesOn = async (page) => {
-  const room = page.locator("#interview");
-  const names = ["Submit design", "Next phase", "Keep my design", "Continue", "No", "Test my design"];
-  for (let step = 0; step < 80 && (await room.locator(".marks").count()) === 0; step += 1) {
-    const buttons = names.map((name) => room.getByRole("button", { name, exact: true }));
-    buttons.push(room.locator(".levels button:not(.plain):not([disabled])"));
-    for (const button of buttons)
-      if ((await button.count()) > 0) {
-        const before = await room.innerHTML();
-        await button.first().click();
-        await page.waitForFunction((html) => document.getElementById("interview")?.innerHTML !== html, before);
-        await page.waitForFunction(() => !document.getElementById("interview")?.hasAttribute("aria-busy"));
-        break;
-      }
-  }
+const start = async (page) => {
+  await control(page, "button", "Start").click();
+  await page.locator(".iv-room").waitFor();
 };
-
-test("a whole interview goes from the first question to a verdict", async () => {
-  const { page, wrong, close } = await open(PAGE);
-  const room = page.locator("#interview");
-  await room.getByLabel("Scenario").selectOption("cart");
-  await room.getByLabel("Length").selectOption("45");
-  await room.getByRole("button", { name: "Start" }).click();
-  await answer(page, "An add is never refused, so that decides. I leave out payment.");
-  await goesOn(page);
-  await room.getByText(/^Verdict: (strong )?(no )?hire/).waitFor();
-  await room.getByText("I leave out payment").first().waitFor();
-  assert.deepEqual(wrong, []);
-  await close();
-});
-
-test("a drill is held by the keyboard, left, taken up again, and ends with marks and advice", async () => {
-  const { page, wrong, close } = await open(PAGE);
-  const room = page.locator("#interview");
-  await room.getByLabel("Scenario").selectOption("cart");
-  await room.getByLabel("Length").selectOption("failures");
-  await room.getByRole("button", { name: "Start" }).press("Enter");
-
-  // The design comes first, and is checked as it is typed.
-  const design = room.getByLabel("Your design and the guarantees that you claim");
-  await design.waitFor();
-  const template = await design.inputValue();
-  await design.fill("nodes = many");
-  await room.locator(".checked li").first().waitFor();
-  await design.fill(template);
-  await room.locator(".checked svg").first().waitFor();
-  await room.getByRole("button", { name: "Submit design" }).press("Enter");
-  await answer(page, "A dead zone costs one owner of three, so quorums go on.");
-
-  await room.getByRole("button", { name: "Test my design" }).click();
-  await room.locator(".run li").first().waitFor();
+const answer = async (page, text, button = "Answer") => {
+  await field(page).fill(text);
+  return press(page, button);
+};
+const end = async (page) => {
+  await press(page, "End interview");
+  assert.equal(await press(page, "End and see the report"), "over");
+};
+const boardSettles = (page) => page.locator('.whiteboard:not(.is-read-only)[aria-busy="false"]').waitFor();
+/** Checks the screen with axe-core, and checks that it doesn't scroll sideways. */
+const isAccessible = async (page) => {
   assert.deepEqual(await violations(page), []);
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+};
+/** Moves on without answering, until the page reaches one of these steps. */
+const skipTo = async (page, ...wanted) => {
+  const buttons = { ask: "Next phase", mark: "Skip assessment", limit: "No" };
+  for (let count = 0; count < 20 && !wanted.includes(await step(page)); count += 1)
+    await press(page, buttons[await step(page)]);
+  assert.ok(wanted.includes(await step(page)));
+};
 
-  // Left, and taken up where it was.
-  await page.reload();
-  await room.locator(".you", { hasText: "A dead zone costs" }).waitFor();
-  await goesOn(page);
-  await room.getByText("What to study next").waitFor();
-  assert.ok((await room.locator(".marks tr").count()) > 0);
-  assert.deepEqual(wrong, []);
-  await close();
-});
-
-// Runs a test on a new drill of the shopping cart scenario, and then finishes the drill so that the next test can start one.
-const inDrill = (title, phase, body) =>
+const onPage = (title, address, device, body) =>
   test(title, async (context) => {
-    const { page, wrong, close } = await open(PAGE);
-    context.after(async () => {
-      await page.goto(address);
-      await page.locator("#interview button").first().waitFor();
-      if ((await page.locator("#interview .step").count()) > 0) await goesOn(page);
-      await close();
-    });
-    const address = page.url();
-    const room = page.locator("#interview");
-    await room.getByLabel("Scenario").selectOption("cart");
-    await room.getByLabel("Length").selectOption(phase);
-    await room.getByRole("button", { name: "Start" }).click();
-    await body(page, room);
+    const { page, wrong, close } = await open(address, device);
+    context.after(close);
+    await body(page);
     assert.deepEqual(wrong, []);
   });
 
-inDrill("a typed answer survives a pause and a reload, until it is submitted", "requirements", async (page, room) => {
-  const field = room.getByLabel("Your answer");
-  await field.fill("Half");
-  await room.getByRole("button", { name: "Pause the timer" }).click();
-  await room.getByRole("button", { name: "Resume" }).waitFor();
-  assert.equal(await field.inputValue(), "Half");
-  await page.keyboard.type(" an");
-  await room.getByRole("button", { name: "Resume" }).click();
-  await room.getByRole("button", { name: "Pause the timer" }).waitFor();
-  assert.equal(await field.inputValue(), "Half an");
-  await page.keyboard.type(" answer");
+onPage(
+  "static site: a Raft design is drawn, falls, is fixed, and gets a verdict that survives a reload",
+  STATIC,
+  DESKTOP,
+  async (page) => {
+    assert.equal(await control(page, "combobox", "Scenario").inputValue(), "kv");
+    await isAccessible(page);
+    await start(page);
+    assert.equal(await page.locator(".iv-phases li").count(), 7);
+    await boardSettles(page);
+    assert.equal(await page.locator("[data-box]").count(), 0);
+    assert.doesNotMatch(await page.locator(".talk").innerText(), /Agreed so far/);
+    await answer(page, "How many users are there?", "Ask a question");
+    await answer(page, "No acknowledged write may be lost, and I'd leave out transactions.");
+    await isAccessible(page);
+
+    /** Finishes the phase, and ticks every key point. */
+    const assess = async () => {
+      await skipTo(page, "mark");
+      assert.equal(await page.locator(".iv-review :checked").count(), 0);
+      await isAccessible(page);
+      await page.locator(".iv-review input").evaluateAll((boxes) => boxes.map((box) => box.click()));
+      return press(page, "Save assessment");
+    };
+    await skipTo(page, "mark");
+    assert.match(await page.locator(".iv-compare").innerText(), /I'd leave out transactions[\s\S]*Model answer/);
+    await assess();
+
+    await answer(page, "I'd start from the peak load.");
+    const numbers = page.locator(".iv-fields input");
+    await numbers.first().fill("plenty");
+    await press(page, "Check my estimates");
+    assert.match(await page.locator(".iv-feedback [role=alert]").innerText(), /reads/i);
+    assert.equal(await numbers.first().inputValue(), "plenty");
+    await numbers.first().fill("3");
+    await numbers.last().fill("90");
+    await isAccessible(page);
+    await press(page, "Check my estimates");
+    assert.match(await page.locator(".talk .checked li").first().innerText(), /^Off[\s\S]*You said 3/);
+    await assess();
+
+    // The API's self-assessment is skipped here, and done later in the report.
+    await answer(page, "Get, put and delete, with versions.");
+    await skipTo(page, "mark");
+    await press(page, "Skip assessment");
+
+    assert.equal(await answer(page, "I'd use a Raft group per partition."), "design");
+    assert.equal(await press(page, "Submit design"), "design");
+    assert.match(await page.locator(".iv-feedback [role=alert]").innerText(), /isn't complete/);
+    await press(page, "Add partition");
+    await control(page, "combobox", "Architecture").selectOption("raft");
+    await page.locator('[data-setting="levels.get"]').selectOption("replica");
+    for (const kind of ["zone", "zone", "zone", "replica", "replica", "replica", "client"])
+      await press(page, `Add ${kind}`);
+    await boardSettles(page);
+    await control(page, "combobox", "Draw an arrow to").selectOption({ label: "Partition" });
+    for (const claim of ["no acknowledged put is lost", "no put is refused by the majority", FRESH]) {
+      await control(page, "checkbox", claim).check();
+      await boardSettles(page);
+    }
+    await isAccessible(page);
+    assert.notEqual(await press(page, "Submit design"), "design");
+    await assess();
+    await answer(page, "The leader commits once a majority has the entry.");
+    await assess();
+
+    assert.equal(await answer(page, "The other two zones elect a new leader."), "run");
+    assert.equal(await page.locator(".iv-question :checked").count(), 0);
+    assert.equal(await press(page, "Run my design"), "run");
+    assert.match(await page.locator(".iv-feedback").innerText(), /predictions blank/);
+    for (const question of await page.locator(".iv-question").all()) await question.getByRole("radio").first().check();
+    await isAccessible(page);
+    await control(page, "button", "Run my design").click();
+    await page.locator(".iv-progress", { hasText: "Searching for a counterexample" }).waitFor();
+    assert.equal(await step(page), "ask");
+
+    const fallen = page.locator(".iv-claim.is-fell");
+    assert.match(await fallen.innerText(), new RegExp(`${FRESH}[\\s\\S]*\\d+ runs? tried`, "i"));
+    assert.equal(await page.locator(".iv-cure").count(), 0, "the fix must wait for the candidate's explanation");
+    await control(page, "button", "Skip to the result").click();
+    assert.match(await page.locator(".wb-verdict").innerText(), /The claim falls/);
+    assert.equal(await page.locator('.is-playing [data-box^="replica-"]').count(), 3);
+    await isAccessible(page);
+
+    assert.equal(await answer(page, "A follower can lag, so reads must go to the leader."), "mend");
+    await isAccessible(page);
+    assert.equal(await press(page, "Run it again"), "mend");
+    await press(page, `Apply this fix: ${FRESH}`);
+    await press(page, "Run it again");
+    assert.equal(await page.locator(".iv-results > h2").innerText(), "Run 2: 3 of 3 claims held");
+    await assess();
+    await answer(page, "The leader of a hot partition is the limit.");
+    await assess();
+    await assess();
+    await skipTo(page, "over");
+
+    await control(page, "heading", "No verdict").waitFor();
+    const api = page.locator('[data-dimension="api"]');
+    assert.equal(await api.locator(".iv-source").innerText(), "Not scored");
+    await api.getByText("Assess it now").click();
+    await isAccessible(page);
+    await api.getByRole("checkbox").first().check();
+    await api.getByRole("button", { name: "Save assessment" }).click();
+    await page.getByRole("heading", { name: /^Verdict: .*hire$/ }).waitFor();
+    const [self, checked] = ["Self-assessed", "Checked"];
+    const sources = await page.locator(".iv-source").allInnerTexts();
+    assert.deepEqual(sources, [self, self, checked, self, self, checked, self, self]);
+    assert.match(
+      await page
+        .getByRole("link", { name: /^lesson \d/ })
+        .first()
+        .getAttribute("href"),
+      /^\d\d-.*\.html/,
+    );
+    assert.match(
+      await page
+        .getByRole("link", { name: /^exercise \d/ })
+        .first()
+        .getAttribute("href"),
+      /^exercises\.html#/,
+    );
+    const report = () => page.locator(":is(.iv-verdict, .iv-score)").allInnerTexts();
+    const before = await report();
+
+    await page.reload();
+    assert.equal(await step(page), "over");
+    assert.deepEqual(await report(), before);
+    await control(page, "link", "All interviews").click();
+    await page.locator(".iv-past").waitFor();
+    await isAccessible(page);
+    await page.getByRole("link", { name: /^Open report/ }).click();
+    await page.locator('.iv-report [data-box="partition"]').waitFor();
+    assert.deepEqual(await report(), before);
+    await isAccessible(page);
+    const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Download")]);
+    assert.match(readFileSync(await download.path(), "utf8"), /A follower can lag/);
+    const items = await page.evaluate(async () => (await window.kvorum.ledger.read()).map(({ item }) => item));
+    assert.ok(items.includes("interview/kv/api"), "the scores must reach the progress page");
+  },
+);
+
+for (const [mode, address] of Object.entries({ "static site": STATIC, "kvorum learn": SERVED }))
+  onPage(
+    `${mode}: drafts survive a pause, a reload and a second tab`,
+    `${address}?scenario=cart&phase=requirements`,
+    DESKTOP,
+    async (page) => {
+      await start(page);
+      assert.match(await page.locator(".iv-title").innerText(), /cart[\s\S]*drill/i);
+      await field(page).fill("Half");
+      await press(page, "Add cache");
+      await boardSettles(page);
+      await press(page, "Pause");
+      assert.match(await page.getByRole("timer").innerText(), /Paused/);
+      await field(page).pressSequentially(" an");
+      await press(page, "Resume");
+      await field(page).pressSequentially(" answer");
+      await page.reload();
+      assert.equal(await field(page).inputValue(), "Half an answer");
+      await page.locator('[data-box="cache"]').waitFor();
+      await page.getByText("Everything is saved").waitFor();
+
+      const second = await page.context().newPage();
+      await second.goto(page.url());
+      assert.equal(await field(second).inputValue(), "Half an answer");
+      await press(second, "Add client");
+      await page.locator('[data-box="client"]').waitFor();
+      await press(second, "Answer");
+      await page.locator(".talk .you", { hasText: "Half an answer" }).waitFor();
+      assert.equal(await field(page).inputValue(), "");
+      await second.close();
+
+      await skipTo(page, "mark");
+      await page.locator(".iv-review input").nth(1).check();
+      await page.reload();
+      assert.ok(await page.locator(".iv-review input").nth(1).isChecked());
+      assert.equal(await press(page, "Save assessment"), "over");
+      await page.locator('.iv-report [data-box="client"]').waitFor();
+    },
+  );
+
+onPage("an interview moves between the terminal and the page", SERVED, DESKTOP, async (page) => {
+  const terminal = (input, ...options) => {
+    const { status, stderr } = spawnSync(KVORUM, ["interview", "--plain", "--db", record, ...options], {
+      input,
+      cwd: folder,
+      encoding: "utf8",
+    });
+    assert.equal(status, 0, stderr);
+  };
+  terminal("A lock must have one holder.\n\n/stop\n", "--new", "--scenario", "locks", "--minutes", "45");
   await page.reload();
-  assert.equal(await field.inputValue(), "Half an answer");
+  await page.getByRole("link", { name: /^Continue: .*locks/i }).click();
+  await page.locator(".talk .you", { hasText: "A lock must have one holder." }).waitFor();
 
-  // A question to the interviewer leaves the same question open, but the field starts empty.
-  await answer(page, "How many users are there?");
-  assert.equal(await field.inputValue(), "");
-  await page.reload();
-  assert.equal(await field.inputValue(), "");
+  // An answer must not be recorded for a question that the page never showed.
+  await field(page).fill("Typed in the page.");
+  terminal("Typed in the terminal.\n\n/stop\n", "--open", "locks-1");
+  await press(page, "Answer");
+  assert.match(await page.locator(".iv-feedback").innerText(), /moved on in another tab or in the terminal/);
+  assert.deepEqual(await page.locator(".talk .you p").allInnerTexts(), [
+    "A lock must have one holder.",
+    "Typed in the terminal.",
+  ]);
+  assert.equal(await page.locator(".iv-composer textarea").inputValue(), "Typed in the page.");
+
+  await press(page, "End interview");
+  await isAccessible(page);
+  await press(page, "Keep going");
+  await end(page);
+  await control(page, "heading", "No verdict").waitFor();
+  assert.match(kvorum("interview", "--db", record, "--open", "locks-1"), /No verdict/i);
 });
 
-inDrill("a typed design survives a reload", "failures", async (page, room) => {
-  const field = room.getByLabel("Your design and the guarantees that you claim");
-  const edited = `# My notes\n${await field.inputValue()}`;
-  await field.fill(edited);
-  await page.reload();
-  assert.equal(await field.inputValue(), edited);
-});
+onPage(
+  "on a phone, a design file is pasted, changed, run and kept",
+  `${SERVED}?scenario=cart&phase=failures`,
+  PHONE,
+  async (page) => {
+    const design = readFileSync(
+      new URL("../../lessons/10-mock-interview/interview/cart/designs/latest.toml", import.meta.url),
+      "utf8",
+    );
+    await control(page, "button", "Start").waitFor();
+    await isAccessible(page);
+    await start(page);
+    await control(page, "tab", "TOML").tap();
+    await control(page, "textbox", "Design file").fill(design);
+    await control(page, "tab", "Drawing").tap();
+    await boardSettles(page);
+    assert.match(await page.locator(".wb-canvas").textContent(), /9 nodes/);
+    await isAccessible(page);
+    assert.equal(await press(page, "Submit design"), "ask");
+    await isAccessible(page);
+    assert.equal(await answer(page, "Two of three replicas are left."), "run");
 
-inDrill("the report shows an answer as it was typed, and not as markup", "requirements", async (page, room) => {
-  const typed = "A cart is a Map<String, Item>. <img src=x onerror=alert(1)> I leave out *payment* &amp; [tax](x).";
-  await answer(page, typed);
-  await goesOn(page);
-  const report = await room.locator(".step .note code").innerText();
+    // The run must not silently test something other than the board.
+    await press(page, "Add note");
+    await press(page, "Run my design");
+    assert.match(await page.locator(".iv-feedback [role=alert]").innerText(), /Submit or discard/);
+    await press(page, "Discard changes");
+    await press(page, "Run my design");
+    await isAccessible(page);
+    await press(page, "Run my design");
+    await control(page, "region", "Playback").waitFor();
+    await isAccessible(page);
+    assert.equal(await page.locator(".iv-cure").count(), 0);
+    assert.equal(await press(page, "Skip question"), "mend");
+    await isAccessible(page);
+    await press(page, "Results");
+    assert.ok((await page.locator(".iv-cure").count()) > 0);
+    await press(page, "Keep my design");
+    await skipTo(page, "mark");
+    await isAccessible(page);
+    await skipTo(page, "over");
+    assert.deepEqual(await page.locator(".iv-source").allInnerTexts(), ["Checked"]);
+    await isAccessible(page);
+  },
+);
 
-  // mdBook renders the report as CommonMark.
-  const book = join(folder, "report");
-  mkdirSync(join(book, "src"), { recursive: true });
-  writeFileSync(join(book, "book.toml"), "[book]\n");
-  writeFileSync(join(book, "src/SUMMARY.md"), "- [Report](verdict.md)\n");
-  copyFileSync(report, join(book, "src/verdict.md"));
-  kvorum("book", "build", "--book", book, "--out", join(book, "site"));
-  await page.goto(pathToFileURL(join(book, "site/verdict.html")).href);
-  assert.equal(await page.locator("main :is(img, em, a:not(.header))").count(), 0);
-  assert.ok((await page.locator("main").innerText()).includes(typed));
-});
+onPage(
+  "an unclear question gets topics, and prompts are read aloud only on request",
+  `${SERVED}?phase=requirements`,
+  DESKTOP,
+  async (page) => {
+    await page.evaluate("window.spoken = []; speechSynthesis.speak = ({ text }) => spoken.push(text); 0");
+    const spoken = () => page.evaluate("spoken.splice(0).join(' ')");
+    const lastLine = () => page.locator(".talk .interviewer p").last().innerText();
+    await start(page);
+    assert.equal(await spoken(), "");
+    await control(page, "checkbox", "Read aloud").check();
+    assert.equal(await spoken(), await lastLine());
 
-inDrill("the suggested score is named, highlighted and focused", "requirements", async (page, room) => {
-  await answer(page, "What may be lost? How stale may a page be?");
-  await room.getByRole("button", { name: "Next phase" }).click();
-  const [, score] = (await room.getByText(/^The suggested score is \d\. .*you decide/).innerText()).match(/(\d)/) ?? [];
-  assert.notEqual(score, "1");
-  assert.equal(await page.locator(":focus").innerText(), score);
-  const colors = await room
-    .locator(".levels button")
-    .evaluateAll((buttons) => buttons.map((button) => getComputedStyle(button).backgroundColor));
-  assert.equal(colors.filter((color) => color === colors[Number(score) - 1]).length, 1);
-  assert.deepEqual(await violations(page), []);
-});
+    await answer(page, "How big?", "Ask a question");
+    await isAccessible(page);
+    await spoken();
+    await control(page, "group", "Closest topics").getByRole("button").first().click();
+    await step(page);
+    assert.match(await page.locator(".talk .you p").last().innerText(), /^What about /);
+    assert.equal(await spoken(), await lastLine());
 
-inDrill("a long conversation can be scrolled with the keyboard", "requirements", async (page, room) => {
-  await answer(page, "An add is never rejected.\n".repeat(40).trim());
-  assert.ok(await room.locator(".talk").evaluate((talk) => talk.scrollHeight > talk.clientHeight));
-  assert.deepEqual(await violations(page), []);
-});
+    await page.addInitScript("Object.defineProperty(window, 'speechSynthesis', { value: undefined })");
+    await page.reload();
+    await field(page).fill("It works without speech.");
+    await field(page).press("Control+Enter");
+    await page.locator(".talk .you", { hasText: "It works without speech." }).waitFor();
+    assert.equal(await control(page, "checkbox", "Read aloud").count(), 0);
+  },
+);
+
+onPage(
+  "answers stay text in the conversation, the report and its file",
+  `${SERVED}?phase=api`,
+  DESKTOP,
+  async (page) => {
+    const typed = "A cart is a Map<String, Item>. <img src=x onerror=alert(1)> I leave out *payment* &amp; [tax](x).";
+    await start(page);
+    await answer(page, "A long answer.\n".repeat(40).trim());
+    assert.ok(await page.locator(".talk").evaluate((talk) => talk.scrollHeight > talk.clientHeight));
+    await isAccessible(page);
+    // Ending the interview submits what was typed.
+    await field(page).fill(typed);
+    await end(page);
+    await page.getByText("Show the transcript").click();
+    assert.equal(await page.locator(".iv-transcript .you p").last().innerText(), typed);
+    assert.equal(await page.locator("main img").count(), 0);
+
+    // mdBook renders the report as CommonMark.
+    const book = join(folder, "report");
+    mkdirSync(join(book, "src"), { recursive: true });
+    writeFileSync(join(book, "book.toml"), "[book]\n");
+    writeFileSync(join(book, "src/SUMMARY.md"), "- [Report](verdict.md)\n");
+    copyFileSync(await page.locator(".iv-report > p > code").innerText(), join(book, "src/verdict.md"));
+    kvorum("book", "build", "--book", book, "--out", join(book, "site"));
+    await page.goto(pathToFileURL(join(book, "site/verdict.html")).href);
+    assert.equal(await page.locator("main :is(img, em, a[href='x'])").count(), 0);
+    assert.ok((await page.locator("main").innerText()).includes(typed));
+  },
+);
+
+onPage(
+  "a hook can speak and score, and the interview goes on if it fails or hangs",
+  `${SERVED}?phase=api`,
+  DESKTOP,
+  async (page) => {
+    await control(page, "button", "Start").waitFor();
+    await page.evaluate(() => {
+      const model = "test-model";
+      window.kvorum.interview.hooks.isActive = () => true;
+      window.kvorum.interview.hooks.afterSpeech = async (context, { text }) => {
+        if (text === "Fail?") throw new Error("the model is down");
+        if (text === "Hang?") await new Promise(() => {});
+        await context.call("model-line", { model, text: "Why versions?", asks: true });
+      };
+      window.kvorum.interview.hooks.beforeAssessment = (context, { dimension }) =>
+        context.call("model-score", { model, dimension, score: 2, quote: "put with versions", reason: "No errors." });
+    });
+    await start(page);
+    assert.equal(await answer(page, "Fail?", "Ask a question"), "ask");
+    assert.match(await page.locator(".iv-feedback").innerText(), /The model is down/);
+    await field(page).fill("Hang?");
+    await control(page, "button", "Ask a question").click();
+    assert.equal(await press(page, "Continue without the model"), "ask");
+    await answer(page, "Get and put with versions.");
+    assert.match(await page.locator(".talk .interviewer").last().innerText(), /test-model[\s\S]*Why versions\?/);
+    await skipTo(page, "mark");
+    assert.equal(await page.locator(".iv-task .iv-source").innerText(), "Assessed by test-model");
+  },
+);
+
+onPage(
+  "a wrong address or an overlong answer says what to do and loses nothing",
+  `${STATIC}?id=kv-9`,
+  DESKTOP,
+  async (page) => {
+    assert.match(await page.getByRole("alert").innerText(), /no interview 'kv-9'/);
+    await page.goto(`${STATIC}?phase=lunch`);
+    await page.getByText('There is no choice "lunch" for phase').waitFor();
+    await start(page);
+    const tooLong = "word ".repeat(14_000);
+    await answer(page, tooLong);
+    assert.match(await page.locator(".iv-feedback [role=alert]").innerText(), /too long/);
+    assert.equal(await field(page).inputValue(), tooLong);
+    await page.goBack();
+    await page.getByRole("link", { name: /^Continue: / }).waitFor();
+  },
+);

@@ -1,0 +1,43 @@
+// Sends the interview's calls, which lessons/interviewer/src/calls.rs documents. Under `kvorum learn`, the server stores
+// each interview's journal. In the static site, the calls run in WebAssembly and this file stores the journals.
+"use strict";
+
+(({ interview: app, live, post, storage, ledger, module }) => {
+  const JOURNAL_PREFIX = "interview/journal/";
+  // Testing a design takes hundreds of simulations.
+  const CALL_MS_MAX = 300_000;
+  /** The calls that can be repeated after another tab has written first. */
+  const REPEATABLE = ["look", "open", "begin"];
+
+  /** @param {string | undefined} id */
+  const journals = async (id) => {
+    const keys = id ? [JOURNAL_PREFIX + id] : await storage.keys(JOURNAL_PREFIX);
+    const read = async (/** @type {string} */ key) => ({
+      id: key.slice(JOURNAL_PREFIX.length),
+      entries: await storage.get(key),
+    });
+    return (await Promise.all(keys.map(read))).filter(({ entries }) => entries);
+  };
+
+  /** Appends to a journal, unless another tab has done so first. @param {InterviewStore} store */
+  const save = async ({ id, at, append, attempts }) => {
+    let isSaved = false;
+    await storage.update(JOURNAL_PREFIX + id, (entries = []) => {
+      isSaved = entries.length === at;
+      return isSaved ? [...entries, ...append] : entries;
+    });
+    if (isSaved) await ledger.add(attempts);
+    return isSaved;
+  };
+
+  app.call = async (name, body = {}) => {
+    if (live) return post(`/api/interview/${name}`, body);
+    for (;;) {
+      const stored = name === "board" ? {} : { journals: await journals(body.id), now_ms: Date.now() };
+      const request = { ...body, ...stored, call: `interview/${name}` };
+      const { store, ...reply } = await module("study").exchange(request, { timeoutMs: CALL_MS_MAX });
+      if (!store || (await save(store))) return reply;
+      if (!REPEATABLE.includes(name)) throw new Error("This interview has just changed in another tab. Try again.");
+    }
+  };
+})(window.kvorum);

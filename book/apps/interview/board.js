@@ -1,0 +1,109 @@
+// Connects the whiteboard to an interview. The board shows the candidate's draft if there is one, and otherwise the design
+// that was submitted.
+"use strict";
+
+(({ interview: app, element, parts, whiteboard }) => {
+  const DRAFT = "board";
+
+  app.board = (parent, room) => {
+    const { drafts, signal } = room;
+    const wanted = () => drafts.get(DRAFT) ?? room.interview.design ?? "";
+    const isChanged = () => room.interview.design !== null && wanted() !== room.interview.design;
+    /** The text that the board shows, or is about to show. */
+    let text = wanted();
+    /** The number of texts from elsewhere that are being loaded. Saving those could undo a newer edit in another tab. */
+    let loading = 0;
+
+    /** @param {BoardState} state */
+    const onChange = (state) => {
+      if (loading > 0) return;
+      text = state.text;
+      drafts.set(DRAFT, text);
+      showNotice();
+    };
+    /** @type {Promise<Whiteboard> | undefined} */
+    let mounted;
+    /** Returns the whiteboard. If it failed to load, the next call tries again. */
+    const board = () => {
+      mounted ??= whiteboard({
+        parent,
+        scenario: room.interview.scenario,
+        text,
+        onChange,
+        call: (sent) => app.call("board", sent),
+      }).then(
+        (made) => {
+          if (signal.aborted) made.destroy();
+          else signal.addEventListener("abort", made.destroy);
+          return made;
+        },
+        (error) => {
+          mounted = undefined;
+          throw new Error(`The whiteboard didn't load. ${error.message}`);
+        },
+      );
+      return mounted;
+    };
+
+    const sync = async () => {
+      showNotice();
+      const isStale = text !== wanted();
+      text = wanted();
+      const made = await board();
+      if (!isStale) return;
+      loading += 1;
+      await made.setText(text);
+      loading -= 1;
+    };
+    drafts.watch(DRAFT, (draft) => draft !== undefined && sync().catch(room.fail), signal);
+
+    const submit = async () => {
+      const made = await board();
+      const state = await made.state();
+      if (!state.ready) {
+        room.showView("board");
+        made.showProblems();
+        throw new Error("The design isn't complete yet. The whiteboard lists what is missing.");
+      }
+      await room.call("design", { text: state.text });
+    };
+
+    const discard = async () =>
+      (await board())
+        .setText(room.interview.design ?? "")
+        .then(() => onChange({ text: room.interview.design ?? "", ready: true, problems: [] }));
+    const message = element("p");
+    const resubmit = parts.action("Submit changes", () => room.act(submit));
+    const notice = element(
+      "div",
+      { className: "study-notice", hidden: true },
+      message,
+      parts.row(
+        resubmit,
+        parts.action("Discard changes", () => discard().catch(room.fail)),
+      ),
+    );
+    const showNotice = () => {
+      const hasRun = app.runs(room.interview).length > 0;
+      notice.hidden = !isChanged() || ["design", "mend"].includes(room.interview.step.kind);
+      resubmit.hidden = hasRun;
+      message.textContent = hasRun
+        ? "These changes are only a sketch. You can submit a new design only when the interviewer asks for one."
+        : "You changed the whiteboard after you submitted your design. Only the submitted design is tested.";
+    };
+    parent.after(notice);
+
+    return {
+      submit,
+      isChanged: async () => {
+        await (await board()).state();
+        return isChanged();
+      },
+      applyCure: async (edits) => (await board()).set(Object.fromEntries(edits.map(({ key, value }) => [key, value]))),
+      show() {
+        if (drafts.get(DRAFT) === room.interview.design) drafts.set(DRAFT, undefined);
+        sync().catch(room.fail);
+      },
+    };
+  };
+})(window.kvorum);

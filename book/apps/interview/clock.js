@@ -1,0 +1,60 @@
+// The list of phases and the clock. The interviewer measures the time, and this file only counts on between its replies.
+"use strict";
+
+(({ interview: app, element }) => {
+  const TICK_MS = 250;
+
+  app.duration = (ms) => {
+    const seconds = Math.round(Math.abs(ms) / 1000);
+    return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
+  };
+
+  app.clock = (signal) => {
+    const [left, detail] = [element("b"), element("span")];
+    const timer = element(
+      "div",
+      { className: "iv-clock", role: "timer", ariaLabel: "Time in this phase" },
+      left,
+      detail,
+    );
+    const phases = element("ol", { className: "iv-phases", ariaLabel: "Phases" });
+    /** @type {InterviewState | undefined} */
+    let shown;
+    let since = 0;
+
+    const tick = () => {
+      if (!shown) return;
+      const { clock_runs, paused, left_ms, spent_ms, total_ms } = shown;
+      const passed = clock_runs ? performance.now() - since : 0;
+      const isOver = left_ms < passed;
+      const total = `${app.duration(spent_ms + passed)} of ${app.duration(total_ms)} used`;
+      left.textContent = `${app.duration(left_ms - passed)} ${isOver ? "over" : "left"}`;
+      detail.textContent = paused ? "Paused" : clock_runs ? total : "The clock is stopped";
+      timer.classList.toggle("is-over", isOver);
+      for (const [at, phase] of shown.phases.entries()) {
+        const used = (phase.spent_ms + passed) / (phase.minutes * 60_000);
+        const fraction = { done: 1, current: Math.min(1, used), ahead: 0 }[phase.state];
+        /** @type {HTMLElement} */ (phases.children[at]).style.setProperty("--used", `${100 * fraction}%`);
+      }
+    };
+    const interval = setInterval(tick, TICK_MS);
+    signal.addEventListener("abort", () => clearInterval(interval));
+
+    return {
+      timer,
+      phases,
+      show(interview) {
+        [shown, since] = [interview, performance.now()];
+        const items = interview.phases.map(({ title, minutes, state }) =>
+          element(
+            "li",
+            { className: `is-${state}`, ariaCurrent: state === "current" ? "step" : null },
+            element("span", {}, title, " ", element("small", {}, state === "done" ? "✓ done" : `${minutes} min`)),
+          ),
+        );
+        phases.replaceChildren(...items);
+        tick();
+      },
+    };
+  };
+})(window.kvorum);

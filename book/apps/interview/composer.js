@@ -1,0 +1,105 @@
+// The field in which the candidate answers, or asks a clarifying question, and the topics that they can ask about.
+"use strict";
+
+(({ interview: app, element, button, parts }) => {
+  const DRAFT = "answer";
+
+  app.composer = (room) => {
+    const { drafts } = room;
+    const field = element("textarea", {
+      id: "iv-answer",
+      rows: 4,
+      placeholder: "Answer the way you would say it, or ask a question.",
+    });
+    /** @param {string} text */
+    const setText = (text) => {
+      field.value = text;
+      drafts.set(DRAFT, text || undefined);
+    };
+    field.value = drafts.get(DRAFT) ?? "";
+    field.oninput = () => drafts.set(DRAFT, field.value || undefined);
+    drafts.watch(DRAFT, (text) => Object.assign(field, { value: text ?? "" }), room.signal);
+
+    /** @param {"say" | "ask"} call */
+    const send = async (call) => {
+      const typed = field.value;
+      if (!typed.trim()) {
+        field.focus();
+        throw new Error(call === "ask" ? "Type your question first." : "Type your answer first, or skip the question.");
+      }
+      // Whatever the candidate types while the call is under way stays in the field.
+      await room.speak(call, typed, () =>
+        setText(field.value.startsWith(typed) ? field.value.slice(typed.length) : field.value),
+      );
+    };
+    const isEstimate = () => room.interview.step.kind === "ask" && room.interview.step.estimate !== undefined;
+    field.onkeydown = ({ key, ctrlKey, metaKey }) => {
+      if (key === "Enter" && (ctrlKey || metaKey)) room.act(() => send(isEstimate() ? "ask" : "say"));
+    };
+    /** Submits the typed text, so that it isn't lost when the candidate moves on. */
+    const flush = async () => {
+      if (room.interview.step.kind !== "ask" || !field.value.trim()) return;
+      await room.call("say", { text: field.value });
+      setText("");
+    };
+    const skip = async () => {
+      if (field.value.trim()) throw new Error("You have typed an answer. Submit it, or clear it to skip the question.");
+      await room.call("say", { text: "" });
+    };
+    const nextPhase = async () => {
+      const phase = room.interview.phase?.id;
+      await flush();
+      if (room.interview.phase?.id === phase && room.interview.step.kind === "ask") await room.call("next");
+    };
+
+    /** @param {InterviewTopic} topic */
+    const topicButton = ({ id, topic }) => {
+      const choose = async () => {
+        await room.call("topic", { topic: id });
+        allTopics.open = false;
+        field.focus({ preventScroll: true });
+      };
+      return button(parts.sentence(topic), () => room.act(choose), { className: "iv-chip" });
+    };
+    const closest = element("div", { className: "iv-topics", role: "group", ariaLabel: "Closest topics" });
+    const allTopics = parts.fold(
+      "Topics that you can ask about",
+      element("div", { className: "iv-topics" }, ...room.interview.topics.map(topicButton)),
+    );
+    const answer = parts.action("Answer", () => room.act(() => send("say")), true);
+    answer.title = "Ctrl+Enter";
+    const skipQuestion = button("Skip question", () => room.act(skip), { className: "iv-link" });
+    const feedbackPlace = element("div");
+    const box = element(
+      "div",
+      { className: "iv-composer" },
+      closest,
+      element("label", { htmlFor: field.id }, "Your answer"),
+      field,
+      feedbackPlace,
+      parts.row(
+        answer,
+        parts.action("Ask a question", () => room.act(() => send("ask"))),
+      ),
+      element(
+        "div",
+        { className: "iv-minor" },
+        skipQuestion,
+        button("Next phase", () => room.act(nextPhase), { className: "iv-link" }),
+      ),
+      allTopics,
+    );
+
+    return {
+      box,
+      field,
+      feedbackPlace,
+      flush,
+      show({ step }) {
+        box.hidden = step.kind !== "ask" && step.kind !== "wait";
+        answer.hidden = skipQuestion.hidden = isEstimate();
+        closest.replaceChildren(...(step.kind === "ask" ? step.topics.map(topicButton) : []));
+      },
+    };
+  };
+})(window.kvorum);

@@ -1,0 +1,84 @@
+// The mock interview. The address selects the screen: `?id=kv-1` is an interview or its report, and anything else is the
+// start screen.
+"use strict";
+
+(async (kvorum) => {
+  const FILES = "api drafts voice clock talk review results board composer tasks room report start".split(" ");
+  /** Files that add to `kvorum.interview.hooks`. @type {string[]} */
+  const EXTENSIONS = [];
+  const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="interview"]'));
+  const { element } = kvorum;
+  const app = /** @type {InterviewApp} */ ({ root, hooks: {} });
+  kvorum.interview = app;
+
+  app.download = (name, text, type) => {
+    const href = URL.createObjectURL(new Blob([text], { type }));
+    element("a", { href, download: name }).click();
+    setTimeout(() => URL.revokeObjectURL(href), 60_000);
+  };
+
+  try {
+    const own = [...FILES.map((name) => `${name}.js`), ...EXTENSIONS].map((name) => `apps/interview/${name}`);
+    await kvorum.load("apps/study/parts.js", "apps/whiteboard/whiteboard.js", ...own);
+  } catch (error) {
+    root.prepend(element("p", { className: "refused", role: "alert" }, error.message));
+    return;
+  }
+  const { parts } = kvorum;
+  root.classList.add("study-app");
+
+  /** Aborted when the current screen is left. */
+  let screen = new AbortController();
+  /** @param {"start" | "room" | "report"} name */
+  const enter = (name) => {
+    screen.abort();
+    screen = new AbortController();
+    Object.assign(root.dataset, { screen: name, step: name === "start" ? "start" : "over", busy: "false" });
+    scrollTo({ top: 0, behavior: "instant" });
+    return screen.signal;
+  };
+
+  app.show = (interview) => {
+    if (new URLSearchParams(location.search).get("id") !== interview.id)
+      history.pushState(null, "", `?id=${encodeURIComponent(interview.id)}`);
+    if (interview.step.kind === "over") app.report(interview, enter("report"));
+    else app.room(interview, enter("room"));
+  };
+
+  app.begin = async (choice) => {
+    const interview = await app.call("begin", choice);
+    // An interview in another progress database may have had the same id.
+    app.drafts(interview.id).clear();
+    app.show(interview);
+  };
+
+  let shownSearch = location.search;
+  const route = async () => {
+    shownSearch = location.search;
+    const id = new URLSearchParams(location.search).get("id");
+    const signal = enter("start");
+    root.dataset.busy = "true";
+    root.replaceChildren(parts.aside("Loading…"));
+    try {
+      const reply = await (id ? app.call("open", { id }) : app.call("look"));
+      if (signal.aborted) return;
+      if (id) app.show(reply);
+      else app.start(reply);
+    } catch (error) {
+      if (signal.aborted) return;
+      root.replaceChildren(
+        element("p", { className: "refused", role: "alert" }, parts.sentence(error.message)),
+        parts.row(
+          parts.action("Try again", route, true),
+          parts.link("All interviews", "interview.html", "kv-button plain"),
+        ),
+      );
+    }
+    if (!signal.aborted) root.dataset.busy = "false";
+  };
+  addEventListener("popstate", () => {
+    // A link to a heading also fires this event.
+    if (root.dataset.screen !== "start" || location.search !== shownSearch) route();
+  });
+  route();
+})(window.kvorum);

@@ -1,0 +1,157 @@
+// The report of a finished interview. Self-assessments that were skipped can still be done here.
+"use strict";
+
+(({ interview: app, element, parts, live }) => {
+  const { aside, fold, heading, link, sentence } = parts;
+  const { root, hooks } = app;
+
+  /** @param {string} title @param {HTMLElement[]} items */
+  const listed = (title, items) => (items.length > 0 ? [heading(title), element("ul", {}, ...items)] : []);
+
+  /** @param {InterviewState} interview @param {InterviewReport} report */
+  const verdictOf = ({ drill }, { verdict, verdict_note, average, ended_early }) =>
+    element(
+      "div",
+      { className: "iv-verdict" },
+      heading(verdict ? `Verdict: ${verdict}` : drill && !ended_early ? "Drill complete" : "No verdict"),
+      verdict && average !== null ? element("p", {}, `Your average score is ${average.toFixed(1)} of 4.`) : "",
+      element("p", {}, verdict_note),
+    );
+
+  /** @param {InterviewReport["study"][number]} place */
+  const studyItem = ({ name, lesson, read, section, exercise, exercise_url }) =>
+    element(
+      "li",
+      {},
+      element("b", {}, `${name}: `),
+      "read ",
+      link(section ? `lesson ${lesson}, ${section}` : `lesson ${lesson}`, read),
+      ", and then do ",
+      link(`exercise ${exercise}`, exercise_url),
+      ".",
+    );
+
+  app.report = (first, signal) => {
+    let interview = first;
+    const drafts = app.drafts(first.id);
+    drafts.clear("board");
+    const [summary, transcript] = [element("div"), fold("Show the transcript")];
+    const design = element("div", { className: "iv-results" });
+    const message = element("p", { role: "status" });
+    /** @param {string} text */
+    const notice = (text) => void Object.assign(message, { textContent: text });
+
+    /** @type {InterviewContext} */
+    const context = {
+      get interview() {
+        return interview;
+      },
+      async call(name, body) {
+        const reply = await app.call(name, { ...body, id: first.id });
+        if (reply.step && !signal.aborted) {
+          interview = reply;
+          draw();
+        }
+        return reply;
+      },
+      status: notice,
+      notice,
+      signal,
+    };
+
+    /** @param {InterviewScore} score @param {InterviewReport} report */
+    const scoreItem = (score, { reviews, legacy }) => {
+      const item = element("li", { tabIndex: -1 }, app.score(score));
+      item.dataset.dimension = score.dimension;
+      const review = reviews.find(({ dimension }) => dimension === score.dimension);
+      if (!review || legacy) return item;
+      const form = app.review(review, drafts, signal);
+      const refusal = element("div");
+      const save = parts.guarded(refusal, async () => {
+        await context.call("assess", { dimension: review.dimension, covered: form.covered() });
+        form.forget();
+        /** @type {HTMLElement | null} */ (summary.querySelector(`[data-dimension="${score.dimension}"]`))?.focus();
+      });
+      const title = score.score === null ? "Assess it now" : "Compare with the model answer";
+      item.append(fold(title, form.box, refusal, parts.row(parts.action("Save assessment", save, true))));
+      return item;
+    };
+
+    const draw = () => {
+      if (interview.step.kind !== "over") return;
+      const { id, scenario, level, step } = interview;
+      const { report } = step;
+      const names = new Map(report.scores.map(({ dimension, name }) => [dimension, name]));
+      const refusal = element("div");
+      const replay = parts.guarded(refusal, () => app.begin({ scenario, level, phase: report.replay.id }));
+      const tools = parts.row(
+        parts.action("Download", () => app.download(`interview-${id}.md`, report.markdown, "text/markdown")),
+        parts.action("Print", () => print()),
+      );
+      hooks.reportActions?.(tools, context);
+      const missed = report.missed.map(({ dimension, text }) =>
+        element("li", {}, element("b", {}, `${names.get(dimension)}: `), text),
+      );
+      summary.replaceChildren(
+        verdictOf(interview, report),
+        tools,
+        message,
+        heading("Scores"),
+        element("ul", { className: "iv-scores" }, ...report.scores.map((score) => scoreItem(score, report))),
+        ...(report.deciding
+          ? [heading("The requirement that drives the design"), element("p", {}, sentence(report.deciding))]
+          : []),
+        ...listed("Key points that you didn't tick", missed),
+        ...listed(
+          "Where you ran over",
+          report.over_time.map(({ phase, over_ms }) => element("li", {}, `${phase}: ${app.duration(over_ms)} over`)),
+        ),
+        ...listed("What to study next", report.study.map(studyItem)),
+        refusal,
+        parts.row(
+          parts.action(`Practice "${report.replay.title}"`, replay, true),
+          link("Start another interview", "interview.html", "kv-button plain"),
+        ),
+      );
+    };
+
+    const file = live && first.step.kind === "over" && first.step.file;
+    root.replaceChildren(
+      element(
+        "div",
+        { className: "iv-report" },
+        element("p", { className: "iv-back" }, link("All interviews", "interview.html")),
+        element("h1", { tabIndex: -1 }, first.title),
+        aside(`Interview report · ${sentence(first.level)} · ${first.length} · ${app.duration(first.spent_ms)} used`),
+        summary,
+        design,
+        heading("Transcript"),
+        transcript,
+        aside(
+          ...(file
+            ? ["This report is also saved in ", element("code", {}, file), "."]
+            : ["This report is saved only in this browser. Download it to keep a copy."]),
+        ),
+      ),
+    );
+    draw();
+    parts.focus(root);
+
+    const runCount = app.runs(first).length;
+    const results = runCount > 0 ? app.results(design, signal) : undefined;
+    results?.show(first, runCount - 1);
+    const drawing = first.design ?? drafts.get("board");
+    if (!results && drawing) {
+      design.append(heading(first.design ? "Your design" : "Your whiteboard, which you didn't submit"));
+      app.drawing(design, first.scenario, drawing, signal);
+    }
+    /** @param {number} at */
+    const showRun = (at) => {
+      results?.show(interview, at);
+      results?.title.focus();
+    };
+    transcript.append(...app.lines(first, showRun));
+    transcript.className = "iv-transcript";
+    addEventListener("beforeprint", () => Object.assign(transcript, { open: true }), { signal });
+  };
+})(window.kvorum);

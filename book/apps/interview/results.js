@@ -1,0 +1,160 @@
+// The results of one run: each claim, played on the drawing that was tested, and then the predictions and the costs.
+"use strict";
+
+(({ interview: app, element, button, parts, whiteboard }) => {
+  const { aside, counted, fold, sentence } = parts;
+
+  /** @param {string[]} headings @param {string[][]} rows */
+  const table = (headings, rows) =>
+    element(
+      "table",
+      {},
+      element("thead", {}, element("tr", {}, ...headings.map((text) => element("th", {}, text)))),
+      element("tbody", {}, ...rows.map((row) => element("tr", {}, ...row.map((text) => element("td", {}, text))))),
+    );
+
+  /** @param {InterviewPrediction} prediction */
+  const predictionItem = ({ question, options, given, actual, right, why }) => {
+    const yours = given === null ? "You didn't answer." : `You predicted "${options[given]}".`;
+    return element(
+      "li",
+      {},
+      app.outcome(right, right ? "Right" : given === null ? "Blank" : "Wrong"),
+      element(
+        "div",
+        {},
+        element("b", {}, question),
+        element("p", {}, `${yours} The result was "${options[actual]}".`),
+        aside(why),
+      ),
+    );
+  };
+
+  app.drawing = async (parent, scenario, text, signal) => {
+    try {
+      const board = await whiteboard({
+        parent,
+        scenario,
+        text,
+        readOnly: true,
+        call: (sent) => app.call("board", sent),
+      });
+      if (signal.aborted) board.destroy();
+      else signal.addEventListener("abort", board.destroy);
+      return signal.aborted ? undefined : board;
+    } catch (error) {
+      parent.append(
+        element("p", { className: "refused", role: "alert" }, `The drawing can't be shown: ${error.message}`),
+      );
+      return undefined;
+    }
+  };
+
+  app.results = (parent, signal) => {
+    const [title, stage, details] = [element("h2", { tabIndex: -1 }), element("div"), element("div")];
+    parent.append(title, stage, details);
+    /** @type {{ design: string, board: Promise<Whiteboard | undefined>, drawn: AbortController } | undefined} */
+    let mounted;
+    let shown = "";
+    signal.addEventListener("abort", () => mounted?.drawn.abort());
+
+    /** @param {InterviewClaim} claim */
+    const play = async (claim) => (await mounted?.board)?.play(claim);
+
+    /** @param {InterviewClaim} claim */
+    const claimItem = (claim) => {
+      const { required, runs, why, script, instead, cure_hidden } = claim;
+      const facts = [required ? "Required" : "", runs === null ? "" : `${counted(runs, "run")} tried`].filter(Boolean);
+      const verb = claim.status === "fell" ? "Play the counterexample" : "Play a passing run";
+      return element(
+        "li",
+        { className: `iv-claim is-${claim.status}` },
+        app.claimOutcome(claim),
+        element(
+          "div",
+          {},
+          element("b", {}, sentence(claim.claim)),
+          aside(facts.join(" · ")),
+          element("p", {}, why),
+          instead ? element("p", { className: "iv-cure" }, element("b", {}, "A fix: "), instead) : "",
+          cure_hidden
+            ? aside("Explain this failure to the interviewer first. After that, you'll see whether there is a fix.")
+            : "",
+          script
+            ? button(verb, () => play(claim), { className: "kv-button plain", ariaLabel: `${verb}: ${claim.claim}` })
+            : "",
+          script ? fold("Simulator script", element("pre", {}, script.trimEnd())) : "",
+        ),
+      );
+    };
+
+    return {
+      title,
+      play,
+      stop: async () => (await mounted?.board)?.stop(),
+      show(interview, at) {
+        const run = app.runs(interview)[at];
+        const key = JSON.stringify([at, run]);
+        if (key === shown) return;
+        shown = key;
+        if (mounted?.design !== run.design) {
+          mounted?.drawn.abort();
+          stage.replaceChildren();
+          const drawn = new AbortController();
+          mounted = {
+            design: run.design,
+            drawn,
+            board: app.drawing(stage, interview.scenario, run.design, drawn.signal),
+          };
+        }
+        const { claims, unclaimed, changes, predictions, costs } = run;
+        const held = claims.filter(({ status }) => status === "held").length;
+        title.textContent = `Run ${at + 1}: ${held} of ${counted(claims.length, "claim")} held`;
+        const missing = unclaimed.map((claim) =>
+          element(
+            "li",
+            {},
+            app.outcome(false, "Missing"),
+            element(
+              "div",
+              {},
+              element("b", {}, sentence(claim)),
+              aside("The problem requires this guarantee, but your design doesn't claim it."),
+            ),
+          ),
+        );
+        /** @param {string} heading @param {unknown[]} items @param {HTMLElement} content */
+        const section = (heading, items, content) => (items.length > 0 ? [element("h3", {}, heading), content] : []);
+        details.replaceChildren(
+          element(
+            "ul",
+            { className: "iv-outcomes is-roomy", ariaLabel: "Claims" },
+            ...claims.map(claimItem),
+            ...missing,
+          ),
+          ...section(
+            "Changes since the last run",
+            changes,
+            table(
+              ["Claim or cost", "Before", "After"],
+              changes.map(({ what, before, after }) => [sentence(what), before, after]),
+            ),
+          ),
+          ...section(
+            "Your predictions",
+            predictions,
+            element("ul", { className: "iv-outcomes is-roomy" }, ...predictions.map(predictionItem)),
+          ),
+          ...section(
+            "What this design costs",
+            costs,
+            table(
+              ["Cost", "Value"],
+              costs.map(({ what, value }) => [sentence(what), value]),
+            ),
+          ),
+        );
+      },
+    };
+  };
+})(window.kvorum);

@@ -1,0 +1,92 @@
+// A dimension's score with its source, and the self-assessment that compares the candidate's answers with a model answer.
+"use strict";
+
+(({ interview: app, element, parts }) => {
+  const SCORE_MAX = 4;
+
+  app.score = ({ name, score, source, source_label, summary, evidence, quote }) => {
+    const dots = "●".repeat(score ?? 0) + "○".repeat(SCORE_MAX - (score ?? 0));
+    const found = evidence.map(({ text, good }) =>
+      element(
+        "li",
+        {},
+        element(
+          "span",
+          { className: good ? "is-good" : "is-bad", role: "img", ariaLabel: good ? "Met" : "Not met" },
+          good ? "✓" : "✗",
+        ),
+        text,
+      ),
+    );
+    return element(
+      "div",
+      { className: "iv-score" },
+      element(
+        "div",
+        { className: "iv-score-head" },
+        element("h3", {}, name),
+        element("span", { className: `iv-source is-${source ?? "none"}` }, parts.sentence(source_label)),
+        element(
+          "span",
+          { className: "iv-points" },
+          element("span", { ariaHidden: "true" }, dots),
+          score ? ` ${score} of ${SCORE_MAX}` : "",
+        ),
+      ),
+      element("p", {}, summary),
+      quote ? element("blockquote", {}, quote) : "",
+      found.length > 0 ? element("ul", { className: "iv-evidence" }, ...found) : "",
+    );
+  };
+
+  /** @param {InterviewReview["answers"][number]} answer */
+  const answerOf = ({ ask, text, strong }) => [
+    element("p", { className: "iv-asked" }, ask),
+    element("p", { className: "iv-typed" }, text || "(skipped)"),
+    strong ? parts.fold("A strong answer to this question", element("p", {}, strong)) : "",
+  ];
+
+  app.review = (review, drafts, signal) => {
+    const draftName = `ticks/${review.dimension}`;
+    const covered = () => boxes.filter((box) => box.checked).map((box) => box.value);
+    const boxes = review.points.map(({ id }) =>
+      element("input", { type: "checkbox", value: id, onchange: () => drafts.set(draftName, covered()) }),
+    );
+    /** @param {string[] | undefined} ids */
+    const tick = (ids) => {
+      for (const box of boxes) box.checked = (ids ?? review.covered ?? []).includes(box.value);
+    };
+    tick(drafts.get(draftName));
+    drafts.watch(draftName, tick, signal);
+
+    const answers = review.answers.flatMap(answerOf);
+    const box = element(
+      "div",
+      { className: "iv-review" },
+      element(
+        "div",
+        { className: "iv-compare" },
+        element(
+          "div",
+          {},
+          element("h3", {}, "Your answers"),
+          ...(answers.length > 0 ? answers : [parts.aside("You gave no written answer.")]),
+        ),
+        element(
+          "div",
+          { className: "iv-model" },
+          element("h3", {}, "Model answer"),
+          ...review.model_answer.split(/\n\s*\n/).map((text) => element("p", {}, text)),
+        ),
+      ),
+      element(
+        "fieldset",
+        {},
+        element("legend", {}, "Which key points did you cover?"),
+        parts.aside(review.note),
+        ...review.points.map(({ text }, at) => element("label", { className: "iv-option" }, boxes[at], text)),
+      ),
+    );
+    return { box, covered, forget: () => drafts.set(draftName, undefined) };
+  };
+})(window.kvorum);

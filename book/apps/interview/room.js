@@ -1,0 +1,327 @@
+// An interview in progress: the conversation on one side, and the current task, the whiteboard and the results on the other.
+"use strict";
+
+(({ interview: app, element, button, parts, storage }) => {
+  const { root, hooks } = app;
+  /** A call that takes longer than this gets a progress bar. */
+  const SLOW_MS = 600;
+
+  /** Returns a text that changes whenever the interviewer expects something different. @param {InterviewState} interview */
+  const turnOf = ({ phase, step, design }) =>
+    JSON.stringify([
+      phase?.id,
+      step.kind,
+      "say" in step && step.say,
+      step.kind === "mark" && step.review.dimension,
+      step.kind !== "ask" && design,
+    ]);
+  /** @param {InterviewState} interview @param {number} from The first line to include. */
+  const spoken = ({ said, step }, from) => [
+    ...said.slice(from).flatMap((line) => (line?.who === "interviewer" ? line.text : [])),
+    ...(step.kind !== "ask" && "say" in step ? [step.say] : []),
+  ];
+
+  /** Builds the place that shows progress, errors and notices. */
+  const makeFeedback = () => {
+    const [message, seconds] = [element("span", { role: "status" }), element("span", { ariaHidden: "true" })];
+    const bar = element("progress", { ariaLabel: "Working" });
+    const progress = element("div", { className: "iv-progress", hidden: true }, message, seconds, bar);
+    const [error, notice] = [element("p", { className: "refused", role: "alert" }), element("p", { role: "status" })];
+    const box = element("div", { className: "iv-feedback" }, progress, error, notice);
+    let timer = 0;
+    /** @param {string} text An empty text hides the progress bar. */
+    const status = (text) => {
+      clearInterval(timer);
+      const since = performance.now();
+      [progress.hidden, message.textContent, seconds.textContent] = [!text, text, ""];
+      const count = () =>
+        Object.assign(seconds, { textContent: `${Math.round((performance.now() - since) / 1000)} s` });
+      if (text) timer = window.setInterval(count, 1000);
+    };
+    return { box, progress, error, notice, status };
+  };
+
+  /** @param {() => void} end */
+  const makeEndDialog = (end) => {
+    const confirm = () => {
+      dialog.close();
+      end();
+    };
+    const dialog = element(
+      "dialog",
+      { ariaLabel: "End the interview" },
+      element("h2", {}, "End the interview?"),
+      element(
+        "p",
+        {},
+        "You'll get a report on what you have done so far, but you can't continue afterward. To take a break instead, pause the interview and come back later.",
+      ),
+      parts.row(
+        parts.action("Keep going", () => dialog.close()),
+        parts.action("End and see the report", confirm, true),
+      ),
+    );
+    return dialog;
+  };
+
+  app.room = (first, signal) => {
+    const { id } = first;
+    const feedback = makeFeedback();
+    const saved = element("span", { className: "iv-saved" });
+    const showSaved = () => {
+      const isSaved = drafts.isSaved() && (window.kvorum.live || !storage.problem());
+      saved.textContent = isSaved ? "Everything is saved" : "This browser can't save your work. Don't leave the page.";
+      saved.classList.toggle("refused", !isSaved);
+    };
+    const drafts = app.drafts(id, showSaved);
+    const tabs = new BroadcastChannel("kvorum-interview");
+    signal.addEventListener("abort", () => feedback.status(""));
+    const inTurn = window.kvorum.queue();
+    let isBusy = false;
+
+    /** Runs a language model's hook, which the candidate can cut short. @param {(context: InterviewContext) => unknown} hook */
+    const runHook = async (hook) => {
+      const stopped = new AbortController();
+      const stop = () => stopped.abort();
+      const skip = button("Continue without the model", stop, { className: "iv-link" });
+      signal.addEventListener("abort", stop, { signal: stopped.signal });
+      feedback.progress.after(skip);
+      /** @type {InterviewContext} */
+      const context = {
+        get interview() {
+          return room.interview;
+        },
+        async call(name, body) {
+          stopped.signal.throwIfAborted();
+          return room.call(name, body);
+        },
+        status: (text) => !stopped.signal.aborted && room.status(text),
+        notice: room.notice,
+        signal: stopped.signal,
+      };
+      try {
+        await Promise.race([
+          hook(context),
+          new Promise((resolve) => stopped.signal.addEventListener("abort", resolve)),
+        ]);
+      } catch (error) {
+        if (!stopped.signal.aborted) room.notice(parts.sentence(error.message));
+      }
+      stop();
+      skip.remove();
+      room.status("");
+    };
+
+    /** The dimensions that `beforeAssessment` has been called for. @type {Set<string>} */
+    const offered = new Set();
+    const hookedReview = () => {
+      const { step } = room.interview;
+      const isDue =
+        step.kind === "mark" && hooks.beforeAssessment && hooks.isActive?.() && !offered.has(step.review.dimension);
+      return isDue ? step.review : undefined;
+    };
+    /** Finishes the interviewer's turn. */
+    const settle = async () => {
+      if (room.interview.step.kind === "wait") await room.call("open");
+      for (let review = hookedReview(); review; review = hookedReview()) {
+        const due = review;
+        await runHook((context) => hooks.beforeAssessment?.(context, due));
+        offered.add(due.dimension);
+        draw();
+      }
+    };
+
+    /** Runs one action at a time, with progress and errors on screen. @param {() => Promise<unknown>} work */
+    const busy = (work) => {
+      [isBusy, root.dataset.busy] = [true, "true"];
+      return inTurn(async () => {
+        feedback.error.textContent = feedback.notice.textContent = "";
+        const slow = setTimeout(() => feedback.progress.hidden && room.status("The interviewer is thinking."), SLOW_MS);
+        await work().catch(room.fail);
+        clearTimeout(slow);
+        if (!signal.aborted) await settle().catch(room.fail);
+        room.status("");
+        isBusy = false;
+        if (!signal.aborted) root.dataset.busy = "false";
+      });
+    };
+
+    /** @type {InterviewRoom} */
+    const room = {
+      interview: first,
+      drafts,
+      signal,
+      get board() {
+        return board;
+      },
+      status: feedback.status,
+      notice: (text) => void Object.assign(feedback.notice, { textContent: text }),
+      fail: (error) => void Object.assign(feedback.error, { textContent: parts.sentence(error.message) }),
+      async call(name, body) {
+        const reply = await app.call(name, { ...body, id });
+        if (reply.step && !signal.aborted) {
+          room.interview = reply;
+          if (reply.step.kind === "over") app.show(reply);
+          else draw();
+        }
+        return reply;
+      },
+      async act(work) {
+        if (isBusy) return;
+        const seen = turnOf(room.interview);
+        await busy(async () => {
+          // The terminal shares this interview, and an answer must not be recorded for a question that wasn't on screen.
+          await room.call("open");
+          if (turnOf(room.interview) === seen) await work();
+          else room.notice("This interview has moved on in another tab or in the terminal. Nothing was submitted.");
+        });
+        tabs.postMessage(id);
+      },
+      async speak(call, text, onRecorded) {
+        const hold = !!hooks.afterSpeech && !!hooks.isActive?.();
+        await room.call(call, { text, hold });
+        onRecorded();
+        if (hold) await runHook((context) => hooks.afterSpeech?.(context, { call, text }));
+        if (!task) composer.field.focus({ preventScroll: true });
+      },
+      showView(view) {
+        if (view === "board") results.stop();
+        [boardView.hidden, resultsView.hidden] = [view !== "board", view === "board"];
+        [boardTab.ariaPressed, resultsTab.ariaPressed] = [`${view === "board"}`, `${view !== "board"}`];
+      },
+      play: (claim) => results.play(claim),
+    };
+
+    // A refresh is not an action of the candidate, so it doesn't block one. It only takes its turn.
+    const refresh = () => !isBusy && !signal.aborted && inTurn(() => room.call("open")).catch(room.fail);
+    tabs.onmessage = ({ data }) => data === id && refresh();
+    document.addEventListener("visibilitychange", () => !document.hidden && refresh(), { signal });
+
+    let shownRun = -1;
+    /** @param {number} at */
+    const showRun = (at) => {
+      shownRun = at;
+      room.showView("results");
+      results.show(room.interview, at);
+    };
+    /** @param {number} at */
+    const goToRun = (at) => {
+      showRun(at);
+      results.title.focus();
+    };
+
+    const clock = app.clock(signal);
+    const voice = app.voice(() => ("say" in room.interview.step ? [room.interview.step.say] : []), signal);
+    const talk = app.talk(first, goToRun);
+    const composer = app.composer(room);
+    const pause = parts.action("Pause", () => {
+      voice.stop();
+      room.act(() => room.call(room.interview.paused ? "resume" : "pause"));
+    });
+    const dialog = makeEndDialog(() =>
+      room.act(async () => {
+        await composer.flush();
+        await room.call("end");
+      }),
+    );
+    const boardTab = button("Whiteboard", () => room.showView("board"));
+    const resultsTab = button("Results", () => showRun(shownRun));
+    const switcher = element(
+      "div",
+      { className: "iv-views", role: "group", ariaLabel: "Workspace" },
+      boardTab,
+      resultsTab,
+    );
+    const [boardPlace, boardHint] = [element("div"), parts.aside()];
+    const [boardView, resultsView] = [
+      element("div", {}, boardHint, boardPlace),
+      element("div", { className: "iv-results" }),
+    ];
+    const taskBox = element("div", { className: "iv-task" });
+    const actions = element("div", { className: "iv-actions" });
+    const desk = element("div", { className: "iv-desk" }, taskBox, switcher, boardView, resultsView);
+    root.replaceChildren(
+      element(
+        "div",
+        { className: "iv-room" },
+        element(
+          "div",
+          { className: "iv-title" },
+          element("h1", {}, first.title),
+          parts.aside(`${parts.sentence(first.level)} · ${first.length} · `, saved),
+        ),
+        element(
+          "div",
+          { className: "iv-controls" },
+          voice.control,
+          parts.action("End interview", () => dialog.showModal()),
+        ),
+        element("div", { className: "iv-time" }, clock.timer, pause),
+        clock.phases,
+        element("div", { className: "iv-conversation" }, talk.box, composer.box),
+        element("div", { className: "iv-workspace" }, desk, actions),
+      ),
+      dialog,
+    );
+    const board = app.board(boardPlace, room);
+    const results = app.results(resultsView, signal);
+    room.showView("board");
+
+    /** @type {InterviewTask | undefined} */
+    let task;
+    let taskShown = new AbortController();
+    signal.addEventListener("abort", () => taskShown.abort());
+    let [turn, lineCount, runCount] = ["", Math.max(0, first.said.length - 1), 0];
+
+    const drawTask = () => {
+      taskShown.abort();
+      taskShown = new AbortController();
+      task = hookedReview() ? { title: "This phase is over", body: [], actions: [] } : app.task(room, taskShown.signal);
+      taskBox.hidden = actions.hidden = !task;
+      if (!task) {
+        taskBox.replaceChildren();
+        actions.replaceChildren();
+        composer.feedbackPlace.append(feedback.box);
+        composer.field.focus({ preventScroll: true });
+        // A phone shows the conversation above the workspace.
+        if (runCount === 0 || resultsView.hidden) talk.box.parentElement?.scrollIntoView({ block: "nearest" });
+        return;
+      }
+      const heading = parts.heading(task.title);
+      taskBox.replaceChildren(heading, ...task.body);
+      actions.replaceChildren(feedback.box, parts.row(...task.actions));
+      heading.focus({ preventScroll: true });
+      heading.scrollIntoView({ block: "start" });
+    };
+
+    const draw = () => {
+      const { interview } = room;
+      const { step, phase, paused, said } = interview;
+      root.dataset.step = step.kind;
+      pause.textContent = paused ? "Resume" : "Pause";
+      pause.classList.toggle("plain", !paused);
+      boardHint.textContent = phase ? `What to put on the whiteboard in this phase: ${phase.board}.` : "";
+      clock.show(interview);
+      composer.show(interview);
+      talk.show(interview);
+      board.show();
+      showSaved();
+
+      const runs = app.runs(interview).length;
+      switcher.hidden = runs === 0;
+      if (runs > runCount) showRun(runs - 1);
+      else if (runs > 0 && !resultsView.hidden) showRun(shownRun);
+      runCount = runs;
+
+      const nextTurn = turnOf(interview) + (hookedReview() ? "held" : "");
+      const isNew = nextTurn !== turn;
+      if (isNew || said.length > lineCount) voice.speak(spoken(interview, lineCount));
+      [turn, lineCount] = [nextTurn, said.length];
+      if (!isNew) return;
+      if (["design", "run", "mend"].includes(step.kind)) room.showView("board");
+      drawTask();
+    };
+    draw();
+    if (hookedReview() || first.step.kind === "wait") busy(async () => {});
+  };
+})(window.kvorum);

@@ -1,0 +1,99 @@
+// The start screen: the choice of interview, and the list of past ones. The address can preselect `scenario`, `level`, and
+// `minutes` or `phase`.
+"use strict";
+
+(({ interview: app, element, parts }) => {
+  const { aside, heading, link, sentence } = parts;
+  const PAST_SHOWN_MAX = 8;
+
+  /** @param {InterviewSummary} past */
+  const pastItem = ({
+    id,
+    title,
+    level,
+    length,
+    begun_ms,
+    finished,
+    ended_early,
+    verdict,
+    scored,
+    dimensions,
+    legacy,
+  }) => {
+    const date = new Date(begun_ms).toLocaleString("en-US", { dateStyle: "medium", timeStyle: "short" });
+    const scores = `${ended_early ? "Ended early, " : ""}${scored} of ${dimensions} scored`;
+    const outcome = !finished ? "In progress" : verdict ? sentence(verdict) : scores;
+    const open = link(finished ? "Open report" : "Continue", `?id=${encodeURIComponent(id)}`, "kv-button plain");
+    open.ariaLabel = `${open.textContent}: ${title}, ${date}`;
+    const facts = [
+      `${outcome}${legacy ? " (scored by keywords, in an earlier version)" : ""}`,
+      sentence(level),
+      length,
+      date,
+    ];
+    return element("li", {}, element("div", {}, element("b", {}, title), aside(facts.join(" · "))), open);
+  };
+
+  app.start = (lobby) => {
+    const asked = new URLSearchParams(location.search);
+    /** @type {string[]} */
+    const unknown = [];
+    /** @param {string} label @param {string[]} names The address's parameters. @param {string} fallback @param {string[][]} options */
+    const choice = (label, names, fallback, options) => {
+      const select = element(
+        "select",
+        { id: `iv-${names[0]}` },
+        ...options.map(([value, text]) => new Option(text, value)),
+      );
+      const name = names.find((one) => asked.has(one));
+      select.value = name ? (asked.get(name) ?? "") : fallback;
+      if (!select.value) {
+        unknown.push(`There is no choice "${asked.get(name ?? "")}" for ${name}, so the default is selected.`);
+        select.value = fallback;
+      }
+      return { select, box: element("div", {}, element("label", { htmlFor: select.id }, label), select) };
+    };
+    const scenario = choice(
+      "Scenario",
+      ["scenario"],
+      lobby.default,
+      lobby.scenarios.map(({ id, title }) => [id, title]),
+    );
+    const level = choice(
+      "Level",
+      ["level"],
+      "senior",
+      lobby.levels.map((name) => [name, sentence(name)]),
+    );
+    const length = choice("Length", ["phase", "minutes"], "45", [
+      ["45", "45-minute interview"],
+      ["60", "60-minute interview"],
+      ...lobby.phases.map(({ id, title }) => [id, `10-minute drill: ${title}`]),
+    ]);
+
+    const refusal = element("div");
+    const start = parts.guarded(refusal, () => {
+      const minutes = Number(length.select.value);
+      const span = minutes ? { minutes } : { phase: length.select.value };
+      return app.begin({ scenario: scenario.select.value, level: level.select.value, ...span });
+    });
+    const form = element(
+      "div",
+      { className: "iv-start" },
+      element("div", { className: "iv-choices" }, scenario.box, level.box, length.box),
+      ...unknown.map((text) => aside(text)),
+      refusal,
+      parts.row(parts.action("Start", start, true), aside("The clock starts right away. You can pause at any time.")),
+    );
+    app.hooks.settings?.(form);
+
+    /** @param {InterviewSummary[]} some */
+    const list = (some) => element("ul", { className: "iv-past" }, ...some.map(pastItem));
+    const older = lobby.past.slice(PAST_SHOWN_MAX);
+    app.root.replaceChildren(
+      form,
+      ...(lobby.past.length > 0 ? [heading("Your interviews"), list(lobby.past.slice(0, PAST_SHOWN_MAX))] : []),
+      older.length > 0 ? parts.fold(parts.counted(older.length, "older interview"), list(older)) : "",
+    );
+  };
+})(window.kvorum);

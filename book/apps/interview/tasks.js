@@ -1,0 +1,229 @@
+// The steps that need more than a typed answer: the estimates, the design, the predictions and the self-assessment.
+"use strict";
+
+(({ interview: app, element, button, parts }) => {
+  const { aside, counted, sentence } = parts;
+
+  /** @param {InterviewRoom} room @param {string} text @param {() => Promise<unknown>} work @param {boolean} [isPrimary] */
+  const action = (room, text, work, isPrimary) => parts.action(text, () => room.act(work), isPrimary);
+
+  /** @param {InterviewRoom} room @param {InterviewEstimateForm} form @param {AbortSignal} signal @returns {InterviewTask} */
+  const estimate = (room, { given, fields }, signal) => {
+    const values = () => Object.fromEntries(inputs.map(({ name, value }) => [name, value]));
+    const submit = async () => {
+      if (inputs.every(({ value }) => !value.trim()))
+        throw new Error("Enter at least one number, or skip the estimates.");
+      await room.call("estimate", { values: values() });
+    };
+    const inputs = fields.map(({ id }) => {
+      const input = element("input", {
+        type: "text",
+        name: id,
+        id: `iv-${id}`,
+        autocomplete: "off",
+        spellcheck: false,
+      });
+      input.setAttribute("aria-describedby", `iv-${id}-hint`);
+      input.oninput = () => room.drafts.set("estimates", values());
+      input.onkeydown = ({ key }) => {
+        if (key !== "Enter") return;
+        const next = inputs[inputs.indexOf(input) + 1];
+        if (next) next.focus();
+        else room.act(submit);
+      };
+      return input;
+    });
+    /** @param {Record<string, string> | undefined} draft */
+    const fill = (draft) => {
+      for (const input of inputs) input.value = draft?.[input.name] ?? "";
+    };
+    fill(room.drafts.get("estimates"));
+    room.drafts.watch("estimates", fill, signal);
+    const rows = fields.map(({ id, label, hint }, at) =>
+      element(
+        "div",
+        {},
+        element("label", { htmlFor: inputs[at].id }, label),
+        inputs[at],
+        element("small", { id: `iv-${id}-hint` }, hint),
+      ),
+    );
+    return {
+      title: "Your estimates",
+      body: [
+        element(
+          "ul",
+          { className: "iv-given", ariaLabel: "Given" },
+          ...given.map((text) => element("li", {}, sentence(text))),
+        ),
+        element("div", { className: "iv-fields" }, ...rows),
+      ],
+      actions: [
+        action(room, "Check my estimates", submit, true),
+        action(room, "Skip the estimates", () => room.call("say", { text: "" })),
+      ],
+    };
+  };
+
+  /** @param {InterviewRoom} room @param {Record<string, number>} predictions */
+  const run = async (room, predictions) => {
+    room.status("Searching for a counterexample to each claim, across failures, timings and client positions.");
+    await room.call("run", { predictions });
+    const claims = app.runs(room.interview).at(-1)?.claims ?? [];
+    const first = claims.find(({ status }) => status === "fell") ?? claims.find(({ script }) => script);
+    if (first) room.play(first);
+  };
+
+  /** @param {string[]} required */
+  const requirements = (required) =>
+    required.length > 0 ? aside(`The problem requires: ${required.join("; ")}.`) : "";
+
+  /** @param {InterviewRoom} room @param {InterviewClaim} claim */
+  const failure = (room, claim) => {
+    const edits = claim.cure_edits ?? [];
+    const apply = async () => {
+      room.showView("board");
+      await room.board.applyCure(edits);
+      room.notice("The fix is on the whiteboard. Check it, and then run the design again.");
+    };
+    const fix = button("Apply this fix", () => room.act(apply), {
+      className: "iv-link",
+      ariaLabel: `Apply this fix: ${claim.claim}`,
+    });
+    const cure =
+      claim.instead ?? (claim.status === "fell" ? "No simple change of settings fixed this claim." : claim.why);
+    return element(
+      "li",
+      {},
+      app.claimOutcome(claim),
+      element(
+        "div",
+        {},
+        element("b", {}, sentence(claim.claim)),
+        element("div", {}, cure),
+        edits.length > 0 ? fix : "",
+      ),
+    );
+  };
+
+  /** @param {InterviewRoom} room @param {string} say @param {string[]} required @returns {InterviewTask} */
+  const mend = (room, say, required) => {
+    const { claims = [], unclaimed = [] } = app.runs(room.interview).at(-1) ?? {};
+    const items = [
+      ...claims.filter(({ held }) => !held).map((claim) => failure(room, claim)),
+      ...unclaimed.map((claim) => element("li", {}, app.outcome(false, "Missing"), element("b", {}, sentence(claim)))),
+    ];
+    const again = async () => {
+      if (!(await room.board.isChanged())) throw new Error("The design hasn't changed. Edit it, or keep it as it is.");
+      await room.board.submit();
+      if (room.interview.step.kind === "run") await run(room, {});
+    };
+    return {
+      title: "Revise your design",
+      body: [element("p", {}, say), element("ul", { className: "iv-outcomes" }, ...items), requirements(required)],
+      actions: [action(room, "Run it again", again, true), action(room, "Keep my design", () => room.call("design"))],
+    };
+  };
+
+  /** @param {InterviewRoom} room @param {string} say @param {InterviewQuestion[]} questions @param {AbortSignal} signal @returns {InterviewTask} */
+  const predict = (room, say, questions, signal) => {
+    // The draft is keyed by question, because submitting a changed design can change the questions.
+    const groups = questions.map(({ id, question, options }) => {
+      const save = (/** @type {number} */ at) =>
+        room.drafts.set("predictions", { ...room.drafts.get("predictions"), [question]: at });
+      const radios = options.map((_, at) =>
+        element("input", { type: "radio", name: `iv-predict-${id}`, onchange: () => save(at) }),
+      );
+      const labels = options.map((text, at) => element("label", { className: "iv-option" }, radios[at], text));
+      const box = element(
+        "fieldset",
+        { className: "iv-question" },
+        element("legend", {}, question),
+        element("div", {}, ...labels),
+      );
+      return { id, question, radios, box, chosen: () => radios.findIndex(({ checked }) => checked) };
+    });
+    /** @param {Record<string, number> | undefined} draft */
+    const fill = (draft) => {
+      for (const { question, radios } of groups)
+        for (const [at, radio] of radios.entries()) radio.checked = draft?.[question] === at;
+    };
+    fill(room.drafts.get("predictions"));
+    room.drafts.watch("predictions", fill, signal);
+
+    let hasWarned = false;
+    const submit = async () => {
+      if (questions.length > 0 && (await room.board.isChanged()))
+        throw new Error("Submit or discard your changes to the whiteboard first.");
+      const blank = groups.filter(({ chosen }) => chosen() < 0);
+      if (blank.length > 0 && !hasWarned) {
+        hasWarned = true;
+        blank[0].box.scrollIntoView({ block: "center" });
+        return room.notice(
+          `You left ${counted(blank.length, "prediction")} blank, and a blank one counts as wrong. To run anyway, press the button again.`,
+        );
+      }
+      await run(
+        room,
+        Object.fromEntries(groups.filter((group) => !blank.includes(group)).map(({ id, chosen }) => [id, chosen()])),
+      );
+    };
+    return {
+      title: questions.length > 0 ? "Predict the results" : "Run your design",
+      body: [element("p", {}, say), ...groups.map(({ box }) => box)],
+      actions: [action(room, "Run my design", submit, true)],
+    };
+  };
+
+  /** @param {InterviewRoom} room @param {InterviewReview} review @param {AbortSignal} signal @returns {InterviewTask} */
+  const assess = (room, review, signal) => {
+    const form = app.review(review, room.drafts, signal);
+    /** @param {object} choice */
+    const send = async (choice) => {
+      await room.call("assess", { dimension: review.dimension, ...choice });
+      form.forget();
+    };
+    return {
+      title: `Self-assessment: ${review.name}`,
+      body: [review.score && !review.counts ? app.score(review.score) : "", form.box],
+      actions: [
+        action(room, "Save assessment", () => send({ covered: form.covered() }), true),
+        action(room, "Skip assessment", () => send({ skip: true })),
+      ],
+    };
+  };
+
+  app.task = (room, signal) => {
+    const { step } = room.interview;
+    switch (step.kind) {
+      case "ask":
+        return step.estimate && estimate(room, step.estimate, signal);
+      case "design": {
+        // The failures phase can't do without a design.
+        const skip =
+          room.interview.phase?.id === "failures" ? [] : [action(room, "Draw it later", () => room.call("next"))];
+        return {
+          title: "Draw your design",
+          body: [element("p", {}, step.say), requirements(step.required)],
+          actions: [action(room, "Submit design", room.board.submit, true), ...skip],
+        };
+      }
+      case "mend":
+        return mend(room, step.say, step.required);
+      case "run":
+        return predict(room, step.say, step.predictions, signal);
+      case "mark":
+        return assess(room, step.review, signal);
+      case "limit":
+        return {
+          title: "One last question",
+          body: [element("p", {}, step.say)],
+          actions: [true, false].map((named) =>
+            action(room, named ? "Yes" : "No", () => room.call("limit", { named })),
+          ),
+        };
+      default:
+        return undefined;
+    }
+  };
+})(window.kvorum);

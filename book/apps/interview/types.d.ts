@@ -1,0 +1,247 @@
+// The interview page's types. The replies are built in lessons/interviewer/src/calls/view.rs.
+
+type InterviewTopic = { id: string; topic: string };
+type InterviewNamed = { id: string; title: string };
+type InterviewQuestion = { id: string; question: string; options: string[] };
+type InterviewPrediction = InterviewQuestion & { given: number | null; actual: number; right: boolean; why: string };
+type InterviewEstimate = { label: string; given: string | null; expected: string; right: boolean; working: string };
+type InterviewEstimateForm = { given: string[]; fields: { id: string; label: string; hint: string }[] };
+type InterviewEdit = { key: string; value: string | null };
+type InterviewStore = { id: string; at: number; append: unknown[]; attempts: SavedAttempt[] };
+
+interface InterviewClaim {
+  claim: string;
+  held: boolean;
+  status: "held" | "fell" | "untested";
+  required: boolean;
+  why: string;
+  script: string;
+  runs: number | null;
+  fault: string | null;
+  instead: string | null;
+  cure_hidden: boolean;
+  cure_edits: InterviewEdit[] | null;
+}
+
+interface InterviewRun {
+  who: "run";
+  design: string;
+  claims: InterviewClaim[];
+  unclaimed: string[];
+  changes: { what: string; before: string; after: string }[];
+  predictions: InterviewPrediction[];
+  costs: { what: string; value: string }[];
+}
+
+type InterviewLine =
+  | { who: "phase"; text: string }
+  | { who: "you"; text: string }
+  | { who: "interviewer"; text: string; model?: string }
+  | { who: "estimates"; text: string; estimates: InterviewEstimate[] }
+  | InterviewRun;
+
+interface InterviewScore {
+  dimension: string;
+  name: string;
+  score: number | null;
+  source: "checked" | "self" | "model" | "keywords" | null;
+  source_label: string;
+  summary: string;
+  evidence: { text: string; good: boolean }[];
+  quote: string | null;
+}
+
+interface InterviewReview {
+  dimension: string;
+  name: string;
+  phase: string;
+  answers: { ask: string; text: string; strong: string | null }[];
+  model_answer: string;
+  points: { id: string; text: string }[];
+  covered: string[] | null;
+  /** Whether the ticks decide the score. */
+  counts: boolean;
+  note: string;
+  score: InterviewScore | null;
+}
+
+interface InterviewReport {
+  verdict: string | null;
+  verdict_note: string;
+  average: number | null;
+  legacy: boolean;
+  ended_early: boolean;
+  deciding: string;
+  scores: InterviewScore[];
+  reviews: InterviewReview[];
+  missed: { dimension: string; text: string }[];
+  over_time: { phase: string; over_ms: number }[];
+  study: { name: string; lesson: number; read: string; section: string; exercise: string; exercise_url: string }[];
+  replay: InterviewNamed;
+  markdown: string;
+}
+
+type InterviewStep =
+  | { kind: "ask"; say: string; topics: InterviewTopic[]; estimate?: InterviewEstimateForm }
+  | { kind: "design"; say: string; required: string[] }
+  | { kind: "mend"; say: string; required: string[] }
+  | { kind: "run"; say: string; predictions: InterviewQuestion[] }
+  | { kind: "mark"; review: InterviewReview }
+  | { kind: "limit"; say: string }
+  | { kind: "wait" }
+  | { kind: "over"; report: InterviewReport; file?: string };
+
+interface InterviewState {
+  id: string;
+  scenario: string;
+  title: string;
+  prompt: string;
+  settled: string;
+  level: string;
+  length: string;
+  drill: boolean;
+  phase: (InterviewNamed & { board: string }) | null;
+  phases: (InterviewNamed & { minutes: number; spent_ms: number; state: "done" | "current" | "ahead" })[];
+  left_ms: number;
+  spent_ms: number;
+  total_ms: number;
+  paused: boolean;
+  clock_runs: boolean;
+  topics: InterviewTopic[];
+  design: string | null;
+  said: InterviewLine[];
+  step: InterviewStep;
+}
+
+interface InterviewSummary extends InterviewNamed {
+  level: string;
+  length: string;
+  begun_ms: number;
+  finished: boolean;
+  ended_early: boolean;
+  verdict: string | null;
+  scored: number;
+  dimensions: number;
+  legacy: boolean;
+}
+
+interface InterviewLobby {
+  scenarios: InterviewNamed[];
+  default: string;
+  phases: InterviewNamed[];
+  levels: string[];
+  past: InterviewSummary[];
+}
+
+/** What a hook can do with the interview on screen. */
+interface InterviewContext {
+  readonly interview: InterviewState;
+  /** Sends a call for this interview. A reply that is an interview is also drawn. */
+  call(name: string, body?: object): Promise<any>;
+  /** Shows a line of progress. An empty text removes it. */
+  status(text: string): void;
+  /** Shows a message until the candidate's next action. */
+  notice(text: string): void;
+  signal: AbortSignal;
+}
+
+/** The places where an optional language model takes part. */
+interface InterviewHooks {
+  settings?(parent: HTMLElement): void;
+  reportActions?(parent: HTMLElement, context: InterviewContext): void;
+  /** Whether to call the two hooks below. */
+  isActive?(): boolean;
+  /** Called once the candidate's text is recorded, and before the scripted interviewer responds. */
+  afterSpeech?(context: InterviewContext, speech: { call: "say" | "ask"; text: string }): Promise<unknown>;
+  beforeAssessment?(context: InterviewContext, review: InterviewReview): Promise<unknown>;
+}
+
+interface InterviewDrafts {
+  get(name: string): any;
+  /** `undefined` removes the draft. */
+  set(name: string, value: unknown): void;
+  clear(except?: string): void;
+  /** Calls `listener` when another tab changes a draft. */
+  watch(name: string, listener: (value: any) => unknown, signal: AbortSignal): void;
+  isSaved(): boolean;
+}
+
+interface InterviewBoard {
+  submit(): Promise<void>;
+  /** Whether the board differs from the submitted design. */
+  isChanged(): Promise<boolean>;
+  applyCure(edits: InterviewEdit[]): Promise<void>;
+  show(): void;
+}
+
+interface InterviewRoom extends InterviewContext {
+  interview: InterviewState;
+  drafts: InterviewDrafts;
+  readonly board: InterviewBoard;
+  /** Runs an action of the candidate and shows its errors. It does nothing while another action runs. */
+  act(work: () => Promise<unknown>): Promise<void>;
+  speak(call: "say" | "ask", text: string, onRecorded: () => void): Promise<void>;
+  fail(error: Error): void;
+  showView(view: "board" | "results"): void;
+  play(claim: InterviewClaim): Promise<void>;
+}
+
+type InterviewTask = { title: string; body: Children; actions: HTMLElement[] };
+
+/** The page's parts. Each `signal` is aborted when the screen is left. */
+interface InterviewApp {
+  root: HTMLElement;
+  hooks: InterviewHooks;
+  call(name: string, body?: Record<string, any>): Promise<any>;
+  begin(choice: object): Promise<void>;
+  show(interview: InterviewState): void;
+  download(name: string, text: string, type: string): void;
+  start(lobby: InterviewLobby): void;
+  room(interview: InterviewState, signal: AbortSignal): void;
+  report(interview: InterviewState, signal: AbortSignal): void;
+  drafts(id: string, onSave?: () => void): InterviewDrafts;
+  duration(ms: number): string;
+  runs(interview: InterviewState): InterviewRun[];
+  outcome(isGood: boolean | null, text: string): HTMLElement;
+  claimOutcome(claim: InterviewClaim): HTMLElement;
+  score(score: InterviewScore): HTMLElement;
+  lines(interview: InterviewState, showRun: (at: number) => void): HTMLElement[];
+  talk(
+    interview: InterviewState,
+    showRun: (at: number) => void,
+  ): { box: HTMLElement; show(next: InterviewState): void };
+  clock(signal: AbortSignal): { timer: HTMLElement; phases: HTMLElement; show(interview: InterviewState): void };
+  voice(
+    currentPrompt: () => string[],
+    signal: AbortSignal,
+  ): { control: HTMLElement | ""; speak(lines: string[]): void; stop(): void };
+  review(
+    review: InterviewReview,
+    drafts: InterviewDrafts,
+    signal: AbortSignal,
+  ): { box: HTMLElement; covered(): string[]; forget(): void };
+  /** Shows a design on a read-only whiteboard. */
+  drawing(parent: HTMLElement, scenario: string, text: string, signal: AbortSignal): Promise<Whiteboard | undefined>;
+  results(
+    parent: HTMLElement,
+    signal: AbortSignal,
+  ): {
+    title: HTMLElement;
+    show(interview: InterviewState, at: number): void;
+    play(claim: InterviewClaim): Promise<void>;
+    stop(): Promise<void>;
+  };
+  board(parent: HTMLElement, room: InterviewRoom): InterviewBoard;
+  composer(room: InterviewRoom): {
+    box: HTMLElement;
+    field: HTMLTextAreaElement;
+    feedbackPlace: HTMLElement;
+    flush(): Promise<void>;
+    show(interview: InterviewState): void;
+  };
+  task(room: InterviewRoom, signal: AbortSignal): InterviewTask | undefined;
+}
+
+interface Kvorum {
+  interview: InterviewApp;
+}
