@@ -4,12 +4,13 @@
 
 use core::fmt::Write;
 
+use kvorum::NodeId;
 use kvorum::base::time::Pretty;
-use kvorum::draw::{SpacetimeOptions, ring_svg, spacetime_svg, spacetime_text};
+use kvorum::draw::{SpacetimeOptions, escape, ring_svg, spacetime_svg, spacetime_text};
 use kvorum::script::ScriptError;
-use kvorum::sim::trace::TraceKeep;
+use kvorum::sim::trace::{Trace, TraceKeep};
 
-use super::design::Design;
+use super::design::{Design, DesignArchitecture};
 use super::scenario::{ClientOperation, OperationKind};
 use super::trial::{Client, Rehearsal};
 
@@ -17,6 +18,9 @@ use super::trial::{Client, Rehearsal};
 const COLUMNS: usize = 78;
 /// The vertical gap between two diagrams, in pixels.
 const GAP: f64 = 16.0;
+/// The width of the picture of the zones, and the height of each of its rows, in pixels.
+const ZONES_WIDTH: f64 = 720.0;
+const ZONE_ROW: f64 = 44.0;
 
 /// An item on the interviewer's checklist for the drawing, with this design's answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,68 +35,115 @@ pub struct DrawingPoint {
 #[must_use]
 pub fn checklist(design: &Design) -> Vec<DrawingPoint> {
     let copies = design.setting("replication");
+    let architecture = design.architecture();
     let point = |asked, answer: String| DrawingPoint { asked, answer };
-    let (writes, reads) = (written(design), read(design));
     let mut points = vec![
         point(
             "How is a key mapped to its nodes?",
-            format!(
-                "every node computes it, using the same placement ({})",
-                design.setting("placement")
-            ),
+            match (design.is_ranged(), architecture.has_leaders()) {
+                (true, _) => "by key range, so adjacent keys share a partition".to_owned(),
+                (false, true) => "the hash of the key selects a partition".to_owned(),
+                (false, false) => format!(
+                    "every node computes it, using the same placement ({})",
+                    design.setting("placement")
+                ),
+            },
         ),
         point(
             "Which nodes store the key?",
-            match design.number("zones") {
-                1 => format!("{copies} replicas, all in one zone"),
-                zones => format!("{copies} replicas, spread across {zones} zones"),
+            match (design.number("zones"), design.number("replication")) {
+                (_, 1) => "one node, with no other copy".to_owned(),
+                (1, _) => format!("{copies} replicas, all in one zone"),
+                (zones, count) => {
+                    format!(
+                        "{copies} replicas, spread across {} zones",
+                        zones.min(count)
+                    )
+                }
             },
         ),
         point(
             "Which node coordinates a write?",
-            match design.setting("writers") {
-                "one" => "one node per item, which merges writes before storing them".to_owned(),
-                _ => "whichever node the client contacts".to_owned(),
+            match (leader_title(design), design.setting("writers")) {
+                (Some(title), _) => format!("the partition's {title}; other nodes forward to it"),
+                (None, "one") => {
+                    "one node per item, which merges writes before storing them".to_owned()
+                }
+                (None, _) => "whichever node the client contacts".to_owned(),
             },
         ),
         point(
             "When does the fsync happen?",
             match design.setting("durability") {
-                "memory" => {
-                    "after the acknowledgment, so a power failure can lose the write".to_owned()
-                }
-                _ => "before each acknowledgment".to_owned(),
-            },
+                "memory" => "after the acknowledgment, so a power failure can lose the write",
+                _ => "before each acknowledgment",
+            }
+            .to_owned(),
         ),
         point(
             "When is a write acknowledged to the client?",
-            match (design.is_agreed(), design.setting("sloppy")) {
-                (true, _) => format!("when a majority of the {copies} replicas has accepted it"),
-                (false, "on") => format!(
-                    "when W replicas or fallback nodes have it (W = {}, N = {copies})",
-                    level(design, writes)
-                ),
-                (false, _) => format!(
-                    "when W replicas have it (W = {}, N = {copies})",
-                    level(design, writes)
-                ),
-            },
-        ),
-        point(
-            "What does a read do when two replicas disagree?",
-            differing(design.setting("conflict")).to_owned(),
+            acknowledgment(design),
         ),
     ];
-    if let Some(reads) = reads
-        && !design.is_agreed()
-    {
-        let answer = format!(
-            "R replicas (R = {}, N = {copies})",
-            level(design, Some(reads))
-        );
+    let read_level = level(design, read(design));
+    if let Some(title) = leader_title(design) {
+        let reader = match read_level.as_str() {
+            "replica" => "any one replica, which may be stale".to_owned(),
+            _ => format!("the {title}"),
+        };
+        let failover = match (architecture, design.number("replication")) {
+            (_, 1) => "the partition is unavailable until that node comes back",
+            (DesignArchitecture::Raft, _) => "a majority of the replicas elects a new leader",
+            _ => "a replica is promoted, and writes that it lacks are lost",
+        };
+        points.push(point("Which replica serves a read?", reader));
+        points.push(point(
+            "What happens when the leader fails?",
+            failover.to_owned(),
+        ));
+        return points;
+    }
+    points.push(point(
+        "What does a read do when two replicas disagree?",
+        differing(design.setting("conflict")).to_owned(),
+    ));
+    if read(design).is_some() && !design.is_agreed() {
+        let answer = format!("R replicas (R = {read_level}, N = {copies})");
         points.push(point("How many replicas does a read wait for?", answer));
     }
     points
+}
+
+/// Returns what the design calls the leader of a partition, or `None` if it is leaderless.
+fn leader_title(design: &Design) -> Option<&'static str> {
+    match design.architecture() {
+        DesignArchitecture::Leaderless => None,
+        DesignArchitecture::Raft => Some("leader"),
+        DesignArchitecture::Primary => Some("primary"),
+    }
+}
+
+fn acknowledgment(design: &Design) -> String {
+    let (copies, level) = (
+        design.setting("replication"),
+        level(design, written(design)),
+    );
+    let architecture = design.architecture();
+    if architecture == DesignArchitecture::Raft || design.is_agreed() {
+        return format!("when a majority of the {copies} replicas has accepted it");
+    }
+    match (architecture, level.as_str(), design.setting("sloppy")) {
+        (DesignArchitecture::Primary, "1", _) => {
+            "as soon as the primary has it, so a failover can lose it".to_owned()
+        }
+        (DesignArchitecture::Primary, ..) => {
+            format!("when W copies exist, counting the primary (W = {level}, N = {copies})")
+        }
+        (.., "on") => {
+            format!("when W replicas or fallback nodes have it (W = {level}, N = {copies})")
+        }
+        _ => format!("when W replicas have it (W = {level}, N = {copies})"),
+    }
 }
 
 fn level(design: &Design, operation: Option<&ClientOperation>) -> String {
@@ -128,12 +179,11 @@ fn read(design: &Design) -> Option<&ClientOperation> {
 /// Panics if the design can't be simulated, which doesn't happen for a design that parsed successfully.
 #[must_use]
 pub fn text(design: &Design) -> String {
-    let walks = walks(design).expect("a design that was read can be built");
-    let mut text = zones(design, &walks[0].scene);
+    let draw = |trace: &Trace, options: &SpacetimeOptions| spacetime_text(trace, options, COLUMNS);
+    let (scene, walks) = walks(design, draw).expect("a design that was read can be built");
+    let mut text = zones_text(design, &scene);
     for walk in &walks {
-        let _ = write!(text, "\n{}\n", walk.title);
-        let trace = walk.scene.cluster().trace();
-        text.push_str(&spacetime_text(trace, &walk.options, COLUMNS));
+        let _ = write!(text, "\n{}\n{}", walk.title, walk.picture);
     }
     text.push_str("\nWhat an interviewer looks for:\n");
     for point in checklist(design) {
@@ -142,59 +192,118 @@ pub fn text(design: &Design) -> String {
     text
 }
 
-/// Lists the nodes in each zone as text, with the key's replicas in brackets.
-fn zones(design: &Design, scene: &Rehearsal<'_>) -> String {
+/// Says where the key is stored. In a leader-based design, the first replica is the leader.
+fn heading(design: &Design, scene: &Rehearsal<'_>) -> String {
+    let mut owners: Vec<String> = scene.owners().iter().map(ToString::to_string).collect();
+    if let (Some(title), Some(first)) = (leader_title(design), owners.first_mut()) {
+        let _ = write!(first, " ({title})");
+    }
     let key = &design.scenario.data.key;
+    format!("{key} is stored on {}.", owners.join(", "))
+}
+
+/// Says how many of the design's nodes the simulator runs, unless it runs them all.
+fn scale_note(design: &Design, scene: &Rehearsal<'_>) -> Option<String> {
+    let (shown, nodes) = (scene.cluster().nodes().len(), design.number("nodes"));
+    (shown < nodes as usize).then(|| {
+        format!(
+            "The diagram shows {shown} of your {nodes} nodes, which is enough to follow one key."
+        )
+    })
+}
+
+/// Returns the nodes of each zone.
+fn zones(design: &Design, scene: &Rehearsal<'_>) -> Vec<Vec<NodeId>> {
     let members = scene.cluster().placement().members();
-    let owners: Vec<String> = scene.owners().iter().map(ToString::to_string).collect();
-    let mut text = format!(
-        "{key} is stored on {} of {} nodes ({} placement): {}.\n\n",
-        owners.len(),
-        members.len(),
-        design.setting("placement"),
-        owners.join(", ")
-    );
-    for zone in 1..=design.number("zones") {
+    let nodes_of = |zone| {
+        let inside = members.iter().filter(|member| member.zone.0 == zone);
+        inside.map(|member| member.node).collect()
+    };
+    (1..=design.number("zones")).map(nodes_of).collect()
+}
+
+/// Lists the nodes in each zone as text, with the key's replicas in brackets.
+fn zones_text(design: &Design, scene: &Rehearsal<'_>) -> String {
+    let mut text = format!("{}\n\n", heading(design, scene));
+    for (zone, nodes) in (1..).zip(zones(design, scene)) {
         let mut line = format!("  zone {zone}  ");
-        for member in members.iter().filter(|member| member.zone.0 == zone) {
-            let node = member.node.to_string();
-            let has_copy = owners.contains(&node);
-            let _ = write!(
-                line,
-                " {:6}",
-                if has_copy {
-                    format!("[{node}]")
-                } else {
-                    format!(" {node}")
-                }
-            );
+        for node in nodes {
+            let name = match scene.owners().contains(&node) {
+                true => format!("[{node}]"),
+                false => format!(" {node}"),
+            };
+            let _ = write!(line, " {name:6}");
         }
         let _ = writeln!(text, "{}", line.trim_end());
     }
-    if members.len() < design.number("nodes") as usize {
-        let _ = writeln!(
-            text,
-            "\n  The diagram shows only some of your {} nodes.",
-            design.setting("nodes")
-        );
+    if let Some(note) = scale_note(design, scene) {
+        let _ = writeln!(text, "\n  {note}");
     }
     text
 }
 
-/// Renders the drawing as an SVG document that shows the ring with the key's replicas, followed by a write and a read.
+/// Draws a card with a line of text at the top, and `body` below it. It uses the style sheet of the other diagrams.
+fn card(class: &str, text: &str, body: &str, height: f64) -> String {
+    format!(
+        "<rect class=\"kv-card\" x=\"0.5\" y=\"0.5\" width=\"{}\" height=\"{}\" rx=\"8\"/>\n\
+         <text class=\"{class}\" x=\"20\" y=\"26\">{}</text>\n{body}",
+        ZONES_WIDTH - 1.0,
+        height - 1.0,
+        escape(text)
+    )
+}
+
+/// Draws the nodes in each zone, with the role of each of the key's replicas.
+fn zones_svg(design: &Design, scene: &Rehearsal<'_>) -> String {
+    let (mut body, mut y) = (String::new(), ZONE_ROW);
+    for (zone, nodes) in (1..).zip(zones(design, scene)) {
+        let (baseline, pitch) = (y + 21.0, (600.0 / nodes.len() as f64).min(120.0));
+        let _ = writeln!(
+            body,
+            r#"<text class="kv-soft" x="20" y="{baseline}">zone {zone}</text>"#
+        );
+        for (column, node) in nodes.iter().enumerate() {
+            let place = scene.owners().iter().position(|owner| owner == node);
+            let (outline, style, role) = match (place, leader_title(design)) {
+                (None, _) => ("kv-hair", "kv-soft", ""),
+                (Some(0), Some(title)) => ("kv-msg", "kv-bold kv-tint-msg", title),
+                (Some(_), Some("leader")) => ("kv-box", "kv-bold", "follower"),
+                (Some(_), _) => ("kv-box", "kv-bold", "replica"),
+            };
+            let (x, width) = (90.0 + column as f64 * pitch, pitch - 6.0);
+            let _ = writeln!(
+                body,
+                r#"<rect class="{outline}" x="{x:.0}" y="{y}" width="{width:.0}" height="34" rx="6"/><text class="{style}" x="{:.0}" y="{baseline}" text-anchor="middle">{node} {role}</text>"#,
+                x + width / 2.0
+            );
+        }
+        y += ZONE_ROW;
+    }
+    let height = y + 8.0;
+    let card = card("kv-head", &heading(design, scene), &body, height);
+    format!("<svg width=\"{ZONES_WIDTH}\" height=\"{height}\">\n{card}</svg>\n")
+}
+
+/// Renders the drawing as an SVG document that shows where the key is stored, followed by a write and a read.
 ///
 /// # Panics
 /// Panics if the design can't be simulated, which doesn't happen for a design that parsed successfully.
 #[must_use]
 pub fn svg(design: &Design) -> String {
-    let walks = walks(design).expect("a design that was read can be built");
+    let (scene, walks) = walks(design, spacetime_svg).expect("a design that was read can be built");
     let key = design.scenario.data.key.as_bytes();
     let copies = design.number("replication") as usize;
-    let placement = walks[0].scene.cluster().placement();
-    let mut pictures = vec![ring_svg(placement, Some((key, copies)))];
-    let drawn = |walk: &Walk<'_>| spacetime_svg(walk.scene.cluster().trace(), &walk.options);
-    pictures.extend(walks.iter().map(drawn));
-    let (mut body, mut width, mut height) = (String::new(), 0.0_f64, 0.0);
+    let placement = match design.architecture().has_leaders() || design.is_ranged() {
+        true => zones_svg(design, &scene),
+        false => ring_svg(scene.cluster().placement(), Some((key, copies))),
+    };
+    let requests = walks.into_iter().map(|walk| walk.picture);
+    let pictures = [placement].into_iter().chain(requests);
+    let (mut body, mut width, mut height) = (String::new(), ZONES_WIDTH, 0.0);
+    if let Some(note) = scale_note(design, &scene) {
+        body = card("kv-soft", &note, "", ZONE_ROW);
+        height = ZONE_ROW + GAP;
+    }
     for picture in pictures {
         let (wide, high) = (size(&picture, "width"), size(&picture, "height"));
         let placed = picture.replacen("<svg ", &format!("<svg x=\"0\" y=\"{height}\" "), 1);
@@ -202,9 +311,9 @@ pub fn svg(design: &Design) -> String {
         width = width.max(wide);
         height += high + GAP;
     }
-    let title = &design.scenario.title;
+    let title = escape(&design.scenario.title);
     format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" aria-label=\"{title}\" viewBox=\"0 0 {width} {height}\" \
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"kv-pic\" role=\"img\" aria-label=\"{title}\" viewBox=\"0 0 {width} {height}\" \
          width=\"{width}\" height=\"{height}\">\n{body}</svg>\n"
     )
 }
@@ -216,35 +325,35 @@ fn size(picture: &str, name: &str) -> f64 {
     number.and_then(|number| number.parse().ok()).unwrap_or(0.0)
 }
 
-/// A single request, traced in its own simulated cluster.
-struct Walk<'a> {
+/// One request, as a space-time diagram.
+struct Walk {
     title: String,
-    scene: Rehearsal<'a>,
-    options: SpacetimeOptions,
+    picture: String,
 }
 
-/// Simulates and traces one write and one read with this design.
-fn walks(design: &Design) -> Result<Vec<Walk<'_>>, ScriptError> {
-    let operations = [written(design), read(design)].into_iter().flatten();
-    let walk = |operation: &ClientOperation| {
-        let mut scene = Rehearsal::open(design, "", &operation.name, TraceKeep::All)?;
-        if operation.kind == OperationKind::Read {
-            scene.prepare()?;
-            scene.rest()?;
-        }
+/// Simulates a write and then a read in one cluster, so that the read returns what the write stored. `draw` renders
+/// each request's part of the trace.
+fn walks(
+    design: &Design,
+    draw: fn(&Trace, &SpacetimeOptions) -> String,
+) -> Result<(Rehearsal<'_>, Vec<Walk>), ScriptError> {
+    let mut scene = Rehearsal::open(design, "", "A write and a read", TraceKeep::All)?;
+    let mut walks = Vec::new();
+    for operation in [written(design), read(design)].into_iter().flatten() {
         let from = scene.cluster().now();
         scene.timed(operation, Client::Near, None)?;
         let to = scene.cluster().now();
         let took = Pretty(to.since(from));
-        Ok(Walk {
+        let options = SpacetimeOptions {
+            from: Some(from),
+            to: Some(to),
+            ..SpacetimeOptions::default()
+        };
+        walks.push(Walk {
             title: format!("{}: {}, took {took}", operation.name, operation.about),
-            scene,
-            options: SpacetimeOptions {
-                from: Some(from),
-                to: Some(to),
-                ..SpacetimeOptions::default()
-            },
-        })
-    };
-    operations.map(walk).collect()
+            picture: draw(scene.cluster().trace(), &options),
+        });
+        scene.rest()?;
+    }
+    Ok((scene, walks))
 }

@@ -5,7 +5,7 @@ use core::f64::consts::TAU;
 use super::legend::{KEYS_SAMPLED, Legend, percent};
 use super::style::node_class;
 use super::svg::{Anchor, Point, Svg, at, number};
-use super::text::{columns, counted, key_text, ordinal};
+use super::text::{columns, counted, key_text, ordinal, wrap};
 use super::walk::{KeyWalk, TokenRole};
 use crate::NodeId;
 use crate::ring::{Placement, Ring, Token};
@@ -28,6 +28,8 @@ const TOKENS_DRAWN_MAX: usize = 1024;
 const TICKS_MAX: usize = 320;
 const SKIPS_DRAWN_MAX: usize = 40;
 const KEY_COLUMNS_MAX: usize = 22;
+/// The longest line of small text that fits next to the ring.
+const NOTE_COLUMNS_MAX: usize = 45;
 
 /// Renders a placement as SVG: the ring, with each token in its node's color, and the fraction that each node owns. If
 /// `key` gives a key and a replication factor, the diagram also shows the key's position, its preference list and the
@@ -101,7 +103,8 @@ fn ring_picture(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
             format!("Preference list of {}", key_text(key, KEY_COLUMNS_MAX)),
         ));
         notes.extend(list_lines(ring, &walk.owners));
-        notes.push(("kv-soft kv-small", walk.passed_over()));
+        let skipped = wrap(&walk.passed_over(), NOTE_COLUMNS_MAX, 3);
+        notes.extend(skipped.into_iter().map(|line| ("kv-soft kv-small", line)));
     }
     if ring.tokens().len() > TOKENS_DRAWN_MAX {
         notes.push((

@@ -1,0 +1,183 @@
+//! The whiteboard: a drawing and a design file as two views of one design.
+//!
+//! The file holds everything. Its `[board]` section lists the boxes and arrows, and each box shows some of the file's
+//! settings. Two settings are drawn instead of typed: `zones` is the number of zones, and `replication` is the number
+//! of replicas of a partition.
+//!
+//! ```text
+//!   an edit to the drawing --> rewrites [board], `zones` and `replication`
+//!   an edit to the text    --> the drawing gains or loses zones and replicas until it agrees with the text
+//! ```
+//!
+//! The simulator reads only the settings, so a drawing is `ready` only if they describe it exactly.
+
+mod check;
+mod file;
+mod form;
+mod graph;
+mod layout;
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::Design;
+use crate::scenario::{self, Scenario};
+use file::BoardFile;
+use form::BoardField;
+use graph::{BoardGraph, BoxKind};
+
+/// The maximum size of a design file on the whiteboard, in bytes.
+const TEXT_BYTES_MAX: usize = 64 << 10;
+
+#[derive(Debug, Deserialize)]
+struct BoardRequest {
+    scenario: String,
+    #[serde(default)]
+    text: String,
+    board: Option<BoardGraph>,
+    /// The new value of each setting, in script syntax. `None` restores the default.
+    #[serde(default)]
+    set: BTreeMap<String, Option<String>>,
+    claims: Option<Vec<String>>,
+}
+
+/// Something that the candidate has to draw or change before the design can run.
+#[derive(Debug, Serialize)]
+struct BoardProblem {
+    message: String,
+    /// The ID of the box concerned.
+    #[serde(rename = "box", skip_serializing_if = "Option::is_none")]
+    box_id: Option<String>,
+    /// The 1-based line of the file, if the problem is in the text.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    line: Option<usize>,
+}
+
+/// Applies the edits in `request` to a design file, and returns the new text with everything that the page shows.
+///
+/// The request has a `scenario` and the file's `text`, which is empty for a new board. Its optional edits are `board`
+/// (all boxes and arrows), `set` (settings by name) and `claims`. The reply has the new `text`, whether the design is
+/// `ready` to run, the `problems` if it isn't, and the `board`, `shapes`, `fields` and `claims` to display.
+///
+/// # Errors
+/// Returns a message if the request is malformed, or if its edits can't be applied. Mistakes in the design are not
+/// errors: they are listed in `problems`.
+pub fn call(request: &Value) -> Result<Value, String> {
+    let request = BoardRequest::deserialize(request)
+        .map_err(|error| format!("the whiteboard request is not valid: {error}"))?;
+    let scenario = scenario::find(&request.scenario).ok_or_else(|| {
+        let ids: Vec<&str> = scenario::all().iter().map(|it| it.id.as_str()).collect();
+        let (id, ids) = (&request.scenario, ids.join(", "));
+        format!("there is no scenario '{id}'; use one of: {ids}")
+    })?;
+    let mut text = match request.text.trim().is_empty() {
+        true => file::blank(scenario),
+        false => request.text.clone(),
+    };
+    if request.board.is_some() || !request.set.is_empty() || request.claims.is_some() {
+        text = edited(scenario, &text, request)?;
+    }
+    Ok(view(scenario, &text))
+}
+
+fn edited(scenario: &Scenario, text: &str, request: BoardRequest) -> Result<String, String> {
+    let mut file = BoardFile::parse(text)
+        .map_err(|problem| format!("fix the design file first: {}", problem.message))?;
+    if let Some(board) = &request.board {
+        board.validate()?;
+        file.draw(board);
+    }
+    file.change(scenario, &request.set);
+    if let Some(claims) = &request.claims {
+        file.claim(scenario, claims);
+    }
+    let text = file.text();
+    match text.len() <= TEXT_BYTES_MAX {
+        true => Ok(text),
+        false => Err(too_long()),
+    }
+}
+
+fn too_long() -> String {
+    let kilobytes = TEXT_BYTES_MAX >> 10;
+    format!("A design file can have at most {kilobytes} KiB. Shorten its comments or notes.")
+}
+
+fn view(scenario: &'static Scenario, text: &str) -> Value {
+    let file = match BoardFile::parse(text) {
+        Ok(file) => file,
+        Err(problem) => {
+            return json!({
+                "text": text, "ready": false, "problems": [problem],
+                "board": null, "shapes": [], "fields": [], "claims": [],
+            });
+        }
+    };
+    let board = file.drawing();
+    let fields = form::fields(scenario, &file, &board);
+    let mut problems = check::problems(&board);
+    problems.extend(file_problems(scenario, text, &file, &board, &fields));
+    json!({
+        "text": text,
+        "ready": problems.is_empty(),
+        "problems": problems,
+        "shapes": layout::shapes(&board, &|kind| form::summary(kind, scenario, &file, &fields)),
+        "board": board,
+        "claims": form::claims(scenario, &file.claims()),
+        "fields": fields,
+    })
+}
+
+/// Returns the problems that [`Design::read`] finds, each attached to the box that has the setting.
+fn file_problems(
+    scenario: &'static Scenario,
+    text: &str,
+    file: &BoardFile,
+    board: &BoardGraph,
+    fields: &[BoardField],
+) -> Vec<BoardProblem> {
+    let general = |message| BoardProblem {
+        message,
+        box_id: None,
+        line: None,
+    };
+    if file.get("scenario").as_ref() != Some(&scenario.id) {
+        let message = format!(
+            "This file is not for this interview. In the TOML tab, set scenario = \"{}\".",
+            scenario.id
+        );
+        return vec![general(message)];
+    }
+    let mut problems = Vec::new();
+    let has_claims = !file.claims().is_empty();
+    for problem in Design::read(text).err().unwrap_or_default() {
+        if !has_claims && problem.message.contains("claim") {
+            continue;
+        }
+        let line = text.lines().nth(problem.line - 1).unwrap_or_default();
+        let key = line.split('=').next().unwrap_or_default().trim();
+        let mut fields = fields.iter();
+        let field = fields.find(|field| field.name.rsplit('.').next() == Some(key));
+        let kind = match key {
+            "zones" => Some(BoxKind::Zone),
+            "replication" => Some(BoxKind::Partition),
+            _ => field.map(|field| field.kind),
+        };
+        // A setting that the file omits has no line of its own. All that can conflict are on the partition.
+        let is_omitted = kind.is_none() && problem.line == 1 && !line.contains("claims");
+        let kind = kind.or(is_omitted.then_some(BoxKind::Partition));
+        let owner = kind.and_then(|kind| board.of_kind(kind).next_back());
+        problems.push(BoardProblem {
+            message: problem.message,
+            box_id: owner.map(|owner| owner.id.clone()),
+            line: (!is_omitted).then_some(problem.line),
+        });
+    }
+    if !has_claims {
+        let message = "Pick at least one claim for the simulator to test, under Claims.";
+        problems.push(general(message.to_owned()));
+    }
+    problems
+}

@@ -1,0 +1,180 @@
+//! Finds what is missing from a drawing, and where it differs from what the simulator would run. The problems are in
+//! the order in which a candidate would fix them.
+
+use super::BoardProblem;
+use super::graph::{BoardBox, BoardGraph, BoxKind};
+
+/// The boxes that a request passes through, in order. The load balancer and the coordinator are optional.
+const REQUEST_PATH: [BoxKind; 4] = [
+    BoxKind::Client,
+    BoxKind::Balancer,
+    BoxKind::Coordinator,
+    BoxKind::Partition,
+];
+
+const REQUIRED: [(BoxKind, &str); 4] = [
+    (BoxKind::Client, "Add a client, which sends the requests."),
+    (
+        BoxKind::Partition,
+        "Add a partition. It stands for a slice of the keys, and you choose the architecture on it.",
+    ),
+    (
+        BoxKind::Zone,
+        "Add a zone for each availability zone or data center that you use.",
+    ),
+    (
+        BoxKind::Replica,
+        "Add a replica for each copy of the partition's data.",
+    ),
+];
+
+pub(super) fn problems(board: &BoardGraph) -> Vec<BoardProblem> {
+    let missing = REQUIRED
+        .iter()
+        .filter(|(kind, _)| board.of_kind(*kind).next().is_none());
+    let mut problems: Vec<BoardProblem> = missing
+        .map(|(_, message)| BoardProblem {
+            message: (*message).to_owned(),
+            box_id: None,
+            line: None,
+        })
+        .collect();
+    problems.extend(replica_problems(board));
+    problems.extend(partition_problems(board));
+    problems.extend(arrow_problems(board));
+    problems
+}
+
+fn on(concerned: &BoardBox, message: String) -> BoardProblem {
+    BoardProblem {
+        message,
+        box_id: Some(concerned.id.clone()),
+        line: None,
+    }
+}
+
+fn has(boxes: &[&BoardBox], wanted: &BoardBox) -> bool {
+    boxes.iter().any(|each| each.id == wanted.id)
+}
+
+/// Asks for an arrow, or for the one that points the other way to be turned around.
+fn ask_for_arrow(board: &BoardGraph, from: &BoardBox, to: &BoardBox) -> String {
+    let (start, end) = (from.name(), to.name());
+    match board.has_arrow(to, from) {
+        true => format!(
+            "The arrow from {end} points the wrong way. Arrows follow requests, so draw one from {start} to {end}."
+        ),
+        false => format!("Draw an arrow from {start} to {end}."),
+    }
+}
+
+/// Checks that each replica is in a zone, and stores exactly one partition.
+fn replica_problems(board: &BoardGraph) -> Vec<BoardProblem> {
+    let partitions = board.of_kind(BoxKind::Partition);
+    let groups: Vec<_> = partitions
+        .map(|each| (each, board.replicas_of(each)))
+        .collect();
+    let mut problems = Vec::new();
+    for replica in board.of_kind(BoxKind::Replica) {
+        let name = replica.name();
+        if replica.zone.is_none() && board.of_kind(BoxKind::Zone).next().is_some() {
+            let message = format!("Drag {name} into a zone, or choose its zone in its settings.");
+            problems.push(on(replica, message));
+        }
+        let mut owners = groups.iter().filter(|(_, group)| has(group, replica));
+        let smallest = groups.iter().min_by_key(|(_, group)| group.len());
+        let message = match (owners.next(), owners.next(), smallest) {
+            (None, _, Some((partition, _))) => ask_for_arrow(board, partition, replica),
+            (Some((first, _)), Some((second, _)), _) => format!(
+                "{name} is a copy of both {} and {}. Remove one of the arrows, and give each partition its own replicas.",
+                first.name(),
+                second.name()
+            ),
+            _ => continue,
+        };
+        problems.push(on(replica, message));
+    }
+    problems
+}
+
+/// Checks that all partitions have the same replication factor, and that their replicas are spread as the simulator
+/// spreads them.
+fn partition_problems(board: &BoardGraph) -> Vec<BoardProblem> {
+    let partitions = || board.of_kind(BoxKind::Partition);
+    let Some(largest) = partitions().max_by_key(|each| board.replicas_of(each).len()) else {
+        return Vec::new();
+    };
+    let factor = board.replicas_of(largest).len();
+    let mut problems = Vec::new();
+    for partition in partitions() {
+        let replicas = board.replicas_of(partition);
+        if replicas.len() < factor {
+            let message = format!(
+                "All partitions need the same number of replicas, but {} has {factor} and {name} has {}. Add a replica to {name}.",
+                largest.name(),
+                replicas.len(),
+                name = partition.name()
+            );
+            problems.push(on(partition, message));
+        }
+        if replicas.iter().any(|replica| replica.zone.is_none()) {
+            continue;
+        }
+        let inside = |zone: &BoardBox| -> Vec<&BoardBox> {
+            let is_inside = |replica: &&BoardBox| replica.zone.as_ref() == Some(&zone.id);
+            replicas.iter().copied().filter(is_inside).collect()
+        };
+        let zones = || board.of_kind(BoxKind::Zone);
+        let fullest = zones().max_by_key(|zone| inside(zone).len());
+        let emptiest = zones().min_by_key(|zone| inside(zone).len());
+        if let (Some(fullest), Some(emptiest)) = (fullest, emptiest)
+            && let Some(replica) = inside(fullest).get(inside(emptiest).len() + 1)
+        {
+            let message = format!(
+                "The store spreads replicas evenly over the zones. Move {} from {} to {zone}, or delete {zone}.",
+                replica.name(),
+                fullest.name(),
+                zone = emptiest.name()
+            );
+            problems.push(on(replica, message));
+        }
+    }
+    problems
+}
+
+/// Checks that requests can get from every client to a partition, and that every box on the way receives some.
+fn arrow_problems(board: &BoardGraph) -> Vec<BoardProblem> {
+    let stages = REQUEST_PATH.map(|kind| board.of_kind(kind).collect::<Vec<_>>());
+    let [clients, .., partitions] = &stages;
+    if clients.is_empty() || partitions.is_empty() {
+        return Vec::new();
+    }
+    let downstream = |from: &BoardBox| board.reachable(&from.id, |kind| kind != BoxKind::Note);
+    let mut problems = Vec::new();
+    for (index, stage) in stages[..stages.len() - 1].iter().enumerate() {
+        let later: Vec<&BoardBox> = stages[index + 1..].concat();
+        for from in stage {
+            if !downstream(from).iter().any(|next| has(&later, next)) {
+                problems.push(on(from, ask_for_arrow(board, from, later[0])));
+            }
+        }
+    }
+    // A missing arrow also leaves everything after it without requests, which needs no message of its own.
+    if !problems.is_empty() {
+        return problems;
+    }
+    let served: Vec<&BoardBox> = clients.iter().flat_map(|each| downstream(each)).collect();
+    let unserved = |to: &BoardBox, earlier: &[Vec<&BoardBox>]| {
+        let from = earlier.iter().rev().find_map(|stage| stage.first())?;
+        let arrow = ask_for_arrow(board, from, to);
+        let is_next = from.kind == BoxKind::Client || has(&served, from);
+        let message = format!("No request reaches {}. {arrow}", to.name());
+        (is_next && !has(&served, to)).then(|| on(to, message))
+    };
+    for (index, stage) in stages.iter().enumerate().skip(1) {
+        problems.extend(stage.iter().filter_map(|to| unserved(to, &stages[..index])));
+    }
+    let caches = board.of_kind(BoxKind::Cache);
+    problems.extend(caches.filter_map(|cache| unserved(cache, &stages[..1])));
+    problems
+}

@@ -1,0 +1,378 @@
+//! Reads and edits a design file in place, keeping its comments, its order and the settings that an edit doesn't name.
+
+use std::collections::BTreeMap;
+
+use serde::Deserialize;
+use toml_edit::{Array, DocumentMut, InlineTable, Item, Table, TableLike, Value};
+use toml_parser::lexer::TokenKind;
+
+use super::graph::BoardGraph;
+use super::{BoardProblem, TEXT_BYTES_MAX, form, too_long};
+use crate::design::{COPIES_MAX, DesignArchitecture, ZONES_MAX, setting, setting_table};
+use crate::scenario::Scenario;
+
+/// The settings that the drawing decides, in the order of [`BoardGraph::counts`], with their maximum values.
+pub(super) const DRAWN: [(&str, u32); 2] = [("zones", ZONES_MAX), ("replication", COPIES_MAX)];
+/// The settings that apply only to a leaderless design with hash partitioning.
+pub(super) const HASH_ONLY: [&str; 2] = ["placement", "tokens"];
+const BOARD_HEADING: &str = "\n# The drawing on the whiteboard.\n";
+
+/// Returns the file for an empty board: no boxes, no claims, and only the settings that the scenario dictates.
+pub(super) fn blank(scenario: &Scenario) -> String {
+    let mut text = format!("scenario = \"{}\"\nclaims = []\n", scenario.id);
+    for (name, value) in &scenario.given {
+        if !DRAWN.iter().any(|(drawn, _)| drawn == name) {
+            text.push_str(&format!("{name} = {}\n", typed(value)));
+        }
+    }
+    format!("{text}{BOARD_HEADING}[board]\nboxes = []\narrows = []\n")
+}
+
+/// A design file with valid TOML syntax and a well-formed drawing. Its settings may still be invalid.
+#[derive(Debug)]
+pub(super) struct BoardFile {
+    original: String,
+    document: DocumentMut,
+    /// The `[board]` section as it was parsed.
+    stored: Option<BoardGraph>,
+}
+
+/// The parts of the file that must have the right type before anything can be edited.
+#[derive(Debug, Deserialize)]
+struct BoardSections {
+    board: Option<BoardGraph>,
+    #[serde(rename = "claims")]
+    _claims: Option<Vec<String>>,
+    #[serde(rename = "levels")]
+    _levels: Option<toml::Table>,
+}
+
+impl BoardFile {
+    pub(super) fn parse(text: &str) -> Result<Self, BoardProblem> {
+        let problem = |message: &str, offset: Option<usize>| BoardProblem {
+            message: message.to_owned(),
+            box_id: None,
+            line: offset.map(|offset| {
+                let before = text.bytes().take(offset);
+                before.filter(|byte| *byte == b'\n').count() + 1
+            }),
+        };
+        if text.len() > TEXT_BYTES_MAX {
+            return Err(problem(&too_long(), None));
+        }
+        let document = (text.parse::<DocumentMut>())
+            .map_err(|error| problem(error.message(), error.span().map(|span| span.start)))?;
+        let sections: BoardSections = toml::from_str(text)
+            .map_err(|error| problem(error.message(), error.span().map(|span| span.start)))?;
+        let invalid = |message: String| problem(&message, text.find("[board]"));
+        if let Some(board) = &sections.board {
+            board.validate().map_err(invalid)?;
+        }
+        let file = Self {
+            original: text.to_owned(),
+            document,
+            stored: sections.board,
+        };
+        // A higher replication factor can take the drawing past its limits.
+        file.drawing().validate().map_err(invalid)?;
+        Ok(file)
+    }
+
+    /// Returns the edited file. A comment whose line was removed moves to the end, so nothing that was typed is lost.
+    pub(super) fn text(&self) -> String {
+        let mut text = self.document.to_string();
+        let mut kept = comments(&text);
+        for comment in comments(&self.original) {
+            match kept.iter().position(|other| *other == comment) {
+                Some(index) => drop(kept.swap_remove(index)),
+                None if text.ends_with('\n') => text.push_str(&format!("{comment}\n")),
+                None => text.push_str(&format!("\n{comment}\n")),
+            }
+        }
+        text
+    }
+
+    /// Returns the value of a setting such as `nodes` or `levels.add`, in script syntax.
+    pub(super) fn get(&self, name: &str) -> Option<String> {
+        let item = match name.split_once('.') {
+            Some((section, key)) => self.document.get(section)?.get(key)?,
+            None => self.document.get(name)?,
+        };
+        Some(match item.as_value()? {
+            Value::String(text) => text.value().clone(),
+            Value::Boolean(flag) => if *flag.value() { "on" } else { "off" }.to_owned(),
+            Value::Integer(number) => number.value().to_string(),
+            Value::Float(number) => number.value().to_string(),
+            _ => return None,
+        })
+    }
+
+    pub(super) fn architecture(&self) -> DesignArchitecture {
+        let named = self.get("architecture");
+        let named = named.and_then(|name| DesignArchitecture::named(&name));
+        named.unwrap_or(DesignArchitecture::Leaderless)
+    }
+
+    pub(super) fn is_ranged(&self) -> bool {
+        self.get("partitioning").as_deref() == Some("range")
+    }
+
+    pub(super) fn claims(&self) -> Vec<&str> {
+        let claims = self.document.get("claims").and_then(Item::as_array);
+        let claims = claims.into_iter().flatten();
+        claims.filter_map(Value::as_str).collect()
+    }
+
+    /// Returns the drawing, changed to agree with `zones` and `replication`. A file without one gets a generated one.
+    pub(super) fn drawing(&self) -> BoardGraph {
+        let mut board = self.stored.clone().unwrap_or_else(BoardGraph::skeleton);
+        let mut wanted = board.counts();
+        for (count, (name, most)) in wanted.iter_mut().zip(DRAWN) {
+            // A drawing that has no zones or no replicas yet leaves the setting out.
+            let has_default = *count > 0 || self.stored.is_none();
+            let default = setting::find(name).filter(|_| has_default);
+            let value = (self.get(name)).or_else(|| Some(default?.usual.to_owned()));
+            let value = value.and_then(|value| value.parse::<u32>().ok());
+            // `Design::read` reports any other value.
+            if let Some(value) = value.filter(|value| (1..=most).contains(value)) {
+                *count = value as usize;
+            }
+        }
+        board.resize(wanted);
+        board
+    }
+
+    /// Stores a drawing, and the settings that it decides.
+    pub(super) fn draw(&mut self, board: &BoardGraph) {
+        for (count, (name, _)) in board.counts().into_iter().zip(DRAWN) {
+            self.set(name, (count > 0).then(|| count.to_string()).as_deref());
+        }
+        let boxes = board.boxes.iter().map(|each| {
+            let mut table = inline(&[
+                ("id", Some(&each.id)),
+                ("kind", Some(each.kind.names().0)),
+                ("label", each.label.as_deref()),
+                ("zone", each.zone.as_deref()),
+            ]);
+            if let Some(at) = each.at {
+                table.insert("at", at.into_iter().map(i64::from).collect());
+            }
+            table.into()
+        });
+        let arrows = board.arrows.iter().map(|arrow| {
+            Value::from(inline(&[
+                ("from", Some(&arrow.from)),
+                ("to", Some(&arrow.to)),
+                ("label", arrow.label.as_deref()),
+            ]))
+        });
+        let identity = |value: &Value| {
+            let text = |key| value.as_inline_table()?.get(key)?.as_str();
+            format!("{:?}", ["id", "from", "to"].map(text))
+        };
+        let section = self.section("board");
+        replace_list(section, "boxes", boxes.collect(), &identity);
+        replace_list(section, "arrows", arrows.collect(), &identity);
+    }
+
+    /// Replaces the claims. Those that stay keep their order and their spelling.
+    pub(super) fn claim(&mut self, scenario: &Scenario, claims: &[String]) {
+        let normalized = |sentence: &str| form::normalized(scenario, sentence);
+        let wanted: Vec<String> = claims.iter().map(|claim| normalized(claim)).collect();
+        let mut sentences = self.claims();
+        sentences.retain(|sentence| wanted.contains(&normalized(sentence)));
+        for claim in &wanted {
+            if !sentences.iter().any(|kept| normalized(kept) == *claim) {
+                sentences.push(claim);
+            }
+        }
+        let values = sentences.into_iter().map(Value::from).collect();
+        let identity = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+        replace_list(self.document.as_table_mut(), "claims", values, &identity);
+    }
+
+    /// Changes settings. Those that stop applying are saved in `[board]`, and they come back when they apply again.
+    pub(super) fn change(
+        &mut self,
+        scenario: &Scenario,
+        changes: &BTreeMap<String, Option<String>>,
+    ) {
+        let mut changes = changes.clone();
+        let (old, was_ranged) = (self.architecture(), self.is_ranged());
+        for name in ["architecture", "partitioning"] {
+            if let Some(value) = changes.remove(name) {
+                self.set(name, value.as_deref());
+            }
+        }
+        let (new, is_ranged) = (self.architecture(), self.is_ranged());
+        if (old, was_ranged) != (new, is_ranged) {
+            let names = |architecture, is_ranged: bool| -> Vec<String> {
+                let rows = setting_table(scenario, architecture).into_iter();
+                let names = rows.map(|row| row.key);
+                let applies = |name: &String| !is_ranged || !HASH_ONLY.contains(&name.as_str());
+                names.filter(applies).collect()
+            };
+            let applying = names(new, is_ranged);
+            for name in names(old, was_ranged) {
+                // Each architecture has its own consistency levels.
+                if !applying.contains(&name) || old != new && name.starts_with("levels.") {
+                    self.relocate(&name, &saved(old, &name));
+                }
+            }
+            for name in applying {
+                if self.get(&name).is_none() {
+                    self.relocate(&saved(new, &name), &name);
+                }
+            }
+        }
+        for (name, value) in changes {
+            self.set(&name, value.as_deref());
+        }
+    }
+
+    fn set(&mut self, name: &str, value: Option<&str>) {
+        let Some(value) = value else {
+            self.take(name);
+            return;
+        };
+        if self.get(name).as_deref() == Some(value) {
+            return;
+        }
+        let (table, key) = self.place(name);
+        let mut value = typed(value);
+        match table.get_mut(key).and_then(Item::as_value_mut) {
+            Some(old) => {
+                *value.decor_mut() = old.decor().clone();
+                *old = value;
+            }
+            None => drop(table.insert(key, value.into())),
+        }
+    }
+
+    /// Removes a setting, and returns it with the comments above it.
+    fn take(&mut self, name: &str) -> Option<(Item, toml_edit::Decor)> {
+        self.get(name)?;
+        let (table, key) = self.place(name);
+        let decor = table.key(key)?.leaf_decor().clone();
+        Some((table.remove(key)?, decor))
+    }
+
+    /// Moves a setting to another name, together with its comments.
+    fn relocate(&mut self, from: &str, to: &str) {
+        // The saved settings live in `[board]`, and an empty one would replace a generated drawing.
+        if self.get(from).is_some() && !self.document.contains_key("board") {
+            self.draw(&self.drawing());
+        }
+        let Some((mut item, decor)) = self.take(from) else {
+            return;
+        };
+        // A comment can't go inside an inline table. `text` then puts it at the end of the file.
+        let section = to.split_once('.').map(|(section, _)| section);
+        let section = section.and_then(|section| self.document.get(section));
+        let is_inline = section.is_some_and(Item::is_inline_table);
+        if let Some(value) = item.as_value_mut().filter(|_| is_inline) {
+            value.decor_mut().clear();
+        }
+        let (table, key) = self.place(to);
+        table.insert(key, item);
+        if let Some(mut key) = table.key_mut(key).filter(|_| !is_inline) {
+            *key.leaf_decor_mut() = decor;
+        }
+    }
+
+    /// Returns the table that holds a setting, and the setting's key in it.
+    fn place<'a>(&mut self, name: &'a str) -> (&mut dyn TableLike, &'a str) {
+        match name.split_once('.') {
+            Some((section, key)) => (self.section(section), key),
+            None => (self.document.as_table_mut(), name),
+        }
+    }
+
+    /// Returns a section, and creates it if necessary. The drawing is long, so it stays at the end of the file.
+    fn section(&mut self, name: &str) -> &mut dyn TableLike {
+        if !self.document.get(name).is_some_and(Item::is_table_like) {
+            let mut table = Table::new();
+            let is_board = name == "board";
+            if is_board {
+                table.decor_mut().set_prefix(BOARD_HEADING);
+            }
+            table.set_position(Some(isize::MAX - isize::from(!is_board)));
+            if let Some(board) = self.document.get_mut("board").and_then(Item::as_table_mut) {
+                board.set_position(Some(isize::MAX));
+            }
+            self.document.insert(name, table.into());
+        }
+        let section = self.document[name].as_table_like_mut();
+        section.expect("the section exists, or it was just created")
+    }
+}
+
+/// Returns the name under which a setting is saved while another architecture is chosen.
+fn saved(architecture: DesignArchitecture, name: &str) -> String {
+    let name = name.replace('.', "-");
+    format!("board.saved-{}-{name}", architecture.name())
+}
+
+/// Converts a value from script syntax to TOML.
+fn typed(text: &str) -> Value {
+    match (text, text.parse::<i64>()) {
+        ("on", _) => true.into(),
+        ("off", _) => false.into(),
+        (_, Ok(number)) => number.into(),
+        _ => text.into(),
+    }
+}
+
+fn inline(entries: &[(&str, Option<&str>)]) -> InlineTable {
+    let present = entries.iter();
+    present
+        .filter_map(|(key, text)| Some((*key, (*text)?)))
+        .collect()
+}
+
+/// Replaces a list with `values`, one per line. An item that was there before keeps the comments next to it.
+fn replace_list(
+    table: &mut dyn TableLike,
+    key: &str,
+    values: Vec<Value>,
+    identity: &dyn Fn(&Value) -> String,
+) {
+    let old = table.get(key).and_then(Item::as_array);
+    let old = old.cloned().unwrap_or_default();
+    // The text before an item starts with the end of the previous item's line, which may have that item's comment.
+    let raw = |text: Option<&toml_edit::RawString>| {
+        let text = text.and_then(toml_edit::RawString::as_str);
+        text.unwrap_or_default().to_owned()
+    };
+    let gaps = old.iter().map(|value| raw(value.decor().prefix()));
+    let gaps: Vec<String> = gaps.chain([raw(Some(old.trailing()))]).collect();
+    let beside = |gap: &str| gap.lines().next().unwrap_or("").trim_end().to_owned();
+    let above = |gap: &str| -> String {
+        let lines = gap.lines().skip(1).map(str::trim);
+        let comments = lines.filter(|line| !line.is_empty());
+        comments.map(|line| format!("\n  {line}")).collect()
+    };
+    let (mut list, mut line_end) = (Array::new(), beside(&gaps[0]));
+    for value in values {
+        let index = old.iter().position(|it| identity(it) == identity(&value));
+        let comments = index.map_or_else(String::new, |index| above(&gaps[index]));
+        list.push_formatted(value.decorated(format!("{line_end}{comments}\n  "), ""));
+        line_end = index.map_or_else(String::new, |index| beside(&gaps[index + 1]));
+    }
+    if !list.is_empty() {
+        list.set_trailing_comma(true);
+        list.set_trailing(format!("{line_end}{}\n", above(&gaps[old.len()])));
+    }
+    *list.decor_mut() = old.decor().clone();
+    match table.get_mut(key).and_then(Item::as_value_mut) {
+        Some(value) => *value = list.into(),
+        None => drop(table.insert(key, Value::from(list).into())),
+    }
+}
+
+fn comments(text: &str) -> Vec<String> {
+    let tokens = toml_parser::Source::new(text).lex();
+    let comments = tokens.filter(|token| token.kind() == TokenKind::Comment);
+    let spans = comments.filter_map(|token| text.get(token.span().start()..token.span().end()));
+    spans.map(|comment| comment.trim_end().to_owned()).collect()
+}

@@ -1,0 +1,207 @@
+//! Describes the forms next to the drawing: the settings on each kind of box, and the claims to pick from.
+
+use serde::Serialize;
+
+use super::file::{BoardFile, DRAWN, HASH_ONLY};
+use super::graph::{BoardGraph, BoxKind};
+use crate::design::{Claim, DesignArchitecture, claim_choices, sentences, setting_table};
+use crate::scenario::{OperationKind, Scenario};
+
+/// A setting, as a control on one kind of box.
+#[derive(Debug, Serialize)]
+pub(super) struct BoardField {
+    pub(super) name: String,
+    pub(super) kind: BoxKind,
+    label: String,
+    about: String,
+    value: String,
+    /// Empty if the value is typed.
+    choices: Vec<BoardChoice>,
+    advanced: bool,
+}
+
+#[derive(Debug, Serialize)]
+struct BoardChoice {
+    value: String,
+    label: String,
+}
+
+/// A claim that the candidate has made or can make.
+#[derive(Debug, Serialize)]
+pub(super) struct BoardClaim {
+    /// An identifier that stays the same when the parameter changes.
+    key: String,
+    sentence: String,
+    /// The duration or number in the sentence, if the candidate can change it.
+    parameter: Option<String>,
+    about: &'static str,
+    required: bool,
+    chosen: bool,
+}
+
+/// Returns the settings that apply to the file's architecture, except for those that the drawing decides.
+pub(super) fn fields(scenario: &Scenario, file: &BoardFile, board: &BoardGraph) -> Vec<BoardField> {
+    let coordinator = board.of_kind(BoxKind::Coordinator).next();
+    let coordinating = coordinator.map_or(BoxKind::Partition, |drawn| drawn.kind);
+    let mut rows = setting_table(scenario, file.architecture());
+    rows.retain(|row| !DRAWN.iter().any(|(name, _)| row.key == *name));
+    rows.retain(|row| !file.is_ranged() || !HASH_ONLY.contains(&row.key.as_str()));
+    let mut fields = Vec::new();
+    for row in rows {
+        let kind = match row.key.split('.').next().unwrap_or_default() {
+            "retries" | "fencing" | "split" => BoxKind::Client,
+            "levels" | "sloppy" | "writers" => coordinating,
+            "durability" | "ttl" | "purge" | "grace" => BoxKind::Replica,
+            _ => BoxKind::Partition,
+        };
+        let written = file.get(&row.key);
+        let advanced = !row.common;
+        let value = written.unwrap_or(row.default);
+        let mut values: Vec<String> = row.choices.iter().map(|it| it.value.clone()).collect();
+        if let Some(fixed) = &row.fixed {
+            values = vec![fixed.clone()];
+        }
+        // The file can have a value that the form doesn't offer.
+        if !values.is_empty() && !values.contains(&value) {
+            values.push(value.clone());
+        }
+        let choice = |value: String| {
+            let architecture = DesignArchitecture::named(&value);
+            let architecture = architecture.filter(|_| row.key == "architecture");
+            let label = architecture.map_or_else(|| value.clone(), |it| it.title().to_owned());
+            BoardChoice { value, label }
+        };
+        let chosen = row.choices.iter().find(|it| it.value == value);
+        let about = match (&row.fixed, chosen.filter(|it| !it.help.is_empty())) {
+            (Some(_), _) => "The scenario decides this.".to_owned(),
+            (None, Some(chosen)) => sentence_case(&chosen.help),
+            (None, None) => sentence_case(&row.help),
+        };
+        fields.push(BoardField {
+            choices: values.into_iter().map(choice).collect(),
+            name: row.key,
+            kind,
+            label: row.label,
+            about,
+            value,
+            advanced,
+        });
+    }
+    fields
+}
+
+fn sentence_case(text: &str) -> String {
+    let mut characters = text.trim_end_matches('.').chars();
+    characters.next().map_or_else(String::new, |first| {
+        format!("{}{}.", first.to_ascii_uppercase(), characters.as_str())
+    })
+}
+
+/// Returns the lines under the name of a box, which summarize its main settings.
+pub(super) fn summary(
+    kind: BoxKind,
+    scenario: &Scenario,
+    file: &BoardFile,
+    fields: &[BoardField],
+) -> Vec<String> {
+    /// The maximum length of a line, in characters.
+    const LINE_CHARS_MAX: usize = 23;
+    let value = |name: &str| {
+        let field = fields.iter().find(|field| field.name == name);
+        field.map_or("", |field| field.value.as_str())
+    };
+    let level = |is_read: bool| {
+        let mut operations = scenario.operations.iter();
+        let first = operations.find(|it| (it.kind == OperationKind::Read) == is_read);
+        first.map_or("", |it| value(&format!("levels.{}", it.name)))
+    };
+    let (architecture, levels) = match file.architecture() {
+        DesignArchitecture::Leaderless if value("conflict") == "cas" => {
+            ("leaderless", "Paxos per key".to_owned())
+        }
+        DesignArchitecture::Leaderless => (
+            "leaderless",
+            format!("W={}, R={}", level(false), level(true)),
+        ),
+        DesignArchitecture::Raft => ("Raft", format!("reads from {}", level(true))),
+        DesignArchitecture::Primary => ("primary", format!("W={}", level(false))),
+    };
+    let mut lines = match kind {
+        BoxKind::Partition => vec![
+            format!("{architecture}, by {}", value("partitioning")),
+            match value("nodes") {
+                "1" => "1 node in total".to_owned(),
+                nodes => format!("{nodes} nodes in total"),
+            },
+        ],
+        BoxKind::Replica if value("durability") == "memory" => vec!["no fsync".to_owned()],
+        BoxKind::Balancer | BoxKind::Cache | BoxKind::Box => vec!["not simulated".to_owned()],
+        _ => Vec::new(),
+    };
+    if (fields.iter()).any(|field| field.kind == kind && field.name.starts_with("levels.")) {
+        lines.push(levels);
+    }
+    let shortened = |line: &String| line.chars().take(LINE_CHARS_MAX).collect();
+    lines.iter().map(shortened).collect()
+}
+
+/// Returns a claim in its standard spelling, or unchanged if it isn't valid.
+pub(super) fn normalized(scenario: &Scenario, sentence: &str) -> String {
+    Claim::read(scenario, sentence).map_or_else(|_| sentence.to_owned(), |claim| claim.to_string())
+}
+
+fn is_parameter(word: &str) -> bool {
+    word.starts_with(|first: char| first.is_ascii_digit())
+}
+
+/// Returns a claim without its duration or number, such as `p99 add under _`.
+fn pattern(sentence: &str) -> String {
+    let words = sentence.split(' ');
+    let words = words.map(|word| if is_parameter(word) { "_" } else { word });
+    words.collect::<Vec<_>>().join(" ")
+}
+
+/// Lists the claims that the prompt requires, then all other possible claims, then those in the file that aren't valid.
+pub(super) fn claims(scenario: &Scenario, written: &[&str]) -> Vec<BoardClaim> {
+    let normalize = |sentence: &str| normalized(scenario, sentence);
+    let required: Vec<String> = scenario.must.iter().map(|it| normalize(it)).collect();
+    let chosen: Vec<String> = written.iter().map(|it| normalize(it)).collect();
+    let mut listed = required.clone();
+    for example in sentences(scenario) {
+        let is_variant = |it: &&String| pattern(it) == pattern(&example) && !required.contains(it);
+        let variants: Vec<String> = chosen.iter().filter(is_variant).cloned().collect();
+        listed.extend(match variants.is_empty() {
+            true => vec![example],
+            false => variants,
+        });
+    }
+    listed.extend(chosen.iter().cloned());
+
+    let forms = claim_choices(scenario);
+    let mut claims: Vec<BoardClaim> = Vec::new();
+    for sentence in listed {
+        if claims.iter().any(|claim| claim.sentence == sentence) {
+            continue;
+        }
+        let own = pattern(&sentence);
+        // A form lists the operations that fit it, as in `no add|page is refused`.
+        let form = forms.iter().find(|(form, _)| {
+            let form = pattern(form);
+            let mut pairs = form.split(' ').zip(own.split(' '));
+            form.split(' ').count() == own.split(' ').count()
+                && pairs.all(|(options, word)| options.split('|').any(|option| option == word))
+        });
+        let is_required = required.contains(&sentence);
+        let earlier = claims.iter().filter(|it| pattern(&it.sentence) == own);
+        let parameter = sentence.split(' ').find(|word| is_parameter(word));
+        claims.push(BoardClaim {
+            key: format!("{own} #{}", earlier.count()),
+            parameter: parameter.filter(|_| !is_required).map(str::to_owned),
+            about: form.map_or("The simulator doesn't know this claim.", |form| form.1),
+            required: is_required,
+            chosen: chosen.contains(&sentence),
+            sentence,
+        });
+    }
+    claims
+}

@@ -1,0 +1,198 @@
+//! Sizes and places the boxes. Requests flow from top to bottom, so a design with three zones fits a phone.
+
+use serde::Serialize;
+
+use super::graph::{BoardBox, BoardGraph, BoxKind};
+
+/// The rows of the automatic layout, each with the gap below it in pixels. A replica in a zone has no row of its own.
+const ROWS: [(&[BoxKind], i32); 6] = [
+    (&[BoxKind::Client], 36),
+    (&[BoxKind::Balancer, BoxKind::Cache], 36),
+    (&[BoxKind::Coordinator, BoxKind::Box], 36),
+    (&[BoxKind::Partition], 56),
+    (&[BoxKind::Zone, BoxKind::Replica], 48),
+    (&[BoxKind::Note], 0),
+];
+const LINE_PIXELS: i32 = 15;
+const REPLICA_WIDTH_PIXELS: i32 = 96;
+/// The gap around a zone's replicas, and between zones.
+const ZONE_GAP_PIXELS: i32 = 6;
+const ZONE_TITLE_PIXELS: i32 = 24;
+/// The gap between two other boxes in a row, which leaves room for an arrow.
+const BOX_GAP_PIXELS: i32 = 32;
+/// The maximum number of lines in a box's name. A note can have more.
+const NAME_LINES_MAX: usize = 3;
+
+/// A box with its text and its place, in pixels.
+#[derive(Debug, Serialize)]
+pub(super) struct BoardShape {
+    id: String,
+    kind: BoxKind,
+    name: String,
+    /// The name, wrapped to the width of the box.
+    lines: Vec<String>,
+    details: Vec<String>,
+    simulated: bool,
+    zone: Option<String>,
+    /// For a replica, the ID of the partition that it stores.
+    partition: Option<String>,
+    x: i32,
+    y: i32,
+    width: i32,
+    height: i32,
+}
+
+impl BoardShape {
+    fn sized(board: &BoardGraph, drawn: &BoardBox, details: Vec<String>) -> Self {
+        let (width, columns, lines_max) = match drawn.kind {
+            BoxKind::Replica => (REPLICA_WIDTH_PIXELS, 11, NAME_LINES_MAX),
+            BoxKind::Zone => (REPLICA_WIDTH_PIXELS + 2 * ZONE_GAP_PIXELS, 14, 1),
+            BoxKind::Note => (220, 30, usize::MAX),
+            _ => (148, 17, NAME_LINES_MAX),
+        };
+        let lines = wrap(&drawn.name(), columns, lines_max);
+        // During a run, a replica shows its role and its value.
+        let is_replica = drawn.kind == BoxKind::Replica;
+        let rows = lines.len() + if is_replica { 2 } else { details.len() };
+        let stores = |partition: &&BoardBox| {
+            let replicas = board.replicas_of(partition);
+            replicas.iter().any(|replica| replica.id == drawn.id)
+        };
+        let mut partitions = board.of_kind(BoxKind::Partition).filter(|_| is_replica);
+        let [x, y] = drawn.at.unwrap_or_default();
+        Self {
+            id: drawn.id.clone(),
+            kind: drawn.kind,
+            name: drawn.name(),
+            lines,
+            details,
+            simulated: drawn.kind.is_simulated(),
+            zone: drawn.zone.clone(),
+            partition: partitions.find(stores).map(|found| found.id.clone()),
+            x,
+            y,
+            width,
+            height: rows.max(2) as i32 * LINE_PIXELS + 14,
+        }
+    }
+
+    fn overlaps(&self, other: &Self) -> bool {
+        self.x < other.x + other.width
+            && other.x < self.x + self.width
+            && self.y < other.y + other.height
+            && other.y < self.y + self.height
+    }
+
+    fn gap(&self) -> i32 {
+        match self.kind {
+            BoxKind::Zone => ZONE_GAP_PIXELS,
+            _ => BOX_GAP_PIXELS,
+        }
+    }
+}
+
+/// Returns the shape of each box. `details` gives the lines under the name for each kind of box.
+pub(super) fn shapes(
+    board: &BoardGraph,
+    details: &dyn Fn(BoxKind) -> Vec<String>,
+) -> Vec<BoardShape> {
+    let sized = |drawn: &BoardBox| BoardShape::sized(board, drawn, details(drawn.kind));
+    let (mut housed, mut free): (Vec<_>, Vec<_>) =
+        (board.boxes.iter().map(sized)).partition(|shape: &BoardShape| shape.zone.is_some());
+    let tallest = housed.iter().map(|replica| replica.height).max();
+    for zone in free.iter_mut().filter(|shape| shape.kind == BoxKind::Zone) {
+        let inside = housed
+            .iter()
+            .filter(|replica| replica.zone.as_ref() == Some(&zone.id));
+        let slots = inside.count().max(1) as i32;
+        zone.width = slots * (REPLICA_WIDTH_PIXELS + ZONE_GAP_PIXELS) + ZONE_GAP_PIXELS;
+        zone.height = ZONE_GAP_PIXELS + tallest.unwrap_or(59) + ZONE_TITLE_PIXELS;
+    }
+    let is_pinned = |shape: &BoardShape| board.find(&shape.id).is_some_and(|it| it.at.is_some());
+    arrange(&mut free, &is_pinned);
+    let mut shapes = separate(free, &is_pinned);
+    for zone in &shapes {
+        let inside = housed
+            .iter_mut()
+            .filter(|replica| replica.zone.as_ref() == Some(&zone.id));
+        for (slot, replica) in (0..).zip(inside) {
+            replica.x = zone.x + ZONE_GAP_PIXELS + slot * (REPLICA_WIDTH_PIXELS + ZONE_GAP_PIXELS);
+            replica.y = zone.y + ZONE_GAP_PIXELS;
+        }
+    }
+    shapes.append(&mut housed);
+    shapes.sort_by_key(|shape| board.boxes.iter().position(|drawn| drawn.id == shape.id));
+    shapes
+}
+
+/// Centers each row on x = 0. A pinned box keeps its own place, but its slot in the row stays empty.
+fn arrange(shapes: &mut [BoardShape], is_pinned: &dyn Fn(&BoardShape) -> bool) {
+    let mut y = 0;
+    for (kinds, gap_below) in ROWS {
+        let in_row = shapes
+            .iter_mut()
+            .filter(|shape| kinds.contains(&shape.kind));
+        let mut row: Vec<&mut BoardShape> = in_row.collect();
+        row.sort_by_key(|shape| kinds.iter().position(|kind| *kind == shape.kind));
+        let Some(last) = row.last() else { continue };
+        let width: i32 = row.iter().map(|shape| shape.width + shape.gap()).sum();
+        let mut x = -(width - last.gap()) / 2;
+        let height = row.iter().map(|shape| shape.height).max().unwrap_or(0);
+        for shape in row {
+            if !is_pinned(shape) {
+                (shape.x, shape.y) = (x, y);
+            }
+            x += shape.width + shape.gap();
+        }
+        y += height + gap_below;
+    }
+}
+
+/// Moves boxes to the right until they overlap nothing. A pinned box moves only if it is a zone that another zone has
+/// grown into.
+fn separate(
+    mut shapes: Vec<BoardShape>,
+    is_pinned: &dyn Fn(&BoardShape) -> bool,
+) -> Vec<BoardShape> {
+    shapes.sort_by_key(|shape| (!is_pinned(shape), shape.x));
+    let mut placed: Vec<BoardShape> = Vec::new();
+    for mut shape in shapes {
+        let (is_free, kind) = (!is_pinned(&shape), shape.kind);
+        let repels = |other: &&BoardShape| is_free || [kind, other.kind] == [BoxKind::Zone; 2];
+        while let Some(other) = placed.iter().filter(repels).find(|it| shape.overlaps(it)) {
+            shape.x = other.x + other.width + shape.gap();
+        }
+        placed.push(shape);
+    }
+    placed
+}
+
+/// Wraps text at spaces, breaks words that are longer than a line, and ends with an ellipsis if the lines run out.
+fn wrap(text: &str, columns: usize, lines_max: usize) -> Vec<String> {
+    // East Asian characters and emoji are about twice as wide as Latin letters.
+    let width = |text: &str| -> usize {
+        let widths = text.chars().map(|it| if it >= '\u{2e80}' { 2 } else { 1 });
+        widths.sum()
+    };
+    let (mut lines, mut line) = (Vec::new(), String::new());
+    for word in text.split_whitespace() {
+        if !line.is_empty() {
+            match width(&line) + 1 + width(word) > columns {
+                true => lines.push(core::mem::take(&mut line)),
+                false => line.push(' '),
+            }
+        }
+        for character in word.chars() {
+            if width(&line) >= columns {
+                lines.push(core::mem::take(&mut line));
+            }
+            line.push(character);
+        }
+    }
+    lines.push(line);
+    if lines.len() > lines_max {
+        lines.truncate(lines_max);
+        lines[lines_max - 1].push('…');
+    }
+    lines
+}
