@@ -1,0 +1,51 @@
+// Exports the canvas as a standalone SVG document, in the colors of the current theme.
+"use strict";
+
+(({ drawn, whiteboardParts: parts }) => {
+  const PROPERTIES = ["fill", "fill-opacity", "stroke", "stroke-width", "stroke-dasharray", "stroke-linecap"];
+  const TEXT_PROPERTIES = ["font-size", "font-weight", "font-style", "text-anchor", "paint-order"];
+  const GEOMETRY = ["transform", "x", "y", "width", "height", "rx", "r", "cx", "cy", "d"];
+  const EDITING_AIDS = ".wb-outline, .wb-handle, .wb-reach, .wb-badge";
+  const MARGIN_PIXELS = 12;
+
+  /** Browsers report mixed colors as `color(srgb …)`, which many SVG editors can't read. @param {string} value */
+  const portable = (value) =>
+    value.replace(/color\(srgb (\S+) (\S+) ([^\s)]+)[^)]*\)/, (_, ...rgb) => {
+      const channels = rgb.slice(0, 3).map((it) => Math.round(it * 255));
+      return `rgb(${channels.join(", ")})`;
+    });
+
+  /** Copies an element with its computed style. @param {Element} source @returns {SVGElement} */
+  const copy = (source) => {
+    const [name, style] = [/** @type {keyof SVGElementTagNameMap} */ (source.localName), getComputedStyle(source)];
+    const styled = name === "g" ? [] : name === "text" ? [...PROPERTIES, ...TEXT_PROPERTIES] : PROPERTIES;
+    const attributes = Object.fromEntries([
+      ...GEOMETRY.filter((it) => source.hasAttribute(it)).map((it) => [it, source.getAttribute(it)]),
+      ...styled.map((it) => [it, portable(style.getPropertyValue(it))]),
+    ]);
+    const children = [...source.children].filter((it) => !it.matches(EDITING_AIDS)).map(copy);
+    return drawn(name, attributes, ...(name === "text" ? [source.textContent?.trim() ?? ""] : children));
+  };
+
+  parts.exportSvg = (canvas, { shapes, board }) => {
+    const { x, y, width, height } = parts.geometry.around([canvas.bounds()], MARGIN_PIXELS);
+    const nameOf = (id) => shapes.find((it) => it.id === id)?.name;
+    const boxes = shapes.map((it) => (it.zone ? `${it.name} in ${nameOf(it.zone)}` : it.name));
+    const arrows = board?.arrows.map(({ from, to }) => `${nameOf(from)} to ${nameOf(to)}`) ?? [];
+    const svg = drawn(
+      "svg",
+      {
+        viewBox: `${x} ${y} ${width} ${height}`,
+        width,
+        height,
+        role: "img",
+        "font-family": "Open Sans, Helvetica, Arial, sans-serif",
+      },
+      drawn("title", {}, "Design drawing"),
+      drawn("desc", {}, `Boxes: ${boxes.join(", ") || "none"}. Arrows: ${arrows.join(", ") || "none"}.`),
+      drawn("rect", { x, y, width, height, fill: portable(getComputedStyle(canvas.box).backgroundColor) }),
+      ...[...canvas.box.querySelectorAll(".x6-cell, .wb-overlay")].map(copy),
+    );
+    return `${new XMLSerializer().serializeToString(svg)}\n`;
+  };
+})(window.kvorum);

@@ -1,0 +1,250 @@
+// The forms around the canvas: the selected box's settings, the claims, and the list of what to fix.
+"use strict";
+
+(({ element, button, whiteboardParts: parts }) => {
+  const ABOUT = {
+    client: "Sends the reads and writes. The simulator runs clients on both sides of a failure.",
+    balancer: "Not simulated. Requests pass through it, and it never fails.",
+    cache: "Not simulated. Every request goes to the store, as if it missed the cache.",
+    coordinator: "The node that receives a request and passes it to the key's replicas. Any node can play this role.",
+    partition: "One slice of the keys. It stands for all partitions, and they share these settings.",
+    zone: "A failure domain, such as an availability zone. Its nodes can all fail together.",
+    replica:
+      "One copy of a partition. The number that you draw is the replication factor, N. All share these settings.",
+    box: "Not simulated. Use it for anything else in your design.",
+    note: "Not simulated. Use it to explain a choice.",
+  };
+  const LABEL_CHARS_MAX = 200;
+  let lastId = 0;
+  const uniqueId = () => `wb-control-${++lastId}`;
+
+  /**
+   * Returns a function that shows a list of items in `parent`. It reuses the row of an item that has the same key, so
+   * a control keeps its focus, and a click that started before an update still lands.
+   * @template Item
+   * @param {HTMLElement} parent @param {(item: Item) => string} keyOf
+   * @param {(item: Item) => { box: HTMLElement, show?(item: Item): void }} create
+   */
+  const keyedList = (parent, keyOf, create) => {
+    let rows = new Map();
+    return (/** @type {Item[]} */ items) => {
+      const kept = new Map(items.map((item) => [keyOf(item), rows.get(keyOf(item)) ?? create(item)]));
+      for (const [key, row] of rows) if (!kept.has(key)) row.box.remove();
+      for (const [index, row] of [...kept.values()].entries())
+        if (parent.children[index] !== row.box) parent.insertBefore(row.box, parent.children[index] ?? null);
+      for (const item of items) kept.get(keyOf(item)).show?.(item);
+      rows = kept;
+    };
+  };
+
+  /** Sets a text field, unless the candidate has typed in it since. @param {HTMLInputElement} input */
+  const fill = (input, value) => {
+    if (document.activeElement !== input || input.value === input.defaultValue) input.value = value;
+    input.defaultValue = value;
+  };
+
+  /** @param {HTMLSelectElement} select @param {{ value: string, label: string }[]} choices */
+  const offer = (select, choices, value) => {
+    const differs = (it, at) => select.options[at].value !== it.value || select.options[at].text !== it.label;
+    if (select.length !== choices.length || choices.some(differs))
+      select.replaceChildren(...choices.map((it) => new Option(it.label, it.value)));
+    select.value = value;
+  };
+
+  /** @param {string} text @param {HTMLElement} control */
+  const labeled = (text, control) => {
+    control.id = uniqueId();
+    return element("div", { className: "wb-field" }, element("label", { htmlFor: control.id }, text), control);
+  };
+
+  parts.inspector = (actions) => {
+    /** @type {BoardSelection} */
+    let selection;
+    /** @param {BoardField} field */
+    const settingRow = ({ name, label, choices }) => {
+      const [select, input] = [element("select"), element("input", { type: "text", autocapitalize: "off" })];
+      const control = choices.length > 0 ? select : input;
+      control.dataset.setting = name;
+      control.onchange = () => actions.set(name, control.value.trim() || null);
+      const [box, about] = [labeled(label, control), element("small", { id: uniqueId() })];
+      control.setAttribute("aria-describedby", box.appendChild(about).id);
+      /** @param {BoardField} field */
+      const show = (field) => {
+        about.textContent = field.about;
+        if (control === select) offer(select, field.choices, field.value);
+        else fill(input, field.value);
+      };
+      return { box, show };
+    };
+    const fieldKey = (/** @type {BoardField} */ it) => `${it.name} ${it.label} ${it.choices.length > 0}`;
+    const [basic, advanced, arrows] = [element("div"), element("div"), element("ul", { className: "wb-arrows" })];
+    const [showBasic, showAdvanced] = [basic, advanced].map((parent) => keyedList(parent, fieldKey, settingRow));
+    const showArrows = keyedList(
+      arrows,
+      (/** @type {BoardArrow & { text: string }} */ it) => `${it.from} ${it.to} ${it.text}`,
+      (arrow) => {
+        const remove = () => {
+          target.focus();
+          actions.remove({ arrow });
+        };
+        const ariaLabel = `Remove the arrow ${arrow.text}`;
+        const edit = button(arrow.text, () => actions.select({ arrow }, true), {
+          ariaLabel: `Edit the arrow ${arrow.text}`,
+        });
+        return { box: element("li", {}, edit, button("×", remove, { ariaLabel, title: ariaLabel })) };
+      },
+    );
+
+    const name = element("input", { type: "text", maxLength: LABEL_CHARS_MAX });
+    name.onchange = () => actions.update(selection, { label: name.value.trim() || undefined });
+    const zone = element("select", { onchange: () => actions.update(selection, { zone: zone.value || undefined }) });
+    const target = element("select");
+    const connect = () => {
+      if (selection?.box && target.value) actions.connect(selection.box, target.value);
+      target.value = "";
+    };
+    // Arrow keys change a closed select at once. They only browse here, and Enter or leaving the field confirms.
+    let isBrowsing = false;
+    target.onkeydown = ({ key }) => {
+      isBrowsing = key !== "Enter";
+      if (key === "Enter") connect();
+      if (key === "Escape") target.value = "";
+    };
+    target.onpointerdown = () => {
+      isBrowsing = false;
+    };
+    target.onchange = () => isBrowsing || connect();
+    target.onblur = () => {
+      isBrowsing = false;
+      connect();
+    };
+
+    const [title, about] = [
+      element("p", { className: "wb-title", tabIndex: -1 }),
+      element("p", { className: "wb-aside" }),
+    ];
+    const faults = element("p", { className: "wb-fault" });
+    const [zoneRow, targetRow] = [labeled("Zone", zone), labeled("Draw an arrow to", target)];
+    const more = element("details", {}, element("summary", {}, "More settings"), advanced);
+    const remove = button("Delete", () => actions.remove(selection), { className: "wb-delete" });
+    const form = element("div", {}, faults, zoneRow, targetRow, arrows, basic, more, labeled("Label", name), remove);
+    const box = element("div", { className: "wb-inspector", role: "group", ariaLabel: "Settings" }, title, about, form);
+
+    /** @type {BoardPanel["show"]} */
+    const show = (view, selected) => {
+      // Text that is still being typed belongs to the previous selection.
+      if (JSON.stringify(selected) !== JSON.stringify(selection))
+        /** @type {HTMLElement | null} */ (box.querySelector("input:focus"))?.blur();
+      selection = selected;
+      const item = parts.edits.find(view.board, selection);
+      const shape = view.shapes.find(({ id }) => id === selection?.box);
+      const nameOf = (id) => view.shapes.find((it) => it.id === id)?.name;
+      form.hidden = !item;
+      if (!item) {
+        title.textContent = "Settings";
+        about.textContent =
+          "Select a box to see its settings. To draw an arrow, drag the round handle under a selected box to another box. " +
+          "With the keyboard, Tab goes to a box, Enter opens its settings, the arrow keys move it and Delete removes it.";
+        return;
+      }
+      title.textContent = shape?.name ?? `${nameOf(selection?.arrow?.from)} → ${nameOf(selection?.arrow?.to)}`;
+      about.textContent = shape ? ABOUT[shape.kind] : "An arrow points in the direction of a request.";
+      const messages = view.problems.filter((it) => shape && it.box === shape.id).map((it) => it.message);
+      [faults.textContent, faults.hidden] = [messages.join(" "), messages.length === 0];
+      fill(name, item.label ?? "");
+
+      const choice = ({ id, name }) => ({ value: id, label: name });
+      const zones = view.shapes.filter((it) => it.kind === "zone");
+      zoneRow.hidden = shape?.kind !== "replica";
+      offer(zone, [{ value: "", label: "No zone" }, ...zones.map(choice)], shape?.zone ?? "");
+      const own = view.board?.arrows.filter(({ from, to }) => from === shape?.id || to === shape?.id) ?? [];
+      const isFree = (it) => it !== shape && it.kind !== "zone" && !own.some((arrow) => arrow.to === it.id);
+      targetRow.hidden = !shape || shape.kind === "zone";
+      offer(target, [{ value: "", label: "Choose a box…" }, ...view.shapes.filter(isFree).map(choice)], "");
+      const textOf = ({ from, to }) => (from === shape?.id ? `to ${nameOf(to)}` : `from ${nameOf(from)}`);
+      showArrows(own.map((arrow) => ({ ...arrow, text: textOf(arrow) })));
+
+      const fields = view.fields.filter(({ kind }) => kind === shape?.kind);
+      showBasic(fields.filter((it) => !it.advanced));
+      showAdvanced(fields.filter((it) => it.advanced));
+      more.hidden = advanced.childElementCount === 0;
+    };
+    return { box, show };
+  };
+
+  parts.claims = (actions) => {
+    /** @param {BoardClaim} claim */
+    const row = (claim) => {
+      const [text, about] = [element("span"), element("small", { id: uniqueId() }, claim.about)];
+      const check = element("input", { type: "checkbox" });
+      const limit = element("input", { type: "text", size: 6, autocapitalize: "off" });
+      check.setAttribute("aria-describedby", about.id);
+      const send = () => {
+        const value = limit.value.replaceAll(" ", "") || claim.parameter;
+        const words = claim.sentence.split(" ").map((word) => (word === claim.parameter ? value : word));
+        actions.claim(claim.key, check.checked ? words.join(" ") : null);
+      };
+      [check.onchange, limit.onchange] = [send, send];
+      const show = (next) => {
+        claim = next;
+        [text.textContent, check.checked] = [claim.sentence, claim.chosen];
+        [limit.hidden, limit.ariaLabel] = [!claim.chosen || !claim.parameter, `Limit in: ${claim.sentence}`];
+        fill(limit, claim.parameter ?? "");
+      };
+      return { box: element("li", {}, element("label", {}, check, text), limit, about), show };
+    };
+    const [required, optional, summary] = [element("ul"), element("ul"), element("summary")];
+    const [showRequired, showOptional] = [required, optional].map((list) => keyedList(list, (it) => it.key, row));
+    const box = element(
+      "fieldset",
+      { className: "wb-claims" },
+      element("legend", { className: "wb-title" }, "Claims"),
+      element(
+        "p",
+        { className: "wb-aside" },
+        "Pick the guarantees that your design makes. The simulator will try to break each one.",
+      ),
+      required,
+      element("details", {}, summary, optional),
+    );
+    /** @type {BoardPanel["show"]} */
+    const show = ({ claims }) => {
+      const others = claims.filter((it) => !it.required);
+      const chosen = others.filter((it) => it.chosen).length;
+      showRequired(claims.filter((it) => it.required));
+      showOptional(others);
+      summary.textContent = `Claims that the prompt doesn't require${chosen > 0 ? ` (${chosen} picked)` : ""}`;
+    };
+    return { box, show };
+  };
+
+  parts.problems = (actions) => {
+    /** @param {BoardProblem} problem */
+    const row = (problem) => {
+      const text = problem.line && !problem.box ? `Line ${problem.line}: ${problem.message}` : problem.message;
+      const hasPlace = problem.box || problem.line;
+      return { box: element("li", {}, hasPlace ? button(text, () => actions.showProblem(problem)) : text) };
+    };
+    const [first, rest, summary] = [element("ul"), element("ul"), element("summary")];
+    const [showFirst, showRest] = [first, rest].map((list) => keyedList(list, (it) => JSON.stringify(it), row));
+    const title = element("p", { className: "wb-title" });
+    const more = element("details", {}, summary, rest);
+    const status = element("div", { role: "status" }, title, first);
+    const box = element(
+      "div",
+      { className: "wb-problems", role: "group", ariaLabel: "What to do next", tabIndex: -1 },
+      status,
+      more,
+    );
+    /** @type {BoardPanel["show"]} */
+    const show = ({ problems, ready }) => {
+      const heading = ready ? "The design is ready to run." : "Next step";
+      if (title.textContent !== heading) title.textContent = heading;
+      box.classList.toggle("is-ready", ready);
+      showFirst(problems.slice(0, 1));
+      showRest(problems.slice(1));
+      [summary.textContent, more.hidden] = [`${problems.length - 1} more after that`, problems.length < 2];
+    };
+    return { box, show };
+  };
+})(window.kvorum);

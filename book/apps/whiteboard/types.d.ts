@@ -1,0 +1,211 @@
+// The whiteboard's types. `BoardView` and its parts are the reply of `design::board::call` in the interviewer crate.
+
+type BoxKind = "client" | "balancer" | "cache" | "coordinator" | "partition" | "zone" | "replica" | "box" | "note";
+type BoardPoint = { x: number; y: number };
+type BoardRect = BoardPoint & { width: number; height: number };
+
+interface BoardBox {
+  id: string;
+  kind: BoxKind;
+  label?: string;
+  zone?: string;
+  /** The top left corner. A box without one is placed automatically. */
+  at?: [number, number];
+}
+
+interface BoardArrow {
+  from: string;
+  to: string;
+  label?: string;
+}
+
+interface Board {
+  boxes: BoardBox[];
+  arrows: BoardArrow[];
+}
+
+/** A box with its text and its place. */
+interface BoardShape extends BoardRect {
+  id: string;
+  kind: BoxKind;
+  name: string;
+  /** The name, wrapped to the width of the box. */
+  lines: string[];
+  details: string[];
+  simulated: boolean;
+  zone: string | null;
+  /** For a replica, the partition that it stores. */
+  partition: string | null;
+}
+
+interface BoardField {
+  name: string;
+  label: string;
+  about: string;
+  kind: BoxKind;
+  value: string;
+  /** Empty if the value is typed. */
+  choices: { value: string; label: string }[];
+  advanced: boolean;
+}
+
+interface BoardClaim {
+  /** Stays the same when the parameter changes. */
+  key: string;
+  sentence: string;
+  /** The duration or number in the sentence, if the candidate can change it. */
+  parameter: string | null;
+  about: string;
+  required: boolean;
+  chosen: boolean;
+}
+
+interface BoardProblem {
+  message: string;
+  box?: string;
+  line?: number;
+}
+
+interface BoardState {
+  text: string;
+  ready: boolean;
+  problems: BoardProblem[];
+}
+
+interface BoardView extends BoardState {
+  /** Null if the text has an error that prevents drawing it. */
+  board: Board | null;
+  shapes: BoardShape[];
+  fields: BoardField[];
+  claims: BoardClaim[];
+}
+
+interface BoardEdit {
+  text?: string;
+  board?: Board;
+  set?: Record<string, string | null>;
+  claims?: string[];
+}
+
+/** A box, or an arrow. */
+type BoardSelection = { box: string; arrow?: undefined } | { arrow: BoardArrow; box?: undefined } | undefined;
+
+/** What the canvas and the panels can ask the whiteboard to do. */
+interface BoardActions {
+  select(selection: BoardSelection, focusSettings?: boolean): void;
+  connect(from: string, to: string): void;
+  /** Moves a box's top left corner to a point. */
+  move(id: string, to: BoardPoint): void;
+  nudge(id: string, by: BoardPoint): void;
+  remove(selection: BoardSelection): void;
+  update(selection: BoardSelection, changes: { label?: string; zone?: string }): void;
+  set(name: string, value: string | null): void;
+  claim(key: string, sentence: string | null): void;
+  showProblem(problem: BoardProblem): void;
+}
+
+/** How a box looks at one step of a run. */
+type BoxLook = { states: string[]; details?: string[] };
+
+interface BoardCanvas {
+  box: HTMLElement;
+  /** The layer above the boxes, in the board's coordinates. */
+  overlay: SVGElement;
+  draw(view: BoardView, selection: BoardSelection): void;
+  /** Shows a step of a run instead of the settings. Without an argument, it shows the settings again. */
+  decorate(looks?: Map<string, BoxLook>): void;
+  zoom(factor: number): void;
+  refit(): void;
+  focus(id?: string): void;
+  bounds(): BoardRect;
+  destroy(): void;
+}
+
+interface ClaimToPlay {
+  claim: string;
+  held: boolean;
+  why: string;
+  script: string;
+}
+
+/** A message that moves through `path`, a list of boxes and spare nodes. */
+type BoardTrip = { path: BoardRect[]; label: string; tone: "request" | "reply" | "background" | "lost" | "error" };
+
+interface BoardStep {
+  /** The step's place in the player's film. */
+  place: number;
+  caption: string;
+  trips: BoardTrip[];
+  /** The client request that the step belongs to. */
+  call?: Frame;
+}
+
+interface BoardStory {
+  film: Film;
+  key: number;
+  steps: BoardStep[];
+  /** The place of each simulated node: a replica's box, or a small circle under its zone. */
+  seats: Map<number, BoardRect & { id?: string; way?: BoardRect[] }>;
+  coordinatorOf(call: Frame): BoardShape | undefined;
+}
+
+interface WhiteboardOptions {
+  parent: Element;
+  scenario: string;
+  text?: string;
+  call(request: object): Promise<BoardView>;
+  onChange?(state: BoardState): void;
+  readOnly?: boolean;
+}
+
+interface Whiteboard {
+  element: HTMLElement;
+  state(): Promise<BoardState>;
+  setText(text: string): Promise<void>;
+  /** Changes settings, such as `levels.add`, as one undoable step. Null restores the default. */
+  set(settings: Record<string, string | null>): Promise<void>;
+  showProblems(): void;
+  play(outcome: ClaimToPlay): Promise<void>;
+  stop(): void;
+  svg(): string;
+  destroy(): void;
+}
+
+type BoardPanel = { box: HTMLElement; show(view: BoardView, selection: BoardSelection): void };
+
+interface WhiteboardParts {
+  /** X6's `Graph` class. */
+  Graph: any;
+  edits: {
+    add(board: Board, kind: BoxKind, view: BoardView, selected?: string): string;
+    connect(board: Board, from: string, to: string): void;
+    move(board: Board, view: BoardView, id: string, to: BoardPoint): void;
+    nudge(board: Board, view: BoardView, id: string, by: BoardPoint): void;
+    remove(board: Board, selection: BoardSelection): void;
+    find(board: Board | null, selection: BoardSelection): BoardBox | BoardArrow | undefined;
+  };
+  geometry: {
+    center(rect: BoardRect): BoardPoint;
+    between(from: BoardRect, to: BoardRect): [BoardPoint, BoardPoint];
+    around(rects: BoardRect[], margin: number): BoardRect;
+    contains(rect: BoardRect, point: BoardPoint): boolean;
+  };
+  canvas(actions: BoardActions, readOnly: boolean): BoardCanvas;
+  inspector(actions: BoardActions): BoardPanel;
+  claims(actions: BoardActions): BoardPanel;
+  problems(actions: BoardActions): BoardPanel;
+  story(view: BoardView, ran: Ran): BoardStory;
+  playback(
+    canvas: BoardCanvas,
+    view: BoardView,
+    outcome: ClaimToPlay,
+    ran: Ran,
+    onClose: () => void,
+  ): { box: HTMLElement; destroy(): void };
+  exportSvg(canvas: BoardCanvas, view: BoardView): string;
+}
+
+interface Kvorum {
+  whiteboard(options: WhiteboardOptions): Promise<Whiteboard>;
+  whiteboardParts: WhiteboardParts;
+}

@@ -1,0 +1,356 @@
+// The whiteboard, on which a candidate draws a design. Its only state is the text of the design file: every edit goes
+// through the `board` call, which returns the new text together with everything to show. Undo restores an earlier text.
+"use strict";
+
+(({ element, button, load }) => {
+  const FILES = [
+    "x6.js",
+    "geometry.js",
+    "edits.js",
+    "canvas.js",
+    "panels.js",
+    "story.js",
+    "playback.js",
+    "export.js",
+    "whiteboard.css",
+  ];
+  const UNDO_STEPS_MAX = 200;
+  const [TYPING_PAUSE_MS, ZOOM_FACTOR] = [400, 1.25];
+  /** @type {[BoxKind, string][]} */
+  const PALETTE = [
+    ["client", "Client"],
+    ["balancer", "Load balancer"],
+    ["cache", "Cache"],
+    ["coordinator", "Coordinator"],
+    ["partition", "Partition"],
+    ["zone", "Zone"],
+    ["replica", "Replica"],
+    ["box", "Box"],
+    ["note", "Note"],
+  ];
+  const parts = /** @type {WhiteboardParts} */ ({});
+  window.kvorum.whiteboardParts = parts;
+  let instances = 0;
+
+  /** Builds tabs that follow the WAI-ARIA pattern. @param {[string, HTMLElement][]} pages @param {() => void} onSwitch */
+  const tabbed = (pages, onSwitch) => {
+    const prefix = `wb-${++instances}`;
+    const open = (wanted) => {
+      for (const [at, tab] of tabs.entries())
+        [tab.ariaSelected, tab.tabIndex, pages[at][1].hidden] = [
+          `${at === wanted}`,
+          at === wanted ? 0 : -1,
+          at !== wanted,
+        ];
+    };
+    const choose = (wanted) => {
+      open(wanted);
+      tabs[wanted].focus();
+      onSwitch();
+    };
+    const tabs = pages.map(([name, page], at) => {
+      const tab = button(name, () => choose(at), { role: "tab", id: `${prefix}-tab-${at}` });
+      tab.onkeydown = ({ key }) => {
+        if (/^Arrow(Left|Right)$/.test(key)) choose((at + 1) % pages.length);
+      };
+      page.role = "tabpanel";
+      page.setAttribute("aria-labelledby", tab.id);
+      return tab;
+    });
+    open(0);
+    return { box: element("div", { className: "wb-tabs", role: "tablist", ariaLabel: "View" }, ...tabs), open };
+  };
+
+  window.kvorum.whiteboard = async ({ parent, scenario, text = "", call, onChange, readOnly = false }) => {
+    const [first] = await Promise.all([call({ scenario, text }), load(...FILES.map((it) => `apps/whiteboard/${it}`))]);
+    const { edits } = parts;
+    let view = first;
+    /** @type {BoardSelection} */
+    let selection;
+    /** @type {{ undo: string[], redo: string[] }} */
+    const history = { undo: [], redo: [] };
+    /** @type {ReturnType<WhiteboardParts["playback"]> | undefined} */
+    let playback;
+    let [queue, pending, runs, typingTimer, isTyping] = [Promise.resolve(), 0, 0, 0, false];
+    const state = () => ({ text: view.text, ready: view.ready, problems: view.problems });
+
+    const render = () => {
+      if (!edits.find(view.board, selection)) selection = undefined;
+      canvas.draw(view, selection);
+      for (const panel of [inspector, claims, problems]) panel.show(view, selection);
+      if (!isTyping && source.value !== view.text) source.value = view.text;
+      [undo.ariaDisabled, redo.ariaDisabled] = [`${history.undo.length === 0}`, `${history.redo.length === 0}`];
+      [root.dataset.ready, root.ariaBusy] = [`${view.ready}`, `${pending > 0 || typingTimer !== 0}`];
+      [drawing.inert, unreadable.hidden] = [!view.board, !!view.board];
+    };
+
+    /** Runs edits one at a time, so that each sees the result of the one before. @param {() => Promise<void>} work */
+    const enqueue = (work) => {
+      stop();
+      [pending, root.ariaBusy, alert.textContent] = [pending + 1, "true", ""];
+      queue = queue
+        .then(work)
+        .catch((error) => {
+          alert.textContent = `The last change was not applied: ${error.message}`;
+        })
+        .then(() => {
+          pending -= 1;
+          if (pending === 0) render();
+        });
+      return queue;
+    };
+    /** Applies an edit, and pushes the previous text onto `stack`. @param {BoardEdit} edit @param {string[]} stack */
+    const apply = async (edit, stack) => {
+      const before = view.text;
+      view = await call({ scenario, text: before, ...edit });
+      if (view.text === before) return false;
+      stack.push(before);
+      if (stack.length > UNDO_STEPS_MAX) stack.shift();
+      onChange?.(state());
+      return true;
+    };
+    /** @param {() => BoardEdit} editOf */
+    const change = (editOf) =>
+      enqueue(async () => {
+        if (await apply(editOf(), history.undo)) history.redo = [];
+      });
+    /** @param {(board: Board) => void} mutate */
+    const redraw = (mutate) =>
+      change(() => {
+        const board = structuredClone(view.board);
+        if (board) mutate(board);
+        return board ? { board } : {};
+      });
+    /** @param {"undo" | "redo"} from @param {"undo" | "redo"} to */
+    const travel = (from, to) => {
+      finishTyping();
+      enqueue(async () => {
+        if (history[from].length === 0) return;
+        await apply({ text: history[from].at(-1) }, history[to]);
+        history[from].pop();
+      });
+    };
+
+    /** @type {BoardActions} */
+    const actions = {
+      select(selected, focusSettings) {
+        selection = selected;
+        if (pending === 0) render();
+        if (focusSettings) /** @type {HTMLElement} */ (inspector.box.querySelector(".wb-title")).focus();
+      },
+      connect: (from, to) => redraw((board) => edits.connect(board, from, to)),
+      move(id, to) {
+        selection = { box: id };
+        redraw((board) => edits.move(board, view, id, to));
+      },
+      nudge: (id, by) => redraw((board) => edits.nudge(board, view, id, by)),
+      remove(removed) {
+        // The focus must not stay on something that is about to disappear.
+        if (removed?.box || selection?.arrow) canvas.box.focus({ preventScroll: true });
+        redraw((board) => edits.remove(board, removed));
+      },
+      update: (selected, changes) =>
+        redraw((board) =>
+          Object.assign(edits.find(board, selected) ?? {}, changes, "zone" in changes && { at: undefined }),
+        ),
+      set: (name, value) => change(() => ({ set: { [name]: value } })),
+      claim: (key, sentence) =>
+        change(() => ({
+          claims: view.claims.flatMap((it) => (it.key === key ? (sentence ?? []) : it.chosen ? it.sentence : [])),
+        })),
+      showProblem({ box, line }) {
+        if (box && !(line && drawing.hidden)) {
+          tabs.open(0);
+          return actions.select({ box }, true);
+        }
+        tabs.open(1);
+        const lines = source.value.split("\n").slice(0, line);
+        const end = lines.join("\n").length;
+        source.focus();
+        source.setSelectionRange(end - (lines.at(-1)?.length ?? 0), end);
+      },
+    };
+
+    const source = element("textarea", {
+      ariaLabel: "Design file",
+      spellcheck: false,
+      autocapitalize: "off",
+      wrap: "off",
+      rows: 22,
+    });
+    const sendTyped = () => {
+      clearTimeout(typingTimer);
+      if (typingTimer === 0) return;
+      typingTimer = 0;
+      const typed = source.value;
+      change(() => ({ text: typed }));
+    };
+    const finishTyping = () => {
+      sendTyped();
+      isTyping = false;
+    };
+    source.oninput = () => {
+      clearTimeout(typingTimer);
+      [isTyping, typingTimer, root.ariaBusy] = [true, window.setTimeout(sendTyped, TYPING_PAUSE_MS), "true"];
+    };
+    source.onblur = finishTyping;
+
+    const stop = () => {
+      runs += 1;
+      playback?.destroy();
+      playback = undefined;
+      root.classList.remove("is-playing");
+    };
+    /** @type {Whiteboard["play"]} */
+    const play = async (outcome) => {
+      await settled();
+      stop();
+      const run = runs;
+      alert.textContent = "";
+      try {
+        if (!view.ready) throw new Error("the drawing is incomplete.");
+        if (!outcome.script) throw new Error("no simulation was needed for this claim.");
+        const ran = await window.kvorum.ask("run", { script: outcome.script, edited: false, still: false });
+        if (run !== runs) return;
+        tabs.open(0);
+        actions.select(undefined);
+        root.classList.add("is-playing");
+        canvas.refit();
+        playback = parts.playback(canvas, view, outcome, ran, () => {
+          stop();
+          canvas.focus();
+        });
+        canvas.box.after(playback.box);
+        canvas.box.scrollIntoView({ block: "nearest" });
+      } catch (error) {
+        if (run !== runs) return;
+        stop();
+        alert.textContent = `This run can't be shown: ${error.message}`;
+      }
+    };
+    const settled = async () => {
+      sendTyped();
+      while (pending > 0) await queue;
+    };
+
+    const svg = () => parts.exportSvg(canvas, view);
+    const download = async () => {
+      await settled();
+      const href = URL.createObjectURL(new Blob([svg()], { type: "image/svg+xml" }));
+      element("a", { href, download: `${scenario}-design.svg` }).click();
+      setTimeout(() => URL.revokeObjectURL(href), 60_000);
+    };
+    const tidy = () =>
+      redraw((board) => {
+        for (const box of board.boxes) box.at = undefined;
+      });
+    /** @param {[BoxKind, string]} entry */
+    const adder = ([kind, name]) => {
+      const add = () =>
+        redraw((board) => {
+          selection = { box: edits.add(board, kind, view, selection?.box) };
+        });
+      const made = button(name, add, { ariaLabel: `Add ${name.toLowerCase()}` });
+      made.dataset.kind = kind;
+      return made;
+    };
+
+    const canvas = parts.canvas(actions, readOnly);
+    const [inspector, claims, problems] = [parts.inspector(actions), parts.claims(actions), parts.problems(actions)];
+    const [undo, redo] = [button("Undo", () => travel("undo", "redo")), button("Redo", () => travel("redo", "undo"))];
+    const alert = element("p", { className: "wb-alert", role: "alert" });
+    const unreadable = element(
+      "p",
+      { className: "wb-alert" },
+      "The design file has an error. Fix it in the TOML tab, or undo the change.",
+    );
+    const palette = element(
+      "div",
+      { className: "wb-palette", role: "group", ariaLabel: "Add a box" },
+      ...PALETTE.map(adder),
+    );
+    const zoomer = (text, ariaLabel, factor) =>
+      button(text, () => canvas.zoom(factor), { ariaLabel, title: ariaLabel });
+    const viewTools = [
+      zoomer("−", "Zoom out", 1 / ZOOM_FACTOR),
+      zoomer("+", "Zoom in", ZOOM_FACTOR),
+      button("Export SVG", download),
+    ];
+    const drawing = element(
+      "div",
+      { className: "wb-drawing" },
+      ...(readOnly ? [canvas.box] : [palette, canvas.box, inspector.box]),
+    );
+    const file = element(
+      "div",
+      { className: "wb-source" },
+      element(
+        "p",
+        { className: "wb-aside" },
+        "This is the same design as a file. Edit either one, and the other follows.",
+      ),
+      source,
+    );
+    const tabs = tabbed(
+      [
+        ["Drawing", drawing],
+        ["TOML", file],
+      ],
+      stop,
+    );
+    if (readOnly) for (const name of ["role", "aria-labelledby"]) drawing.removeAttribute(name);
+    const tools = element(
+      "div",
+      { className: "wb-tools" },
+      ...(readOnly ? [] : [undo, redo, button("Tidy up", tidy)]),
+      ...viewTools,
+    );
+    const root = element(
+      "section",
+      { className: `whiteboard${readOnly ? " is-read-only" : ""}`, ariaLabel: "Whiteboard" },
+      element("div", { className: "wb-top" }, ...(readOnly ? [] : [tabs.box]), tools),
+      alert,
+      unreadable,
+      ...(readOnly ? [drawing] : [problems.box, drawing, file, claims.box]),
+    );
+    root.onkeydown = (event) => {
+      const target = /** @type {Element} */ (event.target);
+      // The book turns the page on an arrow key, which would leave the interview.
+      if (event.key.startsWith("Arrow")) event.stopPropagation();
+      if (event.key === "Escape" && inspector.box.contains(target))
+        canvas.focus(selection?.box ?? selection?.arrow?.from);
+      // Text fields have their own undo.
+      if (readOnly || !(event.ctrlKey || event.metaKey) || target.matches("textarea, [type=text]")) return;
+      const key = event.key.toLowerCase();
+      if (key === "z" && !event.shiftKey) travel("undo", "redo");
+      else if (key === "y" || key === "z") travel("redo", "undo");
+      else return;
+      event.preventDefault();
+    };
+    parent.append(root);
+    render();
+
+    return {
+      element: root,
+      state: () => settled().then(state),
+      setText(next) {
+        finishTyping();
+        return change(() => ({ text: next }));
+      },
+      set: (settings) => change(() => ({ set: settings })),
+      showProblems() {
+        stop();
+        problems.box.focus();
+      },
+      play,
+      stop,
+      svg,
+      destroy() {
+        stop();
+        clearTimeout(typingTimer);
+        canvas.destroy();
+        root.remove();
+      },
+    };
+  };
+})(window.kvorum);
