@@ -302,7 +302,7 @@ fn every_mode_runs_over_a_pipe() {
     };
     feed(&["--review"], "")
         .says("Nothing is due")
-        .says("kvorum quiz");
+        .says("kvorum plan");
     feed(&["--count", "3"], &lines)
         .says("Question 3 of 3")
         .says("All saved.");

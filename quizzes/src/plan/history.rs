@@ -7,8 +7,8 @@ use uuid::Uuid;
 
 use super::block::{StudyBlock, StudyKind};
 use super::mocks::{self, CompletedMock};
-use crate::bank::Bank;
-use crate::choose::{Depth, placing};
+use crate::bank::{Bank, Question};
+use crate::choose::{Depth, next_placement, placing};
 use crate::error::QuizError;
 use crate::finished::finishes_lesson;
 use crate::learner::Learner;
@@ -60,15 +60,21 @@ impl StudyHistory {
             history.take(attempt, bank);
         }
         let is_new = history.morning.course().answers == 0;
-        let places: BTreeSet<String> = bank
+        let places: BTreeMap<String, &Question> = bank
             .lessons()
             .into_iter()
             .flat_map(|lesson| [Depth::Easy, Depth::Hard].map(|depth| placing(bank, lesson, depth)))
-            .filter_map(|question| Some(question?.id.to_string()))
+            .filter_map(|question| Some((question?.id.to_string(), question?)))
             .collect();
+        let mut asked = Vec::new();
         for attempt in of_today {
             let is_first = history.morning.item(&attempt.item).is_none();
-            if is_new && is_first && places.contains(&attempt.item) {
+            let place = places.get(&attempt.item).filter(|_| is_new && is_first);
+            // Once the test is over, practice may ask one of the questions that it left out.
+            if let Some(question) = place
+                && next_placement(bank, &history.morning, &asked).is_some()
+            {
+                asked.push((*question, Some(attempt.right)));
                 history.placed += 1;
                 history.take(attempt, bank);
             } else {
