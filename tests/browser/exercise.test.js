@@ -268,6 +268,8 @@ onPage(
   async (page) => {
     await page.evaluate(() => navigator.serviceWorker.register("offline.js").then(() => undefined));
     await page.waitForFunction(() => navigator.serviceWorker.controller);
+    const posted = await page.evaluate(async () => (await fetch("manifest.json", { method: "POST" })).status);
+    assert.equal(posted, 200, "the service worker lets other methods through");
     for (const isOffline of [false, true]) {
       await go(page, "2.2", "2.2");
       await press(page, "Check");

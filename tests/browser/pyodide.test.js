@@ -8,10 +8,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { loadPyodide } from "pyodide";
 import "../../book/apps/exercises/runner.js";
 import { staticSite } from "./programs.js";
 
+// A static import would make tsc check Pyodide's type declarations, which need Emscripten's globals.
+const { loadPyodide } = await import(import.meta.resolve("pyodide"));
 const { FULL, SEED = "1", EXERCISE } = process.env;
 const folder = mkdtempSync(join(tmpdir(), "kvorum-pyodide-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -60,6 +61,13 @@ test("errors name the learner's line, and leave Python usable", () => {
   assert.match(headlineOf(`return 0 # ${"x".repeat(1 << 16)}`), /larger than 65536 bytes/);
 });
 
+test("a cluster failure has a diagram, and doesn't name a file that only the command writes", () => {
+  const { told } = call("check", { exercise: "10.3", text: call("open", { exercise: "10.3" }).told.starter });
+  assert.match(told.picture, /^<svg/);
+  assert.match(told.details.join("\n"), /This script reproduces the failure/);
+  assert.doesNotMatch(told.details.join("\n"), /failure\.svg/);
+});
+
 test("the playground runs programs", () => {
   const run = (text) => call("run", { text });
   const first = run(call("open", { exercise: "playground" }).told.starter);
@@ -74,4 +82,13 @@ test("the playground runs programs", () => {
   assert.match(missing.printed, /^Traceback.*\n {2}File "playground.py", line 1/);
   assert.match(missing.advice, /kvorum learn/);
   assert.equal(run("print('x' * 100_000)").more, 100_001 - 65_536);
+});
+
+// This test must be the last one, because the interpreter can't be used afterward.
+test("a crash of the interpreter is reported as an error, and not as a verdict", () => {
+  const { exitCode } = process;
+  assert.match(headlineOf("__import__('os')._exit(3)"), /^Python stopped while running your code/);
+  assert.ok(runner.hasCrashed());
+  // Under Node.js, Emscripten passes the status on to the process.
+  process.exitCode = exitCode;
 });

@@ -29,6 +29,11 @@
   const keep = async () => {
     const cache = await caches.open(kept);
     await cache.addAll(worker.site.files.map((file) => new Request(file, { cache: "no-cache" })));
+    // If a new build was published during the download, the cache may have files of both.
+    if (await isReplaced()) {
+      await caches.delete(kept);
+      throw new Error("the site changed during the download");
+    }
   };
 
   // Called when no page of an earlier build is open: its scripts and its engine belong together.
@@ -61,5 +66,8 @@
 
   worker.oninstall = (event) => event.waitUntil(keep());
   worker.onactivate = (event) => event.waitUntil(takeOver());
-  worker.onfetch = (event) => event.request.method === "GET" && event.respondWith(answer(event.request));
+  // The handler must not return false, which would cancel the request.
+  worker.onfetch = (event) => {
+    if (event.request.method === "GET") event.respondWith(answer(event.request));
+  };
 })(self);
