@@ -1,7 +1,7 @@
 // The mock interview's page, in the static site under a sub-path and under `kvorum learn`.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
@@ -71,6 +71,7 @@ onPage(
     await boardSettles(page);
     assert.equal(await page.locator("[data-box]").count(), 0);
     assert.doesNotMatch(await page.locator(".talk").innerText(), /Agreed so far/);
+    assert.doesNotMatch(await page.locator(".iv-workspace").innerText(), /no acknowledged put is lost/);
     await answer(page, "How many users are there?", "Ask a question");
     await answer(page, "No acknowledged write may be lost, and I'd leave out transactions.");
     await isAccessible(page);
@@ -115,6 +116,7 @@ onPage(
       await press(page, `Add ${kind}`);
     await boardSettles(page);
     await control(page, "combobox", "Draw an arrow to").selectOption({ label: "Partition" });
+    await page.getByText("Claims that the prompt doesn't require").click();
     for (const claim of ["no acknowledged put is lost", "no put is refused by the majority", FRESH]) {
       await control(page, "checkbox", claim).check();
       await boardSettles(page);
@@ -232,6 +234,7 @@ for (const [mode, address] of Object.entries({ "static site": STATIC, "kvorum le
       await second.close();
 
       await skipTo(page, "mark");
+      assert.equal(await press(page, "Save assessment"), "mark", "saving no ticks needs a confirmation");
       await page.locator(".iv-review input").nth(1).check();
       await page.reload();
       assert.ok(await page.locator(".iv-review input").nth(1).isChecked());
@@ -424,5 +427,29 @@ onPage(
     assert.equal(await field(page).inputValue(), tooLong);
     await page.goBack();
     await page.getByRole("link", { name: /^Continue: / }).waitFor();
+  },
+);
+
+onPage(
+  "interviews from version 0.1.0 open, and a report prints without its controls",
+  SERVED,
+  DESKTOP,
+  async (page) => {
+    const ids = ["cart-1", "cart-2", "locks-1"];
+    for (const id of ids) {
+      const fixture = new URL(`../../lessons/tests/fixtures/interviews-0.1.0/${id}`, import.meta.url);
+      cpSync(fixture, join(folder, "interviews", `${id}00`), { recursive: true });
+    }
+    for (const id of ids.toReversed()) {
+      await page.goto(new URL(`?id=${id}00`, page.url()).href);
+      await page.locator(".whiteboard, .iv-report:not(:has(.iv-results > *))").first().waitFor();
+      await isAccessible(page);
+      assert.equal(await page.locator(".refused:not(:empty)").count(), 0);
+    }
+    assert.match(await page.locator(".iv-source").first().innerText(), /keyword match, earlier version/i);
+    await page.evaluate("dispatchEvent(new Event('beforeprint'))");
+    await page.emulateMedia({ media: "print" });
+    assert.ok(await page.locator(".iv-transcript .you").first().isVisible());
+    assert.equal(await page.locator("main button:visible").count(), 0);
   },
 );

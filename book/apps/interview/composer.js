@@ -9,7 +9,6 @@
     const field = element("textarea", {
       id: "iv-answer",
       rows: 4,
-      placeholder: "Answer the way you would say it, or ask a question.",
     });
     /** @param {string} text */
     const setText = (text) => {
@@ -69,12 +68,13 @@
     const answer = parts.action("Answer", () => room.act(() => send("say")), true);
     answer.title = "Ctrl+Enter";
     const skipQuestion = button("Skip question", () => room.act(skip), { className: "iv-link" });
+    const label = element("label", { htmlFor: field.id });
     const feedbackPlace = element("div");
     const box = element(
       "div",
       { className: "iv-composer" },
       closest,
-      element("label", { htmlFor: field.id }, "Your answer"),
+      label,
       field,
       feedbackPlace,
       parts.row(
@@ -98,6 +98,8 @@
       show({ step }) {
         box.hidden = step.kind !== "ask" && step.kind !== "wait";
         answer.hidden = skipQuestion.hidden = isEstimate();
+        label.textContent = isEstimate() ? "Your question" : "Your answer";
+        field.placeholder = isEstimate() ? "" : "Answer the way you would say it, or ask a question.";
         closest.replaceChildren(...(step.kind === "ask" ? step.topics.map(topicButton) : []));
       },
     };

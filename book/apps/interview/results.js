@@ -52,7 +52,10 @@
 
   app.results = (parent, signal) => {
     const [title, stage, details] = [element("h2", { tabIndex: -1 }), element("div"), element("div")];
-    parent.append(title, stage, details);
+    const scale = aside(
+      "The simulator scales a large cluster down, so a run may show fewer nodes than your design has.",
+    );
+    parent.append(title, stage, scale, details);
     /** @type {{ design: string, board: Promise<Whiteboard | undefined>, drawn: AbortController } | undefined} */
     let mounted;
     let shown = "";

@@ -5,6 +5,8 @@
   const { root, hooks } = app;
   /** A call that takes longer than this gets a progress bar. */
   const SLOW_MS = 600;
+  /** In these phases the whiteboard hides its claims and its checklist, which would give the requirements away. */
+  const SKETCH_PHASES = ["requirements", "estimation", "api"];
 
   /** Returns a text that changes whenever the interviewer expects something different. @param {InterviewState} interview */
   const turnOf = ({ phase, step, design }) =>
@@ -73,9 +75,16 @@
       saved.textContent = isSaved ? "Everything is saved" : "This browser can't save your work. Don't leave the page.";
       saved.classList.toggle("refused", !isSaved);
     };
-    const drafts = app.drafts(id, showSaved);
+    const drafts = app.drafts(id, () => {
+      // A message about the input no longer applies once the candidate has changed it.
+      if (!isBusy) feedback.error.textContent = feedback.notice.textContent = "";
+      showSaved();
+    });
     const tabs = new BroadcastChannel("kvorum-interview");
-    signal.addEventListener("abort", () => feedback.status(""));
+    signal.addEventListener("abort", () => {
+      feedback.status("");
+      tabs.onmessage = null;
+    });
     const inTurn = window.kvorum.queue();
     let isBusy = false;
 
@@ -301,6 +310,7 @@
       pause.textContent = paused ? "Resume" : "Pause";
       pause.classList.toggle("plain", !paused);
       boardHint.textContent = phase ? `What to put on the whiteboard in this phase: ${phase.board}.` : "";
+      boardView.classList.toggle("is-sketch", SKETCH_PHASES.includes(phase?.id ?? ""));
       clock.show(interview);
       composer.show(interview);
       talk.show(interview);

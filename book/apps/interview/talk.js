@@ -64,12 +64,13 @@
   };
 
   app.talk = (interview, showRun) => {
+    const isAsked = interview.said.some((line) => line?.who === "interviewer" && line.text.includes(interview.prompt));
     const settled = element("p", { className: "iv-settled" });
     const brief = element(
       "div",
       { className: "iv-brief" },
       element("h2", {}, "The problem"),
-      element("p", {}, interview.prompt),
+      isAsked ? "" : element("p", {}, interview.prompt),
       settled,
     );
     const box = element("div", { className: "talk", role: "log", ariaLabel: "Conversation", tabIndex: 0 }, brief);
@@ -81,6 +82,7 @@
       box,
       show(next) {
         const agreed = next.settled && `Agreed so far: ${next.settled}`;
+        brief.hidden = isAsked && !agreed;
         if (settled.textContent !== agreed) settled.textContent = agreed;
         // Only new lines are added, so a screen reader announces each one once.
         const added = app.lines(next, showRun).slice(count);

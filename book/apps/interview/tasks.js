@@ -183,11 +183,19 @@
       await room.call("assess", { dimension: review.dimension, ...choice });
       form.forget();
     };
+    let hasWarned = false;
+    const save = async () => {
+      // The key points can be below the fold, and saving none of them gives the lowest score.
+      if (form.covered().length > 0 || hasWarned) return send({ covered: form.covered() });
+      hasWarned = true;
+      form.box.querySelector("fieldset")?.scrollIntoView({ block: "center" });
+      room.notice("You haven't ticked any key points. If you covered none of them, press the button again.");
+    };
     return {
       title: `Self-assessment: ${review.name}`,
-      body: [review.score && !review.counts ? app.score(review.score) : "", form.box],
+      body: [review.score && !review.counts ? app.score({ ...review.score, evidence: [] }) : "", form.box],
       actions: [
-        action(room, "Save assessment", () => send({ covered: form.covered() }), true),
+        action(room, "Save assessment", save, true),
         action(room, "Skip assessment", () => send({ skip: true })),
       ],
     };
