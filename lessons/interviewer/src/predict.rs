@@ -9,8 +9,8 @@ use crate::design::{Design, DesignArchitecture};
 use crate::fault::{self, InterviewFault};
 use crate::scenario::{ClientOperation, OperationKind};
 use crate::trial::{
-    Client, ClientSpot, ExampleRun, FaultTiming, Observed, Rehearsal, RunNeeds, RunResult, Staging,
-    rehearse, victims,
+    Client, ClientSpot, ExampleRun, FaultTiming, Rehearsal, RunNeeds, RunOutput, RunResult,
+    Staging, rehearse, victims,
 };
 
 /// A question about a design, with the answer that the simulator found.
@@ -272,7 +272,7 @@ impl PredictionSurvey {
         fault: &InterviewFault,
         stagings: Vec<Staging>,
         question: &str,
-        check: &dyn Fn(&mut Rehearsal<'_>) -> Result<Observed, ScriptError>,
+        check: &dyn Fn(&mut Rehearsal<'_>) -> Result<RunOutput, ScriptError>,
     ) -> Self {
         let mut survey = Self::default();
         survey.add(design, fault, stagings, question, check);
@@ -285,7 +285,7 @@ impl PredictionSurvey {
         fault: &InterviewFault,
         stagings: Vec<Staging>,
         question: &str,
-        check: &dyn Fn(&mut Rehearsal<'_>) -> Result<Observed, ScriptError>,
+        check: &dyn Fn(&mut Rehearsal<'_>) -> Result<RunOutput, ScriptError>,
     ) {
         for staging in stagings {
             self.runs += 1;

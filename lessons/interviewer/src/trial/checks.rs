@@ -19,7 +19,7 @@ const LOAD_PARTITIONS_MAX: u32 = 24;
 
 /// What the clients observed in a run. The script's assertions decide whether that contradicts the claim.
 #[derive(Debug)]
-pub(crate) enum Observed {
+pub(crate) enum RunOutput {
     /// The run tested the claim.
     Tested(String),
     /// The run tested the claim, and a request was rejected or retried in a way that the claim allows.
@@ -153,7 +153,7 @@ pub(crate) fn rehearse(
     staging: Staging,
     needs: RunNeeds,
     heading: &str,
-    check: &dyn Fn(&mut Rehearsal<'_>) -> Result<Observed, ScriptError>,
+    check: &dyn Fn(&mut Rehearsal<'_>) -> Result<RunOutput, ScriptError>,
 ) -> RunResult {
     let attempt = || {
         let mut scene = Rehearsal::staged(design, fault, staging, needs, heading)?;
@@ -162,11 +162,11 @@ pub(crate) fn rehearse(
             return Ok(RunResult::Inconclusive(why.to_owned()));
         }
         let (why, degraded) = match check(&mut scene)? {
-            Observed::Nothing(why) if scene.play.fell.is_none() => {
+            RunOutput::Nothing(why) if scene.play.fell.is_none() => {
                 return Ok(RunResult::Inconclusive(why));
             }
-            Observed::Tested(why) | Observed::Nothing(why) => (why, false),
-            Observed::Degraded(why) => (why, true),
+            RunOutput::Tested(why) | RunOutput::Nothing(why) => (why, false),
+            RunOutput::Degraded(why) => (why, true),
         };
         let run = ExampleRun {
             fault: fault.id.clone(),
@@ -185,7 +185,7 @@ pub(crate) fn rehearse(
 }
 
 impl Rehearsal<'_> {
-    fn judge(&mut self, claim: &Claim) -> Result<Observed, ScriptError> {
+    fn judge(&mut self, claim: &Claim) -> Result<RunOutput, ScriptError> {
         let known = self.design.scenario;
         let operation = |name: &str| {
             known

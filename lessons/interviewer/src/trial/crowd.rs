@@ -4,7 +4,7 @@ use core::time::Duration;
 
 use kvorum::script::ScriptError;
 
-use super::checks::Observed;
+use super::checks::RunOutput;
 use super::client::WantedAnswer;
 use super::rehearsal::{Client, Joining, Rehearsal, key, prefix};
 use crate::scenario::{ClientOperation, OperationKind};
@@ -20,7 +20,7 @@ const HOT_REQUESTS: u32 = 400;
 const BURST_GAP: Duration = Duration::from_millis(250);
 
 impl Rehearsal<'_> {
-    pub(super) fn even_load(&mut self, times: f64) -> Result<Observed, ScriptError> {
+    pub(super) fn even_load(&mut self, times: f64) -> Result<RunOutput, ScriptError> {
         let prefix = prefix(self.design);
         let split = self.design.number("split").max(1);
         let nodes = self.cluster().nodes().len() as f64;
@@ -35,7 +35,7 @@ impl Rehearsal<'_> {
         let told = self
             .play
             .claim(&line, &right, |told| busiest(told) <= most)?;
-        Ok(Observed::Tested(format!(
+        Ok(RunOutput::Tested(format!(
             "The busiest of {nodes} simulated nodes handles {:.1} times the average load.",
             busiest(&told) / 100.0 * nodes
         )))
@@ -43,7 +43,7 @@ impl Rehearsal<'_> {
 
     /// Checks a rate limit claim. Three bursts arrive at different nodes, and each is as large as the limit. In some
     /// runs without a fault, there are two bursts at the same moment instead.
-    pub(super) fn limit_holds(&mut self, times: f64) -> Result<Observed, ScriptError> {
+    pub(super) fn limit_holds(&mut self, times: f64) -> Result<RunOutput, ScriptError> {
         let limit = self
             .scenario()
             .data
@@ -81,8 +81,8 @@ impl Rehearsal<'_> {
             }
         }
         Ok(match through {
-            0 => Observed::Nothing("The store rejected every request.".to_owned()),
-            _ => Observed::Tested(format!(
+            0 => RunOutput::Nothing("The store rejected every request.".to_owned()),
+            _ => RunOutput::Tested(format!(
                 "The limit is {limit} requests, and {through} got through."
             )),
         })
@@ -121,7 +121,7 @@ impl Rehearsal<'_> {
         &mut self,
         read: &ClientOperation,
         most: f64,
-    ) -> Result<Observed, ScriptError> {
+    ) -> Result<RunOutput, ScriptError> {
         let key = &self.scenario().data.key;
         if matches!(self.store(), Joining::Versions | Joining::Latest) {
             // `load` appends a number from 0 to its prefix. With `keys=1`, stripping the key's final 0 makes it write
@@ -161,7 +161,7 @@ impl Rehearsal<'_> {
         let seen = self.read(read, Client::Near, &right, |seen| {
             versions(&seen.0) as f64 <= most
         })?;
-        Ok(Observed::Tested(match versions(&seen.0) {
+        Ok(RunOutput::Tested(match versions(&seen.0) {
             1 => "A read returns one version.".to_owned(),
             versions => format!("A read returns {versions} versions."),
         }))

@@ -6,7 +6,7 @@ use kvorum::base::time::Mono;
 use kvorum::script::ScriptError;
 
 use super::answer::{ReadAnswer, is_success};
-use super::checks::Observed;
+use super::checks::RunOutput;
 use super::client::WantedAnswer;
 use super::rehearsal::{Client, Rehearsal};
 use super::staging::{ClientSpot, FaultTiming};
@@ -28,7 +28,10 @@ impl Rehearsal<'_> {
     }
 
     /// Has one client write, then checks that the write survived the fault if it was acknowledged.
-    pub(crate) fn one_is_kept(&mut self, write: &ClientOperation) -> Result<Observed, ScriptError> {
+    pub(crate) fn one_is_kept(
+        &mut self,
+        write: &ClientOperation,
+    ) -> Result<RunOutput, ScriptError> {
         self.strike()?;
         let begun = self.cluster().now();
         let told = self.do_one(write, Client::Near, WantedAnswer::Any)?;
@@ -37,7 +40,10 @@ impl Rehearsal<'_> {
     }
 
     /// Has both clients write concurrently, then checks that every acknowledged write survived the fault.
-    pub(crate) fn all_is_kept(&mut self, write: &ClientOperation) -> Result<Observed, ScriptError> {
+    pub(crate) fn all_is_kept(
+        &mut self,
+        write: &ClientOperation,
+    ) -> Result<RunOutput, ScriptError> {
         self.strike()?;
         let begun = self.cluster().now();
         let told = self.race(write, WantedAnswer::Any)?;
@@ -52,7 +58,7 @@ impl Rehearsal<'_> {
         write: &ClientOperation,
         done: &[Client],
         begun: Mono,
-    ) -> Result<Observed, ScriptError> {
+    ) -> Result<RunOutput, ScriptError> {
         if done.is_empty() {
             return Ok(unacknowledged(write));
         }
@@ -73,7 +79,7 @@ impl Rehearsal<'_> {
         };
         let seen = self.look_at_all(&right, is_kept)?;
         let lost = words.iter().find(|word| !seen.has(word));
-        Ok(Observed::Tested(match lost {
+        Ok(RunOutput::Tested(match lost {
             _ if is_kept(&seen) => "Every acknowledged write is still there.".to_owned(),
             _ if seen.is_refused() => unreadable(&seen),
             _ if is_late => OUTLIVED.to_owned(),
@@ -92,7 +98,7 @@ impl Rehearsal<'_> {
     pub(super) fn last_is_kept(
         &mut self,
         write: &ClientOperation,
-    ) -> Result<Observed, ScriptError> {
+    ) -> Result<RunOutput, ScriptError> {
         self.strike()?;
         let begun = self.cluster().now();
         let mut last = None;
@@ -117,7 +123,7 @@ impl Rehearsal<'_> {
         let is_late = self.may_have_expired(write, begun);
         let is_kept = |seen: &ReadAnswer| seen.has(last) || unknown.iter().any(|it| seen.has(it));
         let seen = self.look_at_all(last, is_kept)?;
-        Ok(Observed::Tested(match is_kept(&seen) {
+        Ok(RunOutput::Tested(match is_kept(&seen) {
             true if seen.has(last) => {
                 format!("A read returns '{last}', the last acknowledged write.")
             }
@@ -140,7 +146,7 @@ impl Rehearsal<'_> {
         read: &ClientOperation,
         write: &ClientOperation,
         within: Duration,
-    ) -> Result<Observed, ScriptError> {
+    ) -> Result<RunOutput, ScriptError> {
         let deletes = write.kind == OperationKind::Delete;
         if deletes {
             self.prepare()?;
@@ -184,7 +190,7 @@ impl Rehearsal<'_> {
                 }
                 let seen = self.read(read, reader, &right, shows)?;
                 if !shows(&seen) {
-                    return Ok(Observed::Tested(format!(
+                    return Ok(RunOutput::Tested(format!(
                         "The {} from client {} was acknowledged, but client {} then reads '{}'.",
                         write.name,
                         self.name(writer),
@@ -194,23 +200,23 @@ impl Rehearsal<'_> {
                 }
                 if seen.is_refused() {
                     let why = "A read was rejected instead of returning stale data.";
-                    observed = Observed::Degraded(why.to_owned());
+                    observed = RunOutput::Degraded(why.to_owned());
                     continue;
                 }
                 if attempt == 0 {
                     let why = "The reader saw what the other client had written.";
-                    observed = Observed::Tested(why.to_owned());
+                    observed = RunOutput::Tested(why.to_owned());
                 }
                 break;
             }
-            if deletes || matches!(observed, Observed::Degraded(_)) {
+            if deletes || matches!(observed, RunOutput::Degraded(_)) {
                 break;
             }
         }
         Ok(observed)
     }
 
-    pub(super) fn stays_deleted(&mut self) -> Result<Observed, ScriptError> {
+    pub(super) fn stays_deleted(&mut self) -> Result<RunOutput, ScriptError> {
         let known = self.scenario();
         let delete = known
             .doing(OperationKind::Delete)
@@ -239,16 +245,16 @@ impl Rehearsal<'_> {
         self.end()?;
         let seen = self.look_at_all("(nothing)", |seen| !seen.has(first))?;
         Ok(match seen.has(first) {
-            true => Observed::Tested(format!(
+            true => RunOutput::Tested(format!(
                 "The item '{first}' was deleted, but it came back. A read returns '{}'.",
                 seen.0
             )),
-            false if seen.is_refused() => Observed::Nothing(unreadable(&seen)),
-            false => Observed::Tested(format!("The item '{first}' stayed deleted.")),
+            false if seen.is_refused() => RunOutput::Nothing(unreadable(&seen)),
+            false => RunOutput::Tested(format!("The item '{first}' stayed deleted.")),
         })
     }
 
-    pub(super) fn ends(&mut self, within: Duration) -> Result<Observed, ScriptError> {
+    pub(super) fn ends(&mut self, within: Duration) -> Result<RunOutput, ScriptError> {
         let known = self.scenario();
         let read = known
             .doing(OperationKind::Read)
@@ -264,16 +270,17 @@ impl Rehearsal<'_> {
         if !left.is_zero() {
             self.wait(left)?;
         }
-        let mut observed = Observed::Nothing("Every read was rejected.".to_owned());
+        let mut observed = RunOutput::Nothing("Every read was rejected.".to_owned());
         for side in Client::BOTH {
             let gone = |seen: &ReadAnswer| seen.items().is_empty();
             let seen = self.read(read, side, "(nothing)", gone)?;
             if !gone(&seen) {
                 let why = format!("Client {} still reads '{}'.", self.name(side), seen.0);
-                return Ok(Observed::Tested(why));
+                return Ok(RunOutput::Tested(why));
             }
             if !seen.is_refused() {
-                observed = Observed::Tested("The value expired, and no client read it.".to_owned());
+                observed =
+                    RunOutput::Tested("The value expired, and no client read it.".to_owned());
             }
         }
         Ok(observed)
@@ -302,12 +309,12 @@ impl Rehearsal<'_> {
     }
 }
 
-pub(super) fn unacknowledged(write: &ClientOperation) -> Observed {
-    Observed::Nothing(format!("No {} was acknowledged.", write.name))
+pub(super) fn unacknowledged(write: &ClientOperation) -> RunOutput {
+    RunOutput::Nothing(format!("No {} was acknowledged.", write.name))
 }
 
-fn expired() -> Observed {
-    Observed::Nothing("The value's TTL ran out before it could be checked.".to_owned())
+fn expired() -> RunOutput {
+    RunOutput::Nothing("The value's TTL ran out before it could be checked.".to_owned())
 }
 
 fn unreadable(seen: &ReadAnswer) -> String {

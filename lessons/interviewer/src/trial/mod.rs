@@ -29,7 +29,7 @@ mod setup;
 mod staging;
 mod written_script;
 
-pub(crate) use checks::{Observed, RunResult, rehearse};
+pub(crate) use checks::{RunOutput, RunResult, rehearse};
 pub use finding::{
     ClaimFinding, ClaimStatus, DesignFindings, ExampleRun, FaultFootprint, FaultTally,
     SearchProgress, SimulatedNode, VerifiedCure,

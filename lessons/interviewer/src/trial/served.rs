@@ -6,7 +6,7 @@ use kvorum::base::time::Pretty;
 use kvorum::script::ScriptError;
 
 use super::answer::{is_served, is_success};
-use super::checks::Observed;
+use super::checks::RunOutput;
 use super::client::WantedAnswer;
 use super::kept::unacknowledged;
 use super::rehearsal::{Client, Rehearsal};
@@ -26,13 +26,13 @@ impl Rehearsal<'_> {
         &mut self,
         operation: &ClientOperation,
         is_covered: &dyn Fn(&Self, Client) -> bool,
-    ) -> Result<Observed, ScriptError> {
+    ) -> Result<RunOutput, ScriptError> {
         if operation.kind == OperationKind::Read {
             self.prepare()?;
         }
         self.strike()?;
         let mut observed =
-            Observed::Nothing("No client could reach a majority of the nodes.".to_owned());
+            RunOutput::Nothing("No client could reach a majority of the nodes.".to_owned());
         for side in Client::BOTH {
             if side == Client::Far {
                 self.go_between()?;
@@ -41,8 +41,8 @@ impl Rehearsal<'_> {
                 continue;
             }
             if is_served(&self.do_one(operation, side, WantedAnswer::Any)?) {
-                if matches!(observed, Observed::Nothing(_)) {
-                    observed = Observed::Tested("Every request was served.".to_owned());
+                if matches!(observed, RunOutput::Nothing(_)) {
+                    observed = RunOutput::Tested("Every request was served.".to_owned());
                 }
                 continue;
             }
@@ -54,14 +54,14 @@ impl Rehearsal<'_> {
                     "error invalid-argument" => "because its zone has no replica of the key",
                     _ => "even when it was retried",
                 };
-                return Ok(Observed::Tested(format!(
+                return Ok(RunOutput::Tested(format!(
                     "The {} request from client {} returned '{told}', {cause}.",
                     operation.name,
                     self.name(side)
                 )));
             }
             let why = "A request failed before the cluster had reacted, and its retry succeeded.";
-            observed = Observed::Degraded(why.to_owned());
+            observed = RunOutput::Degraded(why.to_owned());
         }
         Ok(observed)
     }
@@ -69,13 +69,13 @@ impl Rehearsal<'_> {
     pub(super) fn minority_refuses(
         &mut self,
         write: &ClientOperation,
-    ) -> Result<Observed, ScriptError> {
+    ) -> Result<RunOutput, ScriptError> {
         self.strike()?;
         for side in Client::BOTH {
             if self.side_of(side).is_some_and(|side| side.is_lt()) {
                 let told = self.do_one(write, side, WantedAnswer::Refusal)?;
                 let client = format!("Client {} is on the minority side", self.name(side));
-                return Ok(Observed::Tested(match is_success(&told) {
+                return Ok(RunOutput::Tested(match is_success(&told) {
                     true => format!("{client}, but its write returned '{told}'."),
                     false => format!("{client}, and its write wasn't acknowledged."),
                 }));
@@ -83,26 +83,26 @@ impl Rehearsal<'_> {
             self.go_between()?;
         }
         let why = "No network partition left a client with fewer than half of the nodes.";
-        Ok(Observed::Nothing(why.to_owned()))
+        Ok(RunOutput::Nothing(why.to_owned()))
     }
 
     /// Has both clients try to acquire a resource at the same moment.
     pub(crate) fn one_wins_race(
         &mut self,
         take: &ClientOperation,
-    ) -> Result<Observed, ScriptError> {
+    ) -> Result<RunOutput, ScriptError> {
         self.strike()?;
         let told = self.race(take, WantedAnswer::Conflict)?;
         Ok(match told.iter().filter(|told| is_success(told)).count() {
             0 => unacknowledged(take),
-            1 => Observed::Tested(
+            1 => RunOutput::Tested(
                 "Two clients tried at the same time, and only one succeeded.".to_owned(),
             ),
             _ => self.both_won(),
         })
     }
 
-    pub(super) fn one_wins(&mut self, take: &ClientOperation) -> Result<Observed, ScriptError> {
+    pub(super) fn one_wins(&mut self, take: &ClientOperation) -> Result<RunOutput, ScriptError> {
         let lease = self.scenario().data.lease.is_some();
         let fenced = lease && self.design.setting("fencing") == "on";
         let races = match self.fault.is_quiet() {
@@ -133,13 +133,13 @@ impl Rehearsal<'_> {
             again = self.do_one(take, Client::Far, want)?;
         }
         Ok(match (is_success(&again), token) {
-            (false, _) => Observed::Tested(format!(
+            (false, _) => RunOutput::Tested(format!(
                 "Client {first} succeeded, and client {second} was rejected."
             )),
-            (true, Some(_)) if self.play.fell.is_none() => Observed::Degraded(format!(
+            (true, Some(_)) if self.play.fell.is_none() => RunOutput::Degraded(format!(
                 "Client {second} has fencing token {again}, so the resource rejects client {first}'s token {told}."
             )),
-            (true, Some(_)) => Observed::Tested(format!(
+            (true, Some(_)) => RunOutput::Tested(format!(
                 "Client {first} got fencing token {told} and client {second} then got {again}, so the resource can't \
                  tell which one holds the lock."
             )),
@@ -147,12 +147,15 @@ impl Rehearsal<'_> {
         })
     }
 
-    fn both_won(&self) -> Observed {
+    fn both_won(&self) -> RunOutput {
         let [first, second] = Client::BOTH.map(|side| self.name(side));
-        Observed::Tested(format!("Clients {first} and {second} both succeeded."))
+        RunOutput::Tested(format!("Clients {first} and {second} both succeeded."))
     }
 
-    pub(super) fn counts_once(&mut self, count: &ClientOperation) -> Result<Observed, ScriptError> {
+    pub(super) fn counts_once(
+        &mut self,
+        count: &ClientOperation,
+    ) -> Result<RunOutput, ScriptError> {
         if self.design.setting("retries") == "token" {
             self.token = Some(TOKEN);
         }
@@ -167,9 +170,9 @@ impl Rehearsal<'_> {
         self.end()?;
         let seen = self.look_at_all("1", |seen| seen.total() <= 1)?;
         Ok(match seen.total() {
-            0 => Observed::Nothing("Neither attempt was counted.".to_owned()),
-            1 => Observed::Tested("The request was sent twice and counted once.".to_owned()),
-            more => Observed::Tested(format!("One {} was counted {more} times.", count.name)),
+            0 => RunOutput::Nothing("Neither attempt was counted.".to_owned()),
+            1 => RunOutput::Tested("The request was sent twice and counted once.".to_owned()),
+            more => RunOutput::Tested(format!("One {} was counted {more} times.", count.name)),
         })
     }
 
@@ -177,7 +180,7 @@ impl Rehearsal<'_> {
         &mut self,
         operation: &ClientOperation,
         under: Duration,
-    ) -> Result<Observed, ScriptError> {
+    ) -> Result<RunOutput, ScriptError> {
         if operation.kind == OperationKind::Read {
             self.prepare()?;
         }
@@ -196,7 +199,7 @@ impl Rehearsal<'_> {
             };
             slowest = slowest.max(Some(took));
             if !held {
-                return Ok(Observed::Tested(format!(
+                return Ok(RunOutput::Tested(format!(
                     "The {} request from client {} took {}, and the one before it was too slow as well.",
                     operation.name,
                     self.name(side),
@@ -205,11 +208,11 @@ impl Rehearsal<'_> {
             }
         }
         Ok(match slowest {
-            None => Observed::Nothing("Every request was rejected.".to_owned()),
+            None => RunOutput::Nothing("Every request was rejected.".to_owned()),
             Some(Duration::ZERO) => {
-                Observed::Tested("No request had to wait for another node.".to_owned())
+                RunOutput::Tested("No request had to wait for another node.".to_owned())
             }
-            Some(took) => Observed::Tested(format!("The slowest request took {}.", Pretty(took))),
+            Some(took) => RunOutput::Tested(format!("The slowest request took {}.", Pretty(took))),
         })
     }
 
