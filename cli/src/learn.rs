@@ -88,26 +88,25 @@ fn write_pages(
     )?;
     if let Err(problem) = pyodide {
         terminal.prose(&format!(
-            "This site can't run Python exercises: {problem}. Then build the site again. If the package is in another \
-             folder, use `kvorum book build --pyodide FOLDER`."
+            "This site can't run Python exercises: {problem}. Run the command below in this folder and build the site \
+             again, or name the package's folder with `kvorum book build --pyodide FOLDER`."
         ))?;
+        let version = PyodidePackage::version();
+        writeln!(
+            terminal,
+            "  {COMMAND}npm install pyodide@{version}{COMMAND:#}"
+        )?;
     }
     Ok(Exit::Done)
 }
 
-/// Reads the Pyodide package that is nearest to the current folder or to the book's sources. The error says how to get
-/// the package.
+/// Reads the Pyodide package that is nearest to the current folder or to the book's sources.
 fn nearest_pyodide(source: &BookSource) -> Result<PyodidePackage, String> {
     let folder = PyodidePackage::locate(Path::new(".")).or_else(|| match source {
         BookSource::Folder(book) => PyodidePackage::locate(book),
         BookSource::Embedded => None,
     });
-    let folder = folder.ok_or_else(|| {
-        let version = PyodidePackage::version();
-        format!(
-            "Pyodide was not found. To get it, run `npm install pyodide@{version}` in this folder"
-        )
-    })?;
+    let folder = folder.ok_or("Pyodide was not found")?;
     PyodidePackage::read(&folder).map_err(|error| error.to_string())
 }
 
