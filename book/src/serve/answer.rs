@@ -7,7 +7,7 @@ use axum::Router;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::routing::post;
-use kvorum_quiz::{Attempt, AttemptKind, Bank, Clock as _, QuizError, Record, SystemClock};
+use kvorum_quiz::{Attempt, Bank, Clock as _, QuizError, Record, SystemClock};
 use kvorum_stage::{AskedLine, Declined, Examiner};
 use serde_json::Value;
 
@@ -50,15 +50,6 @@ impl Answers {
         let record = self.record.lock().unwrap_or_else(PoisonError::into_inner);
         let kept = record.append(attempt);
         kept.map(drop).map_err(|wrong| unkept(wrong.into()))
-    }
-
-    /// Returns the ids of the exercises that the learner has passed at least once.
-    pub(crate) fn passed_exercises(&self) -> Result<Vec<String>, Refusal> {
-        let record = self.record.lock().unwrap_or_else(PoisonError::into_inner);
-        let exercises = record.items(AttemptKind::Exercise);
-        let exercises = exercises.map_err(|wrong| unkept(wrong.into()))?;
-        let passed = exercises.into_iter().filter(|(_, state)| state.was_right());
-        Ok(passed.map(|(item, _)| item).collect())
     }
 }
 
