@@ -10,6 +10,7 @@ mod exercise;
 mod guard;
 mod interview;
 mod live;
+mod model;
 mod peer;
 mod site;
 mod study;
@@ -190,6 +191,7 @@ fn router(
         .merge(answer::routes(answers))
         .merge(study::routes(answers))
         .merge(interviews)
+        .merge(model::routes())
         .merge(exercises)
         .route_layer(middleware::from_fn_with_state(
             Arc::new(access),

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::ValueHint;
 use clap::builder::PossibleValuesParser;
 use clap::builder::TypedValueParser as _;
+use kvorum_lessons::interview::model::chat::{TIMEOUT_SECONDS_DEFAULT, TIMEOUT_SECONDS_MAX};
 use kvorum_lessons::interview::phase::{Length, Level, Phase};
 
 use crate::exit::EXIT_CODES_HELP;
@@ -43,6 +44,35 @@ pub struct InterviewArgs {
     /// Use plain output that works with a screen reader
     #[arg(long)]
     pub plain: bool,
+    /// Print the rubric, transcript and run results as a prompt for any chat assistant [default: the newest interview]
+    #[arg(long, value_name = "ID", conflicts_with_all = ["scenario", "minutes", "level", "phase", "design", "new", "review", "open", "partner", "measure_model"])]
+    pub(crate) export_prompt: Option<Option<String>>,
+    #[command(flatten)]
+    pub(crate) language_model: LanguageModelArgs,
+}
+
+/// The options for a language model.
+#[derive(Clone, Debug, clap::Args)]
+#[command(next_help_heading = "Language model (optional)")]
+pub(crate) struct LanguageModelArgs {
+    /// The base URL of an OpenAI-compatible endpoint, such as `http://localhost:11434/v1`. Overrides KVORUM_MODEL_URL
+    #[arg(long, value_name = "URL", value_hint = ValueHint::Url)]
+    pub(crate) model_url: Option<String>,
+    /// The name of the model at that endpoint. Overrides KVORUM_MODEL
+    #[arg(long, value_name = "NAME")]
+    pub(crate) model: Option<String>,
+    /// How long to wait for each reply
+    #[arg(long, value_name = "SECONDS", default_value_t = TIMEOUT_SECONDS_DEFAULT, value_parser = clap::value_parser!(u64).range(1..=TIMEOUT_SECONDS_MAX))]
+    pub(crate) model_timeout: u64,
+    /// Agree to send your text to the endpoint, instead of being asked
+    #[arg(long)]
+    pub(crate) allow_sending: bool,
+    /// Don't use the model that the environment configures
+    #[arg(long, conflicts_with_all = ["model_url", "model", "allow_sending", "measure_model"])]
+    pub(crate) no_model: bool,
+    /// Compare the model's scores with the labelled transcripts in a folder [default: the built-in ones]
+    #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath, conflicts_with_all = ["scenario", "minutes", "level", "phase", "design", "new", "review", "open", "partner"])]
+    pub(crate) measure_model: Option<Option<PathBuf>>,
 }
 
 const INTERVIEW_HELP: &str = "\
@@ -64,10 +94,16 @@ checked. For the rest, you compare your answers with a model answer after each
 phase. The timer never interrupts an answer. Every answer is saved immediately,
 so you can run the same command later to resume.
 
+With --model-url and --model, a language model also asks follow-up questions
+and scores your prose. Kvorum first says what it will send, and asks you. If the
+endpoint needs an API key, set KVORUM_MODEL_KEY, or name a file that contains it
+in KVORUM_MODEL_KEY_FILE.
+
 Exit codes:
   0    finished, or stopped by /stop or the end of the input
-  2    unknown scenario or interview, or invalid design file
-  3    a file or the progress database could not be read or written
+  2    unknown scenario or interview, or invalid design file or model setting
+  3    a file or the progress database could not be read or written, or
+       the model stopped replying during --measure-model
   130  interrupted";
 
 fn length() -> impl clap::builder::TypedValueParser<Value = Length> {

@@ -1,9 +1,11 @@
 //! Self-assessment: shows the candidate's answers next to the model answer, and asks which key points they covered.
 
 use anstyle::Style;
+use kvorum_lessons::interview::model::ModelTask;
 use kvorum_lessons::interview::review::{self, PhaseReview};
 use kvorum_quiz::Ending;
 
+use super::model::consult;
 use super::room::{Entered, Room, gone};
 use crate::exit::Stop;
 use crate::terminal::{ASIDE, TITLE};
@@ -11,11 +13,21 @@ use crate::terminal::{ASIDE, TITLE};
 impl Room<'_> {
     /// Lets the candidate assess one rubric dimension or skip it.
     pub(super) fn assess(&mut self, dimension: &str) -> Result<Option<Ending>, Stop> {
+        let task = ModelTask::scoring(&self.session, dimension);
+        consult(self, task)?;
         let Some(review) = review::of(&self.session, dimension) else {
             self.act(|session, now_ms| session.assess(now_ms, dimension, None))?;
             return Ok(None);
         };
         self.compare(&review)?;
+        if let Some(score) = &review.score
+            && let (Some(mark), Some(quote)) = (score.score, &score.quote)
+        {
+            self.styled(TITLE, &format!("{mark} of 4, {}", score.source_label))?;
+            self.block("  ", Style::new(), &score.summary)?;
+            self.block("  ", ASIDE, &format!("You said: \"{quote}\""))?;
+            self.write("\n")?;
+        }
         // Discard type-ahead, so that it isn't read as ticks.
         self.terminal.forget_typed().map_err(gone)?;
         let how = "Type the numbers of the points that you covered, such as 1 3, or 0 for none. Press Enter to skip.";

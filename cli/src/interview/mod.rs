@@ -6,15 +6,18 @@
 //!         '--------------------------------------------------------------'
 //! ```
 
+mod agreement;
 mod assess;
 mod board;
 mod checked;
 mod choose;
+mod model;
 mod partner;
 mod report;
 mod review;
 mod room;
 
+use std::io::Write as _;
 use std::path::Path;
 
 use kvorum::live::read_text;
@@ -29,7 +32,7 @@ use crate::exit::{Exit, Stop};
 use crate::files::{unwritable, write_file};
 use crate::quiz::{exit, face_to_face};
 use crate::record;
-use crate::terminal::{ASIDE, TITLE, Terminal};
+use crate::terminal::{ASIDE, TITLE, Terminal, printable};
 use board::{DESIGN_BYTES_MAX, read_design};
 use room::{Room, now_ms};
 
@@ -51,6 +54,9 @@ pub fn interview(
     if args.review {
         return review::review(&root, db, terminal);
     }
+    if let Some(id) = &args.export_prompt {
+        return export_prompt(&root, id.as_deref(), terminal);
+    }
     let named = args.scenario.as_deref().map(named).transpose()?;
     if args.partner {
         let Some(scenario) = named else {
@@ -59,6 +65,10 @@ pub fn interview(
         let length = args.minutes.unwrap_or(Length::Minutes45);
         let level = args.level.unwrap_or(LEVEL_USUAL);
         return partner::sheet(scenario, length, level, terminal);
+    }
+    let client = model::configured(args)?;
+    if let (Some(client), Some(folder)) = (&client, &args.language_model.measure_model) {
+        return agreement::measure(client, folder.as_deref(), args, terminal);
     }
     let design = args.design.as_deref().map(|path| design(path, named));
     let design = design.transpose()?;
@@ -71,6 +81,15 @@ pub fn interview(
     let record = record::open(db, terminal)?;
     let columns = terminal.columns();
     let ending = face_to_face(terminal, true, |terminal| {
+        // A finished interview needs the model only for the scores that it lacks.
+        let needs_model = reopened.as_ref().is_none_or(|(_, session)| {
+            let report = kvorum_lessons::interview::report::of(session);
+            !session.has_ended() || report.reviews.iter().any(|review| review.score.is_none())
+        });
+        let model = match client.filter(|_| needs_model) {
+            Some(client) => model::AgreedModel::ask(client, args, columns, terminal)?,
+            None => None,
+        };
         let unfinished = Journal::open(&root).filter(|(_, session)| {
             let is_it = named.is_none_or(|scenario| scenario.id == session.scenario.id);
             !args.new && is_it && fits(args, session)
@@ -94,6 +113,7 @@ pub fn interview(
             session,
             journal,
             record: &record,
+            model,
             compared: None,
             is_plain: args.plain,
             columns,
@@ -102,6 +122,20 @@ pub fn interview(
         room.hold()
     })?;
     Ok(exit(ending))
+}
+
+/// Prints an interview as a prompt for a chat assistant.
+fn export_prompt(root: &Path, id: Option<&str>, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    let none =
+        || Stop::Usage("there is no interview yet; to take one, run: kvorum interview".to_owned());
+    let (_, session) = match id {
+        Some(id) => reopen(root, id)?,
+        None => Journal::all(root).pop().ok_or_else(none)?,
+    };
+    for line in kvorum_lessons::interview::model::export(&session).lines() {
+        writeln!(terminal, "{}", printable(line))?;
+    }
+    Ok(Exit::Done)
 }
 
 fn reopen(root: &Path, id: &str) -> Result<(Journal, Session), Stop> {

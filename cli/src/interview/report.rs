@@ -62,6 +62,12 @@ impl Room<'_> {
             )?;
             self.write("\n")?;
         }
+        self.styled(TITLE, "Get feedback from any chat assistant")?;
+        self.command(
+            &format!("kvorum interview --export-prompt {}", self.journal.id()),
+            "",
+        )?;
+        self.write("\n")?;
         let path = self.journal.path(REPORT);
         self.styled(
             ASIDE,

@@ -10,12 +10,14 @@ use kvorum::live::read_text;
 use kvorum_lessons::interview::actions::{InterviewRefusal, TEXT_BYTES_MAX};
 use kvorum_lessons::interview::journal::{Journal, REPORT};
 use kvorum_lessons::interview::keep::InterviewProgress;
+use kvorum_lessons::interview::model::ModelTask;
 use kvorum_lessons::interview::phase::Phase;
 use kvorum_lessons::interview::session::{Session, Step};
 use kvorum_lessons::interview::transcript::Event;
 use kvorum_lessons::interview::{facts, report};
 use kvorum_quiz::{Clock as _, Ending, Line, Record, SystemClock, Terminal};
 
+use super::model::{AgreedModel, consult};
 use crate::exit::Stop;
 use crate::files::{unwritable, write_file};
 use crate::name::quoted;
@@ -39,6 +41,7 @@ pub(super) struct Room<'r> {
     pub(super) session: Session,
     pub(super) journal: Journal,
     pub(super) record: &'r Record,
+    pub(super) model: Option<AgreedModel>,
     /// The phase whose model answer was shown last.
     pub(super) compared: Option<Phase>,
     /// Whether to use plain output for a screen reader.
@@ -93,6 +96,11 @@ impl Room<'_> {
         if hid_cures && !self.session.hides_cures() {
             self.show_cures()?;
         }
+        self.show_since(from)
+    }
+
+    /// Shows the entries from index `from` on.
+    pub(super) fn show_since(&mut self, from: usize) -> Result<(), Stop> {
         let entries = self.session.transcript.entries[from..].to_vec();
         entries.iter().try_for_each(|entry| self.show(&entry.event))
     }
@@ -115,9 +123,8 @@ impl Room<'_> {
     fn show(&mut self, event: &Event) -> Result<(), Stop> {
         match event {
             Event::Phase { .. } => self.show_phase(),
-            Event::Asked { say } | Event::Told { say } | Event::ModelSaid { say, .. } => {
-                self.interviewer(say)
-            }
+            Event::Asked { say } | Event::Told { say } => self.interviewer(say),
+            Event::ModelSaid { model, say, .. } => self.interviewer(&format!("{say} ({model})")),
             Event::Offered { .. } => self.styled(
                 ASIDE,
                 "Type a number to choose a topic, or go on with your answer.",
@@ -287,7 +294,10 @@ impl Room<'_> {
             self.act(|session, now_ms| session.say(now_ms, &lines.join("\n")))?;
         }
         match after {
-            Entered::Text(_) => Ok(None),
+            Entered::Text(_) => {
+                let task = ModelTask::after_speech(&self.session);
+                consult(self, task).map(|()| None)
+            }
             Entered::Next if has_answer && matches!(self.session.step(now_ms()), Step::Mark(_)) => {
                 Ok(None)
             }

@@ -4,6 +4,7 @@
 mod a_bug_is_hunted;
 mod a_cluster_takes_lines;
 mod a_lesson_is_read;
+mod a_model_interviews;
 mod a_person_types;
 mod a_quiz_is_answered;
 mod a_reader_may_leave;

@@ -103,12 +103,7 @@ impl Session {
     /// Lets the interviewer continue until the candidate has to act: replies to a clarifying question, begins a phase,
     /// asks the next question, or ends the interview.
     pub fn advance(&mut self, now_ms: i64) {
-        let last = self.transcript.events().next_back();
-        if let Some(Event::Inquired { text }) = last {
-            let mut response = self.response(text, 1);
-            if response.replies.is_empty() {
-                response = self.response(&format!("{}?", text.trim_end_matches(['.', '!'])), 1);
-            }
+        if let Some(response) = self.inquiry() {
             self.tell(now_ms, response);
         }
         while !self.has_ended() {
@@ -124,6 +119,18 @@ impl Session {
             };
             self.note(now_ms, event);
         }
+    }
+
+    /// Returns the scripted replies to the last event, if that is a clarifying question.
+    pub(crate) fn inquiry(&self) -> Option<Clarified> {
+        let Event::Inquired { text } = self.transcript.events().next_back()? else {
+            return None;
+        };
+        let response = self.response(text, 1);
+        Some(match response.replies.is_empty() {
+            true => self.response(&format!("{}?", text.trim_end_matches(['.', '!'])), 1),
+            false => response,
+        })
     }
 
     /// Takes the time since the last event off the clock, if it is so long that the candidate must have left.
@@ -503,7 +510,7 @@ impl Session {
         Ok(())
     }
 
-    fn assessable(&self, id: &str) -> Result<&'static Dimension, InterviewRefusal> {
+    pub(crate) fn assessable(&self, id: &str) -> Result<&'static Dimension, InterviewRefusal> {
         let dimension = self.dimensions().find(|one| one.id == id);
         let dimension = dimension
             .ok_or_else(|| InterviewRefusal::unknown(format!("unknown dimension '{id}'")))?;
@@ -655,7 +662,7 @@ fn no_run() -> InterviewRefusal {
     InterviewRefusal::wrong_step("there is no design to test right now")
 }
 
-fn model_name(name: &str) -> Result<String, InterviewRefusal> {
+pub(crate) fn model_name(name: &str) -> Result<String, InterviewRefusal> {
     match within_limit(name, MODEL_NAME_BYTES_MAX)?.trim() {
         "" => Err(InterviewRefusal::invalid("give the name of the model")),
         name => Ok(name.to_owned()),

@@ -25,6 +25,10 @@
 //! | `limit` | whether the candidate `named` a limitation | |
 //! | `model-line` | `model`, `text`, `asks` | Records a language model's reply or follow-up question. |
 //! | `model-score` | `model`, `dimension`, `score`, `quote`, `reason` | Records a language model's score. |
+//! | `model-setup` | `url`, `model`, and optionally `key` and `timeout_seconds` | Replies with the valid settings and their `disclosure`. |
+//! | `model-turn` | `model`, a `dimension` to score, and the last request's `tries` and `outcome` | Replies with a request to `send`, or with the interview and the `turn`'s result. |
+//! | `model-read` | `status`, `retry_after`, `body`, `key` | Replies with the `outcome` of an HTTP response. |
+//! | `prompt` | `id` | Replies with the `text` of a prompt for a chat assistant. |
 //!
 //! With `hold`, the interviewer doesn't respond to `say`, `ask` or `model-line`, so that a model can speak next.
 
@@ -38,13 +42,14 @@ use serde_json::{Value, json};
 use super::actions::{InterviewRefusal, ModelScore, TEXT_BYTES_MAX, within_limit};
 use super::design::{Design, board};
 use super::keep::InterviewProgress;
+use super::model::{self, page::ModelTurn};
 use super::phase::{Length, Level, Phase};
 use super::session::Session;
 use super::transcript::{Entry, Event};
 use super::{drawing, report, scenario};
 
 /// The names of all calls.
-pub const CALLS: [&str; 21] = [
+pub const CALLS: [&str; 25] = [
     "look",
     "list",
     "begin",
@@ -66,6 +71,10 @@ pub const CALLS: [&str; 21] = [
     "limit",
     "model-line",
     "model-score",
+    "model-setup",
+    "model-turn",
+    "model-read",
+    "prompt",
 ];
 
 /// The entries of one interview, as the caller has stored them.
@@ -102,7 +111,7 @@ pub struct InterviewReply {
 /// Returns whether a call reads the stored journals. The others can run alongside any call.
 #[must_use]
 pub fn needs_journals(name: &str) -> bool {
-    !matches!(name, "check" | "board")
+    !matches!(name, "model-setup" | "model-read" | "check" | "board")
 }
 
 /// Handles one call. `clock` returns the time in milliseconds since the Unix epoch.
@@ -119,6 +128,8 @@ pub fn call(
     match name {
         "check" => return unchanged(check(&field::<String>(sent, "text", "a design file")?)?),
         "board" => return unchanged(board::call(sent).map_err(InterviewRefusal::malformed)?),
+        "model-setup" => return unchanged(model::page::setup(sent)?),
+        "model-read" => return unchanged(model::page::read(sent)?),
         "begin" => return begin(sent, &journals, clock()),
         _ if !CALLS.contains(&name) => {
             return Err(InterviewRefusal::unknown(format!("unknown call {name}")));
@@ -226,6 +237,20 @@ fn act(
         let score = field::<u64>(sent, name, "a number from 1 to 4")?;
         Ok::<u8, InterviewRefusal>(u8::try_from(score).unwrap_or(u8::MAX))
     };
+    let unchanged = |body| Ok(InterviewReply { body, change: None });
+    if name == "prompt" {
+        return unchanged(json!({ "text": model::export(session) }));
+    }
+    if name == "model-turn" {
+        let turn = match model::page::turn(sent, session, now_ms)? {
+            ModelTurn::Send(request) => return unchanged(json!({ "send": request })),
+            ModelTurn::Over(turn) => turn,
+        };
+        session.advance(now_ms);
+        let mut reply = reply(id, session, stored, now_ms, false);
+        reply.body["turn"] = turn;
+        return Ok(reply);
+    }
     let holds = matches!(name, "say" | "ask" | "model-line") && flag("hold")?;
     session.forgive_absence(now_ms);
     // The journal may stop short of the candidate's turn, after a crash or a held call.
@@ -319,7 +344,7 @@ fn expected(name: &str, what: &str) -> InterviewRefusal {
     InterviewRefusal::malformed(format!("the request's \"{name}\" must be {what}"))
 }
 
-fn optional<T: DeserializeOwned>(
+pub(crate) fn optional<T: DeserializeOwned>(
     sent: &Value,
     name: &str,
     what: &str,
@@ -327,6 +352,10 @@ fn optional<T: DeserializeOwned>(
     serde::Deserialize::deserialize(&sent[name]).map_err(|_| expected(name, what))
 }
 
-fn field<T: DeserializeOwned>(sent: &Value, name: &str, what: &str) -> Result<T, InterviewRefusal> {
+pub(crate) fn field<T: DeserializeOwned>(
+    sent: &Value,
+    name: &str,
+    what: &str,
+) -> Result<T, InterviewRefusal> {
     optional(sent, name, what)?.ok_or_else(|| expected(name, what))
 }

@@ -24,6 +24,7 @@
 //! - [`estimates`] records the candidate's numbers, and [`measure`] records the runs of their design.
 //! - [`score`] scores each dimension and names the score's source. [`review`] prepares self-assessment, and [`report`]
 //!   sums up. [`keep`] converts scores for the progress database.
+//! - [`model`] lets an optional language model clarify, follow up and score.
 //! - [`calls`] is the JSON interface for the interview page. `journal` stores an interview on disk.
 //!
 //! `lessons/README.md` explains how to add a scenario.
@@ -39,6 +40,7 @@ pub mod review;
 pub mod score;
 pub mod design;
 pub mod drawing;
+pub mod model;
 pub mod model_answer;
 pub mod follow_up;
 pub mod facts;

@@ -64,6 +64,10 @@ impl Place {
             "CLICOLOR",
             "CLICOLOR_FORCE",
             "SEED",
+            "KVORUM_MODEL",
+            "KVORUM_MODEL_URL",
+            "KVORUM_MODEL_KEY",
+            "KVORUM_MODEL_KEY_FILE",
             "DISPLAY",
             "WAYLAND_DISPLAY",
         ] {

@@ -89,7 +89,7 @@ fn transcript(session: &Session) -> String {
             Event::Phase { phase } => format!("\n### {} ({minute})\n\n", phase.title()),
             Event::Asked { say } | Event::Told { say } => format!("**{}**\n\n", inline(say.trim())),
             Event::ModelSaid { model, say, .. } => format!(
-                "**{}** (written by {})\n\n",
+                "**{}** (from {})\n\n",
                 inline(say.trim()),
                 inline(model)
             ),

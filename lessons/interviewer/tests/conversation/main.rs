@@ -3,4 +3,5 @@
 
 mod clarifying_questions;
 mod follow_ups;
+mod language_model;
 mod model_answers;

@@ -1,0 +1,164 @@
+//! The optional language model in the terminal: its configuration, the candidate's consent, and waiting for a reply.
+
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::thread;
+use std::time::Duration;
+
+use kvorum_lessons::interview::model::chat::{ChatRequest, ModelEndpoint, ModelFailure};
+use kvorum_lessons::interview::model::{FAILURES_MAX, ModelTask};
+use kvorum_model_client::{MODEL_VARIABLE, ModelClient, URL_VARIABLE, environment_key, variable};
+use kvorum_quiz::{Line, Terminal};
+
+use super::room::{Room, gone};
+use crate::args::InterviewArgs;
+use crate::exit::Stop;
+use crate::terminal::{ASIDE, BAD, printable, wrapped};
+
+/// The polling interval for a key press while the model is working.
+const POLL: Duration = Duration::from_millis(50);
+
+/// A model that the candidate has agreed to use.
+pub(super) struct AgreedModel {
+    client: ModelClient,
+    /// The number of consecutive requests that failed.
+    failures: usize,
+}
+
+/// Returns a client for the model that the options and the environment configure, if any.
+pub(super) fn configured(args: &InterviewArgs) -> Result<Option<ModelClient>, Stop> {
+    let args = &args.language_model;
+    let own_url = variable(URL_VARIABLE);
+    let url = args.model_url.as_ref().or(own_url.as_ref());
+    let model = args.model.clone().or_else(|| variable(MODEL_VARIABLE));
+    let endpoint = match (url, model) {
+        _ if args.no_model => return Ok(None),
+        (Some(url), Some(model)) => ModelEndpoint::new(url, &model),
+        (Some(_), None) => Err(format!("name the model with --model or {MODEL_VARIABLE}")),
+        (None, _) if args.model.is_some() || args.measure_model.is_some() => Err(format!(
+            "there is no default endpoint; give one with --model-url or {URL_VARIABLE}"
+        )),
+        (None, _) => return Ok(None),
+    };
+    let client = endpoint.and_then(|endpoint| {
+        // If the environment names an endpoint, its key belongs to that one.
+        let key = match own_url.is_none_or(|url| endpoint.is_at(&url)) {
+            true => environment_key()?,
+            false => None,
+        };
+        ModelClient::new(endpoint, key, args.model_timeout)
+    });
+    client.map(Some).map_err(Stop::Usage)
+}
+
+/// Prints `disclosure` and asks for consent, unless `--allow-sending` has given it. Piped input never does.
+pub(super) fn consents(
+    args: &InterviewArgs,
+    disclosure: &str,
+    columns: usize,
+    terminal: &mut dyn Terminal,
+) -> Result<bool, Stop> {
+    let text = wrapped(&printable(disclosure), columns).join("\n") + "\n";
+    terminal.write(&text).map_err(gone)?;
+    if args.language_model.allow_sending || !terminal.is_typed_into() {
+        return Ok(args.language_model.allow_sending);
+    }
+    terminal.forget_typed().map_err(gone)?;
+    terminal.write("Send it? Type y or n: ").map_err(gone)?;
+    match terminal.read_line().map_err(gone)? {
+        Line::Interrupted => Err(Stop::Interrupted),
+        Line::Text(line) => Ok(["y", "yes"].contains(&line.trim().to_lowercase().as_str())),
+        Line::End | Line::TooLong => Ok(false),
+    }
+}
+
+impl AgreedModel {
+    /// Asks whether to use the model in this interview.
+    pub(super) fn ask(
+        client: ModelClient,
+        args: &InterviewArgs,
+        columns: usize,
+        terminal: &mut dyn Terminal,
+    ) -> Result<Option<Self>, Stop> {
+        let disclosure = client.endpoint().disclosure(client.has_key());
+        let is_agreed = consents(args, &disclosure, columns, terminal)?;
+        let outcome = match (is_agreed, terminal.is_typed_into()) {
+            (true, _) => "\n",
+            (false, true) => "Continuing without the model.\n\n",
+            (false, false) => "Continuing without the model. To agree, add --allow-sending.\n\n",
+        };
+        terminal.write(outcome).map_err(gone)?;
+        Ok(is_agreed.then_some(Self {
+            client,
+            failures: 0,
+        }))
+    }
+}
+
+/// Lets the model carry out a task, if there is one of each. The candidate's text must already be saved.
+pub(super) fn consult(room: &mut Room<'_>, task: Option<ModelTask>) -> Result<(), Stop> {
+    let Some((mut model, task)) = task.and_then(|task| Some((room.model.take()?, task))) else {
+        return Ok(());
+    };
+    let name = model.client.endpoint().model();
+    let reply = match task.request(&room.session) {
+        Ok(request) => wait(room, &model.client, request, &task.progress(name))?,
+        Err(failure) => Err(failure),
+    };
+    let from = room.session.transcript.entries.len();
+    let applied = task.apply(&mut room.session, super::room::now_ms(), name, reply);
+    room.save(from)?;
+    model.failures = applied.as_ref().map_or(model.failures + 1, |()| 0);
+    if let Err(failure) = applied {
+        room.write("\n")?;
+        room.styled(BAD, &task.fallback(&failure))?;
+    }
+    match model.failures < FAILURES_MAX {
+        true => room.model = Some(model),
+        false => room.styled(
+            ASIDE,
+            &format!("After {FAILURES_MAX} failures in a row, the model is off until you start or resume an interview."),
+        )?,
+    }
+    room.show_since(from)
+}
+
+/// Sends the request on another thread, so that the candidate can stop waiting.
+fn wait(
+    room: &mut Room<'_>,
+    client: &ModelClient,
+    request: ChatRequest,
+    progress: &str,
+) -> Result<Result<String, ModelFailure>, Stop> {
+    if !room.terminal.has_keys() {
+        return Ok(client.complete(&request));
+    }
+    let (sender, receiver) = mpsc::channel();
+    let client = client.clone();
+    let thread = thread::Builder::new().spawn(move || drop(sender.send(client.complete(&request))));
+    thread.map_err(|error| Stop::Environment(format!("cannot start a thread: {error}")))?;
+    let progress = format!("{} Press Enter to skip.", printable(progress));
+    match room.is_plain {
+        true => room.say(&progress)?,
+        false => room.terminal.write_footer(&progress).map_err(gone)?,
+    }
+    let skipped = || Err(ModelFailure::new("You didn't wait for the model."));
+    let reply = loop {
+        match receiver.recv_timeout(POLL) {
+            Ok(reply) => break Ok(reply),
+            Err(RecvTimeoutError::Disconnected) => {
+                break Ok(Err(ModelFailure::new(
+                    "The request failed with an internal error.",
+                )));
+            }
+            Err(RecvTimeoutError::Timeout) => {}
+        }
+        match room.terminal.read_key_within(POLL).map_err(gone)? {
+            Some(Line::Interrupted) => break Err(Stop::Interrupted),
+            Some(Line::End) => break Ok(skipped()),
+            Some(Line::Text(key)) if key.is_empty() => break Ok(skipped()),
+            _ => {}
+        }
+    };
+    room.terminal.write_footer("").map_err(gone)?;
+    reply
+}

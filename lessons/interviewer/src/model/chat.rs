@@ -1,0 +1,393 @@
+//! The OpenAI-compatible chat completions protocol: the endpoint, the request, and what to do after each response.
+
+use std::fmt;
+use std::net::IpAddr;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::{one_line, shortened};
+use crate::actions::{InterviewRefusal, model_name};
+
+/// The default time to wait for one response, in seconds. A local model may have to load first.
+pub const TIMEOUT_SECONDS_DEFAULT: u64 = 120;
+/// The longest timeout that can be configured, in seconds.
+pub const TIMEOUT_SECONDS_MAX: u64 = 3600;
+/// The maximum size of a response body, in bytes.
+pub const RESPONSE_BYTES_MAX: usize = 256 << 10;
+/// The maximum size of a model's reply without its reasoning, in bytes.
+const REPLY_BYTES_MAX: usize = 8 << 10;
+/// The maximum length of a reply, in tokens. Reasoning models count their reasoning against it.
+const REPLY_TOKENS_MAX: u32 = 2048;
+/// The longest `Retry-After` that is worth waiting for, in seconds.
+const RETRY_SECONDS_MAX: u64 = 10;
+/// The maximum length of a server's error message, in characters.
+const DETAIL_CHARS_MAX: usize = 200;
+/// The maximum size of an endpoint's URL, in bytes.
+const URL_BYTES_MAX: usize = 2000;
+/// The maximum size of an API key, in bytes.
+pub const KEY_BYTES_MAX: usize = 8 << 10;
+/// The shortest part of a key that must not be shown, in bytes. A shorter key is a placeholder, such as `ollama`.
+const SECRET_BYTES_MIN: usize = 8;
+/// The number of opening braces in a reply at which a JSON object is looked for.
+const OBJECT_STARTS_MAX: usize = 16;
+
+/// A validated chat completions URL, and the model to ask there.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct ModelEndpoint {
+    url: String,
+    model: String,
+    #[serde(skip)]
+    is_local: bool,
+}
+
+impl ModelEndpoint {
+    /// Validates a base URL, such as `http://localhost:11434/v1`, and a model's name.
+    ///
+    /// # Errors
+    /// Says what to correct. The message never repeats the URL, which may contain a secret.
+    pub fn new(base: &str, model: &str) -> Result<Self, String> {
+        let (url, is_local) = completions_url(base)?;
+        let model = model_name(&one_line(model)).map_err(|refusal| refusal.message)?;
+        Ok(Self {
+            url,
+            model,
+            is_local,
+        })
+    }
+
+    /// Returns the URL that requests are posted to.
+    #[must_use]
+    pub fn url(&self) -> &str {
+        &self.url
+    }
+
+    /// Returns the model's name.
+    #[must_use]
+    pub fn model(&self) -> &str {
+        &self.model
+    }
+
+    /// Returns whether the base URL `base` names this endpoint.
+    #[must_use]
+    pub fn is_at(&self, base: &str) -> bool {
+        completions_url(base).is_ok_and(|(url, _)| url == self.url)
+    }
+
+    /// Returns whether the endpoint is reached over TLS and isn't on this computer.
+    #[must_use]
+    pub fn is_hosted(&self) -> bool {
+        !self.is_local && self.url.starts_with("https:")
+    }
+
+    /// Says what an interview sends and where. The candidate must agree to this before the first request.
+    #[must_use]
+    pub fn disclosure(&self, has_key: bool) -> String {
+        let what = "the scenario, the rubric, and this interview's questions, answers, design and test results";
+        self.disclosure_of(what, has_key)
+    }
+
+    /// Says that `what` will be sent, and where.
+    #[must_use]
+    pub fn disclosure_of(&self, what: &str, has_key: bool) -> String {
+        let place = match (self.is_local, self.is_hosted()) {
+            (true, _) => "That address is on this computer.",
+            (_, true) => "That service may store the text and charge for each request.",
+            _ => "That address isn't on this computer, and the connection is not encrypted.",
+        };
+        let key = match has_key {
+            true => " Your API key goes only to that address, and Kvorum never saves it.",
+            false => "",
+        };
+        let Self { url, model, .. } = self;
+        format!("Kvorum will send {what} to the model {model} at {url}. {place}{key}")
+    }
+}
+
+/// Returns the URL for chat completions, and whether its host is this computer.
+fn completions_url(base: &str) -> Result<(String, bool), String> {
+    let expected =
+        || "the endpoint must be an http or https URL, such as http://localhost:11434/v1";
+    let base = base.trim();
+    if base.contains(['@', '?', '#']) {
+        return Err("the endpoint's URL must not contain a user name, a password or a query; give the API key separately".to_owned());
+    }
+    // Leave out every character that a browser and an HTTP library might interpret differently.
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-._~:/[]%".contains(c);
+    let (scheme, rest) = base.split_once("://").ok_or_else(expected)?;
+    let (authority, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
+    let (scheme, authority) = (scheme.to_lowercase(), authority.to_lowercase());
+    let (host, port) = match authority.rsplit_once(':') {
+        Some((host, port)) if !authority.ends_with(']') => (host, port),
+        _ => (authority.as_str(), "0"),
+    };
+    let address = host.trim_matches(['[', ']']).parse::<IpAddr>();
+    let is_host = address.is_ok() || !(host.is_empty() || host.contains([':', '[', ']', '%']));
+    if !["http", "https"].contains(&scheme.as_str())
+        || !is_host
+        || port.parse::<u16>().is_err()
+        || base.len() > URL_BYTES_MAX
+        || !base.chars().all(is_plain)
+    {
+        return Err(expected().to_owned());
+    }
+    let path = match path.trim_end_matches('/') {
+        "" => "/v1",
+        path => path.strip_suffix("/chat/completions").unwrap_or(path),
+    };
+    let is_local = host == "localhost" || address.is_ok_and(|address| address.is_loopback());
+    let url = format!("{scheme}://{authority}{path}/chat/completions");
+    Ok((url, is_local))
+}
+
+/// An API key. It can't be printed or serialized.
+#[derive(Clone, PartialEq, Eq)]
+pub struct ApiKey(String);
+
+impl fmt::Debug for ApiKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("ApiKey(..)")
+    }
+}
+
+impl ApiKey {
+    /// Validates a key. Blank text means that there is none.
+    ///
+    /// # Errors
+    /// Fails if the key can't be sent in an HTTP header.
+    pub fn new(text: &str) -> Result<Option<Self>, String> {
+        let text = text.trim();
+        if text.len() > KEY_BYTES_MAX || !text.bytes().all(|byte| byte.is_ascii_graphic()) {
+            return Err("the API key must be one word of ASCII characters".to_owned());
+        }
+        Ok((!text.is_empty()).then(|| Self(text.to_owned())))
+    }
+
+    /// Returns the value of the `Authorization` header.
+    #[must_use]
+    pub fn authorization(&self) -> String {
+        format!("Bearer {}", self.0)
+    }
+
+    /// Returns whether a reply repeats the key, even with JSON escapes.
+    fn is_in(&self, reply: &str) -> bool {
+        let escaped = json!(self.0).to_string();
+        let decoded = json_object(reply).unwrap_or_default().to_string();
+        self.0.len() >= SECRET_BYTES_MIN
+            && (reply.contains(&self.0) || decoded.contains(&escaped[1..escaped.len() - 1]))
+    }
+
+    fn is_partly_in(&self, text: &str) -> bool {
+        let mut parts = self.0.as_bytes().windows(SECRET_BYTES_MIN);
+        parts.any(|part| text.as_bytes().windows(part.len()).any(|run| run == part))
+    }
+}
+
+/// The reason that a model's reply isn't used, as one or two sentences.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ModelFailure(String);
+
+impl ModelFailure {
+    /// Creates a failure with this message.
+    pub fn new(message: impl Into<String>) -> Self {
+        Self(message.into())
+    }
+
+    pub(super) fn unusable(why: &str) -> Self {
+        Self(format!("The model's reply wasn't used, because {why}."))
+    }
+}
+
+impl From<InterviewRefusal> for ModelFailure {
+    fn from(refusal: InterviewRefusal) -> Self {
+        Self::unusable(&refusal.message)
+    }
+}
+
+impl fmt::Display for ModelFailure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for ModelFailure {}
+
+/// One question to a model.
+#[derive(Clone, Debug)]
+pub struct ChatRequest {
+    /// The instructions, which never contain the candidate's text.
+    pub system: String,
+    /// The delimited data.
+    pub user: String,
+    /// The JSON schema of the reply.
+    pub schema: Value,
+}
+
+impl ChatRequest {
+    /// Returns the body of the HTTP request.
+    #[must_use]
+    pub fn body(&self, model: &str, tries: ChatTries) -> String {
+        let mut body = json!({
+            "model": model,
+            "stream": false,
+            "messages": [{ "role": "system", "content": self.system }, { "role": "user", "content": self.user }],
+        });
+        if !tries.is_plain {
+            let schema = json!({ "name": "reply", "strict": true, "schema": self.schema });
+            body["response_format"] = json!({ "type": "json_schema", "json_schema": schema });
+            body["temperature"] = json!(0);
+            body["max_tokens"] = json!(REPLY_TOKENS_MAX);
+        }
+        body.to_string()
+    }
+}
+
+/// The result of one HTTP request. It never contains the API key.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+pub enum ChatOutcome {
+    /// The model replied.
+    Reply {
+        /// The reply, without the model's reasoning.
+        text: String,
+    },
+    /// The server responded with an error or a redirect.
+    Status {
+        /// The HTTP status code.
+        code: u16,
+        /// The `Retry-After` header, if it was a number of seconds.
+        retry_seconds: Option<u64>,
+        /// The server's message, which may be empty.
+        detail: String,
+    },
+    /// The response wasn't complete in time.
+    Timeout {
+        /// The timeout.
+        seconds: u64,
+    },
+    /// There was no response.
+    Unreachable {
+        /// The cause and what to check, as sentences.
+        detail: String,
+    },
+    /// The response or its reply was over the limit.
+    TooLarge,
+    /// The response wasn't a chat completion.
+    Malformed,
+}
+
+impl ChatOutcome {
+    /// Interprets an HTTP response to a request that was sent with `key`.
+    #[must_use]
+    pub fn of(code: u16, retry_after: Option<&str>, body: &[u8], key: Option<&ApiKey>) -> Self {
+        let json: Value = serde_json::from_slice(body).unwrap_or_default();
+        if !(200..300).contains(&code) {
+            let fields = [&json["error"]["message"], &json["error"], &json["message"]];
+            let detail = fields.into_iter().find_map(Value::as_str);
+            let detail = shortened(&one_line(detail.unwrap_or_default()), DETAIL_CHARS_MAX);
+            // Some services repeat a rejected key with only its middle masked.
+            let is_secret =
+                matches!(code, 401 | 403) || key.is_some_and(|key| key.is_partly_in(&detail));
+            return Self::Status {
+                code,
+                retry_seconds: retry_after.and_then(|value| value.trim().parse().ok()),
+                detail: if is_secret { String::new() } else { detail },
+            };
+        }
+        if body.len() > RESPONSE_BYTES_MAX {
+            return Self::TooLarge;
+        }
+        let Some(text) = json["choices"][0]["message"]["content"].as_str() else {
+            return Self::Malformed;
+        };
+        let after_reasoning = text.trim_start().strip_prefix("<think>");
+        let after_reasoning = after_reasoning.and_then(|rest| rest.split_once("</think>"));
+        match after_reasoning.map_or(text, |(_, reply)| reply) {
+            text if text.len() > REPLY_BYTES_MAX => Self::TooLarge,
+            text if key.is_some_and(|key| key.is_in(text)) => Self::Malformed,
+            text => Self::Reply {
+                text: text.to_owned(),
+            },
+        }
+    }
+}
+
+/// What has already been tried for a request. A request is sent at most three times.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ChatTries {
+    /// Whether to leave out the schema and the other optional parameters, because the server rejected them.
+    pub is_plain: bool,
+    /// Whether a `Retry-After` has been waited for.
+    pub has_waited: bool,
+}
+
+/// What to do after a response.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ChatProgress {
+    /// Send the request again after this many seconds.
+    Retry(u64),
+    /// The exchange is over.
+    Done(Result<String, ModelFailure>),
+}
+
+impl ChatTries {
+    /// Decides whether to try again.
+    pub fn after(&mut self, outcome: ChatOutcome) -> ChatProgress {
+        let message = match outcome {
+            ChatOutcome::Reply { text } => return ChatProgress::Done(Ok(text)),
+            ChatOutcome::Status {
+                code: 429 | 503,
+                retry_seconds: Some(seconds @ ..=RETRY_SECONDS_MAX),
+                ..
+            } if !self.has_waited => {
+                self.has_waited = true;
+                return ChatProgress::Retry(seconds);
+            }
+            ChatOutcome::Status { code, detail, .. } => {
+                let words = ["response_format", "schema", "grammar"];
+                let blames_format = words.iter().any(|word| detail.contains(word));
+                if !self.is_plain && (matches!(code, 400 | 422 | 501) || blames_format) {
+                    self.is_plain = true;
+                    return ChatProgress::Retry(0);
+                }
+                status_message(code, &detail)
+            }
+            ChatOutcome::Timeout { seconds } => {
+                format!("The model didn't reply within {seconds} s.")
+            }
+            ChatOutcome::Unreachable { detail } => {
+                format!("The model's server couldn't be reached. {detail}")
+            }
+            ChatOutcome::TooLarge => ModelFailure::unusable("it was too large").0,
+            ChatOutcome::Malformed => ModelFailure::unusable("it wasn't a valid chat completion").0,
+        };
+        ChatProgress::Done(Err(ModelFailure(message)))
+    }
+}
+
+fn status_message(code: u16, detail: &str) -> String {
+    let problem = match code {
+        300..=399 => {
+            "redirected the request. Kvorum doesn't follow redirects, so configure the final URL"
+        }
+        401 | 403 => "denied access. Check the API key",
+        404 => "doesn't have this path or model. Check the URL and the model's name",
+        429 => "is limiting your requests",
+        500.. => "failed",
+        _ => "rejected the request",
+    };
+    match detail.trim_end_matches('.') {
+        "" => format!("The model's server {problem} (HTTP {code})."),
+        detail => format!("The model's server {problem} (HTTP {code}: {detail})."),
+    }
+}
+
+/// Finds the JSON object in a reply. Without a schema, models often add a code fence or a sentence around it.
+pub(super) fn json_object(reply: &str) -> Option<Value> {
+    let mut starts = reply.match_indices('{').take(OBJECT_STARTS_MAX);
+    starts.find_map(|(at, _)| {
+        let values = serde_json::Deserializer::from_str(&reply[at..]);
+        values.into_iter().next()?.ok()
+    })
+}

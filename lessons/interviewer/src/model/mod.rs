@@ -1,0 +1,263 @@
+//! The optional language model, which clarifies, follows up and scores prose. Nothing here does I/O.
+//!
+//! ```text
+//!   Session --> ModelTask --> ChatRequest --> (HTTP, by the caller) --> ChatOutcome --> ModelTask::apply --> Session
+//! ```
+//!
+//! - [`ModelTask`] says what the model should do now, and records its reply only if that is valid.
+//! - `prompt` builds the requests and the [`export`]. `quote` verifies the evidence for a score.
+//! - [`chat`] implements the chat completions protocol, including its errors and retries.
+//! - [`agreement`] compares a model's scores with labelled transcripts.
+//! - `page` has the calls with which the interview page does all this.
+
+pub mod agreement;
+pub mod chat;
+pub(crate) mod page;
+mod prompt;
+mod quote;
+
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+
+pub use prompt::export;
+
+use crate::actions::ModelScore;
+use crate::facts::{self, ClarificationKind};
+use crate::phase::Phase;
+use crate::rubric::Dimension;
+use crate::score::{self, ScoreSource};
+use crate::session::Session;
+use crate::transcript::Event;
+use chat::{ChatRequest, ModelFailure};
+
+/// The number of consecutive failures after which an interview stops using the model.
+pub const FAILURES_MAX: usize = 3;
+/// The most facts that the model may select for one message.
+const FACTS_MAX: usize = 4;
+/// The maximum length of a follow-up question, in characters.
+const QUESTION_CHARS_MAX: usize = 300;
+/// The minimum length of a follow-up question, in words.
+const QUESTION_WORDS_MIN: usize = 3;
+/// The maximum length of the reason for a score, in characters. A longer one is cut.
+const REASON_CHARS_MAX: usize = 400;
+
+/// Something that a language model can do at this point of an interview.
+#[derive(Clone, Debug)]
+pub enum ModelTask {
+    /// Select the facts that answer these questions, which the scripted lookup couldn't match.
+    Clarify(Vec<String>),
+    /// Ask a follow-up question about the last answer, or move on.
+    FollowUp,
+    /// Score a rubric dimension.
+    Score(&'static Dimension),
+}
+
+impl ModelTask {
+    /// Returns the task that follows the candidate's last message. Call this before [`Session::advance`].
+    #[must_use]
+    pub fn after_speech(session: &Session) -> Option<Self> {
+        if let Some(response) = session.inquiry() {
+            let replies = response.replies.into_iter();
+            let unclear = replies.filter(|one| matches!(one.kind, ClarificationKind::Unsure(_)));
+            let questions: Vec<String> = unclear.map(|one| one.question).collect();
+            return (!questions.is_empty()).then_some(Self::Clarify(questions));
+        }
+        let events = session.transcript.events().rev();
+        let mut latest = events.filter(|event| {
+            matches!(
+                event,
+                Event::Said { .. } | Event::Asked { .. } | Event::ModelSaid { asks: true, .. }
+            )
+        });
+        // The model never asks twice in a row, which leaves room for the follow-ups about the design's results.
+        let is_answer = matches!(
+            (latest.next(), latest.next()),
+            (Some(Event::Said { text }), Some(Event::Asked { .. })) if !text.is_empty()
+        );
+        (is_answer && session.takes_follow_up(last_ms(session))).then_some(Self::FollowUp)
+    }
+
+    /// Returns the task of scoring a dimension. There is none if its phase isn't over, if it has a checked score or a
+    /// model's, or if the candidate said nothing that could be quoted.
+    #[must_use]
+    pub fn scoring(session: &Session, id: &str) -> Option<Self> {
+        let dimension = session.assessable(id).ok()?;
+        let source = score::of(session, dimension).source;
+        let is_open = !matches!(source, Some(ScoreSource::Checked | ScoreSource::Model));
+        let answers = session.transcript.answers();
+        let has_spoken = answers.iter().any(|one| shows(one.phase, dimension));
+        (is_open && has_spoken).then_some(Self::Score(dimension))
+    }
+
+    /// Builds the request for this task.
+    ///
+    /// # Errors
+    /// Fails if the candidate's answers are too long to send.
+    pub fn request(&self, session: &Session) -> Result<ChatRequest, ModelFailure> {
+        match self {
+            Self::Clarify(questions) => prompt::clarify(session, questions),
+            Self::FollowUp => prompt::follow_up(session),
+            Self::Score(dimension) => prompt::score(session, dimension),
+        }
+    }
+
+    /// Records the model's reply, and lets the interview continue whether or not there is a valid one. The time spent
+    /// waiting for the model doesn't count against the candidate.
+    ///
+    /// # Errors
+    /// Returns the reason that the reply wasn't used. The scripted interviewer has then taken over.
+    pub fn apply(
+        &self,
+        session: &mut Session,
+        now_ms: i64,
+        model: &str,
+        reply: Result<String, ModelFailure>,
+    ) -> Result<(), ModelFailure> {
+        let recorded = reply.and_then(|reply| match self {
+            Self::Clarify(_) => record_facts(session, model, &reply),
+            Self::FollowUp => record_question(session, model, &reply),
+            Self::Score(dimension) => record_score(session, now_ms, model, dimension, &reply),
+        });
+        if !matches!(self, Self::Score(_)) {
+            session.resume_after_absence(now_ms);
+        }
+        recorded
+    }
+
+    /// Describes what the model is doing, for a progress line.
+    #[must_use]
+    pub fn progress(&self, model: &str) -> String {
+        match self {
+            Self::Clarify(_) => format!("{model} is reading the fact sheet."),
+            Self::FollowUp => format!("{model} is reading your answer."),
+            Self::Score(dimension) => format!("{model} is scoring \"{}\".", dimension.name),
+        }
+    }
+
+    /// Tells the candidate what went wrong and what happens instead.
+    #[must_use]
+    pub fn fallback(&self, failure: &ModelFailure) -> String {
+        let instead = match self {
+            Self::Score(_) => "You can assess this yourself instead.",
+            _ => "The scripted interviewer continues, and nothing was lost.",
+        };
+        format!("{failure} {instead}")
+    }
+}
+
+/// Returns whether the answers of `phase` are evidence for a dimension.
+fn shows(phase: Phase, dimension: &Dimension) -> bool {
+    let own = Phase::of(&dimension.id);
+    // Trade-offs and communication are scored at the end, on the whole interview.
+    own == phase || own == Phase::WrapUp
+}
+
+fn last_ms(session: &Session) -> i64 {
+    let last = session.transcript.entries.last();
+    last.map_or(0, |entry| entry.at_ms)
+}
+
+fn parsed<T: DeserializeOwned>(reply: &str) -> Result<T, ModelFailure> {
+    let object = chat::json_object(reply).and_then(|object| T::deserialize(object).ok());
+    object.ok_or_else(|| ModelFailure::unusable("it wasn't the JSON that was asked for"))
+}
+
+/// Joins the lines of a model's text, and removes control characters.
+fn one_line(text: &str) -> String {
+    let words = text.split(|c: char| c.is_whitespace() || c.is_control());
+    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    words.join(" ")
+}
+
+fn shortened(text: &str, chars_max: usize) -> String {
+    match text.char_indices().nth(chars_max) {
+        Some((end, _)) => format!("{}...", text[..end].trim_end()),
+        None => text.to_owned(),
+    }
+}
+
+/// Answers with the sheet's own sentences, so that the model can't invent a number.
+fn record_facts(session: &mut Session, model: &str, reply: &str) -> Result<(), ModelFailure> {
+    #[derive(Deserialize)]
+    struct SelectedFacts {
+        facts: Vec<String>,
+    }
+    let SelectedFacts { facts: ids } = parsed(reply)?;
+    let sheet = facts::sheet(session.scenario);
+    if !ids.iter().all(|id| sheet.iter().any(|fact| fact.id == *id)) {
+        return Err(ModelFailure::unusable(
+            "it named a fact that isn't on the sheet",
+        ));
+    }
+    let selected: Vec<_> = sheet.iter().filter(|fact| ids.contains(&fact.id)).collect();
+    if selected.len() > FACTS_MAX {
+        return Err(ModelFailure::unusable("it selected too many facts"));
+    }
+    // If the model finds no fact either, the scripted interviewer offers the closest topics.
+    let Some(response) = session.inquiry().filter(|_| !selected.is_empty()) else {
+        return Ok(());
+    };
+    let at_ms = last_ms(session);
+    let replies = response.replies.into_iter();
+    let clear = replies.filter(|one| !matches!(one.kind, ClarificationKind::Unsure(_)));
+    let clear: Vec<String> = clear.map(|one| one.say).collect();
+    for fact in selected.iter().filter(|fact| !clear.contains(&fact.say)) {
+        session.model_line(at_ms, model, &fact.say, false)?;
+    }
+    for say in clear {
+        session.note(at_ms, Event::Told { say });
+    }
+    Ok(())
+}
+
+fn record_question(session: &mut Session, model: &str, reply: &str) -> Result<(), ModelFailure> {
+    #[derive(Deserialize)]
+    struct ProposedQuestion {
+        question: String,
+    }
+    let question = one_line(&parsed::<ProposedQuestion>(reply)?.question);
+    let is_repeated = session.transcript.events().any(|event| {
+        matches!(event, Event::Asked { say } | Event::ModelSaid { say, .. } if *say == question)
+    });
+    if question.is_empty() || is_repeated {
+        return Ok(());
+    }
+    if !question.contains('?')
+        || question.split(' ').count() < QUESTION_WORDS_MIN
+        || question.chars().count() > QUESTION_CHARS_MAX
+    {
+        return Err(ModelFailure::unusable("it wasn't one short question"));
+    }
+    Ok(session.model_line(last_ms(session), model, &question, true)?)
+}
+
+fn record_score(
+    session: &mut Session,
+    now_ms: i64,
+    model: &str,
+    dimension: &Dimension,
+    reply: &str,
+) -> Result<(), ModelFailure> {
+    #[derive(Deserialize)]
+    struct ProposedScore {
+        quote: String,
+        reason: String,
+        score: u8,
+    }
+    let proposed: ProposedScore = parsed(reply)?;
+    let mut answers = session.transcript.answers();
+    answers.retain(|one| shows(one.phase, dimension));
+    let quote = quote::verify(&answers, &proposed.quote, proposed.score)?;
+    let reason = shortened(&one_line(&proposed.reason), REASON_CHARS_MAX);
+    if reason.is_empty() {
+        return Err(ModelFailure::unusable("it gave no reason for its score"));
+    }
+    let scored = ModelScore {
+        model,
+        dimension: &dimension.id,
+        score: proposed.score,
+        quote: &quote,
+        reason: &reason,
+    };
+    Ok(session.model_score(now_ms, scored)?)
+}

@@ -1,0 +1,194 @@
+//! The HTTP client for an optional language model, which `kvorum interview` and `kvorum learn` share.
+//! [`kvorum_interviewer::model`] decides what is sent and what a response means.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+use std::{env, io::Read as _, thread};
+
+use kvorum::live::read_text;
+use kvorum_interviewer::model::chat::{
+    ApiKey, ChatOutcome, ChatProgress, ChatRequest, ChatTries, KEY_BYTES_MAX, ModelEndpoint,
+    ModelFailure, RESPONSE_BYTES_MAX,
+};
+use ureq::tls::{PemItem, RootCerts, TlsConfig, parse_pem};
+use ureq::{Agent, Proxy};
+
+/// The environment variable with the endpoint's base URL.
+pub const URL_VARIABLE: &str = "KVORUM_MODEL_URL";
+/// The environment variable with the model's name.
+pub const MODEL_VARIABLE: &str = "KVORUM_MODEL";
+const KEY_VARIABLE: &str = "KVORUM_MODEL_KEY";
+const KEY_FILE_VARIABLE: &str = "KVORUM_MODEL_KEY_FILE";
+const CA_FILE_VARIABLE: &str = "KVORUM_MODEL_CA_FILE";
+/// The maximum size of a file of CA certificates, in bytes.
+const CA_FILE_BYTES_MAX: usize = 4 << 20;
+
+/// Returns an environment variable, unless it is blank.
+#[must_use]
+pub fn variable(name: &str) -> Option<String> {
+    env::var(name).ok().filter(|value| !value.trim().is_empty())
+}
+
+/// Reads the file that an environment variable names. An error doesn't repeat the value, which may be a misplaced key.
+fn file_in(name: &str, bytes_max: usize) -> Result<Option<String>, String> {
+    let text = variable(name).map(|path| read_text(Path::new(&path), bytes_max));
+    text.transpose()
+        .map_err(|error| format!("cannot read the file that {name} names: {error}"))
+}
+
+/// Reads the API key from the environment, or from the file that the environment names. The caller must decide whether
+/// an endpoint may have it.
+///
+/// # Errors
+/// Fails if the file can't be read or the key is malformed.
+pub fn environment_key() -> Result<Option<ApiKey>, String> {
+    let text = match variable(KEY_VARIABLE) {
+        Some(text) => Some(text),
+        None => file_in(KEY_FILE_VARIABLE, KEY_BYTES_MAX)?,
+    };
+    ApiKey::new(&text.unwrap_or_default())
+}
+
+fn trusted_roots() -> Result<RootCerts, String> {
+    let Some(pem) = file_in(CA_FILE_VARIABLE, CA_FILE_BYTES_MAX)? else {
+        return Ok(RootCerts::WebPki);
+    };
+    let certificates = parse_pem(pem.as_bytes()).filter_map(|item| match item {
+        Ok(PemItem::Certificate(certificate)) => Some(certificate),
+        _ => None,
+    });
+    let certificates: Vec<_> = certificates.collect();
+    match certificates.is_empty() {
+        true => Err(format!(
+            "{CA_FILE_VARIABLE} must name a PEM file with certificates"
+        )),
+        false => Ok(RootCerts::new_with_certs(&certificates)),
+    }
+}
+
+/// A client for one model at one endpoint.
+#[derive(Clone, Debug)]
+pub struct ModelClient {
+    endpoint: ModelEndpoint,
+    key: Option<ApiKey>,
+    timeout_seconds: u64,
+    agent: Agent,
+    /// Whether the server has answered only a request without a schema.
+    is_plain: Arc<AtomicBool>,
+}
+
+impl ModelClient {
+    /// Creates a client. Nothing is sent yet.
+    ///
+    /// # Errors
+    /// Fails if the environment names a file of CA certificates that can't be used.
+    pub fn new(
+        endpoint: ModelEndpoint,
+        key: Option<ApiKey>,
+        timeout_seconds: u64,
+    ) -> Result<Self, String> {
+        #[allow(
+            deprecated,
+            reason = "ring lacks post-quantum key exchange, but AWS-LC would slow the first build"
+        )]
+        let provider = rustls::crypto::ring::default_provider();
+        let tls = TlsConfig::builder()
+            .root_certs(trusted_roots()?)
+            .unversioned_rustls_crypto_provider(Arc::new(provider));
+        let config = Agent::config_builder()
+            .tls_config(tls.build())
+            .timeout_global(Some(Duration::from_secs(timeout_seconds)))
+            .http_status_as_error(false)
+            .max_redirects(0)
+            // The server may close a connection while the candidate types.
+            .max_idle_connections(0)
+            // A proxy can read everything but TLS, including the key.
+            .proxy(endpoint.is_hosted().then(Proxy::try_from_env).flatten())
+            .user_agent(concat!("kvorum/", env!("CARGO_PKG_VERSION")));
+        Ok(Self {
+            endpoint,
+            key,
+            timeout_seconds,
+            agent: config.build().new_agent(),
+            is_plain: Arc::default(),
+        })
+    }
+
+    /// Returns the endpoint.
+    #[must_use]
+    pub fn endpoint(&self) -> &ModelEndpoint {
+        &self.endpoint
+    }
+
+    /// Returns whether requests carry an API key.
+    #[must_use]
+    pub fn has_key(&self) -> bool {
+        self.key.is_some()
+    }
+
+    /// Asks the model and returns its reply, after any retries.
+    ///
+    /// # Errors
+    /// Says why there is no reply.
+    pub fn complete(&self, request: &ChatRequest) -> Result<String, ModelFailure> {
+        let mut tries = ChatTries {
+            is_plain: self.is_plain.load(Ordering::Relaxed),
+            has_waited: false,
+        };
+        loop {
+            let outcome = self.post(&request.body(self.endpoint.model(), tries));
+            match tries.after(outcome) {
+                ChatProgress::Retry(seconds) => thread::sleep(Duration::from_secs(seconds)),
+                ChatProgress::Done(reply) => {
+                    return reply
+                        .inspect(|_| self.is_plain.store(tries.is_plain, Ordering::Relaxed));
+                }
+            }
+        }
+    }
+
+    /// Sends one request.
+    #[must_use]
+    pub fn post(&self, body: &str) -> ChatOutcome {
+        let detail = match self.exchange(body) {
+            Ok(outcome) => return outcome,
+            Err(ureq::Error::Timeout(_)) => {
+                return ChatOutcome::Timeout {
+                    seconds: self.timeout_seconds,
+                };
+            }
+            // These errors can repeat what the server sent.
+            Err(ureq::Error::Protocol(_) | ureq::Error::Http(_)) => return ChatOutcome::Malformed,
+            Err(ureq::Error::LargeResponseHeader(..)) => return ChatOutcome::TooLarge,
+            Err(ureq::Error::Io(error)) => error.to_string(),
+            Err(error) => error.to_string(),
+        };
+        let url = self.endpoint.url();
+        ChatOutcome::Unreachable {
+            detail: format!("Check the server at {url} ({detail})."),
+        }
+    }
+
+    fn exchange(&self, body: &str) -> Result<ChatOutcome, ureq::Error> {
+        let mut request = self.agent.post(self.endpoint.url());
+        if let Some(key) = &self.key {
+            request = request.header("Authorization", key.authorization());
+        }
+        let (head, body) = request
+            .content_type("application/json")
+            .send(body)?
+            .into_parts();
+        let mut bytes = Vec::new();
+        let mut limited = body.into_reader().take(RESPONSE_BYTES_MAX as u64 + 1);
+        limited.read_to_end(&mut bytes)?;
+        let retry_after = head.headers.get("Retry-After");
+        Ok(ChatOutcome::of(
+            head.status.as_u16(),
+            retry_after.and_then(|value| value.to_str().ok()),
+            &bytes,
+            self.key.as_ref(),
+        ))
+    }
+}
