@@ -201,7 +201,16 @@ test("heartbeats and a heavy load don't crowd an election out of the recording",
 test("a leaderless recording has no replica frames, and an unknown mode is rejected", async () => {
   const script = "cluster nodes=3\nput cart milk\nkill n1\nrun 1s";
   const [scene] = (await served("run", { script })).scenes;
-  assert.deepEqual(Object.keys(scene).sort(), ["end", "frames", "is_cut", "keys", "nodes", "settings"]);
+  assert.deepEqual(Object.keys(scene).sort(), [
+    "are_stores_cut",
+    "end",
+    "frames",
+    "is_cut",
+    "keys",
+    "nodes",
+    "settings",
+    "stores",
+  ]);
   assert.ok(scene.frames.every((it) => it.kind !== "replica" && !("partition" in it)));
   assert.match((await served("run", { script, mode: "paxos" })).error, /leaderless, raft or primary/);
 });

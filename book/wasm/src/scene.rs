@@ -4,11 +4,12 @@
 use std::collections::BTreeSet;
 
 use kvorum::NodeId;
-use kvorum::blocking::{Cluster, SETTINGS};
+use kvorum::blocking::{Cluster, Conflict, SETTINGS};
 use kvorum::node::{PartitionId, client_key};
 use kvorum::ring::Token;
 use kvorum::sim::trace::{
-    EventKind, Lost, NodeSight, Recording, RecordingFrame, ReplicaChange, ShownVersion,
+    EventKind, Lost, NodeSight, Recording, RecordingFrame, ReplicaChange, ShownVersion, StoreCause,
+    StoreChange,
 };
 use serde_json::{Value, json};
 
@@ -18,9 +19,15 @@ pub(crate) fn scene(cluster: &Cluster) -> Option<Value> {
     let nodes = around_the_ring(cluster, recording);
     let mut changes = recording.replica_changes().iter().peekable();
     let mut frames = Vec::new();
+    let is_crdt = |table| matches!(cluster.conflict(table), Ok(Conflict::Crdt(_)));
+    let has_crdts = is_crdt(None) || cluster.tables().iter().any(|table| is_crdt(Some(table)));
+    let (mut snapshots, mut stores) = (recording.store_changes().iter().peekable(), Vec::new());
     for (index, (at, frame)) in recording.frames().iter().enumerate() {
         while let Some(change) = changes.next_if(|it| it.frames_before == index) {
             frames.push(replica(change));
+        }
+        while let Some(change) = snapshots.next_if(|it| it.frames_before == index) {
+            stores.push(store(change, frames.len(), has_crdts));
         }
         let mut told = match frame {
             RecordingFrame::Take(line) => json!({ "kind": "line", "line": line }),
@@ -32,6 +39,9 @@ pub(crate) fn scene(cluster: &Cluster) -> Option<Value> {
         frames.push(told);
     }
     frames.extend(changes.map(replica));
+    for change in snapshots {
+        stores.push(store(change, frames.len(), has_crdts));
+    }
     let mut config = cluster.config().clone();
     let settings = SETTINGS
         .iter()
@@ -44,6 +54,8 @@ pub(crate) fn scene(cluster: &Cluster) -> Option<Value> {
         "is_cut": recording.is_full(),
         "settings": settings.collect::<Value>(),
     });
+    scene["stores"] = Value::Array(stores);
+    scene["are_stores_cut"] = recording.are_stores_full().into();
     if cluster.mode().has_leaders() {
         scene["leaders"] = leaders(cluster, recording);
     }
@@ -67,6 +79,57 @@ fn leaders(cluster: &Cluster, recording: &Recording) -> Value {
         "partitions": partitions.iter().map(ToString::to_string).collect::<Value>(),
         "homes": homes.collect::<Value>(),
     })
+}
+
+/// Converts a snapshot of a node's storage engine that follows the first `frames_before` frames of the scene.
+fn store(change: &StoreChange, frames_before: usize, has_crdts: bool) -> Value {
+    let cause = match change.cause {
+        StoreCause::Crash => "crash",
+        StoreCause::Restart => "restart",
+        StoreCause::Wipe => "wipe",
+        _ => "work",
+    };
+    let mut records = Vec::new();
+    for it in &change.records {
+        let (action, value) = match it.action {
+            // A replica receives a CRDT as an encoded state, which isn't readable.
+            "put" if has_crdts => ("update", ""),
+            // This also covers the keys that a node streams from its peers.
+            "metadata" => ("internal write", ""),
+            action => (action, it.value.as_str()),
+        };
+        records.push(Value::Array(vec![
+            it.number.into(),
+            it.sequence.into(),
+            action.into(),
+            it.key.as_str().into(),
+            value.into(),
+        ]));
+    }
+    let mut told = Value::Null;
+    told["cause"] = cause.into();
+    told["records"] = Value::Array(records);
+    let mut numbers = vec![
+        ("at", change.at.0),
+        ("frames_before", frames_before as u64),
+        ("node", change.node.0.into()),
+        ("synced", change.synced),
+    ];
+    if let Some(sight) = &change.sight {
+        numbers.extend_from_slice(&[
+            ("sequence", sight.sequence),
+            ("flushed", sight.flushed),
+            ("memtable_bytes", sight.memtable_bytes),
+            ("memtable_bytes_max", sight.memtable_bytes_max),
+            ("flushes", sight.flushes),
+        ]);
+        told["is_poisoned"] = sight.is_poisoned.into();
+        told["tables"] = sight.tables.as_flattened().into();
+    }
+    for (name, number) in numbers {
+        told[name] = number.into();
+    }
+    told
 }
 
 fn replica(change: &ReplicaChange) -> Value {

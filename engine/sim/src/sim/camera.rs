@@ -4,7 +4,7 @@
 use core::time::Duration;
 
 use super::captions::{caption, group_of};
-use super::trace::{Cargo, MessageId, NodeSight, Recording, ShownVersion};
+use super::trace::{Cargo, MessageId, NodeSight, Recording, ShownVersion, StoreCause, StoreSight};
 use super::world::World;
 use crate::NodeId;
 use crate::base::id::RequestId;
@@ -21,6 +21,33 @@ pub(super) fn start(world: &mut World) {
     if is_new && leaders.mode.has_leaders() {
         recording.follow_replicas(leaders.partitions);
         look_at_all(world);
+    }
+    if is_new {
+        look_at_stores(world);
+    }
+}
+
+/// Records the stores of all running nodes.
+pub(super) fn look_at_stores(world: &mut World) {
+    for node in world.nodes() {
+        if world.is_up(node) {
+            look_at_store(world, node, StoreCause::Boundary);
+        }
+    }
+}
+
+/// Records the store of `node`. For a node that is down, this is what recovery finds on a copy of its disk.
+pub(super) fn look_at_store(world: &mut World, node: NodeId, cause: StoreCause) {
+    let recording = world.trace.recording();
+    if recording.is_none_or(Recording::are_stores_full) {
+        return;
+    }
+    let sight = match cause {
+        StoreCause::Wipe => Ok(StoreSight::default()),
+        _ => world.with_store(node, |store| Ok(StoreSight::of(store))),
+    };
+    if let Some(recording) = world.trace.recording_mut() {
+        recording.see_store(world.now, node, cause, sight.ok());
     }
 }
 

@@ -3,8 +3,9 @@
 use core::fmt;
 use core::time::Duration;
 
+use super::camera;
 use super::counts::FaultKind;
-use super::trace::EventKind;
+use super::trace::{EventKind, StoreCause};
 use super::world::World;
 use crate::base::limits::RUN_SECONDS_MAX;
 use crate::base::time::Pretty;
@@ -86,6 +87,9 @@ impl World {
             self.host(node)?.next_incarnation()?;
         }
         self.trace.push(self.now, EventKind::Disk { node, fault });
+        if fault == DiskFault::Restore {
+            camera::look_at_store(self, node, StoreCause::Wipe);
+        }
         Ok(())
     }
 }

@@ -7,7 +7,7 @@ use super::event_queue::SimEvent;
 use super::host::{Applied, DiskEffect, DiskWork, Host, HostProcess};
 use super::parts::{DetectorStart, WholeStart};
 use super::timers::Timers;
-use super::trace::EventKind;
+use super::trace::{EventKind, StoreCause};
 use super::world::{DetectorKind, World};
 use crate::base::hash::{hash64, hash64_with};
 use crate::base::id::{OpId, TimerId};
@@ -112,6 +112,7 @@ impl World {
             timers: Timers::default(),
             work: DiskWork::default(),
         }));
+        camera::look_at_store(self, id, StoreCause::Restart);
         self.carry_out(id, &mut out);
         self.notice_epoch(id);
         self.observe_replicas(id);
@@ -286,6 +287,7 @@ impl World {
 
     #[doc(hidden)]
     pub fn end_take(&mut self) {
+        camera::look_at_stores(self);
         self.trace.start_recording().end_take(self.now);
         camera::look_at_all(self);
     }
@@ -364,12 +366,20 @@ impl World {
         let Some(host) = self.hosts.get_mut(id) else {
             return;
         };
-        if let Some(takes) = host.start_work(&mut self.counts) {
+        let tracker = self.trace.recording_mut().map(|it| &mut it.stores);
+        if let Some(takes) = host.start_work(&mut self.counts, tracker) {
             let done = SimEvent::Disk {
                 node: id,
                 incarnation: host.incarnation,
             };
             self.event_queue.push(self.now.after(takes), done);
+            if self
+                .trace
+                .recording()
+                .is_some_and(|it| it.stores.has_pending(id))
+            {
+                camera::look_at_store(self, id, StoreCause::Work);
+            }
         }
     }
 
@@ -387,11 +397,20 @@ impl World {
         let mut batch = core::mem::take(&mut process.work.batch);
         self.unsettled -= core::mem::take(&mut process.work.changes_under_way);
         let changes = batch.iter().filter(|done| done.disk == Disk::Dirty).count();
-        let synced = match changes {
-            0 => Ok(()),
-            _ if self.config.settings.mutant == Some(Mutant::SkipFsync) => Ok(()),
-            _ => host.sync(&mut self.counts),
+        let syncs = changes > 0 && self.config.settings.mutant != Some(Mutant::SkipFsync);
+        let sequence = process.replica.store().visible();
+        let synced = if syncs {
+            host.sync(&mut self.counts)
+        } else {
+            Ok(())
         };
+        if syncs
+            && synced.is_ok()
+            && !host.disk.lies()
+            && let Some(recording) = self.trace.recording_mut()
+        {
+            recording.stores.sync(id, sequence);
+        }
         if synced.is_ok()
             && let Some(error) = host.maintain(changes, &mut self.counts)
         {
@@ -401,6 +420,7 @@ impl World {
             && let Some(recording) = self.trace.recording_mut()
         {
             recording.note_change(id);
+            camera::look_at_store(self, id, StoreCause::Work);
         }
         for Applied { op, result, disk } in batch.drain(..) {
             let result = match (&synced, disk) {

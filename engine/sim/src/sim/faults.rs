@@ -2,10 +2,11 @@
 
 use core::time::Duration;
 
+use super::camera;
 use super::clock::{ClockFault, DRIFT_PPM_MAX};
 use super::counts::FaultKind;
 use super::event_queue::{EventSlot, SimEvent};
-use super::trace::EventKind;
+use super::trace::{EventKind, StoreCause};
 use super::world::World;
 use crate::base::id::RequestId;
 use crate::base::limits::RUN_SECONDS_MAX;
@@ -33,6 +34,7 @@ impl World {
         let counted = process.node.stats();
         let timers: Vec<EventSlot> = process.timers.slots().collect();
         let waiting = core::mem::take(&mut host.waiting);
+        camera::look_at_store(self, node, StoreCause::Boundary);
         if let Some(host) = self.hosts.get_mut(node) {
             host.past.add(&counted);
             host.crash(&mut self.counts);
@@ -44,6 +46,7 @@ impl World {
         self.raft.note_crash(node);
         self.counts.one(FaultKind::Kill);
         self.trace.push(self.now, EventKind::Kill { node });
+        camera::look_at_store(self, node, StoreCause::Crash);
         for due in waiting {
             if let SimEvent::Arrive(arrival) = due {
                 self.lose(&arrival, FaultKind::Down);
@@ -138,6 +141,7 @@ impl World {
         self.host(node)?.disk.wipe()?;
         self.counts.one(FaultKind::Wipe);
         self.trace.push(self.now, EventKind::Wipe { node });
+        camera::look_at_store(self, node, StoreCause::Wipe);
         Ok(())
     }
 

@@ -9,6 +9,7 @@ use super::counts::{FaultCounts, FaultKind};
 use super::event_queue::SimEvent;
 use super::machine_disk::MachineDisk;
 use super::timers::Timers;
+use super::trace::{ShownRecord, StoreTracker};
 use crate::base::id::OpId;
 use crate::base::limits::DISK_QUEUE_MAX;
 use crate::base::rng::Rng;
@@ -190,8 +191,12 @@ impl Host {
     }
 
     /// Applies all queued operations as one batch, and returns the simulated time until the batch completes. Returns
-    /// `None` if the queue is empty or the disk is busy.
-    pub(super) fn start_work(&mut self, counts: &mut FaultCounts) -> Option<Duration> {
+    /// `None` if the queue is empty or the disk is busy. If the run is recorded, `tracker` gets the new WAL records.
+    pub(super) fn start_work(
+        &mut self,
+        counts: &mut FaultCounts,
+        mut tracker: Option<&mut StoreTracker>,
+    ) -> Option<Duration> {
         let HostProcess { replica, work, .. } = &mut **self.process.as_mut()?;
         if work.busy || work.queue.is_empty() {
             return None;
@@ -200,7 +205,15 @@ impl Host {
         work.changes_under_way = core::mem::take(&mut work.changes_queued);
         let (mut reads, mut dirty) = (0, Disk::Clean);
         for (op, store_op) in work.queue.drain(..) {
+            let before = tracker
+                .is_some()
+                .then(|| (ShownRecord::of(&store_op), replica.store().visible()));
             let (result, disk) = replica.execute(store_op);
+            if let (Some(tracker), Some((record, sequence))) = (&mut tracker, before)
+                && replica.store().visible() > sequence
+            {
+                tracker.append(self.id, record, replica.store().visible());
+            }
             if let StoreResult::Failed(error) | StoreResult::Undurable(error) = &result
                 && let Some(kind) = self.disk.blame(error)
             {

@@ -7,6 +7,7 @@
 mod encode;
 mod recording;
 mod replicas;
+mod stores;
 mod text;
 mod what;
 
@@ -19,6 +20,8 @@ use crate::base::time::{Mono, clock};
 pub use super::deprecated::{Film, FilmFrame};
 pub use recording::{Cargo, NodeSight, Recording, RecordingFrame, ShownVersion};
 pub use replicas::{GroupCaption, ReplicaChange, ReplicaSight};
+pub(super) use stores::StoreTracker;
+pub use stores::{ShownRecord, StoreCause, StoreChange, StoreSight};
 pub use what::{EventKind, Lost, MessageId, MessagePurpose, TraceEvent};
 
 /// Whether a trace stores its events. The hash and the event count are the same either way.

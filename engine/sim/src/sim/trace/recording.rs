@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 
 use super::replicas::{GroupCaption, ReplicaChange, ReplicaTracker};
+use super::stores::{StoreCause, StoreChange, StoreSight, StoreTracker};
 use super::what::{EventKind, MessageId};
 use crate::base::id::{NodeId, RequestId};
 use crate::base::limits::{RECORDING_FRAMES_MAX, TAKE_ALIKE_MAX, TAKE_CALLS_MAX, TAKE_SIGHTS_MAX};
@@ -45,6 +46,7 @@ pub struct Recording {
     captions: BTreeMap<MessageId, GroupCaption>,
     /// The sum of the applied indexes of each node's replicas. When it changes, the node's data may have changed.
     applied: BTreeMap<NodeId, u64>,
+    pub(in crate::sim) stores: StoreTracker,
 }
 
 /// One entry in a recording.
@@ -126,6 +128,18 @@ impl Recording {
         &self.replicas.changes
     }
 
+    /// Returns the snapshots of the nodes' storage engines, in order.
+    #[must_use]
+    pub fn store_changes(&self) -> &[StoreChange] {
+        &self.stores.changes
+    }
+
+    /// Returns whether the recording has no room for more [`store_changes`](Self::store_changes).
+    #[must_use]
+    pub fn are_stores_full(&self) -> bool {
+        self.stores.is_full() || self.is_full()
+    }
+
     /// Returns the key of `request`, with its table prefix, if the request was recorded.
     #[must_use]
     pub fn key_of(&self, request: RequestId) -> Option<&Bytes> {
@@ -156,6 +170,7 @@ impl Recording {
     pub(in crate::sim) fn end_take(&mut self, at: Mono) {
         self.counts.clear();
         self.replicas.end_take();
+        self.stores.end_take();
         let folded = core::mem::take(&mut self.folded);
         if folded > 0 {
             self.push(at, RecordingFrame::Folded(folded));
@@ -301,6 +316,16 @@ impl Recording {
             let place = (at, self.frames.len());
             self.replicas.stop(place, (node, partition), is_gone);
         }
+    }
+
+    pub(in crate::sim) fn see_store(
+        &mut self,
+        at: Mono,
+        node: NodeId,
+        cause: StoreCause,
+        sight: Option<StoreSight>,
+    ) {
+        self.stores.see((at, self.frames.len()), node, cause, sight);
     }
 
     pub(in crate::sim) fn note_change(&mut self, node: NodeId) {
