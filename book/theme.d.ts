@@ -33,6 +33,47 @@ interface Scene {
   settings: { nodes: string; replication: string; [name: string]: string };
   /** Only in the leader-based modes. `homes` lists the partitions that each key can be in, newest first. */
   leaders?: { mode: string; election: number; partitions: string[]; homes: string[][] };
+  stores: StoreSnapshot[];
+  are_stores_cut: boolean;
+}
+
+/** A node's storage engine at one moment. If the store can't be opened, `tables` and the sizes are missing. */
+interface StoreSnapshot {
+  at: number;
+  frames_before: number;
+  node: number;
+  cause: "work" | "crash" | "restart" | "wipe";
+  /** The highest sequence numbers that are applied, fsynced and in an SSTable. */
+  sequence: number;
+  synced: number;
+  flushed: number;
+  flushes: number;
+  memtable_bytes: number;
+  memtable_bytes_max: number;
+  is_poisoned: boolean;
+  /** The newest WAL records since the previous snapshot. */
+  records: [number: number, sequence: number, action: string, key: string, value: string][];
+  /** Three numbers for each SSTable: its level, file number and size in bytes. */
+  tables?: number[];
+}
+
+type StoredRecord = { number: number; sequence: number; action: string; key: string; value: string; isLost?: boolean };
+type StoredTable = { level: number; id: number; bytes: number };
+
+/** What `stores.js` makes of a snapshot and the ones before it. */
+interface StoreState extends Omit<StoreSnapshot, "records" | "tables"> {
+  status: "up" | "down" | "wiped" | "damaged";
+  records: StoredRecord[];
+  tables: StoredTable[];
+  /** The number of records appended so far, and the highest sequence number whose record may be missing here. */
+  appended: number;
+  omittedThrough: number;
+  /** A sentence about the change, and a label for the timeline. Either can be empty. */
+  text: string;
+  label: string;
+  // What `film.js` adds.
+  place: number;
+  frame?: Frame;
 }
 
 interface LogCell {
@@ -115,6 +156,7 @@ interface Frame {
   view?: PartitionView;
   headline?: string;
   // What `film.js` adds.
+  index: number;
   place: number;
   step: Step;
   start: Frame;
@@ -131,6 +173,9 @@ interface Film {
   scene: Scene;
   frames: Frame[];
   faults: Fault[];
+  stores: Map<number, StoreState[]>;
+  /** In a storage lab, the node whose inside is shown from the start. */
+  featured?: number;
   length: number;
   placeOf(at: number): number;
   momentAt(place: number): Moment;
@@ -145,6 +190,8 @@ interface Moment {
   faults: Fault[];
   flights: Frame[];
   calls: Frame[];
+  /** The requests and responses between the client and a node, with the fraction of the way that each has gone. */
+  trips: { frame: Frame; gone: number }[];
 }
 
 interface View {
@@ -161,6 +208,11 @@ interface PlayerParts {
       pinned: Pinned,
     ): { frames: Frame[]; first?: PartitionView; last?: PartitionView };
     leaderOf(view: PartitionView | undefined): number | undefined;
+  };
+  stores: {
+    follow(scene: Scene): Map<number, StoreState[]>;
+    featured(scene: Scene): number | undefined;
+    view(film: Film, node: number, close?: () => void): View;
   };
   logs(film: Film, picker?: HTMLElement): View;
   words: {
@@ -193,7 +245,15 @@ interface PlayerParts {
     before: Film | undefined,
     change: ChangePast,
     picker?: HTMLElement,
-  ): { box: HTMLElement; seek(place: number): void; choose(chosen: Chosen): void; place(): number; start(): void };
+  ): {
+    box: HTMLElement;
+    seek(place: number): void;
+    choose(chosen: Chosen): void;
+    lookInside(node: number | undefined): void;
+    insideOf(): number | undefined;
+    place(): number;
+    start(): void;
+  };
   player(): { box: HTMLElement; open(script: string, ran: Ran, link?: URLSearchParams): Promise<void> };
   knobs(turned: (script: string) => void): { box: HTMLElement; show(script: string, ran: Ran, isNew: boolean): void };
   bench(
@@ -302,6 +362,7 @@ interface SavedAttempt {
 
 interface KvorumLedger {
   /** Returns whether the log has no answer, interview date or read mark. */
+  hasPlan(): Promise<boolean>;
   isEmpty(): Promise<boolean>;
   read(): Promise<SavedAttempt[]>;
   add(attempts: object[]): Promise<void>;
@@ -336,6 +397,12 @@ interface Kvorum extends PlayerParts {
   storage: KvorumStorage;
   ledger: KvorumLedger;
   fit(part: ParentNode): void;
+  /** Lays out the parts of a lesson that the reader hasn't reached yet. */
+  revealAll(): void;
+  /** Returns the query that requests a file of this page's build. It rejects if the host now has another build. */
+  buildQuery(): Promise<string>;
+  /** Makes the study call "read" or "finished", without the study module if possible. */
+  finish(call: "read" | "finished", sent?: object): Promise<{ finished: number[] }>;
   wheel(
     grab: () => void,
     move: (node: number, index: number | undefined, by: number) => void,
@@ -353,6 +420,7 @@ interface Kvorum extends PlayerParts {
   ): HTMLElementTagNameMap[Name];
   post(path: string, body: object, signal?: AbortSignal): Promise<any>;
   prose(text: string): Children;
+  inWords(items: string[]): string;
   hadThat(attempt: number, save?: () => Promise<unknown>): HTMLButtonElement;
   answerForm(
     question: QuestionParts,

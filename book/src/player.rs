@@ -8,7 +8,7 @@ use crate::BookError;
 use crate::source::theme_file;
 
 /// The engine as gzipped WebAssembly, produced by `book/wasm/build`.
-const ENGINE: &[u8] = include_bytes!("../wasm/engine.wasm.gz");
+pub(crate) const ENGINE: &[u8] = include_bytes!("../wasm/engine.wasm.gz");
 
 const STYLES: [&str; 3] = ["site/alone.css", "kvorum.css", "player/player.css"];
 
@@ -20,6 +20,7 @@ const SCRIPTS: [&str; 16] = [
     "player/words.js",
     "player/replicas.js",
     "player/logs.js",
+    "player/stores.js",
     "player/stage.js",
     "player/track.js",
     "player/diagram.js",
@@ -29,7 +30,6 @@ const SCRIPTS: [&str; 16] = [
     "player/player.js",
     "player/knobs.js",
     "player/bench.js",
-    "player/sandbox.js",
 ];
 
 pub(crate) fn engine_script() -> String {

@@ -90,3 +90,19 @@
     return { box, output, knobs: dials.box, open };
   };
 })(window.kvorum);
+
+// A page with a sandbox plays its own script, or the one in its link.
+(({ hasEngine, bench }) => {
+  const room = /** @type {HTMLElement | null} */ (document.querySelector(".sandbox"));
+  if (!room || !hasEngine) return;
+  const own = room.textContent.trimEnd();
+  const { box, open } = bench(own, false);
+  room.replaceChildren(box);
+  const follow = () => {
+    const link = new URLSearchParams(location.hash.slice(1));
+    if (link.has("script")) open(link.get("script") ?? "", link);
+    return link.has("script");
+  };
+  addEventListener("hashchange", follow);
+  if (!follow()) open(own);
+})(window.kvorum);

@@ -3,7 +3,9 @@
 
 (({ element, drawn, words }) => {
   // Pixels: of one unit of a film's places, of a character, and of the column of times.
-  const [UNIT, CHARACTER, TIMES] = [40, 6.6, 62];
+  const [UNIT, CHARACTER, TIMES] = [40, 6.6, 68];
+  // The client's line runs between the times and the labels.
+  const CLIENT_X = TIMES - 5;
 
   window.kvorum.diagram = (film, seek, choose) => {
     const nodes = film.scene.nodes.toSorted((a, b) => a - b);
@@ -28,12 +30,20 @@
       return [drawn("text", { class: name, x: from, y: top + 4 }, text)];
     };
 
+    /** Draws a request or a response as an arrow between the client's line and a node's. */
+    const trip = (name, x1, x2, y1) => {
+      const back = Math.sign(x1 - x2) * 8;
+      const tip = drawn("path", { d: `M${x2 + back},${y1 - 3}L${x2},${y1}L${x2 + back},${y1 + 3}` });
+      return drawn("g", { class: `flight ${name}` }, drawn("line", { x1, y1, x2, y2: y1 }), tip);
+    };
+
     /** @param {Frame} frame */
     const caption = (frame) => {
       const { kind, node, text, place, step, at, mark } = frame;
       if (["send", "arrive", "lose", "sight"].includes(kind)) return [];
       if (kind === "replica")
         return frame.headline ? label(`role ${mark ?? ""}`, `n${node}: ${frame.headline}`, x(node), y(place)) : [];
+      if (kind === "store") return frame.label ? label(`role ${mark ?? ""}`, frame.label, x(node), y(place)) : [];
       if (kind === "stored") return [drawn("circle", { cx: x(node), cy: y(place), r: 4 })];
       if (kind === "line") {
         const rule = drawn("line", { class: "life", x1: 0, x2: width, y1: y(place) - 9, y2: y(place) - 9 });
@@ -44,9 +54,15 @@
         ];
       }
       if (frame.groups && text === step.source) return [];
-      if (kind === "call") return label("client", `▸ ${text}`, x(node), y(place));
-      if (kind === "answer")
-        return label(`client ${mark}`, `◂ ${text}, after ${words.time(at - frame.start.at)}`, x(node), y(place));
+      if (kind === "call")
+        return [trip("request", CLIENT_X, x(node), y(place)), ...label("client", text, 0, y(place) - 8)];
+      if (kind === "answer") {
+        const told = `${text}, after ${words.time(at - frame.start.at)}`;
+        return [
+          trip(`response ${mark}`, x(node), CLIENT_X, y(place)),
+          ...label(`client ${mark}`, told, 0, y(place) + 9),
+        ];
+      }
       const told = label(
         kind === "folded" ? "time" : "lost",
         words.says(frame, 0),
@@ -95,6 +111,7 @@
       const height = y(film.length) + 6;
       const named = nodes.filter((_, at) => at % Math.ceil(30 / column()) === 0);
       const names = named.map((node) => drawn("text", { x: x(node), y: 15, "text-anchor": "middle" }, `n${node}`));
+      names.push(drawn("text", { class: "client", x: TIMES, y: 15, "text-anchor": "end" }, "Client"));
       const captions = film.frames.flatMap(caption);
       const told = film.frames
         .filter((it) => it.mark)
@@ -105,6 +122,7 @@
         { width, height, role: "img", "aria-label": told.join(". ") || "No request gets a response in this run." },
         ...film.faults.map(band),
         ...nodes.map((node) => drawn("line", { class: "life", x1: x(node), x2: x(node), y2: height })),
+        drawn("line", { class: "life client", x1: CLIENT_X, x2: CLIENT_X, y2: height }),
         ...nodes.flatMap(reigns),
         ...film.frames.filter((frame) => frame.kind === "send").map(arrow),
         ...captions,

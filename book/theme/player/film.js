@@ -4,7 +4,9 @@
 (() => {
   // The room of a usual message's flight, of the longest wait, of a line of text, and of a tick.
   const [FLIGHT, WAIT_MAX, TEXT, TICK] = [1.3, 2, 0.5, 0.03];
-  const SILENT = ["send", "arrive", "lose", "stored", "sight", "replica"];
+  // The room of a request's trip from the client to its coordinator, or of the response's trip back.
+  const TRIP = 0.7;
+  const SILENT = ["send", "arrive", "lose", "stored", "sight", "replica", "store"];
 
   /** What is worth a look. @param {Scene} scene @param {Map<number, Step>} steps */
   const shownFrames = (scene, steps, hasRoutine) => {
@@ -13,14 +15,40 @@
     /** @type {Frame[]} */
     const frames = [];
     let step;
-    for (const frame of scene.frames) {
+    for (const [index, frame] of scene.frames.entries()) {
       if (frame.kind === "line") step = steps.get(frame.line);
       if (frame.kind === "line" && step.ok && /^(expect|show|at) /.test(step.source)) continue;
       if (frame.kind === "note" && sources.has(frame.text)) continue;
       if (["send", "arrive", "lose"].includes(frame.kind) && hidden.has(frame.id)) continue;
-      frames.push({ ...frame, step });
+      frames.push({ ...frame, step, index });
     }
     return frames;
+  };
+
+  /** Inserts a frame for each change of one node's store. @param {Frame[]} frames @param {StoreState[]} states */
+  const withStore = (frames, states) => {
+    const merged = [];
+    let next = 0;
+    for (const state of states.slice(1)) {
+      while (frames[next]?.index < state.frames_before) merged.push(frames[next++]);
+      const { at, node, text, label, frames_before } = state;
+      const mark = label.startsWith("loses") ? "discarded" : undefined;
+      state.frame = /** @type {Frame} */ ({ kind: "store", at, node, text, label, mark, index: frames_before - 1 });
+      state.frame.step = merged.at(-1)?.step;
+      merged.push(state.frame);
+    }
+    return [...merged, ...frames.slice(next)];
+  };
+
+  /** Places each state of a store between the frames that surround it. @param {Frame[]} frames @param {StoreState[]} states */
+  const placeStore = (frames, states, placeOf) => {
+    let next = 0;
+    for (const [at, state] of states.entries()) {
+      while (frames[next]?.index < state.frames_before) next += 1;
+      const [earliest, latest] = [frames[next - 1]?.place ?? 0, frames[next]?.place ?? Infinity];
+      const isInitial = at === 0 && state.cause === "work";
+      state.place = isInitial ? 0 : (state.frame?.place ?? Math.min(Math.max(placeOf(state.at), earliest), latest));
+    }
   };
 
   /** Ties each end to its beginning. @param {Frame[]} frames */
@@ -55,11 +83,12 @@
       const ticks = index > 2 && frames.slice(index - 3, index + 1).every(isCount);
       if (ticks && frame.at > at) pass(TICK, frame.at);
       passUntil(frame.at);
-      const hasText = !SILENT.includes(frame.kind) || frame.headline;
-      if (hasText) pass(TEXT / 2);
+      const hasText = !SILENT.includes(frame.kind) || frame.headline || (frame.kind === "store" && frame.text);
+      if (hasText) pass(frame.kind === "call" ? TRIP : TEXT / 2);
       frame.place = place;
-      // A change of role stays on the screen long enough to be read.
-      if (hasText) pass(frame.headline ? TEXT * 1.5 : TEXT / 2);
+      // A change of role, a flush or a compaction stays on the screen long enough to be read.
+      const isNotable = frame.headline || (frame.kind === "store" && frame.label);
+      if (hasText) pass(isNotable ? TEXT * 1.5 : frame.kind === "answer" ? TRIP : TEXT / 2);
     }
     passUntil(end);
     pass(TEXT);
@@ -87,7 +116,7 @@
 
   /** @param {Frame} frame */
   const markOf = ({ kind, text, start, step, mark }) => {
-    if (kind === "replica") return mark;
+    if (kind === "replica" || kind === "store") return mark;
     if (kind === "answer") return text.startsWith("error ") ? "refused" : "acknowledged";
     if (kind === "lose") return "lost";
     if (kind === "arrive" && start.repairs) return "repaired";
@@ -96,7 +125,9 @@
 
   window.kvorum.film = (scene, steps, hasRoutine, pinned = {}) => {
     const all = shownFrames(scene, new Map(steps.map((step) => [step.line, step])), hasRoutine);
-    const { frames, first, last } = window.kvorum.replicas.follow(scene, all, pinned);
+    const [stores, featured] = [window.kvorum.stores.follow(scene), window.kvorum.stores.featured(scene)];
+    const merged = withStore(all, (featured && stores.get(featured)) || []);
+    const { frames, first, last } = window.kvorum.replicas.follow(scene, merged, pinned);
     pair(frames);
     // A leader-based cluster holds its first elections before the recording starts.
     const corners = place(frames, scene.leaders ? (scene.frames[0]?.at ?? 0) : 0, scene.end);
@@ -114,6 +145,8 @@
       return { ...fault, until: Math.min(ended, over <= scene.end ? placeOf(over) : Infinity) };
     });
     for (const frame of frames) frame.mark = markOf(frame);
+    for (const states of stores.values()) placeStore(frames, states, placeOf);
+    const exchanges = frames.filter(({ kind }) => kind === "call" || kind === "answer");
 
     const momentAt = (place) => {
       const past = frames.filter((frame) => frame.place <= place);
@@ -129,8 +162,11 @@
         faults: faults.filter((fault) => fault.place <= place && place < fault.until),
         flights: open("send"),
         calls: open("call"),
+        trips: exchanges
+          .map((frame) => ({ frame, gone: (place - frame.place) / TRIP + (frame.kind === "call" ? 1 : 0) }))
+          .filter(({ gone }) => 0 <= gone && gone <= 1),
       };
     };
-    return { scene, frames, faults, length, placeOf, momentAt };
+    return { scene, frames, faults, stores, featured, length, placeOf, momentAt };
   };
 })();

@@ -92,7 +92,8 @@
   /** @param {Frame} mark */
   const ofMark = (mark) => {
     const { line, source, printed, expected, ok, detail } = (mark.start ?? mark).step;
-    if (mark.kind === "replica") return [title(`Line ${line}: `), element("code", {}, source), list([mark.text])];
+    if (mark.kind === "replica" || mark.kind === "store")
+      return [title(`Line ${line}: `), element("code", {}, source), list([mark.text])];
     const facts = [`result: ${printed}`, !ok && expected && `expected: ${expected}`, detail];
     return [title(`Line ${line}: `), element("code", {}, source), list(facts.filter(Boolean))];
   };
@@ -102,7 +103,11 @@
     if (chosen?.message) return ofMessage(chosen.message, change);
     if (chosen?.mark) return ofMark(chosen.mark);
     return [
-      element("span", { className: "kv-aside" }, "Click a node or a message to inspect it or to inject a failure."),
+      element(
+        "span",
+        { className: "kv-aside" },
+        "Click a node to look inside it, or click a node or a message to inject a failure.",
+      ),
     ];
   };
 })(window.kvorum);

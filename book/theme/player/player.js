@@ -35,7 +35,9 @@
       const filmOf = (of) => film(sceneOf(of), of.steps, routine.checked, pinnedIn(sceneOf(of)));
       offer(sceneOf(forked?.ran ?? ran), wanted);
       shown = filmOf(forked?.ran ?? ran);
+      const inspected = showing?.insideOf();
       showing = screen(shown, forked && filmOf(ran), change, picker);
+      if (inspected && !shown.featured) showing.lookInside(inspected);
       room.replaceChildren(showing.box);
       ends.replaceChildren(
         ...(forked
@@ -123,7 +125,7 @@
 
     /** @param {URLSearchParams} [link] */
     const open = async (text, run, link) => {
-      [script, ran, forked] = [text, run, undefined];
+      [script, ran, forked, showing] = [text, run, undefined, undefined];
       const failed = ran.steps.find((step) => !step.ok);
       const holding = (line) => ran.scenes.findIndex((it) => it.frames.some((frame) => frame.line === line));
       // A script that only counts keys has nothing to play.

@@ -14,7 +14,7 @@
 
   /** @param {ReplicaState} [replica] */
   const campaigns = (replica) => /candidate/.test(replica?.role ?? "");
-  const listed = (nodes) => new Intl.ListFormat("en").format(nodes.map((node) => `n${node}`));
+  const listed = (nodes) => window.kvorum.inWords(nodes.map((node) => `n${node}`));
 
   /** @param {LogCell[]} entries */
   const named = (entries) =>
@@ -59,7 +59,7 @@
   const narrate = (frame, was, is, dropped, mode) => {
     const tell = (clauses, headline) => {
       const [first, ...rest] = clauses.filter(Boolean);
-      const more = rest.length > 0 ? `. It ${new Intl.ListFormat("en").format(rest)}` : "";
+      const more = rest.length > 0 ? `. It ${window.kvorum.inWords(rest)}` : "";
       frame.text = first ? `n${frame.node} ${first}${more}` : "";
       frame.headline = headline;
     };

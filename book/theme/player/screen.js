@@ -1,7 +1,7 @@
 // A film in motion: its views, its buttons and its clock. Beside it may run the film that it was forked from.
 "use strict";
 
-(({ element, button, stage, track, diagram, logs, inspect, replicas, words }) => {
+(({ element, button, stage, track, diagram, logs, inspect, replicas, stores, words }) => {
   // At the usual speed: units of places a second, and the longest that a film takes.
   const [PACE, SECONDS_MAX] = [1.4, 40];
   // Within this many units of a change of role, even a long run plays at the usual speed.
@@ -23,8 +23,27 @@
     };
     const choose = (what) => {
       chosen = what;
+      if (what.node) lookInside(what.node);
       seek(place);
     };
+    // The view inside a node stays open during playback. In a storage lab it is always open, below the cluster.
+    /** @type {(View & {node: number}) | undefined} */
+    let store;
+    const storeRoom = element("div", { className: "store-room" });
+    /** @param {number | undefined} node */
+    const lookInside = (node) => {
+      if (node === store?.node) return;
+      const close = () => {
+        lookInside(undefined);
+        toggle.focus({ preventScroll: true });
+      };
+      store =
+        node && film.stores.has(node)
+          ? { node, ...stores.view(film, node, film.featured ? undefined : close) }
+          : undefined;
+      storeRoom.replaceChildren(...(store ? [store.box] : []));
+    };
+    lookInside(film.featured);
     // On a phone, the inspector and its buttons can be below the bottom of the screen.
     const chooseAndReveal = (what) => {
       choose(what);
@@ -62,7 +81,7 @@
       const moment = film.momentAt(place);
       const recent = moment.past.findLast((it) => Number.isInteger(it.key))?.key ?? 0;
       const key = moment.view?.key ?? (followed.value ? Number(followed.value) : recent);
-      for (const view of [own, slider, still, panel]) view?.show(moment, key, chosen);
+      for (const view of [own, slider, still, panel, store]) view?.show(moment, key, chosen);
       killer.ariaDisabled = `${!replicas.leaderOf(moment.view)}`;
       if (before) {
         const same = before.scene.keys.findIndex((it) => keys[key] && words.key(it) === words.key(keys[key]));
@@ -81,7 +100,7 @@
         .join(" ");
       clock.textContent = words.time(moment.at);
       legend.textContent = keys[key]
-        ? `Each node shows its value for ${words.key(keys[key])}. Replicas of this key have a solid border.`
+        ? `Each node shows its value for ${words.key(keys[key])}. Replicas of this key have a solid border${leaders ? "" : ", and the node that receives a request is blue"}.`
         : "";
       inside.replaceChildren(...inspect(chosen, film, moment, key, (lines, at = moment.at) => change(lines, at)));
     };
@@ -120,6 +139,7 @@
       { className: other ? "screen forked" : "screen" },
       ...(other ? [titled("Original run", other.box), titled("Changed run", own.box)] : [own.box]),
       ...(panel ? [panel.box] : []),
+      ...(film.featured ? [storeRoom] : []),
       element(
         "div",
         { className: "deck" },
@@ -135,10 +155,19 @@
           clock,
         ),
         inside,
+        ...(film.featured ? [] : [storeRoom]),
         element("p", { className: "kv-aside kv-controls" }, legend, " ", followed),
       ),
       still.box,
     );
-    return { box, seek, choose, place: () => place, start: () => (calm.matches ? seek(film.length) : play()) };
+    return {
+      box,
+      seek,
+      choose,
+      lookInside,
+      insideOf: () => store?.node,
+      place: () => place,
+      start: () => (calm.matches ? seek(film.length) : play()),
+    };
   };
 })(window.kvorum);
