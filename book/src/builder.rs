@@ -1,5 +1,6 @@
 //! Builds the book in-process, using mdBook as a library.
 
+mod bundle;
 mod place;
 mod plain;
 mod pyodide;
@@ -58,7 +59,7 @@ pub fn build_with(
     let before = place::written(&out_dir)?;
     let (mut files, asked, report) = render(source, &out_dir, Face::Plain)?;
     pyodide::add(&mut files, pyodide);
-    plain::complete(&mut files, &asked);
+    plain::complete(&mut files, &asked)?;
     for step in place::steps(&files, before, &out_dir)? {
         step.take(&out_dir)?;
     }
@@ -90,6 +91,7 @@ fn render(
     book.build().map_err(BookError::from_mdbook)?;
     let mut files = Files::new();
     gather(&book.config.build.build_dir, "", &mut files)?;
+    bundle::join(&mut files);
     files.insert("editor.js".into(), EDITOR.into());
     let apps = sources.book().join("apps");
     if apps.is_dir() {

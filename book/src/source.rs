@@ -15,18 +15,19 @@ pub enum BookSource {
 }
 
 macro_rules! embedded {
-    ($($path:literal),* $(,)?) => { &[$(($path, include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/", $path)))),*] };
+    ($($path:literal),* $(,)?) => { &[$(($path, include_bytes!(concat!(env!("CARGO_MANIFEST_DIR"), "/", $path)))),*] };
 }
 
 /// The path and contents of each file in `book/` that is needed to build the site.
-const FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
+const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
 
-/// Returns the contents of an embedded file from `book/theme`.
+/// Returns the contents of an embedded text file from `book/theme`.
 pub(crate) fn theme_file(name: &str) -> &'static str {
     let found = FILES
         .iter()
         .find(|(path, _)| path.strip_prefix("theme/") == Some(name));
-    found.expect("every file of the theme is embedded").1
+    let (_, bytes) = found.expect("every file of the theme is embedded");
+    str::from_utf8(bytes).expect("the theme's scripts and styles are UTF-8")
 }
 
 /// The book's sources on disk. They exist for at least as long as this value.
@@ -69,11 +70,11 @@ fn written() -> Result<Sources, BookError> {
         .prefix("kvorum-book-")
         .tempdir()
         .map_err(|source| BookError::file(std::env::temp_dir(), source))?;
-    for (path, text) in FILES {
-        write(&folder.path().join("book").join(path), text)?;
+    for (path, bytes) in FILES {
+        write(&folder.path().join("book").join(path), bytes)?;
     }
     for (path, text) in kvorum_lessons::files() {
-        write(&folder.path().join("lessons").join(path), text)?;
+        write(&folder.path().join("lessons").join(path), text.as_bytes())?;
     }
     Ok(Sources::Written(folder))
 }
@@ -82,9 +83,9 @@ fn written() -> Result<Sources, BookError> {
     clippy::disallowed_methods,
     reason = "mdBook reads its sources from real files"
 )]
-fn write(path: &Path, text: &str) -> Result<(), BookError> {
+fn write(path: &Path, bytes: &[u8]) -> Result<(), BookError> {
     if let Some(folder) = path.parent() {
         std::fs::create_dir_all(folder).map_err(|source| BookError::file(folder, source))?;
     }
-    std::fs::write(path, text).map_err(|source| BookError::file(path, source))
+    std::fs::write(path, bytes).map_err(|source| BookError::file(path, source))
 }

@@ -5,8 +5,8 @@
   /** @type {Map<string, Promise<unknown>>} */
   const requested = new Map();
 
-  /** @param {string} path */
-  const request = (path) =>
+  /** @param {string} path @param {string} query */
+  const request = (path, query) =>
     new Promise((onload, reject) => {
       const onerror = () => {
         requested.delete(path);
@@ -15,13 +15,14 @@
       // Scripts with `async: false` download in parallel, and run in the order in which they were added.
       document.head.append(
         path.endsWith(".css")
-          ? element("link", { rel: "stylesheet", href: path, onload, onerror })
-          : element("script", { src: path, async: false, onload, onerror }),
+          ? element("link", { rel: "stylesheet", href: path + query, onload, onerror })
+          : element("script", { src: path + query, async: false, onload, onerror }),
       );
     });
 
   window.kvorum.load = async (...paths) => {
-    for (const path of paths) if (!requested.has(path)) requested.set(path, request(path));
+    const query = paths.every((path) => requested.has(path)) ? "" : await window.kvorum.buildQuery();
+    for (const path of paths) if (!requested.has(path)) requested.set(path, request(path, query));
     await Promise.all(paths.map((path) => requested.get(path)));
   };
 

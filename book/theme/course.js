@@ -23,9 +23,10 @@
       if (box.ariaBusy === "true") return;
       box.ariaBusy = "true";
       try {
-        await window.kvorum.study("read", { lesson });
-        const { next } = await window.kvorum.study("summary");
-        // This call also caches the list, so the next lesson doesn't need the study module.
+        await window.kvorum.finish("read", { lesson });
+        // Naming the next step takes the study module, which only a learner with a plan has already downloaded.
+        const hasPlan = window.kvorum.live || (await window.kvorum.ledger.hasPlan());
+        const { next } = hasPlan ? await window.kvorum.study("summary") : { next: undefined };
         showFinished(await window.kvorum.finishedLessons(), next);
         onward.focus();
       } catch (error) {

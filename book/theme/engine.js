@@ -3,15 +3,24 @@
 
 (({ live, plain, element, post }) => {
   const WAIT_MS_MAX = 20_000;
+  // The builder puts the page's questions in this element, with the names of the build and of the engine's file.
+  const data = document.getElementById("kvorum-plain");
+  const isHosted = location.protocol.startsWith("http") && !!data?.dataset.build;
 
   // Its text is the worker's program: a page in a folder may not name a file for that.
   const worker = () => {
     let started;
-    const start = async (base64) => {
+    const decode = (base64) => {
       const text = atob(base64);
       const bytes = new Uint8Array(text.length);
       for (let at = 0; at < text.length; at += 1) bytes[at] = text.charCodeAt(at);
-      const program = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
+      return bytes;
+    };
+    /** @param {{ url?: string, base64?: string }} source The gzipped module. */
+    const start = async ({ url, base64 }) => {
+      const gzipped = url ? await fetch(url) : new Response(decode(base64));
+      if (!gzipped.ok) throw new Error(`HTTP status ${gzipped.status}`);
+      const program = gzipped.body?.pipeThrough(new DecompressionStream("gzip"));
       const response = new Response(program, { headers: { "Content-Type": "application/wasm" } });
       // The study module imports functions that run Python. Only the exercise page's own worker provides them.
       const missing = () => {
@@ -21,12 +30,15 @@
       return (await WebAssembly.instantiateStreaming(response, { exercise })).instance.exports;
     };
     self.onmessage = async ({ data }) => {
-      if (typeof data === "string") {
-        started = start(data);
+      if (data.moduleSource) {
+        // A failure is reported as the response to the first request.
+        started = start(data.moduleSource).catch((error) => ({ error }));
         return;
       }
+      const { error, memory, stage_room, stage_call } = await started;
+      if (error) return postMessage({ startFailure: String(error) });
+      postMessage({ isWorking: true });
       try {
-        const { memory, stage_room, stage_call } = await started;
         const room = (length) => {
           // Asked for first: memory that grows has a new buffer.
           const at = stage_room(length) >>> 0;
@@ -41,15 +53,28 @@
     };
   };
 
+  // Files without a hash in their names must come from this page's build. The query bypasses older copies in the
+  // browser's cache. If the check itself fails, the request for the file reports the problem.
+  window.kvorum.buildQuery = async () => {
+    if (!isHosted) return "";
+    const { build } = data.dataset;
+    const current = await fetch("build.txt", { cache: "no-store" })
+      .then((response) => (response.ok ? response.text() : build))
+      .catch(() => build);
+    if (current !== build) throw new Error("The course has been updated. Reload the page to continue.");
+    return `?build=${build}`;
+  };
+
   // What a file of the site puts into `kvorum.files`; a folder's files can be run, but not read.
   const file = async (name) => {
     if (!(name in window.kvorum.files)) {
+      const src = `${name}.js${await window.kvorum.buildQuery()}`;
       await new Promise((onload, reject) => {
         const onerror = () =>
           reject(
             new Error(`Could not load ${name}.js. Check your network connection, and check that the file exists.`),
           );
-        document.head.append(element("script", { src: `${name}.js`, onload, onerror }));
+        document.head.append(element("script", { src, onload, onerror }));
       });
     }
     return window.kvorum.files[name];
@@ -82,45 +107,62 @@
 
   /** Returns a WebAssembly module whose worker starts with the first request. @param {"engine" | "study"} name */
   const makeModule = (name) => {
-    /** @type {{ thread: Worker, hasBank: boolean } | undefined} */
+    /** @type {{ thread: Worker, failure: Promise<object>, hasBank: boolean } | undefined} */
     let running;
     const start = async () => {
       if (running) return running;
-      const program = await file(name);
+      const moduleSource =
+        name === "engine" && isHosted
+          ? { url: new URL(data.dataset.engine ?? "", location.href).href }
+          : { base64: await file(name) };
       const thread = new Worker(URL.createObjectURL(new Blob([`(${worker})()`], { type: "text/javascript" })));
-      thread.postMessage(program);
-      running = { thread, hasBank: false };
+      thread.postMessage({ moduleSource });
+      const failure = new Promise((resolve) => {
+        thread.onerror = () => resolve({ startFailure: "the browser didn't start its worker" });
+      });
+      running = { thread, failure, hasBank: false };
       return running;
     };
 
-    /** @param {Worker} thread @param {object} request @param {number} timeoutMs */
-    const send = async (thread, request, timeoutMs) => {
+    /** @param {NonNullable<typeof running>} started @param {object} request @param {number} timeoutMs */
+    const send = async ({ thread, failure }, request, timeoutMs) => {
       let timer;
       const answer = await new Promise((resolve) => {
-        timer = setTimeout(resolve, timeoutMs, { isLate: true });
-        thread.onmessage = ({ data }) => resolve(data);
+        // The time limit doesn't include the module's download.
+        thread.onmessage = ({ data }) => {
+          if (data?.isWorking) timer = setTimeout(resolve, timeoutMs, { isLate: true });
+          else resolve(data);
+        };
+        failure.then(resolve);
         thread.postMessage(request);
       });
       clearTimeout(timer);
-      if (answer?.isLate || answer?.crash) {
+      if (answer?.isLate || answer?.crash || answer?.startFailure) {
         thread.terminate();
         running = undefined;
+        if (answer.startFailure) {
+          const advice = "Check your network connection, and then reload the page.";
+          throw new Error(`Could not load the ${name} module (${answer.startFailure}). ${advice}`);
+        }
         throw new Error(answer.isLate ? ADVICE[name].late : ADVICE[name].crashed(answer.crash));
       }
       if (answer?.error) throw new Error(answer.error);
       return answer;
     };
 
+    // The engine grades only this page's questions. The study module needs all of them.
+    const loadBank = () => (name === "engine" ? JSON.parse(data?.textContent ?? "") : file("bank"));
+
     const inTurn = queue();
     /** @type {KvorumModule["exchange"]} */
     const exchange = (request, { timeoutMs = WAIT_MS_MAX, bankCall } = {}) =>
       inTurn(async () => {
-        const [started, bank] = await Promise.all([start(), bankCall && file("bank")]);
+        const [started, bank] = await Promise.all([start(), bankCall && !running?.hasBank && loadBank()]);
         if (bankCall && !started.hasBank) {
-          await send(started.thread, { call: bankCall, sent: bank }, WAIT_MS_MAX);
+          await send(started, { call: bankCall, sent: bank }, WAIT_MS_MAX);
           started.hasBank = true;
         }
-        return send(started.thread, request, timeoutMs);
+        return send(started, request, timeoutMs);
       });
 
     /** @type {KvorumModule["record"]} */
@@ -170,6 +212,6 @@
     };
   };
 
-  // After the text is there, and before the reader is at the first lab.
-  if (plain && document.querySelector(".lab")) addEventListener("load", modules.engine.preload);
+  // The engine gets ready before the reader reaches the first lab. If it can't, that lab tries again and reports it.
+  if (plain && document.querySelector(".lab")) modules.engine.preload().catch(() => {});
 })(window.kvorum);

@@ -49,5 +49,4 @@
     makeReachable(part);
   };
   narrow.addEventListener("change", () => window.kvorum.fit(document));
-  addEventListener("load", () => window.kvorum.fit(document));
 })(window.kvorum);

@@ -179,8 +179,14 @@
     return imported;
   };
 
-  // The study module decides which lessons are finished. A lesson page avoids downloading it by reusing the last result
-  // until the log gains a line that could change it.
+  // Only the study module knows which answers a reset discards. Without resets, the engine that a lesson already has
+  // gives the same result.
+  window.kvorum.finish = async (call, sent = {}) => {
+    const needsStudy = live || (await current()).some((line) => line.startsWith('{"reset"'));
+    return needsStudy ? window.kvorum.study(call, sent) : window.kvorum.examine(call, sent);
+  };
+
+  // A page avoids loading either module by reusing the last result until the log gains a line that could change it.
   const finishingLines = () => lines.filter((line) => /\/(read|closing)"|^\{"(reset|merged)"/.test(line)).length;
   window.kvorum.finishedLessons = async () => {
     if (live) return (await window.kvorum.study("finished")).finished;
@@ -189,12 +195,13 @@
     if (count === 0) return [];
     const cached = await storage.get(FINISHED_KEY);
     if (cached?.count === count) return cached.finished;
-    const { finished } = await window.kvorum.study("finished");
+    const { finished } = await window.kvorum.finish("finished");
     await storage.set(FINISHED_KEY, { count, finished });
     return finished;
   };
 
   window.kvorum.ledger = {
+    hasPlan: async () => (await current()).some((line) => line.startsWith('{"plan"')),
     isEmpty: async () => (await current()).length === 0,
     read: async () => attemptsIn(await current()),
     async add(attempts) {

@@ -83,6 +83,10 @@ window.kvorum = (() => {
     return answer;
   };
 
+  // Joins words as in "a, b, and c". Intl.ListFormat would delay the first lab, because it loads its locale data on first use.
+  const inWords = (items) =>
+    items.length < 3 ? items.join(" and ") : `${items.slice(0, -1).join(", ")}, and ${items.at(-1)}`;
+
   // The bank's texts mark code with backticks.
   const prose = (text) =>
     text
@@ -104,10 +108,11 @@ window.kvorum = (() => {
   };
 
   // What scrolls sideways is reached by the keyboard, too.
-  const makeReachable = (part) =>
-    part.querySelectorAll("pre, pre > code, .table-wrapper, .picture").forEach((box) => {
-      if (box.scrollWidth > box.clientWidth) box.tabIndex = 0;
-    });
+  const SCROLLERS = "pre, pre > code, .table-wrapper, .picture";
+  const makeReachable = (part) => {
+    const boxes = [...(part.matches?.(SCROLLERS) ? [part] : []), ...part.querySelectorAll(SCROLLERS)];
+    for (const box of boxes.filter((box) => box.scrollWidth > box.clientWidth)) box.tabIndex = 0;
+  };
 
   // The scripts that follow add the rest.
   return /** @type {Kvorum} */ ({
@@ -121,6 +126,7 @@ window.kvorum = (() => {
     element,
     post,
     prose,
+    inWords,
     hadThat,
     makeReachable,
   });

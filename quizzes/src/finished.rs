@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::store::{Attempt, AttemptFilter, AttemptKind, RecordError, StudyStore, rules};
+#[cfg(feature = "study")]
+use crate::store::{AttemptFilter, RecordError, StudyStore, rules};
+use crate::{Attempt, AttemptKind};
 
 /// The end of the item id that marks a lesson as read.
 const READ: &str = "/read";
@@ -17,10 +19,29 @@ pub(crate) fn finishes_lesson(attempt: &Attempt) -> bool {
     is_read_mark(attempt) || attempt.kind == AttemptKind::Poll && attempt.item.ends_with("/closing")
 }
 
+/// Returns the attempt that marks a lesson as read.
+#[must_use]
+pub fn read_mark(lesson: u8, at_ms: i64) -> Attempt {
+    let item = format!("lesson/{lesson}{READ}");
+    Attempt {
+        right: true,
+        ..Attempt::new(AttemptKind::Poll, item, lesson, at_ms)
+    }
+}
+
+/// Returns the lessons that `attempts` finish. The caller must leave out the attempts that a reset has discarded.
+pub fn lessons_finished_in<'a>(attempts: impl IntoIterator<Item = &'a Attempt>) -> BTreeSet<u8> {
+    let finishing = attempts
+        .into_iter()
+        .filter(|attempt| finishes_lesson(attempt));
+    finishing.map(|attempt| attempt.lesson).collect()
+}
+
 /// Returns the lessons that the learner has marked as read, or whose closing poll they have answered.
 ///
 /// # Errors
 /// Returns [`RecordError`] if the store can't be read.
+#[cfg(feature = "study")]
 pub fn finished_lessons(store: &dyn StudyStore) -> Result<BTreeSet<u8>, RecordError> {
     let resets = store.resets()?;
     let polls = store.attempts(&AttemptFilter {
@@ -28,21 +49,18 @@ pub fn finished_lessons(store: &dyn StudyStore) -> Result<BTreeSet<u8>, RecordEr
         ..AttemptFilter::default()
     })?;
     let polls = polls.iter().map(|poll| &poll.attempt);
-    let finishing = polls.filter(|poll| finishes_lesson(poll) && !rules::is_reset(&resets, poll));
-    Ok(finishing.map(|poll| poll.lesson).collect())
+    let current = polls.filter(|poll| !rules::is_reset(&resets, poll));
+    Ok(lessons_finished_in(current))
 }
 
 /// Marks a lesson as read, unless it is already finished.
 ///
 /// # Errors
 /// Returns [`RecordError`] if the mark can't be saved.
+#[cfg(feature = "study")]
 pub fn mark_lesson_read(store: &dyn StudyStore, lesson: u8, at_ms: i64) -> Result<(), RecordError> {
     if !finished_lessons(store)?.contains(&lesson) {
-        let item = format!("lesson/{lesson}{READ}");
-        store.append(&Attempt {
-            right: true,
-            ..Attempt::new(AttemptKind::Poll, item, lesson, at_ms)
-        })?;
+        store.append(&read_mark(lesson, at_ms))?;
     }
     Ok(())
 }

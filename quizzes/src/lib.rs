@@ -98,10 +98,11 @@ mod attempt;
 mod challenge;
 #[cfg(feature = "record")]
 mod clock;
+#[cfg(feature = "study")]
+mod coding_round;
 mod deprecated;
 mod drawn;
 mod error;
-#[cfg(feature = "study")]
 mod finished;
 mod formula;
 mod grade;
@@ -124,15 +125,18 @@ pub use answer_store::{AnswerStore, MemoryAnswerStore};
 pub use attempt::{Attempt, AttemptKind};
 #[cfg(feature = "study")]
 pub use bank::Prompt;
-pub use bank::{Bank, BankError, BankFile, Misconception, Poll, Question};
+pub use bank::{Bank, BankError, BankExcerpt, BankFile, Misconception, Poll, Question};
 #[cfg(feature = "record")]
 pub use clock::Clock;
+#[cfg(feature = "study")]
+pub use coding_round::{plans_coding_round, set_coding_round};
 #[allow(deprecated)]
 pub use deprecated::{Ledger, ListLedger};
 pub use drawn::DrawnQuestion;
 pub use error::QuizError;
 #[cfg(feature = "study")]
 pub use finished::{finished_lessons, mark_lesson_read};
+pub use finished::{lessons_finished_in, read_mark};
 pub use formula::FormulaError;
 pub use grade::phrase;
 pub use grade::{AnswerVerdict, GradeError, Note, Partial, TOLERANCE, agrees, number_in};

@@ -167,7 +167,7 @@ onPage("static: Pyodide loads only for an exercise, and Java says what it needs"
 
 onPage("static: a site without Pyodide says how to get it", STATIC, async (page) => {
   const body = readFileSync(join(site, "python.js"), "utf8").replace("true", "false");
-  await page.route("**/python.js", (route) => route.fulfill({ body, contentType: "text/javascript" }));
+  await page.route("**/python.js*", (route) => route.fulfill({ body, contentType: "text/javascript" }));
   await page.reload();
   await go(page, "2.1", "2.1");
   await shows(page, ".obstacle", /npm install pyodide@\d+/);

@@ -97,10 +97,15 @@ onPage("toys, curves and every question of the pages answer as the native engine
     assert.deepEqual(await inPage(page, call, sent), await served(call, sent), `${call} ${STALE}`);
   }
   let judged = 0;
-  for (const { id } of await inAllPages(page, '.question:not([data-kind="ordering"])')) {
-    const sent = { id, answer: "2" };
-    assert.deepEqual(await inPage(page, "answer", sent, "examine"), await served("answer", sent), `${id} ${STALE}`);
-    judged += 1;
+  // A page carries only its own questions.
+  for (const name of pagesOf(site).filter((name) => readFileSync(join(site, name)).includes('class="question"'))) {
+    await page.goto(address(name));
+    const questions = page.locator('.question:not([data-kind="ordering"])');
+    for (const id of await questions.evaluateAll((all) => all.map((question) => question.dataset.id))) {
+      const sent = { id, answer: "2" };
+      assert.deepEqual(await inPage(page, "answer", sent, "examine"), await served("answer", sent), `${id} ${STALE}`);
+      judged += 1;
+    }
   }
   assert.ok(judged > 30, `${judged}`);
 });
@@ -267,6 +272,7 @@ onPage(
     let diagrams = 0;
     for (const name of pagesOf(site)) {
       await page.goto(address(name));
+      await page.evaluate(() => window.kvorum.revealAll());
       await page.evaluate(() => document.fonts.ready);
       diagrams += await page.locator(".diagram-svg").count();
       for (const problem of await page.evaluate(unreadableLabels)) wrong.push(`${name}: ${problem}`);
@@ -296,16 +302,100 @@ onPage(
   { javaScriptEnabled: false, colorScheme: "dark" },
 );
 
-test("after one visit of a host the whole book is there without it", async (context) => {
+const download = async (page) => {
+  await press(page, "Download for offline use");
+  await shows(page, ".offline-copy", "The course is available offline");
+};
+
+for (const [how, start] of Object.entries({
+  "asks for it": download,
+  "installs the app": (page) => page.evaluate(() => dispatchEvent(new Event("appinstalled"))),
+}))
+  test(`the whole course works offline after the reader ${how}`, async (context) => {
+    const server = await host(site);
+    context.after(server.close);
+    const { page, close } = await open(`${server.home}index.html`);
+    context.after(close);
+    await shows(page, ".offline-copy", "You can download");
+    assert.equal(await page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length), 0);
+    await start(page);
+    await page.waitForFunction(() => navigator.serviceWorker.controller);
+    server.close();
+    await page.goto(server.home + LESSON);
+    await unfold(page, "window.kv");
+    await page.goto(`${server.home}progress.html`);
+    await shows(page, ".study-figures", "Readiness");
+    await shows(page, ".offline-copy", "The course is available offline");
+  });
+
+test("a failed download says so, and can be tried again", async (context) => {
+  const server = await host(site);
+  context.after(server.close);
+  const { page, close } = await open(`${server.home}index.html`);
+  context.after(close);
+  const files = new Map(server.files);
+  server.files.delete(`/book/${LESSON}`);
+  await press(page, "Download for offline use");
+  await shows(page, ".offline-copy", "The download failed");
+  for (const [path, bytes] of files) server.files.set(path, bytes);
+  await download(page);
+});
+
+test("a lab says so if the engine can't be downloaded, and works once it can", async (context) => {
+  const server = await host(site);
+  context.after(server.close);
+  const engines = [...server.files].filter(([path]) => path.endsWith(".bin"));
+  for (const [path] of engines) server.files.delete(path);
+  const { page, close } = await open(server.home + LESSON);
+  context.after(close);
+  const lab = page.locator(".lab").first();
+  await lab.locator("summary").first().click();
+  await shows(lab, ".refused", "Could not load the engine module");
+  for (const [path, bytes] of engines) server.files.set(path, bytes);
+  await press(lab, "Run");
+  await shows(lab, ".note", "trace");
+});
+
+test("an open page doesn't load the files of a newer build", async (context) => {
   const server = await host(site);
   context.after(server.close);
   const { page, close } = await open(`${server.home}latency.html`);
-  await page.waitForFunction(() => navigator.serviceWorker.controller);
-  server.close();
-  await page.goto(server.home + LESSON);
-  await unfold(page, "window.kv");
-  await close();
+  context.after(close);
+  server.files.set("/book/build.txt", gzipSync("0123456789abcdef"));
+  await assert.rejects(inPage(page, "summary", {}, "study"), /has been updated. Reload/);
+  await assert.rejects(
+    page.evaluate(() => window.kvorum.load("apps/study/parts.js")),
+    /has been updated. Reload/,
+  );
+  assert.deepEqual(
+    [...server.sent.keys()].filter((path) => /study|bank/.test(path)),
+    [],
+  );
 });
+
+onPage(
+  "a link, a reload and the sidebar find their place in a lesson that is laid out lazily",
+  LESSON,
+  async (page) => {
+    const heading = page.locator("#deep-dives");
+    const isAtTop = () =>
+      page.waitForFunction(
+        () => Math.abs(document.getElementById("deep-dives")?.getBoundingClientRect().top ?? 999) < 100,
+      );
+    assert.doesNotMatch((await heading.getAttribute("class")) ?? "", /is-revealed/);
+    await page.locator('#mdbook-sidebar a[href="#deep-dives"]').click();
+    await isAtTop();
+    await page.reload();
+    await isAtTop();
+    await page.goto(address("latency.html"));
+    await page.goto(address(`${LESSON}#deep-dives`));
+    await isAtTop();
+
+    await page.locator("code.language-python").first().scrollIntoViewIfNeeded();
+    await shows(page, "code.language-python .hljs-keyword", "import");
+  },
+  { viewport: { width: 1440, height: 900 } },
+);
 
 for (const [what, worker] of [
   ["has no service worker", undefined],
@@ -315,14 +405,14 @@ for (const [what, worker] of [
   test(`a local preview gives up its port to a site that ${what}`, async (context) => {
     const server = await host(site);
     context.after(server.close);
-    const { page, close } = await open(`${server.home}latency.html`);
+    const { page, close } = await open(`${server.home}index.html`);
     context.after(close);
-    await page.waitForFunction(() => navigator.serviceWorker.controller);
+    await download(page);
     await page.reload();
     assert.equal(await page.evaluate(async () => (await caches.keys()).length), 1, "the same build stays cached");
 
     server.files.clear();
-    server.files.set("/book/latency.html", gzipSync("<title>Another site</title>"));
+    server.files.set("/book/index.html", gzipSync("<title>Another site</title>"));
     if (worker) server.files.set("/book/offline.js", gzipSync(worker));
     await page.reload();
     assert.equal(await page.title(), "Another site");
@@ -366,6 +456,8 @@ onPage(
   "on a phone, every level of the rubric is on the screen with its heading",
   "10-mock-interview.html",
   async (page) => {
+    await page.locator("table", { hasText: "4: strong hire" }).scrollIntoViewIfNeeded();
+    await shows(page, ".is-revealed", "4: strong hire");
     const cells = await page
       .locator("table", { hasText: "4: strong hire" })
       .locator("td")

@@ -1,4 +1,4 @@
-// The command, the browser, and the book as plain files. KVORUM and CHROMIUM name the two programs; tests/run sets them.
+// The command, the browser, and the book as plain files. KVORUM, CHROMIUM and FIREFOX name the programs; tests/run sets them.
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -6,7 +6,7 @@ import { extname, join, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 import { chromium } from "playwright-core";
 
-export const { KVORUM = "kvorum", CHROMIUM = "chromium" } = process.env;
+export const { KVORUM = "kvorum", CHROMIUM = "chromium", FIREFOX = "/usr/bin/firefox-esr" } = process.env;
 
 export const kvorum = (...words) => execFileSync(KVORUM, words, { encoding: "utf8" });
 
@@ -20,8 +20,9 @@ export const staticSite = (folder) => {
   return join(folder, "site");
 };
 
-export const launch = () =>
+export const launch = (options = {}) =>
   chromium.launch({
+    ...options,
     executablePath: CHROMIUM,
     args: [
       "--disable-gpu",
@@ -35,6 +36,46 @@ export const launch = () =>
     ],
   });
 
+// A standard Firefox, driven through WebDriver BiDi. The preferences turn off its background networking.
+// It uses playwright-core 1.63 under an alias, because later versions send a command that Firefox 153 ESR doesn't have.
+export const launchFirefox = async (options = {}) =>
+  (await import("playwright-firefox-esr")).firefox.launch({
+    ...options,
+    channel: "moz-firefox",
+    executablePath: FIREFOX,
+    firefoxUserPrefs: {
+      "app.normandy.enabled": false,
+      "app.update.disabledForTesting": true,
+      "browser.newtabpage.enabled": false,
+      "browser.region.network.url": "",
+      "browser.region.update.enabled": false,
+      "browser.safebrowsing.blockedURIs.enabled": false,
+      "browser.safebrowsing.downloads.enabled": false,
+      "browser.safebrowsing.malware.enabled": false,
+      "browser.safebrowsing.phishing.enabled": false,
+      "browser.search.update": false,
+      "browser.topsites.contile.enabled": false,
+      "datareporting.healthreport.uploadEnabled": false,
+      "datareporting.policy.dataSubmissionEnabled": false,
+      "datareporting.usage.uploadEnabled": false,
+      "dom.push.connection.enabled": false,
+      "extensions.getAddons.cache.enabled": false,
+      "extensions.systemAddon.update.enabled": false,
+      "extensions.update.enabled": false,
+      "media.gmp-manager.updateEnabled": false,
+      "network.captive-portal-service.enabled": false,
+      "network.connectivity-service.enabled": false,
+      "network.proxy.type": 0,
+      "network.trr.mode": 5,
+      "services.settings.server": "data:,#remote-settings-dummy/v1",
+      "toolkit.telemetry.enabled": false,
+      // A service that is missing from this list can't look up its host.
+      "network.dns.disabled": true,
+    },
+    // Without this variable, a release build ignores `services.settings.server`.
+    env: { ...process.env, MOZ_REMOTE_SETTINGS_DEVTOOLS: "1" },
+  });
+
 export const pagesOf = (site) => readdirSync(site).filter((name) => /^(?!(print|toc|404|index)\.).*\.html$/.test(name));
 
 // Any web server: it hands out the files of a folder, compressed, below a path of its own.
@@ -43,11 +84,12 @@ export const host = async (site) => {
   const names = readdirSync(site, { recursive: true, encoding: "utf8" }).filter(extname);
   const pathOf = (name) => `/book/${name.replaceAll(sep, "/")}`;
   const files = new Map(names.map((name) => [pathOf(name), gzipSync(readFileSync(join(site, name)))]));
+  /** The bytes sent for each path, over all requests. @type {Map<string, number>} */
   const sent = new Map();
   const server = createServer((request, response) => {
     const url = (request.url ?? "").replace(/\?.*/, "");
     if (!files.has(url)) return response.writeHead(404).end();
-    sent.set(url, files.get(url)?.length);
+    sent.set(url, (sent.get(url) ?? 0) + (files.get(url)?.length ?? 0));
     response
       .writeHead(200, { "Content-Type": TYPES[extname(url)] ?? "text/plain", "Content-Encoding": "gzip" })
       .end(files.get(url));

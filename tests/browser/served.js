@@ -43,6 +43,9 @@ after(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
+// The link that `kvorum learn` printed.
+export const servedLink = () => `${home}?token=${token}`;
+
 // What the native engine answers.
 export const served = async (call, sent) => {
   const headers = { "Content-Type": "application/json", Authorization: `Bearer ${token}` };
@@ -83,6 +86,7 @@ export const visit = async (names, settings, check) => {
 // The rules of the web content accessibility guidelines that a page breaks, and where.
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 export const violations = async (page) => {
+  await page.evaluate(() => window.kvorum?.revealAll?.());
   await page.evaluate(axe);
   const { violations } = await page.evaluate(() =>
     /** @type {any} */ (window).axe.run(document, {

@@ -183,7 +183,7 @@ onPage("when storage is blocked, the page says so, and studying and exporting st
 });
 
 onPage("the export works even if the study module can't be loaded", async (page) => {
-  await page.route("**/study.js", (route) => route.fulfill({ contentType: "text/javascript", body: "" }));
+  await page.route("**/study.js*", (route) => route.fulfill({ contentType: "text/javascript", body: "" }));
   await vote(page);
   assert.match(readFileSync(await exported(page, "Export my answers"), "utf8"), /^\{"attempt":.*\/opening".*\n$/);
 });

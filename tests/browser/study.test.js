@@ -46,7 +46,7 @@ for (const isStatic of [false, true])
         .trim()
         .split("\n")
         .flatMap((line) => JSON.parse(line).attempt ?? []);
-    const loadsStudyModule = () => requests.some((request) => request.endsWith("/study.js"));
+    const loadsStudyModule = () => requests.some((request) => request.includes("/study.js"));
     const isOnScreen = async (locator) => {
       const { x, y, width, height } = await locator.boundingBox();
       const screen = page.viewportSize();

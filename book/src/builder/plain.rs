@@ -1,29 +1,33 @@
 //! Adds the files that a static site needs to work without a server: the engine, the question bank, and a service
 //! worker that caches the site for offline use.
 
-use kvorum::base::hash::hash64_with;
-use kvorum_quiz::Bank;
+use std::collections::BTreeSet;
+
+use kvorum::base::hash::{hash64, hash64_with};
+use kvorum_quiz::{Bank, BankExcerpt};
 use kvorum_stage::AskedLine;
+use kvorum_stage::html::escape;
 use serde_json::json;
 
-use super::Files;
-use crate::player::{engine_script, module_script};
+use super::{Files, bundle};
+use crate::BookError;
+use crate::player::{ENGINE, engine_script, module_script};
+use crate::preprocess::STATIC_MARKER;
 use crate::source::theme_file;
 
 /// The `kvorum-study` crate as gzipped WebAssembly, produced by `book/wasm/build`.
 const STUDY: &[u8] = include_bytes!("../../wasm/study.wasm.gz");
 
-/// Files that the service worker doesn't cache. `print.html` duplicates the whole book, and some hosts don't serve the
-/// other two.
-const NOT_KEPT: [&str; 3] = ["print.html", "404.html", ".nojekyll"];
+/// Files that the service worker doesn't cache. `print.html` duplicates the whole book, `engine.js` is only for a site
+/// that is opened from a folder, and some hosts don't serve the other two.
+const NOT_KEPT: [&str; 4] = ["print.html", "engine.js", "404.html", ".nojekyll"];
 
-pub(super) fn complete(files: &mut Files, asked: &[AskedLine]) {
+pub(super) fn complete(files: &mut Files, asked: &[AskedLine]) -> Result<(), BookError> {
     let (questions, misconceptions, polls) = Bank::embedded_files();
     let bank = json!({
         "questions": questions.iter().map(|file| file.text).collect::<Vec<_>>(),
         "misconceptions": misconceptions.text,
         "polls": polls.text,
-        "asked": asked,
         "prompts": kvorum_quiz::Prompt::embedded_file().text,
         "exercises": crate::exercise_outlines(),
     });
@@ -33,21 +37,56 @@ pub(super) fn complete(files: &mut Files, asked: &[AskedLine]) {
     );
     files.insert("engine.js".into(), engine_script().into());
     files.insert("study.js".into(), module_script("study", STUDY).into());
-    files.insert(
-        "plain.js".into(),
-        "document.body.id = \"kvorum-plain\";\n".into(),
-    );
+    // The name doesn't end in `.gz`, because some hosts would then tell the browser to decompress the file.
+    let engine = format!("engine-{:08x}.bin", hash64(ENGINE) >> 32);
+    files.insert(engine.clone(), ENGINE.into());
     for name in ["manifest.json", "icon.svg"] {
         files.insert(name.into(), theme_file(&format!("site/{name}")).into());
     }
-    let version = files.values().fold(0, |hash, file| hash64_with(hash, file));
+    let seed = hash64(json!(asked).to_string().as_bytes());
+    let version = files
+        .values()
+        .fold(seed, |hash, file| hash64_with(hash, file));
+    let version = format!("{version:016x}");
+    files.insert("build.txt".into(), version.clone().into());
+    let bank = BankExcerpt::embedded().map_err(|error| BookError::Render(error.to_string()))?;
+    for (_, page) in bundle::pages(files) {
+        let html = String::from_utf8_lossy(page);
+        let data = format!(
+            "<script type=\"application/json\" id=\"kvorum-plain\" data-build=\"{version}\" \
+             data-engine=\"{engine}\">{}</script>",
+            page_questions(&html, &bank, asked)
+        );
+        *page = html
+            .replacen(STATIC_MARKER, &data, 1)
+            .replace(STATIC_MARKER, "")
+            .into();
+    }
     let kept: Vec<_> = files
         .keys()
         .filter(|name| !NOT_KEPT.contains(&name.as_str()))
         // Pyodide is cached when the first exercise is opened.
         .filter(|name| !name.starts_with(super::pyodide::FOLDER))
         .collect();
-    let site = json!({ "version": format!("{version:016x}"), "files": kept });
+    let site = json!({ "version": version, "files": kept });
     let worker = format!("self.site = {site};\n{}", theme_file("site/offline.js"));
     files.insert("offline.js".into(), worker.into());
+    Ok(())
+}
+
+/// Returns what the engine needs to grade the questions, polls and predictions in `html`, as JSON for a script element.
+fn page_questions(html: &str, bank: &BankExcerpt, asked: &[AskedLine]) -> String {
+    let values = |attribute| {
+        let rests = html.split(attribute).skip(1);
+        rests.filter_map(|rest: &str| rest.split('"').next())
+    };
+    let labs: BTreeSet<&str> = values(" data-path=\"").collect();
+    let is_on_page = |line: &&AskedLine| labs.contains(escape(&line.lab).as_str());
+    let asked: Vec<&AskedLine> = asked.iter().filter(is_on_page).collect();
+    let guesses = asked.iter().flat_map(|line| &line.wrong);
+    let misconceptions = guesses.filter_map(|guess| guess.misconception.as_deref());
+    let ids = values(" data-id=\"").chain(misconceptions).collect();
+    let lessons = values(" data-lesson=\"").filter_map(|lesson| lesson.parse().ok());
+    let data = json!({ "bank": bank.select(&ids, &lessons.collect()), "asked": asked });
+    data.to_string().replace('<', "\\u003c")
 }

@@ -55,6 +55,10 @@ use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
 use crate::BookError;
 use expand::Expansion;
 
+/// Ends each page of a static site. The builder replaces it with the page's questions. A site from the standard `mdbook`
+/// keeps it, and its pages then know that they have no engine.
+pub(crate) const STATIC_MARKER: &str = "<div id=\"kvorum-static\" hidden=\"\"></div>";
+
 /// How the built pages will be served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Face {
@@ -89,10 +93,11 @@ impl KvorumPreprocessor {
         };
         let file = source.to_string_lossy().replace('\\', "/");
         let mut text = expansion.expand(&file, &chapter.content)?;
-        text.push_str(match self.face {
-            Face::Plain => "\n\n<script src=\"plain.js\"></script>\n",
-            Face::Live => "\n\n<div id=\"kvorum-live\" hidden></div>\n",
-        });
+        let marker = match self.face {
+            Face::Plain => STATIC_MARKER,
+            Face::Live => "<div id=\"kvorum-live\" hidden></div>",
+        };
+        text.push_str(&format!("\n\n{marker}\n"));
         chapter.content = text;
         Ok(())
     }

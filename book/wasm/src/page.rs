@@ -4,7 +4,7 @@
 use std::cell::RefCell;
 
 use kvorum::base::stop::Stop;
-use kvorum_quiz::{Attempt, Bank, BankFile, MemoryAnswerStore};
+use kvorum_quiz::{Attempt, BankExcerpt, MemoryAnswerStore, lessons_finished_in, read_mark};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -14,13 +14,11 @@ thread_local! {
     static EXAMINER: RefCell<Option<Examiner>> = RefCell::default();
 }
 
-/// The question bank, which the page sends before its first answer. Loading it at run time lets the bank change without
-/// a rebuild of the WebAssembly module.
+/// The questions and labs of one page, which it sends before its first answer. Loading them at run time lets them change
+/// without a rebuild of the WebAssembly module.
 #[derive(Deserialize)]
-struct BankTexts {
-    questions: Vec<String>,
-    misconceptions: String,
-    polls: String,
+struct PageQuestions {
+    bank: BankExcerpt,
     asked: Vec<AskedLine>,
 }
 
@@ -40,10 +38,22 @@ fn answer(asked: &Value) -> Result<Value, Declined> {
         return Ok(json!({ "told": perform(call, sent, &Stop::default())? }));
     }
     if call == "bank" {
-        EXAMINER.set(Some(examiner(read(sent)?)?));
+        let PageQuestions { bank, asked } = read(sent)?;
+        let bank = bank.to_bank().map_err(Declined::impossible)?;
+        EXAMINER.set(Some(Examiner::new(bank, asked)));
         return Ok(json!({}));
     }
     let kept: Vec<Attempt> = read(&asked["kept"])?;
+    if call == "read" || call == "finished" {
+        // These are the study module's calls, for a log that has no resets. They spare a lesson that module's download.
+        let mut finished = lessons_finished_in(&kept);
+        let mut added = Vec::new();
+        if call == "read" {
+            let mark = read_mark(read(&sent["lesson"])?, read(&asked["now_ms"])?);
+            added.extend(finished.insert(mark.lesson).then_some(mark));
+        }
+        return Ok(json!({ "told": { "finished": finished }, "added": added }));
+    }
     let before = kept.len();
     let answers = MemoryAnswerStore(kept.into());
     let told = EXAMINER.with_borrow(|examiner| {
@@ -53,23 +63,6 @@ fn answer(asked: &Value) -> Result<Value, Declined> {
         examiner.examine(call, sent, &answers, read(&asked["now_ms"])?)
     })?;
     Ok(json!({ "told": told, "added": answers.0.take()[before..] }))
-}
-
-fn examiner(texts: BankTexts) -> Result<Examiner, Declined> {
-    let file = |text| BankFile {
-        name: "bank.js",
-        text,
-    };
-    let questions: Vec<_> = texts.questions.iter().map(|text| file(text)).collect();
-    let bank = Bank::load(
-        &questions,
-        &file(&texts.misconceptions),
-        &file(&texts.polls),
-    );
-    Ok(Examiner::new(
-        bank.map_err(Declined::impossible)?,
-        texts.asked,
-    ))
 }
 
 #[cfg(test)]

@@ -18,13 +18,8 @@ use crate::template::fill;
 /// combination.
 const COMBINATIONS_MAX: usize = 4096;
 
-/// Parses one file of questions, and runs the checks that don't depend on parameter values. `ids` collects the ids from
-/// all files, to detect duplicates.
-pub(super) fn questions(
-    file: &BankFile<'_>,
-    misconceptions: &Misconceptions,
-    ids: &mut BTreeSet<Uuid>,
-) -> Result<Vec<(EntryPlace, Question)>, BankError> {
+/// Parses one file of questions.
+pub(super) fn tables(file: &BankFile<'_>) -> Result<Vec<BankEntry<QuestionTable>>, BankError> {
     let tables = entries::<QuestionTable>(file, "question")?;
     if tables.is_empty() {
         return Err(BankError::File {
@@ -32,6 +27,15 @@ pub(super) fn questions(
             message: "no [[question]] in it".to_owned(),
         });
     }
+    Ok(tables)
+}
+
+/// Runs the checks that don't depend on parameter values. `ids` collects the ids from all files, to detect duplicates.
+pub(super) fn questions(
+    tables: Vec<BankEntry<QuestionTable>>,
+    misconceptions: &Misconceptions,
+    ids: &mut BTreeSet<Uuid>,
+) -> Result<Vec<(EntryPlace, Question)>, BankError> {
     let mut questions = Vec::new();
     for entry in tables {
         entry

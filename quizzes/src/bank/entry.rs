@@ -46,12 +46,7 @@ pub(super) fn entries<T: DeserializeOwned>(
         .zip(written.map(Spanned::get_ref))
         .map(|(number, entry)| {
             let id = entry.get("id").and_then(|id| id.get_ref().as_str());
-            let place = EntryPlace {
-                file: name.clone(),
-                list,
-                number,
-                id: id.unwrap_or_default().to_owned(),
-            };
+            let place = EntryPlace::new(name.clone(), list, number, id.unwrap_or_default());
             (place, revision::of(entry))
         })
         .collect();
@@ -80,6 +75,15 @@ pub(super) fn entries<T: DeserializeOwned>(
 }
 
 impl EntryPlace {
+    pub(super) fn new(file: Arc<str>, list: &'static str, number: usize, id: &str) -> Self {
+        Self {
+            file,
+            list,
+            number,
+            id: id.to_owned(),
+        }
+    }
+
     pub(super) fn error(&self, field: impl Into<String>, message: impl Into<String>) -> BankError {
         BankError::Field {
             file: self.file.to_string(),

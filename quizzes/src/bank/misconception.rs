@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::entry::{BankEntry, entries};
-use super::{BankError, BankFile};
+use super::BankError;
+use super::entry::BankEntry;
 
 /// A misconception, with the reason that it is tempting and its correction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,10 +28,10 @@ pub struct Misconception {
 /// All misconceptions, keyed by id.
 pub(super) type Misconceptions = BTreeMap<String, Arc<Misconception>>;
 
-/// Reads `misconceptions.toml`.
-pub(super) fn read(file: &BankFile<'_>) -> Result<Misconceptions, BankError> {
+/// Validates the entries of `misconceptions.toml`.
+pub(super) fn read(entries: Vec<BankEntry<Misconception>>) -> Result<Misconceptions, BankError> {
     let mut all = Misconceptions::new();
-    for BankEntry { place, fields, .. } in entries::<Misconception>(file, "misconception")? {
+    for BankEntry { place, fields, .. } in entries {
         let kebab = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
         if fields.id.is_empty() || !fields.id.chars().all(kebab) {
             return Err(place.error("id", "expected kebab case"));

@@ -8,6 +8,7 @@ mod check;
 mod embedded;
 mod entry;
 mod error;
+mod excerpt;
 #[cfg(feature = "record")]
 mod folder;
 mod misconception;
@@ -25,6 +26,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 pub use error::BankError;
+pub use excerpt::BankExcerpt;
 pub use misconception::Misconception;
 pub use poll::{Poll, PollSide, Vote};
 #[cfg(feature = "study")]
@@ -34,8 +36,9 @@ pub use question::{
     AnswerOption, Body, KeyPoint, ParamValue, PrintReading, Question, Scale, WrongAnswer,
 };
 
-use entry::EntryPlace;
+use entry::{BankEntry, EntryPlace, entries};
 use misconception::Misconceptions;
+use table::QuestionTable;
 
 /// A TOML file of questions, misconceptions or polls.
 #[derive(Clone, Copy, Debug)]
@@ -117,11 +120,24 @@ impl Bank {
         misconceptions: &BankFile<'_>,
         polls: &BankFile<'_>,
     ) -> Result<Self, BankError> {
+        Self::from_entries(
+            files.iter().map(check::tables),
+            entries(misconceptions, "misconception")?,
+            entries(polls, "poll"),
+        )
+    }
+
+    /// Validates parsed entries. Errors are reported in the order of the files: misconceptions, questions, polls.
+    fn from_entries(
+        files: impl IntoIterator<Item = Result<Vec<BankEntry<QuestionTable>>, BankError>>,
+        misconceptions: Vec<BankEntry<Misconception>>,
+        polls: Result<Vec<BankEntry<Poll>>, BankError>,
+    ) -> Result<Self, BankError> {
         let misconceptions = misconception::read(misconceptions)?;
         let mut ids = BTreeSet::new();
         let (mut places, mut questions) = (Vec::new(), Vec::new());
         for file in files {
-            for (place, question) in check::questions(file, &misconceptions, &mut ids)? {
+            for (place, question) in check::questions(file?, &misconceptions, &mut ids)? {
                 places.push(place);
                 questions.push(question);
             }
@@ -130,7 +146,7 @@ impl Bank {
             questions,
             places,
             misconceptions,
-            polls: poll::read(polls, &mut ids)?,
+            polls: poll::read(polls?, &mut ids)?,
         })
     }
 

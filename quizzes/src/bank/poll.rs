@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::entry::{BankEntry, entries};
-use super::{BankError, BankFile};
+use super::BankError;
+use super::entry::BankEntry;
 
 /// The opening and closing poll questions of one lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,14 +47,14 @@ pub struct PollSide {
     pub holds: bool,
 }
 
-/// Parses `polls.toml`, which has at most one poll per lesson. `ids` contains the question ids, which polls must not
-/// reuse.
+/// Validates the entries of `polls.toml`, which has at most one poll per lesson. `ids` contains the question ids, which
+/// polls must not reuse.
 pub(super) fn read(
-    file: &BankFile<'_>,
+    entries: Vec<BankEntry<Poll>>,
     ids: &mut BTreeSet<Uuid>,
 ) -> Result<BTreeMap<u8, Poll>, BankError> {
     let mut polls = BTreeMap::new();
-    for BankEntry { place, fields, .. } in entries::<Poll>(file, "poll")? {
+    for BankEntry { place, fields, .. } in entries {
         place.check(fields.id, fields.lesson, ids)?;
         place.filled([("because", &fields.because), ("source", &fields.source)])?;
         for (stem, options, vote) in [

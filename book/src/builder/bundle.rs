@@ -1,0 +1,107 @@
+//! Joins the scripts and style sheets that mdBook links one by one. Each request costs a slow phone several
+//! milliseconds, and the browser lays the page out again between blocking scripts.
+
+use kvorum::base::hash::hash64;
+
+use super::Files;
+
+/// A run of adjacent tags that becomes one tag.
+struct AssetBundle {
+    /// The text before and after the path in each tag.
+    tag: [&'static str; 2],
+    /// The text after the path in the new tag.
+    new_end: &'static str,
+    /// Selects the paths that belong to the bundle.
+    includes: fn(&str) -> bool,
+    /// The new file's path without its hash, and its extension.
+    name: [&'static str; 2],
+}
+
+const SCRIPT: [&str; 2] = ["<script src=\"", "\"></script>"];
+const DEFERRED: &str = "\" defer></script>";
+const STYLE: [&str; 2] = ["<link rel=\"stylesheet\" href=\"", "\">"];
+
+/// The scripts of mdBook are separate from the theme's, because only the theme's can all run in strict mode.
+const BUNDLES: [AssetBundle; 4] = [
+    AssetBundle {
+        tag: SCRIPT,
+        new_end: DEFERRED,
+        includes: |path| {
+            let names = [
+                "elasticlunr-",
+                "mark-",
+                "searcher-",
+                "clipboard-",
+                "highlight-",
+                "book-",
+            ];
+            names.iter().any(|name| path.starts_with(name))
+        },
+        name: ["mdbook", "js"],
+    },
+    AssetBundle {
+        tag: SCRIPT,
+        new_end: DEFERRED,
+        includes: |path| path.starts_with("theme/"),
+        name: ["theme/all", "js"],
+    },
+    AssetBundle {
+        tag: STYLE,
+        new_end: STYLE[1],
+        includes: |path| path.starts_with("css/"),
+        name: ["css/all", "css"],
+    },
+    AssetBundle {
+        tag: STYLE,
+        new_end: STYLE[1],
+        includes: |path| path.starts_with("theme/"),
+        name: ["theme/all", "css"],
+    },
+];
+
+/// Replaces the files that `index.html` links with bundles, in every page that links them in the same way.
+pub(super) fn join(files: &mut Files) {
+    for bundle in &BUNDLES {
+        let index = files
+            .get("index.html")
+            .map(|html| String::from_utf8_lossy(html).into_owned());
+        let index = index.unwrap_or_default();
+        let [start, end] = bundle.tag;
+        let paths: Vec<&str> = index
+            .lines()
+            .filter_map(|line| line.trim().strip_prefix(start)?.strip_suffix(end))
+            .filter(|path| (bundle.includes)(path) && files.contains_key(*path))
+            .collect();
+        let (Some(first), Some(last)) = (paths.first(), paths.last()) else {
+            continue;
+        };
+        let span = index.find(&format!("{start}{first}{end}"));
+        let span = span.zip(index.find(&format!("{last}{end}")));
+        let Some((from, to)) = span else { continue };
+        let old_tags = &index[from..to + last.len() + end.len()];
+
+        let [stem, extension] = bundle.name;
+        let separator: &[u8] = if extension == "js" { b"\n;\n" } else { b"\n" };
+        let parts: Vec<&[u8]> = paths.iter().map(|path| files[*path].as_slice()).collect();
+        let joined = parts.join(separator);
+        let name = format!("{stem}-{:08x}.{extension}", hash64(&joined) >> 32);
+        let new_tag = format!("{start}{name}{}", bundle.new_end);
+
+        let mut unused = paths.clone();
+        for (_, page) in pages(files) {
+            let html = String::from_utf8_lossy(page).replacen(old_tags, &new_tag, 1);
+            // A page in a subfolder has other paths in its tags, and keeps the separate files.
+            if !html.contains(&new_tag) {
+                unused.retain(|path| !html.contains(path));
+            }
+            *page = html.into();
+        }
+        files.retain(|path, _| !unused.contains(&path.as_str()));
+        files.insert(name, joined);
+    }
+}
+
+/// Returns the site's HTML files.
+pub(super) fn pages(files: &mut Files) -> impl Iterator<Item = (&String, &mut Vec<u8>)> {
+    files.iter_mut().filter(|(path, _)| path.ends_with(".html"))
+}

@@ -1,0 +1,56 @@
+// Reads a lesson as a learner does, and counts what the host sends. The byte budget's test and measure.js share it.
+import { pagesOf } from "./programs.js";
+
+/** @param {string} site */
+export const lessonsOf = (site) => pagesOf(site).filter((name) => /^\d\d-(?!cheatsheet)/.test(name));
+
+/**
+ * Visits a lesson in a new browser profile. It scrolls through the text, answers a prediction and a question, starts every
+ * lab, votes in both polls and marks the lesson as read. Returns the bytes that the host sent for each file.
+ * @param {import("playwright-core").Browser} browser
+ * @param {Awaited<ReturnType<typeof import("./programs.js").host>>} server @param {string} name
+ */
+export const readLesson = async (browser, server, name) => {
+  server.sent.clear();
+  const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, reducedMotion: "reduce" });
+  try {
+    const page = await context.newPage();
+    page.setDefaultTimeout(60_000);
+    // The page's clock runs ahead at the end, which starts any download that waits for a timer.
+    await page.clock.install();
+    await page.goto(server.home + name);
+    await page.evaluate(() => window.kvorum.revealAll());
+
+    for (const prediction of (await page.locator(".prediction").all()).slice(0, 1)) {
+      await prediction.locator("input").fill("7");
+      await prediction.locator("input").press("Enter");
+      await prediction.getByText("Saved in this browser").waitFor();
+    }
+    await page.locator(".lab-run").evaluateAll((folds) => folds.map((fold) => fold.setAttribute("open", "")));
+    for (const lab of await page.locator(".lab").all()) await lab.locator(".note", { hasText: "trace" }).waitFor();
+
+    const question = page.locator('.question:is([data-kind="single"], [data-kind="multiple"])').first();
+    await question.locator("input").first().check();
+    await question.locator("[type=submit]").click();
+    await question.locator(".verdict").waitFor();
+
+    await page.locator(".lesson-end button").last().click();
+    await page.locator(".finished-mark").waitFor();
+    for (const poll of await page.locator(".poll[data-vote]").all()) {
+      await poll.locator("summary").first().click();
+      await poll.getByText("Saved in this browser").waitFor();
+    }
+
+    await page.clock.fastForward(60_000);
+    await page.evaluate(async () => {
+      await Promise.all([document.fonts.ready, window.kvorum.finishedLessons()]);
+      if (await navigator.serviceWorker.getRegistration()) await navigator.serviceWorker.ready;
+    });
+    return new Map(server.sent);
+  } finally {
+    await context.close();
+  }
+};
+
+/** @param {Map<string, number>} sent */
+export const totalBytes = (sent) => [...sent.values()].reduce((sum, bytes) => sum + bytes, 0);
