@@ -6,7 +6,7 @@ use std::path::Path;
 pub(crate) use kvorum_quiz::plan::MINUTES_USUAL;
 use kvorum_quiz::plan::{StudyPlan, interview_on, render_plan};
 use kvorum_quiz::record::InterviewPlan;
-use kvorum_quiz::{Clock as _, Record, SystemClock};
+use kvorum_quiz::{Clock as _, Record, SystemClock, set_coding_round};
 
 use crate::args::PlanArgs;
 use crate::exercise::offers;
@@ -15,8 +15,8 @@ use crate::name::typed;
 use crate::record;
 use crate::terminal::Terminal;
 
-/// Prints today's study plan and its expected benefit. Saves the interview date and the daily study time if they are
-/// given.
+/// Prints today's study plan and its expected benefit. Saves the interview date, the daily study time and the choice
+/// of the coding round if they are given.
 ///
 /// # Errors
 /// Returns [`Stop::Usage`] for an invalid date, and [`Stop::Environment`] if the progress database can't be used.
@@ -29,10 +29,13 @@ pub fn plan(args: &PlanArgs, db: Option<&Path>, terminal: &mut Terminal) -> Resu
         ),
         None => None,
     };
-    let record = match named.is_some() || args.minutes.is_some() {
+    let record = match named.is_some() || args.minutes.is_some() || args.coding_round.is_some() {
         true => record::open(db, terminal)?,
         false => record::open_to_read(db, terminal)?,
     };
+    if let Some(choice) = &args.coding_round {
+        set_coding_round(&record, choice == "on", now_ms).map_err(record::unusable)?;
+    }
     let held = record.plan().map_err(record::unusable)?;
     let interview_ms = named.or(held.map(|plan| plan.interview_ms));
     let minutes = args.minutes.or(held.map(|plan| plan.minutes));

@@ -26,6 +26,9 @@ pub struct ExerciseOutline {
     pub concepts: Vec<String>,
     /// The ids of the exercises to pass first.
     pub builds_on: Vec<String>,
+    /// Whether the exercise belongs to the coding round, which is an optional part of the plan.
+    #[serde(default)]
+    pub is_coding_round: bool,
 }
 
 impl ExerciseOutline {
@@ -37,17 +40,26 @@ impl ExerciseOutline {
 }
 
 /// Returns the unfinished exercises whose prerequisites are met, for the study plan. Started exercises come first, and
-/// the rest are sorted by difficulty.
+/// the rest are sorted by difficulty. With `has_coding_round`, that track comes before the other exercises. Without
+/// it, only its started exercises are included.
 pub fn offers(
     exercises: &[ExerciseOutline],
+    has_coding_round: bool,
     is_passed: impl Fn(&str) -> bool,
     is_begun: impl Fn(&str) -> bool,
 ) -> Vec<Offer> {
     let is_open = |exercise: &&ExerciseOutline| {
-        !is_passed(&exercise.id) && exercise.builds_on.iter().all(|id| is_passed(id))
+        let is_wanted = has_coding_round || !exercise.is_coding_round || is_begun(&exercise.id);
+        is_wanted && !is_passed(&exercise.id) && exercise.builds_on.iter().all(|id| is_passed(id))
     };
     let mut open: Vec<&ExerciseOutline> = exercises.iter().filter(is_open).collect();
-    open.sort_by_key(|exercise| (!is_begun(&exercise.id), exercise.difficulty));
+    open.sort_by_key(|exercise| {
+        (
+            !is_begun(&exercise.id),
+            !exercise.is_coding_round,
+            exercise.difficulty,
+        )
+    });
     let offers = open.into_iter().map(|exercise| Offer {
         item: exercise.id.clone(),
         lesson: exercise.lesson,

@@ -126,6 +126,20 @@ for (const [mode, address] of [
   });
 }
 
+onPage("static: a coding round exercise fails when it is slow, and then shows its follow-ups", STATIC, async (page) => {
+  const solution = lessonFile("04-consistency/exercises/time-store/python/solution.py");
+  const scan = "count = sum(version.timestamp <= timestamp for version in history)";
+  await page.getByRole("link", { name: "coding round track" }).click();
+  await page.locator("#coding-round ~ ul").getByRole("link", { name: "Time-based store" }).click();
+  await write(page, solution.replace("count = count_until(history, timestamp)", scan));
+  await press(page, "Check");
+  await shows(page, ".verdict", "get is too slow on large inputs");
+  await write(page, solution);
+  await press(page, "Check");
+  await shows(page, ".verdict", "4.4 Time-based store: passed");
+  assert.equal(await page.getByText("Follow-up question:").count(), 3);
+});
+
 onPage("static: an endless loop is stopped, and the next check works", `${STATIC}#2.2`, async (page) => {
   await write(page, "def jump_hash(key, buckets):\n    while True: pass\n");
   await press(page, "Check");

@@ -167,11 +167,13 @@
         {},
         ...choices.map((it) => new Option(`${it} minutes`, `${it}`, false, it === current)),
       );
+      const codingRound = element("input", { type: "checkbox", checked: summary?.coding_round ?? false });
       const refusal = element("div");
       const save = parts.guarded(refusal, async () => {
         form.ariaBusy = "true";
         try {
-          await saved(await window.kvorum.study("plan", { date: date.value || null, minutes: Number(minutes.value) }));
+          const plan = { date: date.value || null, minutes: Number(minutes.value), coding_round: codingRound.checked };
+          await saved(await window.kvorum.study("plan", plan));
         } finally {
           form.ariaBusy = "false";
         }
@@ -187,6 +189,7 @@
           element("label", {}, "Study time per day", minutes),
         ),
         parts.aside("Without a date, the plan assumes that you have three weeks."),
+        element("label", { className: "choice" }, codingRound, "Include exercises for the coding round"),
         refusal,
         parts.row(element("button", { type: "submit", className: "kv-button" }, verb)),
       );

@@ -26,6 +26,7 @@ interface StudySummary {
   measured: number;
   today: string;
   minutes: number;
+  coding_round: boolean;
   interview: { date: string; text: string; days: number } | null;
   blocks: PlanBlock[];
   ahead: { day: string; work: string[] }[];

@@ -1,7 +1,7 @@
 //! Expands `{{#exercises 2}}` into lists of the lesson's exercises and bug hunts, and `{{#exercises all}}` into the lists
-//! of every lesson. Each entry links to its workspace on the exercises page.
+//! of every lesson and of the coding round. Each entry links to its workspace on the exercises page.
 
-use kvorum_lessons::exercise::{exercises, tests_out};
+use kvorum_lessons::exercise::{Exercise, coding_round, exercises, tests_out};
 use kvorum_lessons::hunt::hunts;
 use kvorum_lessons::lessons;
 use kvorum_stage::html::escape;
@@ -10,6 +10,10 @@ use super::place::Place;
 use crate::BookError;
 
 const PAGE: &str = "exercises.html";
+const CODING_ROUND_INTRODUCTION: &str = "These are common key-value questions from coding interviews. You can solve \
+    them without reading the lessons. The checks also test the time complexity, and after you pass, you get the \
+    interviewer's usual follow-up questions. To add this track to your daily plan, change the plan on the \
+    [home page](index.html), or run `kvorum plan --coding-round on`.";
 
 pub(crate) fn of_lesson(place: Place<'_>, words: &[String]) -> Result<String, BookError> {
     let lesson: u8 = match words {
@@ -18,7 +22,7 @@ pub(crate) fn of_lesson(place: Place<'_>, words: &[String]) -> Result<String, Bo
         _ => None,
     }
     .ok_or_else(|| place.error("expected a lesson number, as in {{#exercises 2}}"))?;
-    let mut text = match exercise_entries(lesson, PAGE).as_str() {
+    let mut text = match lesson_entries(lesson, PAGE).as_str() {
         "" => format!("This lesson has no exercises. See [the other exercises]({PAGE})."),
         entries => format!(
             "{}\n\nOpen an exercise to solve it in your browser, or try out an idea in the \
@@ -35,6 +39,14 @@ pub(crate) fn of_lesson(place: Place<'_>, words: &[String]) -> Result<String, Bo
             hardest.card.number
         );
     }
+    let mut track = coding_round();
+    track.retain(|exercise| exercise.card.lesson() == lesson);
+    if !track.is_empty() {
+        text += &format!(
+            "\n\nThis lesson's ideas also come up in the [coding round]({PAGE}#coding-round) of an interview:\n\n{}",
+            list(&exercise_entries(track, PAGE))
+        );
+    }
     if let Some(first) = hunts().iter().find(|hunt| hunt.lesson == lesson) {
         text += &format!(
             "\n\nIn a bug hunt, you get a cluster with a hidden bug and an incident report from the on-call engineer. \
@@ -49,19 +61,28 @@ pub(crate) fn of_lesson(place: Place<'_>, words: &[String]) -> Result<String, Bo
 fn of_course() -> String {
     let sections = lessons().iter().map(|lesson| {
         let (number, title) = (lesson.number, lesson.title);
-        let entries = exercise_entries(number, "") + &hunt_entries(number, "");
+        let entries = lesson_entries(number, "") + &hunt_entries(number, "");
         format!("## {number}. {title}\n\n{}\n\n", list(&entries))
     });
-    sections.collect()
+    let track = format!(
+        "## Coding round\n\n{CODING_ROUND_INTRODUCTION}\n\n{}\n\n",
+        list(&exercise_entries(coding_round(), ""))
+    );
+    sections.chain([track]).collect()
 }
 
 fn list(entries: &str) -> String {
     format!("<ul class=\"exercises\">\n{entries}</ul>")
 }
 
-fn exercise_entries(lesson: u8, page: &str) -> String {
-    let cards = exercises().iter().map(|exercise| &exercise.card);
-    let entries = cards.filter(|card| card.lesson() == lesson).map(|card| {
+/// Renders a lesson's exercises, except for those in the coding round.
+fn lesson_entries(lesson: u8, page: &str) -> String {
+    let is_listed = |one: &&Exercise| one.card.lesson() == lesson && !one.is_coding_round();
+    exercise_entries(exercises().iter().filter(is_listed).collect(), page)
+}
+
+fn exercise_entries(exercises: Vec<&Exercise>, page: &str) -> String {
+    let entries = exercises.into_iter().map(|Exercise { card, .. }| {
         let number = &card.number;
         entry(
             page,

@@ -200,6 +200,9 @@ pub struct PlanArgs {
     /// interview date [default: 30]
     #[arg(long, value_parser = minutes)]
     pub minutes: Option<u32>,
+    /// Set and save whether the plan includes the exercises for the coding round [default: off]
+    #[arg(long, value_name = "on|off", value_parser = ["on", "off"], hide_possible_values = true)]
+    pub coding_round: Option<String>,
     /// Print the output as JSON
     #[arg(long)]
     pub json: bool,

@@ -148,7 +148,7 @@ pub(super) fn passed(
         writeln!(terminal, "\n")?;
         held(&checked.tests, terminal)?;
     }
-    for (title, text) in card.beyond() {
+    for (title, text) in exercise.notes() {
         writeln!(terminal)?;
         terminal.prose(&format!("{title} {text}"))?;
     }

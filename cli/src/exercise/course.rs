@@ -5,7 +5,7 @@ use std::io::Write as _;
 use std::path::Path;
 
 use kvorum_book::exercise_outlines;
-use kvorum_lessons::exercise::{Card, Exercise, Language, Workshop, exercises};
+use kvorum_lessons::exercise::{Card, Exercise, Language, Workshop, coding_round, exercises};
 use kvorum_quiz::choose::ExerciseCall;
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::plan::Offer;
@@ -28,6 +28,7 @@ const WEAK_BELOW: f64 = 0.6;
 pub(crate) struct CourseLearner {
     items: BTreeMap<String, ItemState>,
     lessons: Vec<LessonProgress>,
+    plans_coding_round: bool,
 }
 
 /// The state of all exercises, based on the progress database and the learner's exercise folder.
@@ -64,6 +65,8 @@ impl CourseLearner {
         Ok(Self {
             items: items.map_err(record::unusable)?,
             lessons: progress.map_err(record::refused)?.lessons,
+            plans_coding_round: kvorum_quiz::plans_coding_round(&record)
+                .map_err(record::unusable)?,
         })
     }
 
@@ -138,8 +141,11 @@ impl Course {
     }
 
     /// Recommends the exercise to do after `this`. Started exercises come first, then exercises from weak lessons, then
-    /// the rest in course order, with the hard exercises last.
+    /// the rest in course order, with the hard exercises last. The coding round comes after all of those, unless `this`
+    /// belongs to it.
     pub(super) fn next(&self, this: Option<&Exercise>) -> Option<CourseNext> {
+        let track = coding_round();
+        let is_in_track = this.is_some_and(Exercise::is_coding_round);
         let this = this.map(|this| this.card.id.as_str());
         let is_open = |exercise: &&Exercise| {
             let card = &exercise.card;
@@ -151,6 +157,8 @@ impl Course {
             let card = &exercise.card;
             (
                 self.state(card) != CourseState::Begun,
+                exercise.is_coding_round() != is_in_track,
+                track.iter().position(|one| one.card.id == card.id),
                 self.weakness(card.lesson()).is_none(),
                 card.difficulty > HARD_ABOVE,
                 card.lesson(),
@@ -161,6 +169,7 @@ impl Course {
         let lesson = card.lesson();
         let why = match (self.state(card), self.weakness(lesson), &card.builds_on[..]) {
             (CourseState::Begun, ..) => "which you already started".to_owned(),
+            _ if exercise.is_coding_round() => "the next one in the coding round".to_owned(),
             (_, Some(weakness), _) => {
                 format!("because lesson {lesson} needs practice ({weakness})")
             }
@@ -185,6 +194,7 @@ pub(crate) fn offers(db: Option<&Path>, terminal: &mut Terminal) -> Result<Vec<O
     let course = Course::read(&super::workshop()?, db, terminal)?;
     Ok(kvorum_quiz::exercise::offers(
         &exercise_outlines(),
+        course.learner.plans_coding_round,
         |id| course.learner.has_passed(id),
         |id| course.learner.items.contains_key(id) || course.begun.contains(&id),
     ))

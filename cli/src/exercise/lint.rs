@@ -79,6 +79,7 @@ fn sum(exercises: usize, report: &Report) -> String {
             Layer::Properties => "properties",
             Layer::Engine => "comparison with the engine",
             Layer::Cluster => "cluster tests",
+            Layer::Growth => "growth tests",
         };
         format!("{count} by {layer}")
     });

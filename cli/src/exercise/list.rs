@@ -2,7 +2,7 @@
 
 use std::io::Write as _;
 
-use kvorum_lessons::exercise::{Card, Exercise, exercises};
+use kvorum_lessons::exercise::{Card, Exercise, coding_round, exercises};
 use kvorum_quiz::lesson_title;
 
 use super::Asking;
@@ -15,25 +15,77 @@ const BEFORE_TITLE: usize = 19;
 /// Terminals with fewer columns than this don't show an exercise's difficulty and duration.
 const NARROW: usize = 64;
 
-/// Prints the exercises by lesson, with their status and a recommendation. Only exercises that match every word of
-/// `filter` are listed.
+/// The heading of the track that prepares for coding interviews.
+const CODING_ROUND: &str = "Coding round";
+
+/// The exercises under one heading.
+struct ListSection {
+    /// The lesson's number, or `None` for the coding round.
+    lesson: Option<u8>,
+    cards: Vec<&'static Card>,
+}
+
+impl ListSection {
+    /// Returns a section for each lesson, followed by the coding round.
+    fn all() -> Vec<Self> {
+        let regular = exercises().iter().filter(|one| !one.is_coding_round());
+        let cards: Vec<&Card> = regular.map(|one| &one.card).collect();
+        let lessons = cards.chunk_by(|a, b| a.lesson() == b.lesson());
+        let lessons = lessons.map(|cards| Self {
+            lesson: Some(cards[0].lesson()),
+            cards: cards.to_vec(),
+        });
+        let track = Self {
+            lesson: None,
+            cards: coding_round().into_iter().map(|one| &one.card).collect(),
+        };
+        lessons.chain([track]).collect()
+    }
+
+    fn title(&self) -> String {
+        match self.lesson {
+            Some(lesson) => format!("{lesson:>2} {}", lesson_title(lesson).unwrap_or_default()),
+            None => format!("   {CODING_ROUND}"),
+        }
+    }
+
+    fn show(&self, course: &Course, terminal: &mut Terminal) -> Result<(), Stop> {
+        write!(terminal, "{TITLE}{}{TITLE:#}", self.title())?;
+        match self.lesson.and_then(|lesson| course.weakness(lesson)) {
+            Some(weakness) => writeln!(terminal, "  {ASIDE}weak: {weakness}{ASIDE:#}")?,
+            None => writeln!(terminal)?,
+        }
+        let mut cards = self.cards.iter();
+        cards.try_for_each(|card| row(card, course, terminal))
+    }
+}
+
+/// Prints the exercises by lesson and then the coding round, with their status and a recommendation. Only exercises
+/// that match every word of `filter` are listed.
 pub(super) fn list(filter: &str, course: &Course, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let wanted = filter.to_lowercase();
     let words: Vec<&str> = wanted.split_whitespace().collect();
-    let cards = exercises().iter().map(|exercise| &exercise.card);
-    let found: Vec<&Card> = cards
-        .filter(|card| words.iter().all(|word| has(card, course.state(card), word)))
-        .collect();
+    let mut found = ListSection::all();
+    for ListSection { lesson, cards } in &mut found {
+        let track = lesson.map_or(CODING_ROUND, |_| "");
+        let state = |card| course.state(card);
+        cards.retain(|card| {
+            words
+                .iter()
+                .all(|word| has(card, state(*card), track, word))
+        });
+    }
+    found.retain(|section| !section.cards.is_empty());
     if found.is_empty() {
         return Err(Stop::Usage(format!(
             "no exercise matches '{wanted}'; use a lesson number, a keyword or a status (passed, begun, open)"
         )));
     }
-    for lesson in found.chunk_by(|a, b| a.lesson() == b.lesson()) {
-        heading(lesson[0].lesson(), course, terminal)?;
-        for card in lesson {
-            row(card, course, terminal)?;
+    for section in found {
+        if section.lesson.is_none() {
+            writeln!(terminal)?;
         }
+        section.show(course, terminal)?;
     }
     writeln!(terminal)?;
     writeln!(
@@ -55,34 +107,25 @@ pub(super) fn summary(
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     let next = course.next(Some(this));
-    let next_lesson = next.as_ref().map(|next| next.exercise.card.lesson());
-    let cards: Vec<&Card> = exercises().iter().map(|exercise| &exercise.card).collect();
-    let lessons: Vec<&[&Card]> = cards.chunk_by(|a, b| a.lesson() == b.lesson()).collect();
-    let is_short = cards.len() + lessons.len() <= rows;
-    for lesson in lessons {
-        let number = lesson[0].lesson();
-        if is_short || next_lesson == Some(number) {
-            heading(number, course, terminal)?;
-            for card in lesson {
-                row(card, course, terminal)?;
-            }
+    let next_card = next.as_ref().map(|next| &next.exercise.card);
+    let sections = ListSection::all();
+    let is_short = exercises().len() + sections.len() <= rows;
+    for section in sections {
+        if is_short || next_card.is_some_and(|card| section.cards.contains(&card)) {
+            section.show(course, terminal)?;
             continue;
         }
         let passed = |card: &&&Card| course.state(card) == CourseState::Passed;
-        let passed = lesson.iter().filter(passed).count();
-        let title = lesson_title(number).unwrap_or_default();
-        let of = lesson.len();
-        writeln!(
-            terminal,
-            "{TITLE}{number:>2} {title}{TITLE:#}  {passed} of {of}"
-        )?;
+        let passed = section.cards.iter().filter(passed).count();
+        let (title, of) = (section.title(), section.cards.len());
+        writeln!(terminal, "{TITLE}{title}{TITLE:#}  {passed} of {of}")?;
     }
     show_next(next.as_ref(), Asking::ByKey, terminal)
 }
 
 /// Returns whether an exercise matches a filter word. An integer matches the lesson number. Any other word matches the
-/// status, or a substring of the number, id, title, concepts or lesson title.
-fn has(card: &Card, state: CourseState, word: &str) -> bool {
+/// status, or a substring of the number, id, title, concepts, lesson title or track.
+fn has(card: &Card, state: CourseState, track: &str, word: &str) -> bool {
     if let Ok(lesson) = word.parse::<u8>() {
         return card.lesson() == lesson;
     }
@@ -93,18 +136,15 @@ fn has(card: &Card, state: CourseState, word: &str) -> bool {
     };
     let lesson = lesson_title(card.lesson()).unwrap_or_default();
     let concepts = card.concepts.join(" ");
-    let texts = [&card.number, &card.id, &card.title, &concepts, lesson];
+    let texts = [
+        &card.number,
+        &card.id,
+        &card.title,
+        &concepts,
+        lesson,
+        track,
+    ];
     word == state || texts.iter().any(|text| text.to_lowercase().contains(word))
-}
-
-fn heading(lesson: u8, course: &Course, terminal: &mut Terminal) -> Result<(), Stop> {
-    let title = lesson_title(lesson).unwrap_or_default();
-    write!(terminal, "{TITLE}{lesson:>2} {title}{TITLE:#}")?;
-    match course.weakness(lesson) {
-        Some(weakness) => writeln!(terminal, "  {ASIDE}weak: {weakness}{ASIDE:#}")?,
-        None => writeln!(terminal)?,
-    }
-    Ok(())
 }
 
 fn row(card: &Card, course: &Course, terminal: &mut Terminal) -> Result<(), Stop> {

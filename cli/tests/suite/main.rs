@@ -16,6 +16,7 @@ mod an_exercise_is_tortured;
 mod an_exercise_is_watched;
 mod an_interview_is_held;
 mod bad_input;
+mod coding_round;
 mod command;
 mod it_came_in_a_package;
 mod no_file_is_harmed;

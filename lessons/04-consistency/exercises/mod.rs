@@ -8,6 +8,10 @@ mod is_linearizable;
 mod session_client;
 #[path = "stale-probability/check.rs"]
 mod stale_probability;
+#[path = "time-store/check.rs"]
+mod time_store;
+#[path = "transaction-store/check.rs"]
+mod transaction_store;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
@@ -17,4 +21,10 @@ pub(super) const FOLDERS: &[Folder] = &[
     ),
     folder!("04-consistency/exercises/session-client", session_client),
     folder!("04-consistency/exercises/is-linearizable", is_linearizable),
+    folder!("04-consistency/exercises/time-store", time_store, growth),
+    folder!(
+        "04-consistency/exercises/transaction-store",
+        transaction_store,
+        growth
+    ),
 ];

@@ -8,10 +8,17 @@ mod bloom;
 mod merge_runs;
 #[path = "mini-lsm/check.rs"]
 mod mini_lsm;
+#[path = "snapshot-store/check.rs"]
+mod snapshot_store;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("05-lsm-tree/exercises/bloom", bloom, part),
     folder!("05-lsm-tree/exercises/merge-runs", merge_runs),
     folder!("05-lsm-tree/exercises/mini-lsm", mini_lsm),
+    folder!(
+        "05-lsm-tree/exercises/snapshot-store",
+        snapshot_store,
+        growth
+    ),
 ];

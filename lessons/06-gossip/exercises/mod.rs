@@ -13,5 +13,8 @@ mod swim_node;
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("06-gossip/exercises/phi-detector", phi_detector, part),
     folder!("06-gossip/exercises/merge-member", merge_member),
-    folder!("06-gossip/exercises/swim-node", swim_node),
+    Folder {
+        directed: Some(&[]),
+        ..folder!("06-gossip/exercises/swim-node", swim_node)
+    },
 ];

@@ -15,7 +15,10 @@ mod version_vector;
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("07-conflicts/exercises/version-vector", version_vector),
-    folder!("07-conflicts/exercises/dvv-cell", dvv_cell, part),
+    Folder {
+        directed: Some(&[]),
+        ..folder!("07-conflicts/exercises/dvv-cell", dvv_cell, part)
+    },
     folder!("07-conflicts/exercises/hlc", hlc, part),
     folder!("07-conflicts/exercises/or-set", or_set),
 ];

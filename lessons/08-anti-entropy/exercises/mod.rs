@@ -12,6 +12,9 @@ mod repair_pair;
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("08-anti-entropy/exercises/hint-store", hint_store, part),
-    folder!("08-anti-entropy/exercises/merkle", merkle, part),
+    Folder {
+        directed: Some(&[]),
+        ..folder!("08-anti-entropy/exercises/merkle", merkle, part)
+    },
     folder!("08-anti-entropy/exercises/repair-pair", repair_pair),
 ];

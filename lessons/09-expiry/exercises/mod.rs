@@ -3,6 +3,10 @@
 use super::Folder;
 
 mod aside;
+#[path = "lru-cache/check.rs"]
+mod lru_cache;
+#[path = "lru-ttl/check.rs"]
+mod lru_ttl;
 #[path = "sampled-lru/check.rs"]
 mod sampled_lru;
 #[path = "tiny-lfu/check.rs"]
@@ -15,4 +19,6 @@ pub(super) const FOLDERS: &[Folder] = &[
     folder!("09-expiry/exercises/ttl-map", ttl_map),
     folder!("09-expiry/exercises/sampled-lru", sampled_lru, front),
     folder!("09-expiry/exercises/tiny-lfu", tiny_lfu, front),
+    folder!("09-expiry/exercises/lru-cache", lru_cache, growth),
+    folder!("09-expiry/exercises/lru-ttl", lru_ttl, growth),
 ];

@@ -6,6 +6,8 @@ use super::Folder;
 mod choose_config;
 #[path = "estimate/check.rs"]
 mod estimate;
+#[path = "rate-limiter/check.rs"]
+mod rate_limiter;
 #[path = "tiny-dynamo/check.rs"]
 mod tiny_dynamo;
 
@@ -13,9 +15,17 @@ mod tiny_dynamo;
 pub(super) const FOLDERS: &[Folder] = &[
     folder!("10-mock-interview/exercises/estimate", estimate),
     folder!("10-mock-interview/exercises/choose-config", choose_config),
-    folder!(
+    Folder {
+        directed: Some(tiny_dynamo::directed::TESTS),
+        ..folder!(
         "10-mock-interview/exercises/tiny-dynamo",
         tiny_dynamo,
         whole
+    )
+    },
+    folder!(
+        "10-mock-interview/exercises/rate-limiter",
+        rate_limiter,
+        growth
     ),
 ];

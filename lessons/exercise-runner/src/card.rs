@@ -44,6 +44,22 @@ pub struct Card {
     pub mutants: Vec<Mutant>,
 }
 
+/// The optional settings in `exercise.toml`, which [`Exercise`](crate::Exercise) exposes through methods.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default)]
+pub(super) struct CardExtras {
+    /// Whether the checks run the solution on real threads.
+    pub threads: bool,
+    /// The exercise's sort key in the coding round track, if it belongs to that track.
+    pub coding_round: Option<u32>,
+    /// The follow-up questions after the first, each with its answer.
+    pub more_follow_ups: Vec<String>,
+}
+
+impl CardExtras {
+    pub(super) const NAMES: [&str; 3] = ["threads", "coding_round", "more_follow_ups"];
+}
+
 /// A common mistake, expressed as an edit to the reference solution.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -6,12 +6,13 @@ use std::sync::LazyLock;
 
 use kvorum::base::hash::hash64;
 
-use super::card::Card;
+use super::card::{Card, CardExtras};
 use super::cluster::{Front, Part, Play};
 use super::error::ExerciseError;
 use super::form::Checks;
+use super::growth::GrowthTest;
 use super::language::Language;
-use super::whole::NodeFaultProfile;
+use super::whole::{DirectedTest, NodeFaultProfile};
 
 /// An exercise's checks and embedded files.
 struct Folder {
@@ -20,6 +21,8 @@ struct Folder {
     part: Option<Part>,
     front: Option<Front>,
     ordeal: Option<NodeFaultProfile>,
+    growth: fn() -> Vec<GrowthTest>,
+    directed: Option<&'static [DirectedTest]>,
     texts: [&'static str; TEXTS.len()],
 }
 
@@ -34,8 +37,14 @@ const TEXTS: [&str; 6] = [
 ];
 
 /// Builds a `Folder` from an exercise's path and its `check.rs` module. Add `part`, `front` or `whole` if the exercise
-/// also has cluster tests.
+/// also has cluster tests, or `growth` if it has growth tests.
 macro_rules! folder {
+    ($path:literal, $module:ident, growth) => {
+        Folder {
+            growth: $module::growth,
+            ..folder!($path, $module)
+        }
+    };
     ($path:literal, $module:ident, part) => {
         Folder {
             part: Some($module::part::PART),
@@ -61,6 +70,8 @@ macro_rules! folder {
             part: None,
             front: None,
             ordeal: None,
+            growth: Vec::new,
+            directed: None,
             texts: [
                 include_str!(concat!("../../", $path, "/exercise.toml")),
                 include_str!(concat!("../../", $path, "/task.md")),
@@ -123,7 +134,12 @@ pub struct Exercise {
     pub front: Option<Front>,
     /// The fault scenarios, if the learner implements a whole node.
     pub ordeal: Option<NodeFaultProfile>,
-    needs_threads: bool,
+    /// Returns the tests of the time complexity.
+    pub(super) growth: fn() -> Vec<GrowthTest>,
+    /// Set if every rule of the task has a directed test, in which case the linter checks the mutants without random
+    /// cases. It lists the tests of a whole node. In other exercises, a directed test is a property with one case.
+    pub(super) directed: Option<&'static [DirectedTest]>,
+    extras: CardExtras,
     task: Cow<'static, str>,
     starters: [Cow<'static, str>; 2],
     solutions: [Cow<'static, str>; 2],
@@ -135,14 +151,16 @@ impl Exercise {
         texts: [Cow<'static, str>; TEXTS.len()],
     ) -> Result<Self, ExerciseError> {
         let [card, task, python, python_solved, java, java_solved] = texts;
-        let (card, needs_threads) = read_card(&card).map_err(|wrong| ExerciseError::Malformed {
+        let (card, extras) = read_card(&card).map_err(|wrong| ExerciseError::Malformed {
             exercise: folder.path.to_owned(),
             what: format!("{}: {wrong}", TEXTS[0]),
         })?;
         Ok(Self {
             path: folder.path,
             card,
-            needs_threads,
+            extras,
+            growth: folder.growth,
+            directed: folder.directed,
             checks: folder.checks,
             part: folder.part,
             front: folder.front,
@@ -157,7 +175,24 @@ impl Exercise {
     /// exercise declares this with `threads = true` in its `exercise.toml`.
     #[must_use]
     pub fn needs_threads(&self) -> bool {
-        self.needs_threads
+        self.extras.threads
+    }
+
+    /// Returns whether the exercise belongs to the [`coding_round`] track.
+    #[must_use]
+    pub fn is_coding_round(&self) -> bool {
+        self.extras.coding_round.is_some()
+    }
+
+    /// Returns the notes shown after the learner passes, as pairs of title and text. They end with the follow-up
+    /// questions.
+    #[must_use]
+    pub fn notes(&self) -> Vec<(&'static str, &str)> {
+        let first = self.card.beyond();
+        let [.., (title, _)] = first;
+        let more = self.extras.more_follow_ups.iter();
+        let more = more.map(|text| (title, text.as_str()));
+        first.into_iter().chain(more).collect()
     }
 
     /// Returns the exercise's cluster test (`front` or `part`), if it has one.
@@ -166,10 +201,10 @@ impl Exercise {
         front.or(self.part.as_ref().map(|part| part as &dyn Play))
     }
 
-    /// Returns the task as Markdown, with identifiers in the naming style of `language`.
+    /// Returns the task as Markdown, with the wording and the naming style of `language`.
     #[must_use]
     pub fn task(&self, language: Language) -> String {
-        language.told(&self.task)
+        language.told(&language.worded(&self.task))
     }
 
     /// Returns the starter file, which contains the task, an example and a runnable stub.
@@ -211,12 +246,12 @@ impl Exercise {
     }
 }
 
-/// Parses an `exercise.toml` into its [`Card`] and its `threads` setting.
-fn read_card(text: &str) -> Result<(Card, bool), toml::de::Error> {
+/// Parses an `exercise.toml` into its [`Card`] and its optional settings.
+fn read_card(text: &str) -> Result<(Card, CardExtras), toml::de::Error> {
     let mut table: toml::Table = toml::from_str(text)?;
-    let needs_threads = table.remove("threads").map(toml::Value::try_into);
-    let needs_threads = needs_threads.transpose()?.unwrap_or(false);
-    Ok((table.try_into()?, needs_threads))
+    let take = |name: &&str| table.remove_entry(*name);
+    let extras: toml::Table = CardExtras::NAMES.iter().filter_map(take).collect();
+    Ok((table.try_into()?, extras.try_into()?))
 }
 
 fn of<'a>(texts: &'a [Cow<'static, str>; 2], language: Language) -> &'a str {
@@ -259,14 +294,22 @@ pub fn exercises_in(lessons: &Path) -> Result<Vec<Exercise>, ExerciseError> {
     FOLDERS.iter().copied().flatten().map(read).collect()
 }
 
+/// Returns the exercises that prepare for the coding round of an interview, in the order in which to solve them.
+#[must_use]
+pub fn coding_round() -> Vec<&'static Exercise> {
+    let mut track = Vec::from_iter(exercises().iter().filter(|one| one.is_coding_round()));
+    track.sort_by_key(|one| one.extras.coding_round);
+    track
+}
+
 /// Exercises above this difficulty are hard.
 const HARD_ABOVE: u8 = 3;
 
 /// Returns the exercise that lets a learner test out of a lesson. It is the lesson's hardest exercise, provided that it
-/// is rated hard.
+/// is rated hard. The coding round doesn't cover a lesson's material, so it doesn't count.
 #[must_use]
 pub fn tests_out(lesson: u8) -> Option<&'static Exercise> {
-    let all = exercises().iter();
+    let all = exercises().iter().filter(|one| !one.is_coding_round());
     let hard = all.filter(|one| one.card.lesson() == lesson && one.card.difficulty > HARD_ABOVE);
     hard.max_by_key(|one| one.card.difficulty)
 }
@@ -312,7 +355,7 @@ mod tests {
     #[test]
     fn an_exercise_can_declare_that_it_needs_threads() {
         let card = FOLDERS[0][0].texts[0];
-        let with = |line: &str| read_card(&format!("{line}\n{card}")).map(|(_, threads)| threads);
+        let with = |line: &str| read_card(&format!("{line}\n{card}")).map(|(_, more)| more.threads);
         assert_eq!(with("").ok(), Some(false));
         assert_eq!(with("threads = true").ok(), Some(true));
         assert!(with("threads = 4").is_err());

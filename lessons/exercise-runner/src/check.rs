@@ -1,6 +1,7 @@
 //! Runs an exercise's checks on the learner's file, one test layer at a time, and stops at the first failure.
 #![expect(clippy::disallowed_methods, reason = "this reads the learner's file")]
 
+mod shrunk;
 mod telling;
 
 use std::path::Path;
@@ -15,7 +16,8 @@ use super::budget::TimeBudget;
 use super::catalogue::Exercise;
 use super::error::ExerciseError;
 use super::failure::Failure;
-use super::form::{Done, Example, Layer, Property, Step, Wrong};
+use super::form::{Adapters, Done, Example, Layer, Property, Step, Wrong};
+use super::growth::check_growth;
 use super::harness::{Harness, Raised};
 use super::language::Language;
 use super::value::Value;
@@ -64,6 +66,8 @@ pub(super) enum Reader {
     Author,
     /// An automated caller that doesn't display failures, so they aren't shrunk.
     Nobody,
+    /// Like `Nobody`, but only the tests that don't depend on the seed run.
+    Directed,
 }
 
 /// Checks a learner's file. `seed` determines the random test cases, and `tell` is called with each test's name before
@@ -177,10 +181,13 @@ impl<'a> Trial<'a> {
         file: &Path,
         seed: u64,
     ) -> Result<Checked, ExerciseError> {
-        let failure = match self.load(file)? {
-            Some(failure) => Some(failure),
-            None => self.run(first, seed)?,
-        };
+        let mut failure = self.load(file)?;
+        if failure.is_none() {
+            failure = self.run(first, seed)?;
+        }
+        if failure.is_none() {
+            failure = check_growth(&mut self, file)?;
+        }
         Ok(self.ended(failure))
     }
 
@@ -195,8 +202,16 @@ impl<'a> Trial<'a> {
     /// Loads the learner's file and the exercise's adapter into the harness. Returns a failure if the file doesn't
     /// load.
     pub(super) fn load(&self, file: &Path) -> Result<Option<Failure>, ExerciseError> {
+        self.load_with(file, self.exercise.checks.adapters)
+    }
+
+    /// Loads the learner's file with the given adapter.
+    pub(super) fn load_with(
+        &self,
+        file: &Path,
+        adapters: Option<Adapters>,
+    ) -> Result<Option<Failure>, ExerciseError> {
         let mut harness = locked(self.harness);
-        let adapters = self.exercise.checks.adapters;
         let adapter = adapters.map(|adapters| match self.language {
             Language::Python => adapters.python,
             Language::Java => adapters.java,
@@ -221,22 +236,28 @@ impl<'a> Trial<'a> {
             }
         }
         let properties = checks.properties.iter();
+        let is_directed = self.skips_random_cases();
+        let properties = properties.filter(|property| !is_directed || property.cases == 1);
         for property in properties.filter(|property| property.layer >= first) {
             if let Some(failure) = self.property(property, seed)? {
                 return Ok(Some(failure));
             }
         }
-        match self.exercise.play() {
+        match self.exercise.play().filter(|_| !is_directed) {
             Some(play) => self.play(play, seed),
             None => Ok(None),
         }
+    }
+
+    pub(super) fn skips_random_cases(&self) -> bool {
+        self.reader == Reader::Directed
     }
 
     /// Returns the deadline after which a test that starts now stops generating random cases.
     pub(super) fn drawing_ends(&self) -> TimeBudget {
         let exercise = self.exercise;
         let span = match (self.reader, &exercise.ordeal) {
-            (Reader::Author | Reader::Nobody, _) => PATIENT_DRAWING,
+            (Reader::Author | Reader::Nobody | Reader::Directed, _) => PATIENT_DRAWING,
             (Reader::Learner, Some(profile)) => WHOLE_DRAWING / profile.stages.len().max(1) as u32,
             (Reader::Learner, None) => {
                 let clusters = usize::from(exercise.play().is_some());
@@ -249,7 +270,7 @@ impl<'a> Trial<'a> {
 
     /// Returns the deadline for shrinking, which is `span` from now, or `None` if failures shouldn't be shrunk.
     pub(super) fn shrinking_ends(&self, span: Duration) -> Option<TimeBudget> {
-        (self.reader != Reader::Nobody).then(|| TimeBudget::of(span))
+        matches!(self.reader, Reader::Learner | Reader::Author).then(|| TimeBudget::of(span))
     }
 
     fn example(&mut self, example: &Example) -> Result<Option<Failure>, ExerciseError> {
@@ -287,6 +308,10 @@ impl<'a> Trial<'a> {
             miss = self.carry_out(&(property.draw)(&mut rng), &property.judge)?;
         }
         self.tried(property.name, property.layer, cases);
+        if miss.is_none() && self.reader == Reader::Author {
+            let miss = self.shrunk_cases(property, &mut rng)?;
+            return Ok(miss.map(|miss| self.failure(property.layer, property.name, miss)));
+        }
         let Some(miss) = miss else { return Ok(None) };
         let smallest = self.smallest(miss, &property.judge)?;
         Ok(Some(self.failure(property.layer, property.name, smallest)))

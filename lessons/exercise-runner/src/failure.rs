@@ -70,6 +70,8 @@ pub enum Happened {
     Gone(String),
     /// A cluster running the learner's code violated a guarantee. Holds a description of the violation.
     Broken(String),
+    /// The calls slowed down too much as the object grew. Holds the measurements and advice.
+    TooSlow(String),
 }
 
 /// A failed cluster run, shrunk to a minimal script.
@@ -121,6 +123,7 @@ impl Failure {
             Happened::Wrong { .. } => format!("{method} returned the wrong result"),
             Happened::Raised { text, .. } => format!("{method} raised {text}"),
             Happened::Stuck => format!("{method} did not finish within {CALL_SECONDS_MAX} s"),
+            Happened::TooSlow(_) => format!("{method} is too slow on large inputs"),
             Happened::Gone(how) => format!("{method} terminated the process ({how})"),
             Happened::Broken(_) => "a cluster running your code violated a guarantee".to_owned(),
         };
@@ -155,6 +158,9 @@ impl Failure {
             }
             lines.extend(laid_out("  got      ", got, differ));
             lines.push(why.clone());
+        }
+        if let Happened::TooSlow(why) = &self.happened {
+            lines.extend([String::new(), why.clone()]);
         }
         if let Some(run) = &self.run {
             lines.extend([

@@ -52,6 +52,8 @@ pub enum Layer {
     Engine,
     /// Tests that run the learner's code in a simulated cluster with injected faults.
     Cluster,
+    /// Tests of the time complexity, which time the same calls at two sizes.
+    Growth,
 }
 
 /// A single call to the learner's code.

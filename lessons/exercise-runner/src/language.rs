@@ -55,6 +55,19 @@ impl Language {
         }
     }
 
+    /// Replaces each `{{Python wording|Java wording}}` in `text` with this language's wording.
+    pub(super) fn worded(self, text: &str) -> String {
+        let (mut worded, mut rest) = (String::new(), text);
+        while let Some((before, after)) = rest.split_once("{{")
+            && let Some((choice, after)) = after.split_once("}}")
+            && let Some((python, java)) = choice.split_once('|')
+        {
+            worded.extend([before, if self == Self::Python { python } else { java }]);
+            rest = after;
+        }
+        worded + rest
+    }
+
     /// Converts every identifier between backticks in `text` to this language's naming style.
     #[must_use]
     pub fn told(self, text: &str) -> String {
@@ -87,6 +100,16 @@ fn camel(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::Language;
+
+    #[test]
+    fn a_task_has_each_languages_own_wording() {
+        let text = "Return {{None|null}} or {a|b}{{|, as a `long`}}.";
+        assert_eq!(Language::Python.worded(text), "Return None or {a|b}.");
+        assert_eq!(
+            Language::Java.worded(text),
+            "Return null or {a|b}, as a `long`."
+        );
+    }
 
     #[test]
     fn names_between_backticks_are_as_the_language_writes_them() {

@@ -11,8 +11,9 @@
 //! - [`Harness`] runs the learner's file in a child process, so that the learner's code can't crash this one. In the
 //!   browser, this crate is compiled to WebAssembly and the harness calls an [`EmbeddedPython`] instead, so checks must
 //!   not use files, threads or the system clock.
-//! - [`check()`] runs the test layers in order: the task's examples, property tests, comparisons with the engine, and a
-//!   cluster that uses the learner's [`Part`]. It reports only the first failure, shrunk to a minimal case.
+//! - [`check()`] runs the test layers in order: the task's examples, property tests, comparisons with the engine, a
+//!   cluster that uses the learner's [`Part`], and the time complexity. It reports only the first failure, shrunk
+//!   to a minimal case.
 //! - [`whole`] simulates a faulty network for exercises in which the learner implements a whole node.
 //! - [`Workshop`] manages the learner's exercise folder.
 //! - [`lint()`](lint::lint) validates the exercises themselves.
@@ -32,10 +33,12 @@ mod durable;
 mod error;
 mod failure;
 mod form;
+mod growth;
 mod harness;
 mod host;
 mod language;
 pub mod lint;
+mod model;
 mod playground;
 mod results;
 mod sheet;
@@ -47,7 +50,7 @@ mod whole_file;
 mod workshop;
 
 pub use card::{Card, Mutant};
-pub use catalogue::{Exercise, exercises, exercises_in, find, overview, tests_out};
+pub use catalogue::{Exercise, coding_round, exercises, exercises_in, find, overview, tests_out};
 pub use check::{Checked, Tested, check, check_text};
 pub use cluster::{Front, Object, Part, Stage};
 pub use draft::{DRAFT_BYTES_MAX, Draft, Saved};

@@ -283,7 +283,11 @@ impl LintBench<'_> {
             ));
             return Ok(report);
         };
-        let caught = self.failure(Layer::Examples, Reader::Nobody, &code)?;
+        let reader = match self.exercise.directed {
+            Some(_) => Reader::Directed,
+            None => Reader::Nobody,
+        };
+        let caught = self.failure(Layer::Examples, reader, &code)?;
         let is_meant = |failure: &Failure| {
             failure.layer == mutant.caught_by && !matches!(failure.happened, Happened::NotLoaded(_))
         };

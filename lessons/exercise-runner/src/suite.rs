@@ -14,11 +14,15 @@ impl Exercise {
         // Skip examples that can't be written as a plain assertion: those that need an adapter, and those that may
         // throw.
         let may_raise = |example: &Example| example.steps.iter().any(|step| step.may_raise);
-        let mut examples = match self.checks.adapters {
-            None => (self.checks.examples)(),
-            Some(_) => Vec::new(),
+        let adapter = self.checks.adapters.map_or("", |adapters| adapters.python);
+        let needs_adapter = |example: &Example| {
+            let is_adapted = |step: &Step| adapter.contains(&format!("def {}(", step.method));
+            let is_fake = |name: &&str| adapter.contains(&format!("class {name}"));
+            example.steps.iter().any(is_adapted)
+                || records(core::slice::from_ref(example)).iter().any(is_fake)
         };
-        examples.retain(|example| !may_raise(example));
+        let mut examples = (self.checks.examples)();
+        examples.retain(|example| !may_raise(example) && !needs_adapter(example));
         match language {
             Language::Python => self.card.pytest(&examples),
             Language::Java => {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use crate::coding_round::is_coding_round_choice;
 use crate::finished::is_read_mark;
 use crate::store::{AttemptKind, DayCount, RecordError, StudyStore};
 use crate::typed::day_number;
@@ -26,6 +27,9 @@ impl Trend {
     pub(super) fn gather(store: &dyn StudyStore, now_ms: i64) -> Result<Self, RecordError> {
         let mut days = BTreeMap::new();
         for attempt in store.counted_attempts()? {
+            if is_coding_round_choice(&attempt) {
+                continue;
+            }
             let day = day_number(attempt.at_ms);
             let count = days.entry(day).or_insert(DayCount {
                 day,

@@ -58,7 +58,7 @@ impl PageCheck {
                 "passed": true,
                 "headline": format!("{} {}: passed", card.number, card.title),
                 "held": held.collect::<Vec<_>>(),
-                "beyond": notes(&card.beyond()),
+                "beyond": notes(&exercise.notes()),
             });
         };
         json!({

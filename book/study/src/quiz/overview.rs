@@ -6,6 +6,7 @@ use kvorum_quiz::plan::{MINUTES_USUAL, StudyBlock, StudyKind, StudyPlan, day_tex
 use kvorum_quiz::store::{InterviewPlan, PLAN_MINUTES_MAX};
 use kvorum_quiz::typed::{at_utc_offset, today};
 use kvorum_quiz::{AttemptKind, Progress, exercise, finished_lessons, interview, mark_lesson_read};
+use kvorum_quiz::{plans_coding_round, set_coding_round};
 use kvorum_stage::{Declined, read};
 use serde_json::{Value, json};
 
@@ -30,8 +31,10 @@ fn gather(context: &StudyContext<'_>) -> Result<(StudyPlan, Progress, Value), De
     } = context;
     let progress = Progress::gather(store, bank, now_ms)?;
     let checked = store.items(AttemptKind::Exercise).map_err(store_failed)?;
+    let has_coding_round = plans_coding_round(store).map_err(store_failed)?;
     let offers = exercise::offers(
         context.exercises,
+        has_coding_round,
         |id| checked.get(id).is_some_and(ItemState::was_right),
         |id| checked.contains_key(id),
     );
@@ -62,6 +65,7 @@ fn gather(context: &StudyContext<'_>) -> Result<(StudyPlan, Progress, Value), De
         "measured": progress.measured,
         "today": today(now_ms).to_string(),
         "minutes": minutes,
+        "coding_round": has_coding_round,
         "interview": interview,
         "blocks": Vec::from_iter(plan.today.iter().map(|block| linked_block(context, block))),
         "ahead": plan.ahead,
@@ -144,6 +148,9 @@ pub(super) fn set_plan(context: &StudyContext<'_>, sent: &Value) -> Result<Value
                 "enter a whole number of minutes per day, from 1 to {PLAN_MINUTES_MAX}"
             ))
         })?;
+    }
+    if let Some(wanted) = sent.get("coding_round") {
+        set_coding_round(context.store, read(wanted)?, context.now_ms).map_err(store_failed)?;
     }
     if held != Some((interview_ms, minutes)) {
         let plan = InterviewPlan {

@@ -122,7 +122,8 @@ fn none_denied(done: &[Done]) -> Result<(), Wrong> {
 }
 
 /// Returns the false positive rate that `rate` measured, the number of keys added and the configured bits per key.
-fn measured(done: &[Done]) -> Result<Option<(f64, u64, u64)>, Wrong> {
+/// Returns `None` unless the filter holds `fill` times its capacity, because shrinking can change either number.
+fn measured(done: &[Done], fill: u64) -> Result<Option<(f64, u64, u64)>, Wrong> {
     let [new, Done { step, answer }] = done else {
         return Ok(None);
     };
@@ -132,7 +133,9 @@ fn measured(done: &[Done]) -> Result<Option<(f64, u64, u64)>, Wrong> {
         .and_then(Value::int)
         .filter(|_| step.method == "rate");
     match (made(&new.step), added, answer) {
-        (Some((_, bits)), Some(added), Value::Float(rate)) => Ok(Some((*rate, added as u64, bits))),
+        (Some((keys, bits)), Some(added), Value::Float(rate)) => {
+            Ok((added as u64 == fill * keys).then_some((*rate, added as u64, bits)))
+        }
         (_, Some(_), _) => Err(Wrong::rule(
             "`rate` must return a fraction from 0 to 1. Don't change that method.",
         )),
@@ -155,7 +158,7 @@ fn best(bits_per_key: f64) -> f64 {
 }
 
 fn few_pass(done: &[Done]) -> Result<(), Wrong> {
-    let Some((rate, _, bits)) = measured(done)? else {
+    let Some((rate, _, bits)) = measured(done, 1)? else {
         return Ok(());
     };
     let best = best(bits as f64);
@@ -172,7 +175,7 @@ fn few_pass(done: &[Done]) -> Result<(), Wrong> {
 }
 
 fn no_more_bits(done: &[Done]) -> Result<(), Wrong> {
-    let Some((rate, added, bits)) = measured(done)? else {
+    let Some((rate, added, bits)) = measured(done, 2)? else {
         return Ok(());
     };
     // The filter holds twice its capacity, so each key effectively has half as many bits.
@@ -190,7 +193,7 @@ fn no_more_bits(done: &[Done]) -> Result<(), Wrong> {
 }
 
 fn as_few(done: &[Done]) -> Result<(), Wrong> {
-    let Some((rate, _, bits)) = measured(done)? else {
+    let Some((rate, _, bits)) = measured(done, 1)? else {
         return Ok(());
     };
     let engine = expected_rate(bits as f64);
@@ -204,4 +207,25 @@ fn as_few(done: &[Done]) -> Result<(), Wrong> {
         percent(rate),
         percent(engine)
     )))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rate_is_judged_only_at_the_fill_that_the_message_states() {
+        let rated = |added: u64, rate: f64| {
+            let steps = [call!("new", 500, 8), call!("rate", added)];
+            let done = steps.into_iter().zip([Value::Nothing, rate.into()]);
+            Vec::from_iter(done.map(|(step, answer)| Done { step, answer }))
+        };
+        // These are the rates of a correct filter, when it is full and when it holds twice its capacity.
+        assert_eq!(no_more_bits(&rated(500, 0.022)), Ok(()));
+        assert_eq!(few_pass(&rated(1_000, 0.22)), Ok(()));
+        assert_eq!(as_few(&rated(1_000, 0.22)), Ok(()));
+        assert!(no_more_bits(&rated(1_000, 0.022)).is_err());
+        assert!(few_pass(&rated(500, 0.22)).is_err());
+        assert!(as_few(&rated(500, 0.22)).is_err());
+    }
 }

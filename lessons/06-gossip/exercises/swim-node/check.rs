@@ -5,10 +5,29 @@ use kvorum::base::rng::Rng;
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, adapters, call, examples, properties};
 
+mod directed;
+
+use directed::{
+    each_ack, each_claim, each_merge, each_message, follows_the_rules, late_ack, long_silence,
+    many_rounds, pings_in_rounds, second_suspicion, silence_among_six, silence_among_three, twins,
+    uses_its_rng,
+};
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,
     properties: properties! {
+        rule "Each kind of message gets the right response": 1 of each_message => follows_the_rules;
+        rule "The higher incarnation wins, and then the worse status": 1 of each_merge => follows_the_rules;
+        rule "A node refutes a claim that it is suspect or dead": 1 of each_claim => follows_the_rules;
+        rule "An unanswered ping leads to two ping-reqs and a suspicion": 1 of silence_among_six => follows_the_rules;
+        rule "A node with one possible helper asks that one": 1 of silence_among_three => follows_the_rules;
+        rule "A direct or forwarded ack prevents a suspicion": 1 of each_ack => follows_the_rules;
+        rule "An ack counts only for its own target": 1 of late_ack => follows_the_rules;
+        rule "A suspect is marked as dead after 8 periods and stays dead": 1 of long_silence => follows_the_rules;
+        rule "Each suspicion has its own timeout": 1 of second_suspicion => follows_the_rules;
+        rule "Each round pings every member once, in a new order": 1 of many_rounds => pings_in_rounds;
+        rule "All random choices come from the node's generator": 1 of twins => uses_its_rng;
         rule "Every node marks a stopped node as dead in time": 15 of a_death => found_in_time;
         rule "A detected failure spreads quickly to every node": 15 of a_death_among_six => news_travels;
         rule "A live node is never marked as dead": 25 of troubles => spares_the_living;
@@ -49,6 +68,11 @@ fn number(value: Option<&Value>) -> Option<u64> {
 }
 
 fn fits(steps: &[Step]) -> bool {
+    let mut clusters = steps.chunk_by(|one, next| one.on == next.on);
+    clusters.all(|steps| steps[0].method == "new" && fits_one_cluster(steps))
+}
+
+fn fits_one_cluster(steps: &[Step]) -> bool {
     let Some(([size, loss, seed], rest)) = steps
         .split_first()
         .and_then(|(new, rest)| Some((<&[Value; 3]>::try_from(new.with.as_slice()).ok()?, rest)))
@@ -70,9 +94,13 @@ fn fits(steps: &[Step]) -> bool {
     };
     let runs = rest.iter().filter(|step| step.method == "run");
     let periods: Option<Vec<u64>> = runs.map(|run| number(run.with.first())).collect();
-    (2..=NODES_MAX).contains(&size)
+    let is_cluster = (2..=NODES_MAX).contains(&size)
         && number(Some(loss)).is_some_and(|loss| loss <= LOSS_PERCENT_MAX)
-        && number(Some(seed)).is_some()
+        && number(Some(seed)).is_some();
+    if rest.iter().any(directed::is_direct) {
+        return is_cluster && directed::fits(size, rest);
+    }
+    is_cluster
         && periods.is_some_and(|periods| periods.iter().sum::<u64>() <= PERIODS_MAX)
         && rest.iter().all(|step| match step.method {
             "run" => step.with.len() == 1,

@@ -5,19 +5,33 @@ use kvorum::base::rng::Rng;
 use kvorum::causal::{Cell, Dot, KeepSiblings, Stamp, Version};
 
 use super::vectors::{Vector, actor};
-use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
+use crate::{Checks, Done, Example, Step, Value, Wrong, adapters, call, examples, properties};
 
+mod directed;
 pub(super) mod part;
+
+use directed::{
+    bystander, covered_before_it_arrives, each_sync, held_contexts, no_own_writes, numbered_writes,
+    partly_covered, still_held, unchanged, unordered_values,
+};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,
     properties: properties! {
+        rule "The context omits servers with no writes": 1 of no_own_writes => same;
+        rule "The values are in alphabetical order": 1 of unordered_values => same;
+        rule "Each server numbers its own writes from 1": 1 of numbered_writes => same;
+        rule "A write replaces exactly the values that its context covers": 1 of partly_covered => same;
+        rule "A write replaces values that haven't arrived yet": 1 of covered_before_it_arrives => same;
+        rule "A cell changes only through its own calls": 1 of bystander => unchanged;
+        rule "A sync drops only the values that the other cell has replaced": 1 of each_sync => same;
+        rule "A client's context doesn't change when the cell does": 1 of held_contexts => still_held;
         rule "A value can be read right after it is written": 40 of puts => written;
         rule "Two cells are identical after they sync in both directions": 80 of met => agreed;
         engine "The results match the engine's cells": 200 of random_steps => same;
     },
-    adapters: None,
+    adapters: adapters!(),
 };
 
 const SERVERS: [&str; 3] = ["a", "b", "c"];
@@ -78,6 +92,11 @@ fn taken(steps: &[Step], server: &str) -> u64 {
     puts.filter(|step| name(step.on) == server).count() as u64
 }
 
+/// Returns whether `step` makes the client hold on to a context.
+fn keeps(step: &Step) -> bool {
+    ["keep_context", "put_and_keep"].contains(&step.method)
+}
+
 fn fits(steps: &[Step]) -> bool {
     let made = steps.iter().take_while(|step| step.method == "new").count();
     if !(1..=SERVERS.len()).contains(&made) || steps[..made] != cells(made) {
@@ -88,7 +107,7 @@ fn fits(steps: &[Step]) -> bool {
         let (before, step) = (&steps[..at], &steps[at]);
         is_made(step.on)
             && match (step.method, step.with.as_slice()) {
-                ("put", [Value::Text(value), context]) => {
+                ("put" | "put_and_keep", [Value::Text(value), context]) => {
                     let step_value = step.with.first();
                     let is_new = before.iter().all(|step| step.with.first() != step_value);
                     let is_word = (1..=VALUE_BYTES_MAX).contains(&value.len())
@@ -100,7 +119,11 @@ fn fits(steps: &[Step]) -> bool {
                     is_new && is_word && Vector::read(context).is_some_and(is_known)
                 }
                 ("sync", [Value::Object(other)]) => is_made(*other) && *other != step.on,
-                ("values" | "context", []) => true,
+                ("values" | "context" | "keep_context", []) => true,
+                ("kept_context", []) => {
+                    let kept = before.iter().rfind(|step| keeps(step));
+                    kept.is_some_and(|kept| kept.on == step.on)
+                }
                 _ => false,
             }
     })
@@ -219,7 +242,8 @@ fn same(done: &[Done]) -> Result<(), Wrong> {
             Value::from(&seen(cell)),
             format!(
                 "The context of cell {on} must cover its own writes, the contexts sent with those writes, and \
-                 everything seen by the cells that it synced from."
+                 everything seen by the cells that it synced from. Each server numbers its writes from 1, and a server \
+                 with no writes is omitted."
             ),
         ),
         "values" => {

@@ -5,14 +5,28 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use kvorum::base::rng::Rng;
 
-use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties};
+use crate::{Checks, Done, Example, Language, Step, Value, Wrong, call, properties};
 
+mod directed;
 pub(super) mod part;
+
+use directed::{
+    identical, leaf_edges, lookalikes, mirrored_children, one_leaf, reordered, scattered,
+    several_peers,
+};
 
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,
     properties: properties! {
+        rule "The leaves have equal widths": 1 of leaf_edges => found;
+        rule "The order of the items doesn't affect the hashes": 1 of reordered => found;
+        rule "A leaf's hash covers every position together with its version": 1 of lookalikes => found;
+        rule "Differences in two children don't cancel out": 1 of mirrored_children => found;
+        rule "Every differing leaf is found through the other tree's hashes, in order": 1 of scattered => found_with_few;
+        rule "Identical trees need only the root hash": 1 of identical => few;
+        rule "One differing leaf needs only the hashes along its path": 1 of one_leaf => few;
+        rule "A tree can be compared with several other trees": 1 of several_peers => found;
         rule "The comparison finds exactly the leaves that differ": 150 of compared => found;
         rule "The comparison requests only the hashes that it needs": 60 of counted => few;
     },
@@ -25,6 +39,7 @@ const ITEMS_MAX: usize = 40;
 const VERSION_MAX: u64 = i32::MAX as u64;
 const A: u64 = 1;
 const B: u64 = 2;
+const C: u64 = 3;
 
 type Items = Vec<(u64, u64)>;
 
@@ -99,27 +114,35 @@ fn made(step: &Step) -> Option<(BTreeMap<u64, u64>, u64)> {
 }
 
 fn fits(steps: &[Step]) -> bool {
-    let [first, second, asked @ ..] = steps else {
+    let count = steps.iter().take_while(|step| step.method == "new").count();
+    let (trees, asked) = steps.split_at(count);
+    let Some((_, depth)) = trees.first().and_then(made) else {
         return false;
     };
-    let (Some((a, depth)), Some((b, other))) = (made(first), made(second)) else {
-        return false;
+    let is_item = |(position, version): (&u64, &u64)| {
+        *position < POSITIONS && (1..=VERSION_MAX).contains(version)
     };
-    let is_sent = |items: &BTreeMap<u64, u64>| {
-        let mut all = items.iter();
-        items.len() <= ITEMS_MAX
-            && all.all(|(position, version)| {
-                *position < POSITIONS && (1..=VERSION_MAX).contains(version)
-            })
+    let is_tree = |(on, step): (u64, &Step)| {
+        made(step).is_some_and(|(items, own_depth)| {
+            (step.on, own_depth) == (on, depth)
+                && items.len() <= ITEMS_MAX
+                && items.iter().all(is_item)
+        })
     };
-    (first.method, first.on, second.method, second.on) == ("new", A, "new", B)
-        && depth == other
+    let is_made = |object: u64| (1..=count as u64).contains(&object);
+    let is_counted = asked.iter().any(|step| step.method == "told");
+    (B..=C).contains(&(count as u64))
         && (1..=DEPTH_MAX).contains(&depth)
-        && is_sent(&a)
-        && is_sent(&b)
+        && (1..).zip(trees).all(is_tree)
         && asked
             .iter()
-            .all(|step| *step == diff() || *step == call!("told").on(B))
+            .all(|step| match (step.method, step.with.as_slice()) {
+                _ if is_counted => *step == diff() || *step == call!("told").on(B),
+                ("diff", [Value::Object(other)]) => {
+                    is_made(step.on) && is_made(*other) && *other != step.on
+                }
+                _ => false,
+            })
 }
 
 // Generators for random test cases.
@@ -177,12 +200,14 @@ fn counted(rng: &mut Rng) -> Vec<Step> {
 
 // Property checks, which validate the results of the learner's code.
 
-/// Returns a map from each differing leaf to its first differing position, and the tree depth.
-fn differing(done: &[Done]) -> Option<(BTreeMap<u64, u64>, u64)> {
-    let [first, second, ..] = done else {
-        return None;
-    };
-    let ((a, depth), (b, _)) = (made(&first.step)?, made(&second.step)?);
+/// Returns the items and the depth of the tree with this object number.
+fn tree_of(done: &[Done], object: u64) -> Option<(BTreeMap<u64, u64>, u64)> {
+    made(&done.get(object as usize - 1)?.step)
+}
+
+/// Returns a map from each leaf in which two trees differ to its first differing position, and the tree depth.
+fn differing(done: &[Done], one: u64, other: u64) -> Option<(BTreeMap<u64, u64>, u64)> {
+    let ((a, depth), (b, _)) = (tree_of(done, one)?, tree_of(done, other)?);
     let positions: BTreeSet<u64> = a.keys().chain(b.keys()).copied().collect();
     let mut leaves = BTreeMap::new();
     for position in positions {
@@ -195,48 +220,66 @@ fn differing(done: &[Done]) -> Option<(BTreeMap<u64, u64>, u64)> {
 }
 
 fn found(done: &[Done]) -> Result<(), Wrong> {
-    let (Some((leaves, depth)), Some(last)) = (differing(done), done.last()) else {
+    let Some((last, before)) = done.split_last() else {
+        return Ok(());
+    };
+    let [Value::Object(other)] = last.step.with.as_slice() else {
+        return Ok(());
+    };
+    let Some((leaves, depth)) = differing(done, last.step.on, *other) else {
         return Ok(());
     };
     let expected = Value::from(leaves.keys().copied().collect::<Vec<u64>>());
-    if last.step.method != "diff" || last.answer == expected {
+    if last.answer == expected {
         return Ok(());
     }
-    let got: Vec<i128> = match &last.answer {
-        Value::List(items) => items.iter().filter_map(Value::int).collect(),
-        _ => Vec::new(),
-    };
+    let got = last.answer.items().unwrap_or_default();
     let missed = leaves
         .iter()
-        .find(|(leaf, _)| !got.contains(&i128::from(**leaf)));
-    let why = match missed {
-        Some((leaf, position)) => {
-            let version = |at: usize| {
-                let (items, _) = made(&done[at].step)?;
-                items.get(position).copied()
-            };
-            let has = |version: Option<u64>| match version {
-                Some(version) => format!("has version {version}"),
-                None => "has no item".to_owned(),
+        .find(|(leaf, _)| !got.contains(&(**leaf).into()));
+    let surplus = got
+        .iter()
+        .find(|got| leaves.keys().all(|leaf| **got != (*leaf).into()));
+    let mut why = match (missed, surplus) {
+        (Some((leaf, position)), _) => {
+            let has = |object: u64| {
+                let name = Value::Object(object).code(Language::Python);
+                match tree_of(done, object).and_then(|(items, _)| items.get(position).copied()) {
+                    Some(version) => format!("tree {name} has version {version}"),
+                    None => format!("tree {name} has no item"),
+                }
             };
             format!(
-                "Position {position} is in leaf {leaf} of a tree with {} leaves. At that position, tree a {} and \
-                 tree b {}.",
+                "Position {position} is in leaf {leaf} of a tree with {} leaves of equal width. At that position, {} \
+                 and {}. A leaf's hash must cover each of its positions together with that position's version, and \
+                 every other hash must cover both children.",
                 1_u64 << depth,
-                has(version(0)),
-                has(version(1))
+                has(last.step.on),
+                has(*other)
             )
         }
-        None => {
-            "In all other leaves, both trees have the same items. The order of the items must not affect the \
-             hashes.".to_owned()
+        (None, Some(_)) => {
+            "In all other leaves, both trees have the same items. The order of the items must not \
+                            affect the hashes."
+                .to_owned()
+        }
+        (None, None) => {
+            "`diff` must return a list with each differing leaf once, in ascending order."
+                .to_owned()
         }
     };
+    if before.iter().any(|done| done.step.method == "diff") {
+        why.push_str(" A tree may be compared several times, so a comparison must leave nothing behind in either tree.");
+    }
     Err(Wrong::answer(expected, why))
 }
 
+fn found_with_few(done: &[Done]) -> Result<(), Wrong> {
+    found(done).and_then(|()| few(done))
+}
+
 fn few(done: &[Done]) -> Result<(), Wrong> {
-    let (Some((leaves, depth)), Some(last)) = (differing(done), done.last()) else {
+    let (Some((leaves, depth)), Some(last)) = (differing(done, A, B), done.last()) else {
         return Ok(());
     };
     let times = done
@@ -251,10 +294,11 @@ fn few(done: &[Done]) -> Result<(), Wrong> {
         many => 1 + 2 * depth * many,
     };
     let told = last.answer.int().unwrap_or(0);
-    if told < i128::from(times) {
+    // No comparison can identify k leaves with fewer than k hashes.
+    if told < leaves.len().max(1) as i128 {
         return Err(Wrong::rule(
-            "`diff` did not call `hash_of` on the other tree. The other replica is a remote machine, so you may \
-             read it only through `hash_of`.",
+            "`diff` called `hash_of` too few times to know which leaves differ. The other replica is a remote machine, \
+             so you may read it only through `hash_of`.",
         ));
     }
     if told <= i128::from(times * each) {

@@ -277,13 +277,17 @@ fn beats_lru(done: &[Done]) -> Result<(), Wrong> {
     if hits.is_some_and(|hits| hits > expected) {
         return Ok(());
     }
-    let scanned = before.last().is_some_and(|done| done.step.method == "scan");
-    let rule = match scanned {
-        true => "Each key in the scan was used only once, so it should not have been admitted.",
-        false => {
-            "The set of hot keys has changed. To admit the new hot keys, record every use, including misses, and \
-             halve the old counts."
-        }
+    // Shrinking can remove the scan or the earlier hot keys. Without either, LRU has no weakness to beat.
+    let is_long = |step: &Step, accesses_min: usize| accessed(step).len() >= accesses_min;
+    let is_scan = |step: &Step| step.method == "scan" && is_long(step, capacity as usize);
+    let is_other = |step: &Step| step.method == "zipf" && !is_same(&step) && is_long(step, 200);
+    let rule = if steps().next_back().is_some_and(is_scan) {
+        "Each key in the scan was used only once, so it should not have been admitted."
+    } else if steps().any(is_other) {
+        "The set of hot keys has changed. To admit the new hot keys, record every use, including misses, and halve the \
+         old counts."
+    } else {
+        return Ok(());
     };
     Err(Wrong::rule(format!(
         "Your cache must beat plain LRU, which gets {expected} hits in these {accesses} accesses. {rule}"

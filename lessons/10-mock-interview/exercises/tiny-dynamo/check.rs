@@ -10,6 +10,17 @@ use kvorum::sim::{ClockFault, Delay, NetworkConfig};
 use crate::whole::{Act, Asked, NodeFaultProfile, Scene, Stage, USUAL};
 use crate::{Checks, Layer, Value, adapters, call};
 
+pub(super) mod directed;
+
+// The names of the stages that directed tests run before.
+const RECOVERY: &str = "A single node recovers its carts after a restart";
+const FIVE_NODES: &str = "Five nodes return consistent results";
+const LOSSY: &str = "Messages are lost, duplicated and reordered";
+const KILLS: &str = "Nodes are killed and restarted";
+const PARTITIONS: &str = "The network is partitioned";
+const CLOCKS: &str = "Clocks are wrong";
+const ALL_FAULTS: &str = "All failures happen together";
+
 pub(super) const CHECKS: Checks = Checks {
     examples: Vec::new,
     fits: |_| true,
@@ -26,31 +37,31 @@ pub(super) const FAULT_PROFILE: NodeFaultProfile = NodeFaultProfile {
             draw: |rng| alone(rng, false),
         },
         Stage {
-            name: "A single node recovers its carts after a restart",
+            name: RECOVERY,
             layer: Layer::Properties,
             cases: 8,
             draw: |rng| alone(rng, true),
         },
         Stage {
-            name: "Five nodes return consistent results",
+            name: FIVE_NODES,
             layer: Layer::Cluster,
             cases: 8,
             draw: |rng| five(rng, &[Fault::None]),
         },
         Stage {
-            name: "Messages are lost, duplicated and reordered",
+            name: LOSSY,
             layer: Layer::Cluster,
             cases: 10,
             draw: |rng| five(rng, &[Fault::Network]),
         },
         Stage {
-            name: "Nodes are killed and restarted",
+            name: KILLS,
             layer: Layer::Cluster,
             cases: 10,
             draw: |rng| five(rng, &[Fault::Kill]),
         },
         Stage {
-            name: "The network is partitioned",
+            name: PARTITIONS,
             layer: Layer::Cluster,
             cases: 10,
             draw: |rng| five(rng, &[Fault::Isolate, Fault::Partition]),
@@ -62,13 +73,13 @@ pub(super) const FAULT_PROFILE: NodeFaultProfile = NodeFaultProfile {
             draw: turns,
         },
         Stage {
-            name: "Clocks are wrong",
+            name: CLOCKS,
             layer: Layer::Cluster,
             cases: 8,
             draw: |rng| five(rng, &[Fault::Clock]),
         },
         Stage {
-            name: "All failures happen together",
+            name: ALL_FAULTS,
             layer: Layer::Cluster,
             cases: 24,
             draw: |rng| five(rng, &Fault::ALL),

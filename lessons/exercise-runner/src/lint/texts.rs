@@ -44,14 +44,24 @@ fn card(exercise: &Exercise) -> Vec<String> {
 }
 
 fn task(exercise: &Exercise) -> Vec<String> {
-    // Check the Python version, because camel case makes the Java names shorter.
-    let task = exercise.task(Language::Python);
-    let lines = (1..).zip(task.lines().map(|line| line.chars().count()));
-    let long = lines.filter(|(_, columns)| *columns > TASK_COLUMNS_MAX);
-    let told = long.map(|(line, columns)| {
-        format!("line {line} of task.md has {columns} columns; the limit is {TASK_COLUMNS_MAX}")
-    });
-    told.collect()
+    let mut findings = Vec::new();
+    for language in Language::ALL {
+        let title = language.title();
+        for (line, text) in (1..).zip(exercise.task(language).lines()) {
+            let columns = text.chars().count();
+            if columns > TASK_COLUMNS_MAX {
+                findings.push(format!(
+                    "line {line} of task.md has {columns} columns in {title}; the limit is {TASK_COLUMNS_MAX}"
+                ));
+            }
+            if text.contains("{{") {
+                findings.push(format!(
+                    "line {line} of task.md has no {title} wording; write {{{{Python|Java}}}}"
+                ));
+            }
+        }
+    }
+    findings
 }
 
 /// Checks that no hint quotes the solution and that every placeholder in the starter is filled.

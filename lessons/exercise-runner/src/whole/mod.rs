@@ -4,6 +4,7 @@
 //! A [`NodeFaultProfile`] generates random [`Scene`]s for each stage, and the simulator runs them. The first scene that
 //! violates a rule is shrunk and shown as a script.
 
+mod directed;
 mod history;
 mod hunt;
 mod play;
@@ -16,8 +17,10 @@ use kvorum::base::rng::Rng;
 
 use super::form::Layer;
 
+pub(crate) use directed::DirectedTest;
 pub use history::{Asked, Ended};
 pub use hunt::first_broken;
+pub(crate) use play::Then;
 pub use scene::{Act, Scene};
 pub use world::USUAL;
 

@@ -174,7 +174,7 @@ fn settle(world: &mut NodeWorld<'_>, scene: &Scene, lines: &mut ScriptLines) -> 
         lines.act(world, &Act::Network(USUAL))?;
     }
     lines.last = world.now;
-    let end = world.now.after(SETTLE);
+    let end = world.last_resume().after(SETTLE);
     let mut before = Vec::new();
     loop {
         let held = world.held()?;

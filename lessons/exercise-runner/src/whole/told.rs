@@ -26,7 +26,16 @@ impl Trial<'_> {
         profile: &NodeFaultProfile,
         seed: u64,
     ) -> Result<Option<Failure>, ExerciseError> {
+        let directed = self.exercise.directed.unwrap_or_default();
         for stage in profile.stages {
+            for test in directed.iter().filter(|test| test.before == stage.name) {
+                if let Some(failure) = self.directed(profile, test, stage.layer)? {
+                    return Ok(Some(failure));
+                }
+            }
+            if self.skips_random_cases() {
+                continue;
+            }
             if let Some(failure) = self.stage(profile, stage, seed, stage.cases)? {
                 return Ok(Some(failure));
             }
@@ -63,7 +72,7 @@ impl Trial<'_> {
         Ok(Some(self.shown(stage.layer, stage.name, miss)))
     }
 
-    fn shown(&self, layer: Layer, test: &str, miss: BrokenPromise) -> Failure {
+    pub(super) fn shown(&self, layer: Layer, test: &str, miss: BrokenPromise) -> Failure {
         let (method, (happened, line)) = match miss.what {
             Broken::Raised(raised) => (entered(&raised), self.told(raised)),
             Broken::Rule(why) => {

@@ -227,6 +227,12 @@ impl<'a> NodeWorld<'a> {
             .is_some_and(|machine| machine.is_up)
     }
 
+    /// Returns the time at which the last pause ends, or the current time if no node is paused.
+    pub(super) fn last_resume(&self) -> Mono {
+        let pauses = self.machines.values().filter_map(|it| it.paused_until);
+        pauses.fold(self.now, Mono::max)
+    }
+
     /// Processes all events up to the time `until`.
     pub(super) fn run(&mut self, until: Mono) -> Result<(), Halt> {
         while self.post.next_at().is_some_and(|at| at <= until) {

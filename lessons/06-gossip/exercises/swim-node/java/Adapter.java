@@ -34,6 +34,9 @@ final class Adapter {
 
     private final Set<Link> cuts = new HashSet<>();
     private final Map<Link, String> seen = new HashMap<>();
+    /** The member that n1 pinged in each period, when the checks call it directly. */
+    private final List<String> pinged = new ArrayList<>();
+
     private List<Change> changes = new ArrayList<>();
     private long nowMs;
     private long count;
@@ -129,5 +132,43 @@ final class Adapter {
 
     static String status(Adapter cluster, String node, String member) {
         return cluster.nodes.get(node).status(member);
+    }
+
+    static List<SwimNode.Message> beginPeriod(Adapter cluster) {
+        List<SwimNode.Message> messages = cluster.nodes.get("n1").beginPeriod();
+        cluster.pinged.add(messages.isEmpty() ? "n2" : messages.get(0).to());
+        return messages;
+    }
+
+    static List<SwimNode.Message> halfPeriod(Adapter cluster) {
+        return cluster.nodes.get("n1").halfPeriod();
+    }
+
+    static List<SwimNode.Message> receive(
+            Adapter cluster,
+            String kind,
+            String sender,
+            String asker,
+            String target,
+            Map<String, SwimNode.Belief> news) {
+        Map<String, SwimNode.Belief> beliefs = new LinkedHashMap<>();
+        cluster.nodes.keySet().forEach(member -> beliefs.put(member, new SwimNode.Belief(0, "alive")));
+        beliefs.putAll(news);
+        return cluster.nodes.get("n1").receive(new SwimNode.Message(kind, sender, "n1", asker, target, beliefs));
+    }
+
+    static List<SwimNode.Message> ack(Adapter cluster, int period, boolean forwarded) {
+        String target = cluster.pinged.get(period - 1);
+        String helper = target.equals("n2") ? "n3" : "n2";
+        return receive(cluster, "ack", forwarded ? helper : target, "n1", target, Map.of());
+    }
+
+    static List<String> pings(Adapter cluster, int periods) {
+        List<String> pinged = new ArrayList<>();
+        for (int period = 0; period < periods; period++) {
+            beginPeriod(cluster).forEach(message -> pinged.add(message.to()));
+            halfPeriod(cluster);
+        }
+        return pinged;
     }
 }

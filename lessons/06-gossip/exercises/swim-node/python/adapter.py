@@ -27,6 +27,8 @@ class Cluster:
         self.waiting: dict[str, list[tuple[bool, Act]]] = {}
         self.cuts: set[tuple[str, str]] = set()
         self.changes: list[list[Any]] = []
+        # The member that n1 pinged in each period, when the checks call it directly.
+        self.pinged: list[str] = []
         names = [f"n{number}" for number in range(1, size + 1)]
         self.nodes = {}
         for name in names:
@@ -103,3 +105,32 @@ def heal(cluster: Cluster) -> None:
 def status(cluster: Cluster, node: str, member: str) -> str:
     status: str = cluster.nodes[node].status(member)
     return status
+
+
+def begin_period(cluster: Cluster) -> list[Any]:
+    messages = list(cluster.nodes["n1"].begin_period())
+    cluster.pinged += [message.to for message in messages[:1]] or ["n2"]
+    return messages
+
+
+def half_period(cluster: Cluster) -> Any:
+    return cluster.nodes["n1"].half_period()
+
+
+def receive(cluster: Cluster, kind: str, sender: str, asker: str, target: str, news: dict[str, Any]) -> Any:
+    beliefs = {member: learner.Belief(0, "alive") for member in cluster.nodes} | news
+    return cluster.nodes["n1"].receive(learner.Message(kind, sender, "n1", asker, target, beliefs))
+
+
+def ack(cluster: Cluster, period: int, forwarded: bool) -> Any:
+    target = cluster.pinged[period - 1]
+    helper = "n3" if target == "n2" else "n2"
+    return receive(cluster, "ack", helper if forwarded else target, "n1", target, {})
+
+
+def pings(cluster: Cluster, periods: int) -> list[str]:
+    pinged = []
+    for _ in range(periods):
+        pinged += [message.to for message in begin_period(cluster)]
+        half_period(cluster)
+    return pinged

@@ -1,0 +1,107 @@
+//! Tests the coding round track: its place in the list and the plan, its complexity checks and its follow-up questions.
+
+use kvorum_lessons::exercise::{Language, coding_round, find};
+
+use crate::command::Place;
+
+/// An LRU cache that returns the right results, but searches a list on every hit.
+const LRU_WITH_A_LIST: &str = "
+class LruCache:
+    def __init__(self, capacity):
+        self.capacity, self.values, self.order = capacity, {}, []
+
+    def get(self, key):
+        if key in self.values:
+            self.order.remove(key)
+            self.order.append(key)
+        return self.values.get(key)
+
+    def put(self, key, value):
+        self.delete(key)
+        self.values[key] = value
+        self.order.append(key)
+        if len(self.order) > self.capacity:
+            oldest = self.order[0]
+            self.delete(oldest)
+            return oldest
+
+    def delete(self, key):
+        if key not in self.values:
+            return False
+        del self.values[key]
+        self.order.remove(key)
+        return True
+
+    def size(self):
+        return len(self.values)
+";
+
+#[test]
+fn the_list_shows_the_track_under_its_own_heading() {
+    let place = Place::new();
+    let numbers = |text: &str| -> Vec<String> {
+        let rows = text.lines().filter(|line| line.contains("difficulty"));
+        let first_words = rows.filter_map(|row| row.split_whitespace().next());
+        first_words.map(str::to_owned).collect()
+    };
+    let track = Vec::from_iter(coding_round().iter().map(|one| one.card.number.clone()));
+    assert_eq!(track[..2], ["9.4", "9.5"]);
+    let all = place.run(&["exercise", "list"]).ends_with(0).out;
+    let (lessons, rest) = all.split_once("Coding round\n").unwrap();
+    assert_eq!(numbers(rest), track);
+    assert!(numbers(lessons).iter().all(|one| !track.contains(one)));
+    let filtered = place.run(&["exercise", "list", "coding", "round"]);
+    assert_eq!(numbers(&filtered.ends_with(0).out), track);
+}
+
+#[test]
+fn the_plan_includes_the_track_only_on_request() {
+    let place = Place::new();
+    let exercises = |place: &Place, more: &[&str]| {
+        let ran = place.run(&[&["plan", "--json"], more].concat());
+        let plan: serde_json::Value = serde_json::from_str(&ran.ends_with(0).out).unwrap();
+        plan["exercises"].as_u64().unwrap()
+    };
+    // With this much time, the plan finishes every exercise that it is offered.
+    let without = exercises(&place, &["--interview", "in 9 weeks", "--minutes", "240"]);
+    let track = coding_round();
+    let ready = track.iter().filter(|one| one.card.builds_on.is_empty());
+    let with = without + ready.count() as u64;
+    let progress = |place: &Place| {
+        let ran = place.run(&["progress", "--json"]).ends_with(0);
+        serde_json::from_str::<serde_json::Value>(&ran.out).unwrap()["trend"].clone()
+    };
+    let trend = progress(&place);
+    assert!(trend.is_object());
+    assert_eq!(exercises(&place, &["--coding-round", "on"]), with);
+    assert_eq!(exercises(&place, &[]), with);
+    assert_eq!(progress(&place), trend, "the choice is not an answer");
+
+    let other = Place::new();
+    let export = place.run(&["progress", "export"]).ends_with(0).out;
+    other.write("export.jsonl", export);
+    let imported = other.run(&["progress", "import", "export.jsonl"]);
+    imported.ends_with(0);
+    assert_eq!(exercises(&other, &[]), with);
+
+    assert_eq!(exercises(&place, &["--coding-round", "off"]), without);
+    let rejected = place.run(&["plan", "--coding-round", "maybe"]);
+    rejected.ends_with(2).complains("on, off");
+}
+
+#[test]
+fn a_linear_solution_fails_and_a_pass_shows_the_follow_ups() {
+    let place = Place::new();
+    let file = "kvorum-exercises/9.4-lru-cache/lru_cache.py";
+    let start = ["exercise", "start", "9.4", "--lang", "python"];
+    place.run(&start).ends_with(0);
+    place.write(file, LRU_WITH_A_LIST);
+    let slow = place.run(&["exercise", "check"]).ends_with(1);
+    let slow = slow.says("get is too slow").says("# The timed loop");
+    assert!(slow.out.lines().all(|line| line.chars().count() <= 80));
+
+    place.write(file, find("9.4").unwrap().solution(Language::Python));
+    let passed = place.run(&["exercise", "check"]).ends_with(0);
+    let passed = passed.says("A hit takes O(1) time").says("Next: 9.5");
+    assert_eq!(passed.out.matches("Follow-up question:").count(), 3);
+}

@@ -1,0 +1,160 @@
+//! Checks for the store with nested transactions. The model copies the whole store at each `begin`.
+
+use std::collections::BTreeMap;
+
+use kvorum::base::rng::Rng;
+
+use crate::growth::LoopArgument::{NewKey, OldKey, Text};
+use crate::growth::{GrowthTest, loop_call};
+use crate::model::{calls_fit, replay};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
+
+pub(super) const CHECKS: Checks = Checks {
+    examples,
+    fits,
+    properties: properties! {
+        rule "Commits and rollbacks work at any depth": 150 of mixed => matches_model;
+    },
+    adapters: None,
+};
+
+fn examples() -> Vec<Example> {
+    examples! {
+        after vec![call!("new"), call!("put", "a", "milk")];
+        "A rollback undoes only the innermost transaction":
+            begin(), put("a", "tea"), begin(), put("a", "rice"), rollback(), get("a") => "tea";
+        "A transaction sees earlier writes": begin(), begin(), get("a") => "milk";
+        "A transaction sees its own delete": begin(), delete("a"), get("a") => Value::Nothing;
+        "A rollback undoes several writes to one key":
+            begin(), put("a", "tea"), put("a", "rice"), rollback(), get("a") => "milk";
+        "A rollback removes a new key": begin(), put("b", "tea"), rollback(), get("b") => Value::Nothing;
+        "A rollback restores a deleted key": begin(), delete("a"), rollback(), get("a") => "milk";
+        "A rollback restores an empty value": put("a", ""), begin(), put("a", "tea"), rollback(), get("a") => "";
+        "The outermost commit is permanent":
+            begin(), put("a", "tea"), commit(), begin(), rollback(), get("a") => "tea";
+        "A commit closes only the innermost transaction": begin(), begin(), commit(), commit() => true;
+        "An inner commit keeps a delete": begin(), begin(), delete("a"), commit(), get("a") => Value::Nothing;
+        "An outer rollback undoes an inner commit":
+            begin(), put("a", "tea"), begin(), put("a", "rice"), commit(), rollback(), get("a") => "milk";
+        "Rolling back an open transaction returns true": begin(), rollback() => true;
+        "A commit without a transaction returns false": begin(), rollback(), commit() => false;
+        "A rollback without a transaction returns false": begin(), commit(), rollback() => false;
+        "A write outside a transaction is permanent": rollback(), get("a") => "milk";
+        "Deleting an existing key returns true": put("a", ""), begin(), delete("a") => true;
+        "Deleting a missing key returns false": begin(), delete("a"), delete("a") => false;
+        "The count includes uncommitted writes": begin(), put("b", "milk"), count("milk") => 2;
+        "Writing the same value again counts once": put("a", "milk"), count("milk") => 1;
+        "An overwritten value is not counted": begin(), put("a", "tea"), count("milk") => 0;
+        "A deleted value is not counted": begin(), delete("a"), count("milk") => 0;
+        "A rollback restores the counts": begin(), put("a", "tea"), rollback(), count("milk") => 1;
+    }
+}
+
+pub(super) fn growth() -> Vec<GrowthTest> {
+    let put = |key, value| loop_call("put", &[key, Text(value)]);
+    let bare = |method| loop_call(method, &[]);
+    let count = || loop_call("count", &[Text("milk")]);
+    let test = |name, fill, timed, advice| GrowthTest {
+        name,
+        new: Vec::new(),
+        first: vec![put(Text("a"), "milk")],
+        fill,
+        timed,
+        advice,
+    };
+    vec![
+        test(
+            "A short transaction takes O(1) time in a large store",
+            vec![put(NewKey, "milk")],
+            vec![
+                bare("begin"),
+                put(OldKey, "tea"),
+                bare("commit"),
+                bare("begin"),
+                loop_call("delete", &[OldKey]),
+                bare("rollback"),
+            ],
+            "A transaction should record only what it changes, and never copy the store or the counts.",
+        ),
+        test(
+            "Counting takes O(1) time",
+            vec![loop_call("put", &[NewKey, NewKey])],
+            vec![bare("begin"), count(), bare("rollback")],
+            "Update the counts on each write, instead of scanning the values or copying the counts.",
+        ),
+        test(
+            "A call takes O(1) time at any depth",
+            vec![bare("begin"), put(Text("b"), "tea")],
+            vec![loop_call("get", &[Text("a")]), count(), put(NewKey, "tea")],
+            "A call should not search through the open transactions.",
+        ),
+    ]
+}
+
+fn fits(steps: &[Step]) -> bool {
+    calls_fit(steps, |method, with| {
+        matches!(
+            (method, with),
+            ("new" | "begin" | "commit" | "rollback", [])
+                | ("get" | "delete" | "count", [Value::Text(_)])
+                | ("put", [Value::Text(_), Value::Text(_)])
+        )
+    })
+}
+
+fn mixed(rng: &mut Rng) -> Vec<Step> {
+    let mut steps = vec![call!("new")];
+    for _ in 0..50 {
+        let key = ["a", "b", "c"][rng.index(3)];
+        let value = ["milk", "tea", ""][rng.index(3)];
+        steps.push(match rng.below(20) {
+            0..=3 => call!("begin"),
+            4..=5 => call!("commit"),
+            6..=7 => call!("rollback"),
+            8..=12 => call!("put", key, value),
+            13..=14 => call!("delete", key),
+            15..=16 => call!("count", value),
+            _ => call!("get", key),
+        });
+    }
+    steps
+}
+
+#[derive(Default)]
+struct TransactionModel {
+    values: BTreeMap<String, String>,
+    /// The values when each open transaction began.
+    saved: Vec<BTreeMap<String, String>>,
+}
+
+fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+    replay(done, |model: &mut TransactionModel, step| {
+        let TransactionModel { values, saved } = model;
+        let why = format!(
+            "Before this call, the store held {values:?}, and the number of open transactions was {}.",
+            saved.len()
+        );
+        let text = step.text_at(0);
+        let expected = match step.method {
+            "get" => values.get(&text).cloned().into(),
+            "delete" => values.remove(&text).is_some().into(),
+            "count" => values
+                .values()
+                .filter(|value| **value == text)
+                .count()
+                .into(),
+            "commit" => saved.pop().is_some().into(),
+            "rollback" => saved.pop().map(|before| *values = before).is_some().into(),
+            "put" => {
+                values.insert(text, step.text_at(1));
+                return None;
+            }
+            "begin" => {
+                saved.push(values.clone());
+                return None;
+            }
+            _ => return None,
+        };
+        Some((expected, why))
+    })
+}

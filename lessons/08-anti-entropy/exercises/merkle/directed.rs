@@ -1,0 +1,103 @@
+//! Directed scenarios for the Merkle tree exercise, with one for each rule of the task.
+
+use kvorum::base::rng::Rng;
+
+use super::{A, B, C, DEPTH_MAX, Items, POSITIONS, VERSION_MAX, diff, tree};
+use crate::{Step, Value, call};
+
+fn pair(a: &[(u64, u64)], b: &[(u64, u64)], depth: u64) -> Vec<Step> {
+    vec![tree(a, depth, A), tree(b, depth, B), diff()]
+}
+
+fn counted(a: &[(u64, u64)], b: &[(u64, u64)], depth: u64) -> Vec<Step> {
+    [pair(a, b, depth), vec![call!("told").on(B)]].concat()
+}
+
+/// Puts an item at the first or the last position of leaves whose neighbors are empty.
+pub(super) fn leaf_edges(_: &mut Rng) -> Vec<Step> {
+    let width = POSITIONS >> DEPTH_MAX;
+    let first = [2, 64, 128, 252].map(|leaf| (leaf * width, 1));
+    let last = [0, 31, 191, 255].map(|leaf| (leaf * width + width - 1, 1));
+    pair(&first, &last, DEPTH_MAX)
+}
+
+/// Gives each leaf two different sets of items that one weak hash confuses.
+pub(super) fn lookalikes(_: &mut Rng) -> Vec<Step> {
+    const DEPTH: u64 = 4;
+    type Leaf<'a> = &'a [(u64, u64)];
+    let leaves: [(Leaf<'_>, Leaf<'_>); 13] = [
+        // The digits of the position and the version are concatenated. This works only in leaf 0.
+        (&[(1, 23)], &[(12, 3)]),
+        // The positions and the versions are combined separately.
+        (&[(1, 1), (2, 2)], &[(1, 2), (2, 1)]),
+        // The positions, or the versions, have the same sum and the same XOR.
+        (&[(0, 1), (3, 1)], &[(1, 1), (2, 1)]),
+        (&[(1, 1), (2, 6)], &[(1, 2), (2, 5)]),
+        // A position is added to its version, or XORed with it.
+        (&[(1, 2)], &[(2, 1)]),
+        // The hash is 31 * position + version, as in Java's `hashCode`.
+        (&[(1, 32)], &[(2, 1)]),
+        // The position is left out.
+        (&[(1, 1)], &[(2, 1)]),
+        // Only the first item, the last item or the highest version counts.
+        (&[(1, 9), (2, 1), (3, 9)], &[(1, 9), (2, 2), (3, 9)]),
+        // Equal versions cancel out.
+        (&[(1, 5), (2, 5)], &[(1, 6), (2, 6)]),
+        // The version is truncated, or overlaps the position when both are packed into one number.
+        (&[(1, 1)], &[(1, 1 + (1 << 30))]),
+        (&[(0, 1 + (1 << 16))], &[(1, 1)]),
+        (&[(1, VERSION_MAX)], &[(1, VERSION_MAX - 1)]),
+        // An item is confused with an empty leaf.
+        (&[], &[(0, 1)]),
+    ];
+    let (mut a, mut b) = (Items::new(), Items::new());
+    for (leaf, (here, there)) in (0..).zip(leaves) {
+        let first = leaf * (POSITIONS >> DEPTH);
+        let placed = |(offset, version): &(u64, u64)| (first + offset, *version);
+        a.extend(here.iter().map(placed));
+        b.extend(there.iter().map(placed));
+    }
+    pair(&a, &b, DEPTH)
+}
+
+/// Makes the same change in two sibling leaves, or swaps their contents, which a symmetric parent hash can miss.
+pub(super) fn mirrored_children(_: &mut Rng) -> Vec<Step> {
+    let width = POSITIONS / 4;
+    let a = [(5, 1), (width + 5, 2), (2 * width, 1), (3 * width, 1)];
+    let b = [(5, 2), (width + 5, 1), (2 * width, 2), (3 * width, 2)];
+    pair(&a, &b, 2)
+}
+
+pub(super) fn reordered(_: &mut Rng) -> Vec<Step> {
+    // The positions collide in a small hash table, so copying the items into one doesn't hide their order.
+    let a = [(0, 2), (1_024, 1), (2_048, 1)];
+    pair(&a, &[a[2], a[1], a[0]], 1)
+}
+
+pub(super) fn scattered(_: &mut Rng) -> Vec<Step> {
+    let items = [60_000, 300, 33_000, 5_000, 20_000, 0].map(|position| (position, 1));
+    counted(&items, &[], DEPTH_MAX)
+}
+
+pub(super) fn identical(_: &mut Rng) -> Vec<Step> {
+    counted(&[(7, 1)], &[(7, 1)], DEPTH_MAX)
+}
+
+/// With one differing leaf, a top-down comparison uses its whole budget.
+pub(super) fn one_leaf(_: &mut Rng) -> Vec<Step> {
+    counted(&[(POSITIONS - 1, 1)], &[], DEPTH_MAX)
+}
+
+pub(super) fn several_peers(_: &mut Rng) -> Vec<Step> {
+    let with = |on, other| call!("diff", Value::Object(other)).on(on);
+    vec![
+        tree(&[(100, 1)], 2, A),
+        tree(&[(100, 2)], 2, B),
+        tree(&[(100, 1), (40_000, 1)], 2, C),
+        with(A, B),
+        with(A, C),
+        with(A, B),
+        with(B, A),
+        with(C, B),
+    ]
+}

@@ -1,0 +1,151 @@
+//! Checks for the LRU cache with TTLs. The model is a list of live entries in order of use.
+
+use kvorum::base::rng::Rng;
+
+use crate::growth::LoopArgument::{Int, NewKey, OldKey, Round, Size, Text};
+use crate::growth::{GrowthTest, loop_call};
+use crate::model::{calls_fit, replay, time_never_decreases};
+use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
+
+pub(super) const CHECKS: Checks = Checks {
+    examples,
+    fits,
+    properties: properties! {
+        rule "Expiration and eviction work together in any sequence of calls": 150 of mixed => matches_model;
+    },
+    adapters: None,
+};
+
+/// A Unix time, which doesn't fit in 32 bits.
+const TODAY_MS: i64 = 1_800_000_000_000;
+
+fn examples() -> Vec<Example> {
+    examples! {
+        after vec![call!("new", 2), call!("put", 0, "a", "milk", 500), call!("put", 0, "b", "tea", 100)];
+        "An expired key makes room before a live key is evicted":
+            put(100, "c", "rice", 500), get(100, "a") => "milk";
+        "An expired key is not reported as evicted": put(100, "c", "rice", 500) => Value::Nothing;
+        "A key is live until just before it expires": get(99, "b") => "tea";
+        "A key is gone at its expiration time": get(100, "b") => Value::Nothing;
+        "The least recently used key is evicted, whatever its TTL": put(1, "c", "rice", 500) => "a";
+        "An evicted key is gone": put(1, "c", "rice", 500), get(1, "a") => Value::Nothing;
+        "A hit counts as a use": get(0, "a"), put(0, "c", "rice", 500) => "b";
+        "A hit does not extend the TTL": get(99, "b"), get(100, "b") => Value::Nothing;
+        "An update evicts nothing": put(1, "b", "rice", 500) => Value::Nothing;
+        "An update counts as a use": put(1, "a", "rice", 500), put(1, "c", "eggs", 500) => "b";
+        "An update can extend the TTL": put(50, "b", "rice", 100), get(149, "b") => "rice";
+        "An update can shorten the TTL": put(50, "a", "rice", 10), get(60, "a") => Value::Nothing;
+        "A key that returns after an eviction has only its new TTL":
+            get(1, "a"), put(1, "c", "rice", 500), put(2, "b", "jam", 500), get(100, "b") => "jam";
+        "The size counts only live keys": size(100) => 1;
+        "Several keys can expire at the same time": put(50, "a", "rice", 50), size(100) => 0;
+        "An empty value is a hit": put(1, "a", "", 500), get(1, "a") => "";
+        "Times can be Unix timestamps": put(TODAY_MS, "c", "rice", 100), get(TODAY_MS + 99, "c") => "rice";
+    }
+}
+
+pub(super) fn growth() -> Vec<GrowthTest> {
+    let put = |key, ttl| loop_call("put", &[Round, key, Text("milk"), ttl]);
+    let day = Int(86_400_000);
+    let test = |name, ttl, timed, advice| GrowthTest {
+        name,
+        new: vec![Size],
+        first: Vec::new(),
+        fill: vec![put(NewKey, ttl)],
+        timed,
+        advice,
+    };
+    vec![
+        test(
+            "A hit or an update takes O(log n) time",
+            day,
+            vec![loop_call("get", &[Round, OldKey]), put(OldKey, day)],
+            "Look for a scan of all entries. Removing an item from the middle of a heap or a list also takes O(n) time.",
+        ),
+        test(
+            "An eviction takes O(log n) time",
+            day,
+            vec![put(NewKey, day)],
+            "A full cache must find out whether any entry has expired without looking at all of them.",
+        ),
+        test(
+            "Expiring a key takes O(log n) time",
+            Size,
+            vec![put(NewKey, Size), loop_call("size", &[Round])],
+            "Only one key expires in each round, so the other entries should not be visited.",
+        ),
+    ]
+}
+
+fn fits(steps: &[Step]) -> bool {
+    use Value::{Int, Text};
+    time_never_decreases(steps)
+        && calls_fit(steps, |method, with| {
+            matches!(
+                (method, with),
+                ("new", [Int(1..)])
+                    | ("put", [Int(0..), Text(_), Text(_), Int(1..)])
+                    | ("get", [Int(0..), Text(_)])
+                    | ("size", [Int(0..)])
+            )
+        })
+}
+
+fn mixed(rng: &mut Rng) -> Vec<Step> {
+    let capacity = 1 + rng.index(5);
+    let mut steps = vec![call!("new", capacity)];
+    let mut now_ms = 0;
+    for _ in 0..40 {
+        now_ms += [0, 0, 1, 1, 2, 6][rng.index(6)];
+        let key = ["a", "b", "c", "d", "e", "f", "g"][rng.index(capacity + 2)];
+        let value = ["milk", "tea", "rice", ""][rng.index(4)];
+        let ttl_ms = [1, 3, 5, 10, 20, 50][rng.index(6)];
+        steps.push(match rng.below(10) {
+            0..=2 => call!("get", now_ms, key),
+            3 => call!("size", now_ms),
+            _ => call!("put", now_ms, key, value, ttl_ms),
+        });
+    }
+    steps
+}
+
+#[derive(Default)]
+struct LruTtlModel {
+    capacity: usize,
+    /// The keys, values and expiration times, least recently used first.
+    entries: Vec<(String, String, i64)>,
+}
+
+fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+    replay(done, |model: &mut LruTtlModel, step| {
+        if step.method == "new" {
+            model.capacity = step.int_at(0) as usize;
+            return None;
+        }
+        let (now_ms, key) = (step.int_at(0), step.text_at(1));
+        let entries = &mut model.entries;
+        entries.retain(|(_, _, expires_ms)| now_ms < *expires_ms);
+        let live = entries.iter();
+        let live = live.map(|(key, _, expires_ms)| format!("{key} (expires at {expires_ms})"));
+        let why = format!(
+            "At time {now_ms}, the live keys were [{}], from least to most recently used. The capacity is {}.",
+            Vec::from_iter(live).join(", "),
+            model.capacity
+        );
+        let found = entries.iter().position(|(known, ..)| *known == key);
+        let removed = found.map(|at| entries.remove(at));
+        let expected = match step.method {
+            "get" => {
+                entries.extend(removed.clone());
+                removed.map(|(_, value, _)| value).into()
+            }
+            "put" => {
+                entries.push((key, step.text_at(2), now_ms + step.int_at(3)));
+                let is_over = entries.len() > model.capacity;
+                is_over.then(|| entries.remove(0).0).into()
+            }
+            _ => entries.len().into(),
+        };
+        Some((expected, why))
+    })
+}
