@@ -5,7 +5,7 @@
 (async (kvorum) => {
   const FILES = "api drafts voice clock talk review results board composer tasks room report start".split(" ");
   /** Files that add to `kvorum.interview.hooks`. @type {string[]} */
-  const EXTENSIONS = [];
+  const EXTENSIONS = ["model.css", "model-transport.js", "model-settings.js", "model.js"];
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="interview"]'));
   const { element } = kvorum;
   const app = /** @type {InterviewApp} */ ({ root, hooks: {} });
@@ -60,7 +60,7 @@
     root.dataset.busy = "true";
     root.replaceChildren(parts.aside("Loading…"));
     try {
-      const reply = await (id ? app.call("open", { id }) : app.call("look"));
+      const reply = await (id ? app.call("open", { id }) : app.call("look", { lobby_only: true }));
       if (signal.aborted) return;
       if (id) app.show(reply);
       else app.start(reply);

@@ -95,9 +95,9 @@ phase. The timer never interrupts an answer. Every answer is saved immediately,
 so you can run the same command later to resume.
 
 With --model-url and --model, a language model also asks follow-up questions
-and scores your prose. Kvorum first says what it will send, and asks you. If the
-endpoint needs an API key, set KVORUM_MODEL_KEY, or name a file that contains it
-in KVORUM_MODEL_KEY_FILE.
+and scores your answers. Kvorum first says what it will send, and asks you. If
+the endpoint needs an API key, set KVORUM_MODEL_KEY, or name a file that
+contains it in KVORUM_MODEL_KEY_FILE.
 
 Exit codes:
   0    finished, or stopped by /stop or the end of the input

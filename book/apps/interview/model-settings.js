@@ -1,0 +1,131 @@
+// The language model's settings on the start screen, the candidate's consent, and the dialog that asks for the key again.
+"use strict";
+
+(({ interview: app, element, parts, live, post, storage }) => {
+  const STORAGE_KEY = "interview/model";
+  const { model } = app;
+  const { action, aside, row } = parts;
+
+  const load = async () => {
+    const stored = await storage.get(STORAGE_KEY);
+    // A key belongs to the endpoint that it was typed for, even if another tab changes the settings.
+    if (stored?.url !== model.setup?.url) model.key = "";
+    model.setup = stored;
+  };
+  model.loaded = load();
+  storage.onChange((name) => name === STORAGE_KEY && load());
+
+  /** @param {ModelSetup | undefined} setup @param {string} key */
+  const save = (setup, key) => {
+    Object.assign(model, { setup, key, failures: 0, isPlain: false });
+    return setup ? storage.set(STORAGE_KEY, setup) : storage.remove(STORAGE_KEY);
+  };
+
+  /** @param {string} label @param {Partial<HTMLInputElement>} properties */
+  const field = (label, properties) => {
+    const input = element("input", { autocomplete: "off", autocapitalize: "off", spellcheck: false, ...properties });
+    return { input, box: element("label", {}, element("span", {}, label), input) };
+  };
+
+  app.hooks.settings = async (parent) => {
+    await model.loaded;
+    const url = field("Endpoint URL", { type: "url", placeholder: "http://localhost:11434/v1" });
+    const name = field("Model name", { type: "text" });
+    const key = field("API key (if needed)", { type: "password" });
+    const timeout = field("Timeout in seconds (optional)", { type: "text", inputMode: "numeric" });
+    const fields = element("div", { className: "iv-model-fields" }, url.box, name.box, key.box, timeout.box);
+    const [summary, choice, refusal] = [element("summary"), element("div"), element("div")];
+    /** @type {{ url?: string, model?: string, key_url?: string }} */
+    let defaults = {};
+
+    /** @param {string | undefined} disclosure @param {...HTMLElement} buttons */
+    const offer = (disclosure, ...buttons) => {
+      const hadFocus = choice.contains(document.activeElement);
+      const text = disclosure
+        ? element("p", { className: "iv-model-disclosure", tabIndex: -1 }, disclosure)
+        : undefined;
+      choice.replaceChildren(text ?? "", row(...buttons));
+      if (hadFocus) (text ?? buttons[0]).focus();
+    };
+    /** @param {ModelSetup | undefined} setup @param {string} typedKey */
+    const choose = async (setup, typedKey) => {
+      await save(setup, typedKey);
+      key.input.value = "";
+      draw();
+    };
+    const review = parts.guarded(refusal, async () => {
+      const typed = {
+        url: url.input.value,
+        model: name.input.value,
+        key: key.input.value.trim(),
+        timeout_seconds: timeout.input.value.trim() ? Number(timeout.input.value) || 0 : null,
+      };
+      let setup = await app.call("model-setup", typed);
+      if (setup.url === defaults.key_url) setup = await app.call("model-setup", { ...typed, has_key: true });
+      const agree = () => choose({ ...setup, needs_key: typed.key !== "" }, typed.key);
+      offer(setup.disclosure, action("Agree and turn on", agree), action("Cancel", draw));
+    });
+    const draw = () => {
+      const { setup } = model;
+      summary.textContent = `Language model: ${setup?.model ?? "off"}`;
+      fields.hidden = !!setup;
+      if (!setup) return offer(undefined, action("Review what is sent", review));
+      [url.input.value, name.input.value] = [setup.url, setup.model];
+      timeout.input.value = String(setup.timeout_seconds);
+      offer(
+        setup.disclosure,
+        action("Turn off", () => choose(undefined, "")),
+      );
+    };
+    // Consent covers only the settings that were shown.
+    fields.addEventListener("input", draw);
+    draw();
+
+    const about =
+      "Optional. A model at an OpenAI-compatible endpoint, such as Ollama or llama.cpp, asks follow-up questions and scores your answers. ";
+    const intro = aside(about, parts.link("How it works", "language-model.html"));
+    parent.append(element("details", { className: "iv-model" }, summary, intro, fields, refusal, choice));
+    if (!live) return;
+    await parts.guarded(refusal, async () => {
+      defaults = await post("/api/model/defaults", {});
+      url.input.value ||= defaults.url ?? "";
+      name.input.value ||= defaults.model ?? "";
+    })();
+  };
+
+  model.askForKey = (setup, signal) =>
+    new Promise((resolve) => {
+      const key = field("API key", { type: "password" });
+      const refusal = element("div");
+      const use = parts.guarded(refusal, async () => {
+        const typed = key.input.value.trim();
+        if (!typed) throw new Error("Enter the key, or continue without the model.");
+        await app.call("model-setup", { url: setup.url, model: setup.model, key: typed });
+        if (model.setup?.url === setup.url) model.key = typed;
+        dialog.close();
+      });
+      key.input.addEventListener("keydown", (event) => event.key === "Enter" && use());
+      const dialog = element(
+        "dialog",
+        { className: "iv-model", ariaLabel: "Enter your API key again" },
+        element(
+          "p",
+          {},
+          `Kvorum doesn't save your API key. Enter it again to keep using ${setup.model} at ${setup.url}.`,
+        ),
+        key.box,
+        refusal,
+        row(
+          action("Use this key", use, true),
+          action("Continue without it", () => dialog.close()),
+        ),
+      );
+      dialog.addEventListener("close", () => {
+        dialog.remove();
+        resolve(model.key !== "");
+      });
+      signal.addEventListener("abort", () => dialog.close());
+      app.root.append(dialog);
+      dialog.showModal();
+    });
+})(window.kvorum);

@@ -1,0 +1,61 @@
+// Gives the optional language model its turns, and exports an interview as a prompt. The `model-turn` call decides what to
+// send, when to retry and whether a reply is valid.
+"use strict";
+
+(({ interview: app, parts }) => {
+  const { model } = app;
+  const isActive = () => !!model.setup && model.failures < model.setup.failures_max;
+
+  /** @param {InterviewContext} context @param {string} [dimension] The dimension to score. */
+  const takeTurn = async (context, dimension) => {
+    const { setup } = model;
+    if (!setup) return;
+    const task = { model: setup.model, dimension };
+    let tries = { is_plain: model.isPlain };
+    let reply = await context.call("model-turn", { ...task, tries });
+    if (reply.send && setup.needs_key && !model.key && !(await model.askForKey(setup, context.signal))) {
+      model.failures = setup.failures_max;
+      return context.notice("The model is off until you reload this page.");
+    }
+    while (reply.send) {
+      const { body, wait_seconds, progress } = reply.send;
+      context.status(progress);
+      await new Promise((resolve) => setTimeout(resolve, wait_seconds * 1000));
+      context.signal.throwIfAborted();
+      // Another tab may have turned the model off, or chosen another endpoint.
+      if (model.setup?.url !== setup.url) return;
+      tries = reply.send.tries;
+      const outcome = await model.send(setup, body, context.signal);
+      reply = await context.call("model-turn", { ...task, tries, outcome });
+    }
+    if (reply.turn.used) Object.assign(model, { failures: 0, isPlain: tries.is_plain });
+    if (!reply.turn.failure) return;
+    model.failures += 1;
+    const off = ` After ${model.failures} failures in a row, the model is off until you reload this page.`;
+    context.notice(reply.turn.failure + (isActive() ? "" : off));
+  };
+
+  /** @param {InterviewContext} context */
+  const exportPrompt = async (context) => {
+    const { text } = await context.call("prompt");
+    try {
+      await navigator.clipboard.writeText(text);
+      context.notice("Copied the rubric, transcript and run results. Paste them into any chat assistant.");
+    } catch {
+      app.download(`interview-${context.interview.id}-prompt.txt`, text, "text/plain");
+      context.notice("The clipboard isn't available, so the prompt was downloaded. Give it to any chat assistant.");
+    }
+  };
+
+  /** @type {InterviewHooks} */
+  const hooks = {
+    isActive,
+    afterSpeech: (context) => takeTurn(context),
+    beforeAssessment: (context, { dimension }) => takeTurn(context, dimension),
+    reportActions(parent, context) {
+      const copy = () => exportPrompt(context).catch((error) => context.notice(parts.sentence(error.message)));
+      parent.append(parts.action("Copy as a prompt", copy));
+    },
+  };
+  Object.assign(app.hooks, hooks);
+})(window.kvorum);
