@@ -22,11 +22,11 @@
       if (!gzipped.ok) throw new Error(`HTTP status ${gzipped.status}`);
       const program = gzipped.body?.pipeThrough(new DecompressionStream("gzip"));
       const response = new Response(program, { headers: { "Content-Type": "application/wasm" } });
-      // The study module imports functions that run Python. Only the exercise page's own worker provides them.
+      // The study module imports a clock, and functions that run Python. Only the exercise page's worker has those.
       const missing = () => {
         throw new Error("Python is not loaded");
       };
-      const exercise = new Proxy({}, { get: () => missing });
+      const exercise = new Proxy({ clock_ms: () => performance.now() }, { get: (own, name) => own[name] ?? missing });
       return (await WebAssembly.instantiateStreaming(response, { exercise })).instance.exports;
     };
     self.onmessage = async ({ data }) => {

@@ -2,6 +2,7 @@
 
 mod access;
 mod exercise;
+mod interview;
 
 use std::io::{Read, Write};
 use std::net::TcpStream;

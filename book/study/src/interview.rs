@@ -4,6 +4,8 @@
 //! save, the reply has a `store` field: the journal's `id`, the length `at` which to `append` the new entries, and the
 //! `attempts` for the browser's answer log.
 
+use std::time::Duration;
+
 use kvorum_interviewer::calls::{self, JournalChange, StoredJournal};
 use kvorum_quiz::store::{AttemptFilter, RecordError};
 use kvorum_quiz::{Attempt, MemoryStudyStore, StudyStore as _};
@@ -13,6 +15,13 @@ use serde_json::{Value, json};
 
 /// Handles the call `interview/NAME`.
 pub(crate) fn in_page(name: &str, request: &Value) -> Result<Value, Declined> {
+    respond(name, request, &crate::clock::uptime)
+}
+
+/// Handles a call. `uptime` moves the request's time on, so that the journal shows how long a simulation took and
+/// doesn't count that against the candidate.
+fn respond(name: &str, request: &Value, uptime: &dyn Fn() -> Duration) -> Result<Value, Declined> {
+    let started = uptime();
     let malformed = |message: &str| Declined::new(Declined::MALFORMED, message);
     let (now_ms, stored) = match (request["now_ms"].as_i64(), request["journals"].as_array()) {
         (Some(now_ms), Some(stored)) => (now_ms, stored.as_slice()),
@@ -36,7 +45,8 @@ pub(crate) fn in_page(name: &str, request: &Value) -> Result<Value, Declined> {
     let journals = journals
         .collect::<Option<_>>()
         .ok_or_else(|| malformed("every journal needs an \"id\""))?;
-    let reply = calls::call(name, request, journals, &|| now_ms);
+    let clock = || now_ms.saturating_add(uptime().saturating_sub(started).as_millis() as i64);
+    let reply = calls::call(name, request, journals, &clock);
     let mut reply = reply.map_err(|refusal| Declined::new(refusal.status, refusal.message))?;
     if let Some(change) = reply.change {
         let journal = stored.iter().find(|journal| journal["id"] == change.id);
@@ -63,7 +73,52 @@ fn attempts(change: &JournalChange) -> Result<Vec<Attempt>, RecordError> {
 
 #[cfg(test)]
 mod tests {
+    use std::cell::Cell;
+
+    use kvorum_interviewer::transcript::{Event, Transcript};
+
     use super::*;
+
+    #[test]
+    fn the_time_that_simulations_take_is_off_the_clock() {
+        const DESIGN: &str = "scenario = \"cart\"\nclaims = [\"no add is refused\"]\nnodes = 9\nzones = 3\n\
+            replication = 3\nconflict = \"orset\"\nsloppy = true\n[levels]\nadd = 2\npage = 1\n";
+        // A second passes between any two readings of the clock.
+        let seconds = Cell::new(0);
+        let uptime = || Duration::from_secs(seconds.replace(seconds.get() + 1));
+        let mut entries = Vec::new();
+        for (name, mut request) in [
+            ("begin", json!({ "scenario": "cart", "phase": "failures" })),
+            ("design", json!({ "text": DESIGN })),
+            ("say", json!({ "text": "" })),
+            ("run", json!({})),
+        ] {
+            request["now_ms"] = json!(seconds.get() * 1000);
+            request["journals"] = match name {
+                "begin" => json!([]),
+                _ => json!([{ "id": "cart-1", "entries": entries }]),
+            };
+            let reply = respond(name, &request, &uptime).unwrap();
+            entries.extend(reply["store"]["append"].as_array().unwrap().clone());
+        }
+        let transcript = Transcript {
+            entries: serde_json::from_value(entries.into()).unwrap(),
+        };
+        let timed: Vec<_> = transcript.timed().collect();
+        let simulations: Vec<_> = timed
+            .iter()
+            .zip(&timed[1..])
+            .filter(|((start, _), (end, _))| {
+                matches!(start.event, Event::Posed { .. })
+                    || matches!(end.event, Event::Measured { .. })
+            })
+            .collect();
+        assert_eq!(simulations.len(), 2);
+        for ((start, spent_before_ms), (end, spent_after_ms)) in simulations {
+            assert!(end.at_ms > start.at_ms, "{end:?}");
+            assert_eq!(spent_before_ms, spent_after_ms, "{end:?}");
+        }
+    }
 
     #[test]
     fn the_page_stores_an_interview_and_reopens_its_report() {

@@ -3,6 +3,8 @@
 //! `kvorum learn` links this crate natively. The static site loads it as a second WebAssembly module, so that a lesson
 //! only has to download the smaller module of [`kvorum_stage`]. The script `book/wasm/build` compiles both.
 
+#[cfg(any(target_arch = "wasm32", test))]
+mod clock;
 pub mod exercise;
 #[cfg(any(target_arch = "wasm32", test))]
 mod interview;

@@ -250,8 +250,8 @@ impl Room<'_> {
     /// Runs the interview's steps. Returns `None` at its end.
     fn converse(&mut self) -> Result<Option<Ending>, Stop> {
         loop {
-            self.act(|session, now_ms| {
-                session.advance(now_ms);
+            self.act(|session, _| {
+                session.advance_with_clock(&now_ms);
                 Ok(())
             })?;
             let stopped = match self.session.step(now_ms()) {

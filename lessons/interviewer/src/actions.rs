@@ -121,6 +121,16 @@ impl Session {
         }
     }
 
+    /// Does the same as [`Session::advance`], and takes the time to simulate the predictions off the clock.
+    pub fn advance_with_clock(&mut self, clock: &dyn Fn() -> i64) {
+        let (started_ms, known) = (clock(), self.transcript.entries.len());
+        self.advance(started_ms);
+        let added = self.transcript.entries[known..].last();
+        if added.is_some_and(|last| matches!(last.event, Event::Posed { .. })) {
+            self.note(clock(), Event::Resumed);
+        }
+    }
+
     /// Returns the scripted replies to the last event, if that is a clarifying question.
     pub(crate) fn inquiry(&self) -> Option<Clarified> {
         let Event::Inquired { text } = self.transcript.events().next_back()? else {

@@ -6,7 +6,7 @@
 //!
 //! | Call | Request | Notes |
 //! |---|---|---|
-//! | `look` | empty | Replies with the scenarios, the past interviews, and the interview in progress. |
+//! | `look` | optionally `lobby_only` | Replies with the scenarios and the past interviews. Without `lobby_only`, it also opens the interview in progress. |
 //! | `list` | empty | Replies with the past interviews, newest first. |
 //! | `begin` | `scenario`, `level`, and `minutes` or a `phase` | The scenario and the level are optional. |
 //! | `open` | `id` | The step of a finished interview holds its report. |
@@ -153,7 +153,10 @@ pub fn call(
             .filter(|(_, newest)| !newest.has_ended())
             .map(|_| 0),
     };
-    let reply = match chosen.filter(|_| name != "list") {
+    // Opening an interview restarts its clock after an absence, which a visit to the start screen must not do.
+    let is_lobby_only =
+        name == "look" && optional(sent, "lobby_only", "true or false")? == Some(true);
+    let reply = match chosen.filter(|_| name != "list" && !is_lobby_only) {
         Some(at) => {
             let (id, session) = &mut sessions[at];
             Some(act(name, sent, id, session, clock)?)
@@ -246,8 +249,8 @@ fn act(
             ModelTurn::Send(request) => return unchanged(json!({ "send": request })),
             ModelTurn::Over(turn) => turn,
         };
-        session.advance(now_ms);
-        let mut reply = reply(id, session, stored, now_ms, false);
+        session.advance_with_clock(clock);
+        let mut reply = reply(id, session, stored, clock(), false);
         reply.body["turn"] = turn;
         return Ok(reply);
     }
@@ -255,7 +258,7 @@ fn act(
     session.forgive_absence(now_ms);
     // The journal may stop short of the candidate's turn, after a crash or a held call.
     if name != "model-line" {
-        session.advance(now_ms);
+        session.advance_with_clock(clock);
     }
     match name {
         "say" => session.say(now_ms, &text("text")?)?,
@@ -319,11 +322,10 @@ fn act(
         }
         _ => {}
     }
-    let now_ms = clock();
     if !holds {
-        session.advance(now_ms);
+        session.advance_with_clock(clock);
     }
-    Ok(reply(id, session, stored, now_ms, holds))
+    Ok(reply(id, session, stored, clock(), holds))
 }
 
 /// Builds the reply for an interview whose first `stored` entries are already stored.

@@ -383,7 +383,7 @@ fn estimation(session: &Session, dimension: &'static Dimension) -> Option<Dimens
         _ => (1, ""),
     };
     let summary = format!(
-        "Estimates within a factor of two: {right} of {}.{remark}",
+        "Estimates that were close enough: {right} of {}.{remark}",
         all.len()
     );
     Some(DimensionScore {

@@ -10,13 +10,11 @@ pub(super) use host::test_started;
 
 pub(super) const PYODIDE: EmbeddedPython = EmbeddedPython {
     exchange: host::exchange,
-    clock: host::clock,
+    clock: crate::clock::uptime,
 };
 
 #[cfg(target_arch = "wasm32")]
 mod host {
-    use std::time::Duration;
-
     #[link(wasm_import_module = "exercise")]
     unsafe extern "C" {
         /// Sends a request to Python. Returns the length of the response, negated if it describes a crash.
@@ -24,7 +22,6 @@ mod host {
         /// Copies the last response.
         fn python_response(into: *mut u8);
         fn report_test(name: *const u8, bytes: usize);
-        safe fn clock_ms() -> f64;
     }
 
     pub(super) fn exchange(request: &str) -> Result<String, String> {
@@ -41,10 +38,6 @@ mod host {
         }
     }
 
-    pub(super) fn clock() -> Duration {
-        Duration::from_secs_f64(clock_ms() / 1000.0)
-    }
-
     /// Tells the page which test is running.
     pub(crate) fn test_started(name: &str) {
         // SAFETY: The host only reads the given range.
@@ -57,10 +50,6 @@ mod host {
 mod host {
     pub(super) fn exchange(_: &str) -> Result<String, String> {
         Err("Pyodide runs only in WebAssembly".to_owned())
-    }
-
-    pub(super) fn clock() -> std::time::Duration {
-        std::time::Duration::ZERO
     }
 
     pub(crate) fn test_started(_: &str) {}

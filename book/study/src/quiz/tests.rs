@@ -220,6 +220,31 @@ fn corrected_grades_replace_the_original_ones() {
 }
 
 #[test]
+fn an_answer_from_a_fast_clock_comes_due_like_one_given_now() {
+    for ahead_ms in [0, 17 * 30 * DAY_MS] {
+        let mut tab = TestTab::new();
+        tab.now_ms += ahead_ms;
+        tab.call("read", json!({ "lesson": 1 }));
+        let question = tab.call("next", json!({ "lesson": 1, "seed": 1 }))["question"].take();
+        let sent = json!({ "id": question["id"], "seed": question["seed"], "answer": some_answer(&question) });
+        let attempt = tab.call("answer", sent)["attempt"].take();
+        tab.call("mark", json!({ "attempt": attempt }));
+
+        tab.now_ms = START_MS + 46 * DAY_MS;
+        assert_eq!(tab.call("summary", json!({}))["due"], 1, "{ahead_ms}");
+        let review = tab.call("next", json!({ "mode": "review" }))["question"].take();
+        assert_eq!(review["id"], question["id"], "{ahead_ms}");
+
+        // A new answer replaces the wrong time, so the question doesn't stay due.
+        let sent =
+            json!({ "id": review["id"], "seed": review["seed"], "answer": some_answer(&review) });
+        let attempt = tab.call("answer", sent)["attempt"].take();
+        tab.call("mark", json!({ "attempt": attempt }));
+        assert_eq!(tab.call("summary", json!({}))["due"], 0, "{ahead_ms}");
+    }
+}
+
+#[test]
 fn a_read_lesson_is_finished_once() {
     let mut tab = TestTab::new();
     for _ in 0..2 {

@@ -11,6 +11,9 @@ use crate::scenario::Scenario;
 const TOLERANCE: f64 = 2.0;
 /// The same for a node count, which also depends on assumptions about the hardware.
 const NODES_TOLERANCE: f64 = 3.0;
+/// The smallest size that is read as bytes if it has no unit. Below that, the candidate has most likely left the unit
+/// out, and a checked estimate can't be corrected.
+const BARE_BYTES_MIN: f64 = 100_000.0;
 
 /// The quantities to estimate, as id, label, unit and the name of the worksheet's step.
 #[rustfmt::skip]
@@ -75,17 +78,25 @@ pub fn estimate_questions(scenario: &Scenario) -> Vec<EstimateQuestion> {
 pub fn read_estimate(id: &str, text: &str) -> Result<f64, String> {
     let known = QUANTITIES.iter().find(|known| known.0 == id);
     let (.., unit, _) = known.ok_or_else(|| format!("there is no estimate called '{id}'"))?;
-    let units: &[&str] = match *unit {
-        "B" => return typed::size(text).map(|size| size.bytes),
-        "/s" => &["/s", "/sec", "per second", "qps", "rps"],
-        _ => &["nodes", "node", "servers", "machines"],
-    };
     let text = text.trim();
-    let number = units.iter().find_map(|unit| {
+    let (counted, suffixes): (&str, &[&str]) = match *unit {
+        "B" if text
+            .parse::<f64>()
+            .is_ok_and(|bytes| (0.0..BARE_BYTES_MIN).contains(&bytes)) =>
+        {
+            return Err(format!("'{text}' needs a unit, as in 50 GB or 2 TB"));
+        }
+        "B" => return typed::size(text).map(|size| size.bytes),
+        "/s" => ("requests/s", &["/s", "/sec", "per second", "qps", "rps"]),
+        _ => ("nodes", &["nodes", "node", "servers", "machines"]),
+    };
+    let number = suffixes.iter().find_map(|unit| {
         let (number, rest) = text.split_at_checked(text.len().checked_sub(unit.len())?)?;
         rest.eq_ignore_ascii_case(unit).then_some(number)
     });
-    match typed::count(number.unwrap_or(text))? {
+    let value = typed::count(number.unwrap_or(text))
+        .or_else(|problem| typed::in_unit(text, counted).map_err(|_| problem));
+    match value? {
         value if value > 0.0 && value.is_finite() => Ok(value),
         _ => Err(format!("'{text}' must be more than 0")),
     }
@@ -228,4 +239,30 @@ fn sizing(inputs: &Inputs, sheet: &Worksheet) -> String {
         hardware(inputs),
         shown(sheet.nodes, "nodes")
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::read_estimate;
+
+    #[test]
+    fn an_estimate_may_name_what_it_counts() {
+        for (id, text, value) in [
+            ("peak_reads", "28k reads/s", 28_000.0),
+            ("peak_reads", "28K req/s", 28_000.0),
+            ("peak_writes", "7,000 writes per second", 7_000.0),
+            ("nodes", "9 instances", 9.0),
+        ] {
+            assert_eq!(read_estimate(id, text), Ok(value), "{text}");
+        }
+        assert!(read_estimate("peak_reads", "28 GB").is_err());
+    }
+
+    #[test]
+    fn a_small_size_needs_its_unit() {
+        let problem = read_estimate("data", "200").unwrap_err();
+        assert!(problem.contains("needs a unit"), "{problem}");
+        assert_eq!(read_estimate("data", "200 B"), Ok(200.0));
+        assert_eq!(read_estimate("data", "200000000000"), Ok(2e11));
+    }
 }

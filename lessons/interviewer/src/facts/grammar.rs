@@ -56,6 +56,8 @@ const REQUESTS: &[&str] = &[
 ];
 /// Words that start a request, such as "any latency targets" or "describe the traffic".
 const REQUEST_OPENERS: &str = "any anything describe explain clarify repeat confirm";
+/// Words that can start a question, but that also start a statement or an instruction in a design.
+const STATEMENT_OPENERS: &str = "any anything do have confirm repeat";
 /// Words that show a fragment to be a statement.
 const STATEMENT_WORDS: &str = "i we you it that this is are was will would must should can matters matter comes means \
     let has have needs use uses wins then because so";
@@ -183,6 +185,17 @@ pub(super) fn is_question(words: &[String]) -> bool {
         || asks_amount && !has("that is how")
         || words.ends_with(&["or".to_owned(), "not".to_owned()]) && !has("whether")
         || words.ends_with(&[",".to_owned(), "right".to_owned()])
+}
+
+/// Returns whether a sentence only opens like a question, as "Any two quorums overlap." and "Have the client retry."
+/// do. It takes a period or a full sentence to tell these from a terse question such as "any latency targets".
+pub(super) fn only_opens_like_question(words: &[String], has_period: bool) -> bool {
+    let mut rest = words.iter().skip_while(|word| among(LEAD_INS, word));
+    rest.next()
+        .is_some_and(|first| among(STATEMENT_OPENERS, first))
+        && rest.next().is_some_and(|second| !among("i we you", second))
+        && (has_period || words.len() > FRAGMENT_WORDS_MAX)
+        && !words.iter().any(|word| among("please question", word))
 }
 
 /// Returns whether the words are a short fragment without a verb, such as "read write ratio".

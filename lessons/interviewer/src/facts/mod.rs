@@ -186,7 +186,9 @@ impl FactSheet {
                 .iter()
                 .map(|word| self.known.corrected(word))
                 .collect();
-            let asks = text.ends_with(['?', '？']) || grammar::is_question(&words);
+            let is_answer =
+                !is_clarifying && grammar::only_opens_like_question(&words, text.ends_with('.'));
+            let asks = text.ends_with(['?', '？']) || grammar::is_question(&words) && !is_answer;
             CandidateSentence { text, words, asks }
         };
         let mut sentences: Vec<_> = grammar::sentences(text).into_iter().map(sentence).collect();

@@ -159,6 +159,42 @@ fn the_current_question_is_repeated() {
 }
 
 #[test]
+fn everyday_wordings_are_recognized() {
+    let questions = "kv\tCould you say the problem again please?\trepeat\n\
+        chat\tCan you read the prompt again?\trepeat\n\
+        cart\tHow fast does the cart page have to load?\tlatency\n\
+        cart\tHow quickly should the page load?\tlatency\n\
+        session\tDoes the 30 minute timeout reset on activity?\tretention\n\
+        session\tDoes activity reset the timeout?\tretention";
+    assert_eq!(measure(questions), (0, 1.0));
+}
+
+#[test]
+fn an_answer_that_opens_like_a_question_gets_no_reply() {
+    let later = AskedIn {
+        phase: Phase::Failures,
+        ..OPENING
+    };
+    for answer in [
+        "Any two quorums overlap, so reads see the latest write.",
+        "Anything older than the TTL is dropped",
+        "Have the client retry with the same key.",
+        "Do consistent hashing with vnodes.",
+        "So confirm the write after two replicas have it.",
+    ] {
+        assert_eq!(ask("kv", answer, &later), Clarified::default(), "{answer}");
+    }
+    for question in [
+        "any latency targets",
+        "Do we have a latency target.",
+        "Do reads have to be strongly consistent?",
+        "Repeat the question.",
+    ] {
+        assert!(ask("kv", question, &later).waits, "{question}");
+    }
+}
+
+#[test]
 fn later_phases_ignore_rhetorical_questions_and_move_on_after_a_check_in() {
     let later = AskedIn {
         phase: Phase::Failures,
