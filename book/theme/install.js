@@ -48,7 +48,7 @@
   serviceWorker.getRegistration().then(
     (found) => {
       follow(found);
-      place.append(element("div", { className: "kv-controls" }, status, offer));
+      place.append(element("h2", {}, "Study offline"), element("div", { className: "kv-controls" }, status, offer));
     },
     () => {},
   );

@@ -11,7 +11,8 @@
     for (const block of blocks) {
       observer.unobserve(block);
       waiting.delete(block);
-      block.classList.add("is-revealed");
+      // Chrome restores the scroll position by an element's classes, so they must be the same after a reload.
+      block.toggleAttribute("data-revealed", true);
     }
     for (const block of blocks) fit(block);
   };

@@ -49,7 +49,7 @@ const watch = (goal) => {
     do await painted();
     while (
       !figure?.querySelector("svg")?.checkVisibility({ contentVisibilityAuto: true }) &&
-      !figure?.matches(".is-revealed")
+      !figure?.matches("[data-revealed]")
     );
     const shown = performance.now();
     const text = await firstText;

@@ -382,11 +382,24 @@ onPage(
       page.waitForFunction(
         () => Math.abs(document.getElementById("deep-dives")?.getBoundingClientRect().top ?? 999) < 100,
       );
-    assert.doesNotMatch((await heading.getAttribute("class")) ?? "", /is-revealed/);
+    assert.equal(await heading.getAttribute("data-revealed"), null);
     await page.locator('#mdbook-sidebar a[href="#deep-dives"]').click();
     await isAtTop();
+
+    // The blocks above this heading are skipped before the reload, and are laid out after it.
+    await page.goto(address("latency.html"));
+    await page.goto(address(LESSON));
+    await heading.evaluate((heading) => heading.scrollIntoView());
+    await page.locator("#deep-dives[data-revealed]").waitFor();
+    // A trial click waits until the heading has stopped moving.
+    await heading.click({ trial: true });
+    const { y } = await heading.boundingBox();
     await page.reload();
-    await isAtTop();
+    await page.waitForFunction(
+      (y) => Math.abs((document.getElementById("deep-dives")?.getBoundingClientRect().top ?? Number.NaN) - y) < 50,
+      y,
+    );
+
     await page.goto(address("latency.html"));
     await page.goto(address(`${LESSON}#deep-dives`));
     await isAtTop();
@@ -457,7 +470,7 @@ onPage(
   "10-mock-interview.html",
   async (page) => {
     await page.locator("table", { hasText: "4: strong hire" }).scrollIntoViewIfNeeded();
-    await shows(page, ".is-revealed", "4: strong hire");
+    await shows(page, "[data-revealed]", "4: strong hire");
     const cells = await page
       .locator("table", { hasText: "4: strong hire" })
       .locator("td")
