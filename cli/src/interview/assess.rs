@@ -82,12 +82,13 @@ impl Room<'_> {
         // The wrap-up has two dimensions, which share their answers.
         if self.compared.replace(review.phase) != Some(review.phase) {
             self.write("\n")?;
-            self.styled(TITLE, "You said")?;
+            self.styled(TITLE, "Your answers")?;
             if review.answers.is_empty() {
                 self.block("  ", ASIDE, "Nothing in this phase.")?;
             }
             for answer in &review.answers {
-                self.block("  ", ASIDE, &answer.ask)?;
+                self.block("  ", ASIDE, &format!("Interviewer: {}", answer.ask))?;
+                self.block("  ", ASIDE, "You said:")?;
                 for line in answer.text.lines() {
                     self.block("    ", Style::new(), line)?;
                 }

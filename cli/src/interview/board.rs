@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use anstyle::Style;
 use kvorum::live::read_text;
+use kvorum::script::{RunOptions, Session};
 use kvorum_lessons::interview::design::{Design, Problem, template};
 use kvorum_lessons::interview::drawing;
 use kvorum_lessons::interview::journal::DESIGN;
@@ -26,6 +27,9 @@ pub(super) const DESIGN_BYTES_MAX: usize = 64 * 1024;
 const LOOK: Duration = Duration::from_millis(300);
 /// The indentation of the explanation below a claim.
 const INDENT: &str = "        ";
+/// The reply to input that the design prompt doesn't recognize.
+const DESIGN_HELP: &str = "Your design hasn't been submitted. Press Enter to submit it, or type e to edit it, d to draw \
+                           it, /pause to pause the timer, /stop to save and quit, or /end to end the interview.";
 
 /// Parses a design. If `meant` is given, the design must be for that scenario.
 ///
@@ -47,6 +51,20 @@ pub(super) fn read_design(text: &str, meant: Option<&Scenario>) -> Result<Design
             }])
         }
     }
+}
+
+/// Replays a script up to its failing line, and describes what that line expected and what came back.
+fn mismatch(script: &str, failing_line: usize) -> Option<String> {
+    let mut session = Session::new(&RunOptions::default());
+    let mut last = None;
+    for (number, line) in (1..=failing_line).zip(script.lines()) {
+        last = session.execute("counterexample.kv", number, line).ok()?;
+    }
+    let step = last.filter(|step| !step.ok)?;
+    Some(match step.expected {
+        Some(expected) => format!("Expected {expected}, but got {}.", step.printed),
+        None => format!("This check failed: {}", step.detail.unwrap_or(step.printed)),
+    })
 }
 
 impl Room<'_> {
@@ -95,7 +113,7 @@ impl Room<'_> {
                 seen = Some(text.clone());
             }
             let line = match self.terminal.is_typed_into() {
-                true => self.terminal.read_key_within(LOOK).map_err(gone)?,
+                true => self.key_or_command()?,
                 // With piped input, nobody is editing the file, so submit it as it is.
                 false => Some(Line::Text(String::new())),
             };
@@ -104,10 +122,18 @@ impl Room<'_> {
                 Some(Line::End) => return Ok(Some(Ending::Stopped)),
                 Some(Line::Interrupted) => return Ok(Some(Ending::Interrupted)),
                 Some(Line::Text(key)) => match (key.trim(), design) {
-                    ("e", _) => drop(self.edit(&path)?),
+                    ("e" | "/edit", _) => drop(self.edit(&path)?),
                     ("d", Ok(design)) => self.draw(&design)?,
                     ("q" | "/stop", _) => return Ok(Some(Ending::Stopped)),
                     ("/end", _) => return self.end(),
+                    ("/pause", _) => {
+                        if let Some(ending) = self.pause()? {
+                            return Ok(Some(ending));
+                        }
+                    }
+                    (other, _) if !["", "/next", "d"].contains(&other) => {
+                        self.styled(ASIDE, DESIGN_HELP)?;
+                    }
                     (_, Ok(_)) => {
                         self.act(|session, now_ms| session.submit_design(now_ms, Some(&text)))?;
                         return Ok(None);
@@ -124,6 +150,34 @@ impl Room<'_> {
                 },
             }
         }
+    }
+
+    /// Waits briefly for a key. A slash starts a command, so the rest of its line is read too.
+    fn key_or_command(&mut self) -> Result<Option<Line>, Stop> {
+        let mut command = match self.terminal.read_key_within(LOOK).map_err(gone)? {
+            Some(Line::Text(key)) if key == "/" && self.terminal.has_keys() => key,
+            line => return Ok(line),
+        };
+        // The line editor can't see the keys that arrived together with the slash, so take those first.
+        while let Some(key) = self
+            .terminal
+            .read_key_within(Duration::ZERO)
+            .map_err(gone)?
+        {
+            match key {
+                Line::Text(key) if key.is_empty() => {
+                    self.write(&format!("{command}\n"))?;
+                    return Ok(Some(Line::Text(command)));
+                }
+                Line::Text(key) => command.push_str(&key),
+                other => return Ok(Some(other)),
+            }
+        }
+        self.write(&command)?;
+        Ok(Some(match self.terminal.read_line().map_err(gone)? {
+            Line::Text(rest) => Line::Text(command + &rest),
+            other => other,
+        }))
     }
 
     /// Prints all validation errors in the design, or confirms that it is valid.
@@ -241,7 +295,7 @@ impl Room<'_> {
         self.block(
             INDENT,
             ASIDE,
-            "This script reproduces the problem. The marked line failed:",
+            "This script reproduces the problem. Each -> gives the expected result, and the marked line failed:",
         )?;
         let path = self.journal.path(&format!("fell-{fell}.kv"));
         write_file(&path, &claim.script)?;
@@ -252,6 +306,11 @@ impl Room<'_> {
             };
             let line = self.painted(style, line);
             self.write(&format!("      {sign} {line}\n"))?;
+            if Some(number) == step
+                && let Some(mismatch) = mismatch(&claim.script, number)
+            {
+                self.block(&format!("{INDENT}  "), BAD, &mismatch)?;
+            }
         }
         let command = format!("kvorum run {}", quoted(&path.to_string_lossy()));
         let command = self.painted(COMMAND, &command);

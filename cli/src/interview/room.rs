@@ -390,7 +390,7 @@ impl Room<'_> {
     }
 
     /// Pauses the timer until the candidate presses Enter.
-    fn pause(&mut self) -> Result<Option<Ending>, Stop> {
+    pub(super) fn pause(&mut self) -> Result<Option<Ending>, Stop> {
         self.act(|session, now_ms| session.set_paused(now_ms, true))?;
         self.write("The timer is paused. Press Enter to continue. ")?;
         let line = self.terminal.read_line().map_err(gone)?;

@@ -234,3 +234,68 @@ fn a_killed_interview_has_every_answer() {
     assert_eq!(code, Some(130), "{shown}");
     assert!(shown.contains("Everything is saved."), "{shown}");
 }
+
+#[cfg(unix)]
+#[test]
+fn a_command_at_the_design_prompt_does_not_submit_the_design() {
+    use command::pty::Typist;
+
+    let place = Place::new();
+    let args = ["interview", "--phase", "failures", "--scenario", "cart"];
+    let mut typist = Typist::start(place.command(&args), 80);
+    typist.sees("The design is valid");
+    for unknown in ["/oops\r", "x"] {
+        typist.types(unknown);
+        typist.sees("hasn't been submitted");
+    }
+    typist.types("/stop\r");
+    let (code, shown) = typist.ends();
+    assert_eq!(code, Some(0), "{shown}");
+    assert!(shown.contains("Everything is saved."), "{shown}");
+    let journal = place.read("interviews/cart-1/answers.jsonl");
+    assert!(!journal.contains("\"designed\""), "{journal}");
+}
+
+#[test]
+fn a_counterexample_explains_its_disks_and_its_failing_line() {
+    let place = Place::new();
+    let design = "scenario = 'cache'\nclaims = ['no get is refused']\narchitecture = 'primary'\n\
+                  nodes = 6\nzones = 3\ndurability = 'memory'\n";
+    let design = place.write("design.toml", design);
+    let args = [
+        "interview",
+        "--phase",
+        "failures",
+        "--design",
+        design.to_str().unwrap(),
+    ];
+    let ran = place
+        .feed(&args, "/next\n/next\n")
+        .ends_with(0)
+        .says("FELL");
+    let after = |text: &str| {
+        let mut lines = ran.out.lines().skip_while(|line| !line.contains(text));
+        lines.nth(1).unwrap_or_default().trim()
+    };
+    assert!(
+        after("# durability = \"memory\"").ends_with(" lie"),
+        "{ran:#?}"
+    );
+    let result = after("      > ");
+    assert!(
+        result.starts_with("Expected ") && result.contains(", but got error"),
+        "{ran:#?}"
+    );
+}
+
+#[test]
+fn self_assessment_says_who_said_what() {
+    let place = Place::new();
+    let args = ["interview", "--phase", "api", "--scenario", "cart"];
+    let ran = place.feed(&args, "Two calls.\n\n/next\n").ends_with(0);
+    assert!(
+        ran.out.contains("Your answers\n  Interviewer: "),
+        "{ran:#?}"
+    );
+    assert!(ran.out.contains("  You said:\n    Two calls."), "{ran:#?}");
+}

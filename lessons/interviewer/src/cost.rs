@@ -2,6 +2,7 @@
 
 mod estimates;
 
+pub(crate) use estimates::assumed_load;
 pub use estimates::{
     EstimateCheck, EstimateQuestion, check_capacity, check_estimate, estimate_questions,
     read_estimate,

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::cost::{EstimateQuestion, check_estimate, estimate_questions, read_estimate};
+use super::cost::{
+    EstimateQuestion, assumed_load, check_estimate, estimate_questions, read_estimate,
+};
 use super::scenario::Scenario;
 
 /// The question that asks for the numbers.
@@ -54,6 +56,7 @@ pub fn given(scenario: &Scenario) -> Vec<String> {
     let written = |name: &str| scenario.load.get(name).map_or("?", String::as_str);
     let item = written("item");
     let unit = if item.ends_with('B') { "" } else { " bytes" };
+    let assumed = assumed_load(scenario);
     let mut given = vec![
         format!(
             "{} clients, each with {} requests per day",
@@ -66,7 +69,10 @@ pub fn given(scenario: &Scenario) -> Vec<String> {
             written("writes")
         ),
         format!("{} items of {item}{unit} each", written("items")),
-        "3 replicas in 3 zones, and enough nodes for the peak with one zone down".to_owned(),
+        format!(
+            "{} replicas in {} zones, and enough nodes for the peak with one zone down",
+            assumed.copies, assumed.zones
+        ),
     ];
     if !scenario.load.contains_key("memory") {
         let amplification = kvorum_estimator::Inputs::default().write_amplification;

@@ -142,10 +142,12 @@ impl<'t> RecordedRun<'t> {
             .find(|search| search.claim == claim.claim)
     }
 
-    /// Returns whether the design made the claim and it held.
+    /// Returns whether the design made the claim or a stronger one, and it held.
     #[must_use]
-    pub fn held(&self, claim: &str) -> bool {
-        self.claims.iter().any(|one| one.claim == claim && one.held)
+    pub fn held(&self, scenario: &Scenario, claim: &str) -> bool {
+        self.claims
+            .iter()
+            .any(|one| one.held && implies(scenario, &one.claim, claim))
     }
 }
 
@@ -201,11 +203,34 @@ pub fn required(scenario: &Scenario) -> Vec<String> {
     claims.map(|claim| claim.to_string()).collect()
 }
 
-/// Returns the required claims that aren't among `claims`.
+/// Returns whether the claim `made` is `required`, or a stronger form of it.
+fn implies(scenario: &Scenario, made: &str, required: &str) -> bool {
+    match (Claim::read(scenario, made), Claim::read(scenario, required)) {
+        (Ok(made), Ok(required)) => made.implies(&required),
+        _ => made == required,
+    }
+}
+
+/// Returns whether a run's claim stands for a required one. A stronger claim does, unless the design also makes the
+/// required claim itself.
+pub(crate) fn is_required(scenario: &Scenario, claims: &[Claimed], claim: &Claimed) -> bool {
+    required(scenario).iter().any(|required| {
+        match claims.iter().any(|one| one.claim == *required) {
+            true => claim.claim == *required,
+            false => implies(scenario, &claim.claim, required),
+        }
+    })
+}
+
+/// Returns the required claims that aren't among `claims`, either as they are or in a stronger form.
 #[must_use]
 pub fn unclaimed(scenario: &Scenario, claims: &[Claimed]) -> Vec<String> {
     let mut required = required(scenario);
-    required.retain(|required| claims.iter().all(|one| one.claim != *required));
+    required.retain(|required| {
+        !claims
+            .iter()
+            .any(|one| implies(scenario, &one.claim, required))
+    });
     required
 }
 

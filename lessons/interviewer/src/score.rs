@@ -183,9 +183,11 @@ pub(crate) fn hinges_on_own_limit(session: &Session) -> bool {
 /// Returns whether every required claim held in the latest run.
 fn is_sound(session: &Session) -> bool {
     let required = measure::required(session.scenario);
-    measure::runs(session)
-        .last()
-        .is_some_and(|run| required.iter().all(|claim| run.held(claim)))
+    measure::runs(session).last().is_some_and(|run| {
+        required
+            .iter()
+            .all(|claim| run.held(session.scenario, claim))
+    })
 }
 
 fn verdict_note(session: &Session, scores: &[DimensionScore]) -> String {
@@ -401,7 +403,7 @@ fn failures(
     let required = measure::required(session.scenario);
     let mut evidence: Vec<ScoreEvidence> = Vec::new();
     for claim in run.claims {
-        let kind = if required.contains(&claim.claim) {
+        let kind = if measure::is_required(session.scenario, run.claims, claim) {
             "The required claim"
         } else {
             "Your claim"
@@ -429,7 +431,10 @@ fn failures(
         good: one.right,
     }));
     let right = predictions.iter().filter(|one| one.right).count();
-    let held = required.iter().filter(|claim| run.held(claim)).count();
+    let held = required
+        .iter()
+        .filter(|claim| run.held(session.scenario, claim))
+        .count();
     let none_fell = !run.claims.iter().any(|claim| claim.fell());
     let score = if held < required.len() {
         if held == 0 { 1 } else { 2 }

@@ -3,10 +3,14 @@
 use kvorum_lessons::interview::cost::{
     check_capacity, check_estimate, estimate_questions, read_estimate,
 };
-use kvorum_lessons::interview::design::{Design, template};
+use kvorum_lessons::interview::design::{Claim, Design, template};
 use kvorum_lessons::interview::predict::predictions;
 use kvorum_lessons::interview::scenario::{self, Scenario};
-use kvorum_lessons::interview::trial::{ClaimFinding, ClaimStatus, search, search_claim};
+use kvorum_lessons::interview::transcript::Claimed;
+use kvorum_lessons::interview::trial::{
+    ClaimFinding, ClaimStatus, search, search_claim, unclaimed,
+};
+use kvorum_lessons::interview::{estimates, measure};
 
 /// Builds a design's text from lines that are separated by semicolons.
 fn text(scenario: &str, claim: &str, lines: &str) -> String {
@@ -254,4 +258,128 @@ fn a_design_needs_enough_nodes_and_partitions_for_the_load() {
         ),
         [false, true]
     );
+}
+
+#[test]
+fn a_tighter_bound_implies_a_looser_one() {
+    let shows = "get shows every acknowledged set";
+    for (id, strong, weak) in [
+        ("cache", "p99 get under 900us", "p99 get under 5ms"),
+        ("cache", "a value ends within 90s", "a value ends within 2m"),
+        ("cache", shows, &format!("{shows} within 1s")),
+        (
+            "cache",
+            &format!("{shows} within 1s"),
+            &format!("{shows} within 2s"),
+        ),
+        (
+            "cache",
+            "get finds at most 2 versions",
+            "get finds at most 10 versions",
+        ),
+        (
+            "cache",
+            "no node does more than 1.5 times its share",
+            "no node does more than 2 times its share",
+        ),
+        (
+            "limiter",
+            "at most 1 times the limit gets through",
+            "at most 2 times the limit gets through",
+        ),
+    ] {
+        let read = |text: &str| Claim::read(scenario::find(id).unwrap(), text).unwrap();
+        let (strong, weak) = (read(strong), read(weak));
+        assert!(
+            strong.implies(&weak) && weak.implies(&weak) && !weak.implies(&strong),
+            "{strong}"
+        );
+    }
+}
+
+#[test]
+fn a_stronger_claim_satisfies_a_required_one() {
+    let (cache, required) = (scenario::find("cache").unwrap(), "p99 get under 5ms");
+    for (claim, is_enough) in [
+        ("p99 get under 2ms", true),
+        ("p99 get under 6ms", false),
+        ("p99 set under 2ms", false),
+    ] {
+        let missing = unclaimed(&design("cache", claim, "nodes = 3"));
+        assert_eq!(
+            missing.iter().all(|it| it.to_string() != required),
+            is_enough,
+            "{claim}"
+        );
+        for held in [true, false] {
+            let claims = [Claimed {
+                claim: claim.to_owned(),
+                held,
+                why: String::new(),
+                script: String::new(),
+                instead: None,
+            }];
+            let missing = measure::unclaimed(cache, &claims);
+            assert_eq!(
+                missing.iter().all(|it| it != required),
+                is_enough,
+                "{claim}"
+            );
+            let run = measure::RecordedRun {
+                design: None,
+                claims: &claims,
+                changes: &[],
+                details: None,
+                predictions: Vec::new(),
+                hides_cures: false,
+            };
+            assert_eq!(run.held(cache, required), is_enough && held, "{claim}");
+        }
+    }
+}
+
+#[test]
+fn a_cure_has_only_the_changes_that_it_needs() {
+    let lines = "architecture = 'primary'; nodes = 60; zones = 3; replication = 2";
+    let design = design("cache", "no get is refused", lines);
+    let cure = search(&design, &mut |_| {}).claims.remove(0).cure.unwrap();
+    let keys: Vec<&str> = cure.changes.iter().map(|it| it.key.as_str()).collect();
+    assert_eq!(keys, ["replication", "levels.get"], "{}", cure.text);
+}
+
+#[test]
+fn the_cache_is_written_often_enough_to_hold_its_entries() {
+    let cache = scenario::find("cache").unwrap();
+    for sample in cache.designs.iter().filter(|it| it.falls.is_empty()) {
+        let design = Design::read(sample.text).unwrap();
+        let ttl_seconds = kvorum_quiz::typed::seconds(design.setting("ttl")).unwrap();
+        let load = design.load;
+        let writes_per_second = load.users * load.requests_a_day * load.write_share / 86_400.0;
+        assert!(
+            writes_per_second * ttl_seconds >= load.items,
+            "{}",
+            sample.id
+        );
+    }
+}
+
+#[test]
+fn an_estimate_states_what_it_assumes() {
+    for (id, zones) in [("flags", 5), ("cart", 3), ("cache", 3)] {
+        let scenario = scenario::find(id).unwrap();
+        let given = estimates::given(scenario).join("\n");
+        assert!(
+            given.contains(&format!("{zones} replicas in {zones} zones")),
+            "{given}"
+        );
+        let stored = check_estimate(scenario, None, "stored", 1.0)
+            .unwrap()
+            .explanation;
+        assert!(
+            stored.contains(&format!("replication factor of {zones}")),
+            "{stored}"
+        );
+        let nodes = estimate_questions(scenario).pop().unwrap();
+        assert!(nodes.hint.contains("60% full"), "{}", nodes.hint);
+    }
 }

@@ -237,14 +237,13 @@ fn lines(session: &Session) -> Vec<Value> {
 }
 
 fn tried(session: &Session, run: &RecordedRun<'_>) -> Value {
-    let required = measure::required(session.scenario);
     let claims = run.claims.iter().map(|claim| {
         let search = run.search(claim);
         json!({
             "claim": claim.claim,
             "held": claim.held,
             "status": claim.outcome(),
-            "required": required.contains(&claim.claim),
+            "required": measure::is_required(session.scenario, run.claims, claim),
             "why": claim.why,
             "script": claim.script,
             "step": search.and_then(|search| search.step),

@@ -71,6 +71,19 @@ pub fn estimate_questions(scenario: &Scenario) -> Vec<EstimateQuestion> {
     QUANTITIES.map(question).into()
 }
 
+/// Returns what the estimates assume before there is a design: the scenario's load, with one replica in each zone.
+/// There are three zones unless the scenario fixes their number.
+pub(crate) fn assumed_load(scenario: &Scenario) -> Inputs {
+    let load = scenario_load(scenario);
+    let given = |name: &str| scenario.given.get(name)?.parse::<f64>().ok();
+    let zones = given("zones").unwrap_or(load.zones);
+    Inputs {
+        zones,
+        copies: given("replication").unwrap_or(zones),
+        ..load
+    }
+}
+
 /// Parses the candidate's answer for a quantity, such as `35k/s` or `200 GB`.
 ///
 /// # Errors
@@ -103,7 +116,7 @@ pub fn read_estimate(id: &str, text: &str) -> Result<f64, String> {
 }
 
 /// Compares an estimate with the scenario's load. Storage and node counts use the design's replicas, zones and read
-/// path, or three replicas in three zones if there is no design yet. Returns `None` for an unknown id.
+/// path, or one replica in each zone if there is no design yet. Returns `None` for an unknown id.
 #[must_use]
 pub fn check_estimate(
     scenario: &Scenario,
@@ -112,7 +125,7 @@ pub fn check_estimate(
     value: f64,
 ) -> Option<EstimateCheck> {
     let (id, label, unit, step) = *QUANTITIES.iter().find(|known| known.0 == id)?;
-    let load = scenario_load(scenario);
+    let load = assumed_load(scenario);
     let inputs = design.map_or(load, |design| design.inputs_for(load));
     let sheet = estimate(&inputs).ok()?;
     let expected = sheet.steps.iter().find(|it| it.name == step)?.value;
@@ -212,10 +225,11 @@ fn is_in_memory(inputs: &Inputs) -> bool {
 
 fn hardware(inputs: &Inputs) -> String {
     let size = shown(inputs.disk_bytes, "B");
+    let fill = (inputs.disk_fill * 100.0).round();
     match is_in_memory(inputs) {
-        true => format!("a node has {size} of memory"),
+        true => format!("a node has {size} of memory and is at most {fill}% full"),
         false => format!(
-            "a node has a {size} disk that sustains {}",
+            "a node has a {size} disk that sustains {} and is at most {fill}% full",
             shown(inputs.disk_rate, "B/s")
         ),
     }

@@ -238,6 +238,35 @@ impl Claim {
         }
         Ok((form.make)(places))
     }
+
+    /// Returns whether this claim is `other`, or the same guarantee with a tighter bound.
+    #[must_use]
+    pub fn implies(&self, other: &Self) -> bool {
+        match (self, other) {
+            (
+                Self::Shows {
+                    read,
+                    write,
+                    within,
+                },
+                Self::Shows {
+                    read: other_read,
+                    write: other_write,
+                    within: bound,
+                },
+            ) => read == other_read && write == other_write && within <= bound,
+            (Self::Fast(name, under), Self::Fast(other_name, bound)) => {
+                name == other_name && under <= bound
+            }
+            (Self::Ends(within), Self::Ends(bound)) => within <= bound,
+            (Self::EvenLoad(times), Self::EvenLoad(bound))
+            | (Self::LimitHolds(times), Self::LimitHolds(bound)) => times <= bound,
+            (Self::FewVersions(read, most), Self::FewVersions(other_read, bound)) => {
+                read == other_read && most <= bound
+            }
+            _ => self == other,
+        }
+    }
 }
 
 /// Parses the duration in a claim. It must be positive and no longer than the simulator's maximum run time.

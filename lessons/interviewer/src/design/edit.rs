@@ -49,6 +49,25 @@ impl Design {
         other.validated(self.number("nodes").max(least))
     }
 
+    /// Returns a copy of the design in which the line `key` of a [`SettingEdit`] is as in `original`, or `None` if the
+    /// result is invalid.
+    pub(crate) fn reverted(&self, original: &Self, key: &str) -> Option<Self> {
+        let mut other = self.clone();
+        if let Some(operation) = key.strip_prefix("levels.") {
+            other.levels.remove(operation);
+            if let Some(level) = original.levels.get(operation) {
+                other.levels.insert(operation.to_owned(), level.clone());
+            }
+        } else {
+            other.settings.remove(key);
+            if let Some((name, value)) = original.settings.get_key_value(key) {
+                other.settings.insert(*name, value.clone());
+            }
+        }
+        let nodes = other.number("nodes");
+        other.validated(nodes)
+    }
+
     fn validated(mut self, nodes: u32) -> Option<Self> {
         let least = self.number("zones").max(self.number("replication"));
         self.settings.insert("nodes", nodes.max(least).to_string());

@@ -23,7 +23,7 @@ const VALUES: &[(&str, &[&str])] = &[
     ("replication", &["3", "5"]),
 ];
 /// The TTLs to try for a claim that depends on when values expire, longest first.
-const TTLS: &[&str] = &["7d", "25m", "10m"];
+const TTLS: &[&str] = &["7d", "12h", "25m", "10m"];
 
 /// One planned run: the claim's index, its fault and its staging.
 type PlannedRun = (usize, &'static InterviewFault, Staging);
@@ -41,7 +41,8 @@ struct CureSearch<'a> {
 /// Finds a change to the design with which `claim` passes every run of [`search_claim`](super::search_claim).
 ///
 /// It prefers a change with which the claims in `keep` pass too, and otherwise names one that falls. It tries single
-/// settings first, then other architectures, and then the scenario's reference designs. Returns `None` if none works.
+/// settings first, then other architectures, and then the scenario's reference designs. It then drops every change
+/// that the cure doesn't need. Returns `None` if none works.
 pub fn find_cure(
     design: &Design,
     claim: &Claim,
@@ -57,18 +58,63 @@ pub fn find_cure(
     let mut costly = Vec::new();
     for variant in variants(design, claim) {
         match search.test(&variant, search.claims.len()) {
-            Ok(runs) => return Some(described(design, &variant, runs, None)),
+            Ok(runs) => {
+                let (cured, runs) = search.trimmed(design, variant, runs, search.claims.len());
+                return Some(described(design, &cured, runs, None));
+            }
             Err(Some(fallen)) if fallen > 0 => costly.push((variant, &keep[fallen - 1])),
             Err(_) => {}
         }
     }
     costly.into_iter().find_map(|(variant, breaks)| {
         let runs = search.test(&variant, 1).ok()?;
+        let (cured, cured_runs) = search.trimmed(design, variant.clone(), runs, 1);
+        if design.edits_to(&cured) != design.edits_to(&variant) {
+            // The smaller change may break a different claim, or none.
+            match search.test(&cured, search.claims.len()) {
+                Ok(_) => return Some(described(design, &cured, cured_runs, None)),
+                Err(Some(fallen)) if fallen > 0 => {
+                    return Some(described(
+                        design,
+                        &cured,
+                        cured_runs,
+                        Some(&keep[fallen - 1]),
+                    ));
+                }
+                Err(_) => {}
+            }
+        }
         Some(described(design, &variant, runs, Some(breaks)))
     })
 }
 
 impl CureSearch<'_> {
+    /// Undoes the changes in `cured` one at a time, as long as the first `count` claims still pass. Returns the
+    /// remaining design, and the number of runs that it passed for the claim to cure.
+    fn trimmed(
+        &mut self,
+        design: &Design,
+        mut cured: Design,
+        mut runs: u32,
+        count: usize,
+    ) -> (Design, u32) {
+        loop {
+            let edits = design.edits_to(&cured);
+            let smaller = edits.iter().find_map(|edit| {
+                let smaller = cured.reverted(design, &edit.key)?;
+                if !(1..edits.len()).contains(&design.edits_to(&smaller).len()) {
+                    return None;
+                }
+                let runs = self.test(&smaller, count).ok()?;
+                Some((smaller, runs))
+            });
+            match smaller {
+                Some(smaller) => (cured, runs) = smaller,
+                None => return (cured, runs),
+            }
+        }
+    }
+
     /// Tests a variant against the first `count` claims, and returns the number of runs for the claim to cure. The
     /// error is the index of a claim that fell, or `None` if a claim couldn't be tested.
     fn test(&mut self, variant: &Design, count: usize) -> Result<u32, Option<usize>> {

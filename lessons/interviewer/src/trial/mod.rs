@@ -85,7 +85,7 @@ pub fn unclaimed(design: &Design) -> Vec<Claim> {
 fn missing(scenario: &Scenario, design: &Design) -> Vec<Claim> {
     let must = scenario.must.iter();
     let must = must.filter_map(|claim| Claim::read(scenario, claim).ok());
-    must.filter(|claim| !design.claims.contains(claim))
+    must.filter(|claim| !design.claims.iter().any(|made| made.implies(claim)))
         .collect()
 }
 

@@ -129,7 +129,9 @@ impl<'a> Rehearsal<'a> {
             token: None,
         };
         if design.setting("durability") == "memory" {
-            // Model acknowledging before fsync with disks that falsely report a successful fsync.
+            scene
+                .play
+                .say("durability = \"memory\": these disks skip fsync, as if data were in RAM.");
             let nodes = match scene.is_split() {
                 true => scene.cluster().nodes(),
                 false => scene.cast.owners.clone(),
