@@ -60,7 +60,9 @@ const watch = (goal) => {
     const fold = await found(".lab-run");
     fold.setAttribute("open", "");
     fold.scrollIntoView();
-    await found('.lab .bench[aria-busy="false"] .stage');
+    // A lab that only counts keys shows its results without a player.
+    const bench = await found('.lab .bench[aria-busy="false"]');
+    if (!bench.querySelector(".note")?.textContent.startsWith("trace hash")) throw new Error("The first lab failed.");
     await painted();
     return { lab: performance.now() };
   };
