@@ -14,3 +14,4 @@ mod learners_tests_run;
 mod objects_meet;
 mod reading_times_fit;
 mod records_go_in;
+mod shrunk_cases_are_true;

@@ -57,7 +57,8 @@ fn simplified(steps: &[Step], rng: &mut Rng) -> Option<Vec<Step>> {
         changed[at].with[choice] = simpler.get(rng.index(simpler.len().max(1)))?.clone();
     } else if choice == step.with.len() {
         changed[at].with.pop()?;
-    } else if steps.len() > 1 && (at > 0 || step.method != "new") {
+    } else if at + 1 < steps.len() && (at > 0 || step.method != "new") {
+        // The last step stays, because a counterexample ends with the call that is judged.
         changed.remove(at);
     } else {
         return None;
