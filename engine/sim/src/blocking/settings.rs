@@ -24,6 +24,8 @@ use crate::{Error, Result};
 
 /// The minimum value of a duration setting that must be nonzero.
 const SPAN_MIN: Duration = Duration::from_millis(1);
+/// The longest interval between rounds that the failure detectors support.
+const GOSSIP_INTERVAL_MAX: Duration = Duration::from_secs(3_600);
 /// The minimum election timeout, in heartbeat intervals. With fewer, one lost heartbeat can start an election.
 const ELECTION_HEARTBEATS_MIN: u32 = 3;
 /// The maximum election timeout, in heartbeat intervals. It bounds the work of simulating one election.
@@ -512,6 +514,11 @@ impl ClusterConfig {
             "number of nodes",
         )?;
         self.check_modes()?;
+        if self.detector != DetectorKind::Off && self.gossip > GOSSIP_INTERVAL_MAX {
+            return Err(Error::invalid(
+                "gossip: the maximum is 1h; to turn failure detection off, use detector=off",
+            ));
+        }
         let has_leaders = self.leaders.mode.has_leaders();
         if !has_leaders || self.read != Self::default().read {
             check_level("read", self.read, self.replication)?;

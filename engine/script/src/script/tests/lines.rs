@@ -417,6 +417,16 @@ fn every_setting_of_a_cluster_is_taken_or_refused_by_name() {
 }
 
 #[test]
+fn a_gossip_interval_above_an_hour_is_rejected_unless_detection_is_off() {
+    for detector in ["swim", "phi"] {
+        assert!(ran(&format!("cluster detector={detector} gossip=1h -> ok")).ok);
+        let error = refusal(&format!("cluster detector={detector} gossip=61m"));
+        assert!(error.contains("gossip: the maximum is 1h"), "{error}");
+    }
+    assert!(ran("cluster detector=off gossip=12h -> ok").ok);
+}
+
+#[test]
 fn a_small_cluster_gets_the_copies_and_quorums_that_fit() {
     assert!(ran("cluster nodes=1\nput k v\nget k -> v").ok);
     assert!(
