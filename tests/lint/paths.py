@@ -21,6 +21,7 @@ ROOT = Path(__file__).resolve().parents[2]
 RUN_TIME = {
     "README.md": ["dist/"],
     "bindings/java/README.md": ["target/kvorum-book.jar", "index.html"],
+    "book/README.md": ["node_modules/pyodide", "target/*"],
     "book/text/architectures.md": ["compare.kv"],
     "book/text/live.md": ["n[12]/*", "n2.old-1/", "lives/", "recovery/*", "kvorum-data/*"],
     "engine/fuzz/README.md": ["artifacts/"],
