@@ -63,7 +63,7 @@ fn mismatch(script: &str, failing_line: usize) -> Option<String> {
     let step = last.filter(|step| !step.ok)?;
     Some(match step.expected {
         Some(expected) => format!("Expected {expected}, but got {}.", step.printed),
-        None => format!("This check failed: {}", step.detail.unwrap_or(step.printed)),
+        None => format!("Result: {}", step.detail.unwrap_or(step.printed)),
     })
 }
 
