@@ -147,8 +147,8 @@ pub use lesson::{LESSON_COUNT, LESSON_TITLES, anchor_heading, lesson_title};
 pub use mock::mock_completed;
 #[cfg(feature = "study")]
 pub use progress::{
-    LessonProgress, NextStep, Progress, Raise, Readiness, Trend, WeakMisconception, render_progress,
-    render_report,
+    LessonProgress, NextStep, Progress, Raise, Readiness, Trend, WeakMisconception,
+    render_progress, render_report,
 };
 pub use recall::{RecalledAnswer, recall_answer};
 #[cfg(feature = "record")]

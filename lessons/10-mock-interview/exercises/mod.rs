@@ -18,10 +18,10 @@ pub(super) const FOLDERS: &[Folder] = &[
     Folder {
         directed: Some(tiny_dynamo::directed::TESTS),
         ..folder!(
-        "10-mock-interview/exercises/tiny-dynamo",
-        tiny_dynamo,
-        whole
-    )
+            "10-mock-interview/exercises/tiny-dynamo",
+            tiny_dynamo,
+            whole
+        )
     },
     folder!(
         "10-mock-interview/exercises/rate-limiter",

@@ -88,11 +88,9 @@ fn transcript(session: &Session) -> String {
         text += &match &entry.event {
             Event::Phase { phase } => format!("\n### {} ({minute})\n\n", phase.title()),
             Event::Asked { say } | Event::Told { say } => format!("**{}**\n\n", inline(say.trim())),
-            Event::ModelSaid { model, say, .. } => format!(
-                "**{}** (from {})\n\n",
-                inline(say.trim()),
-                inline(model)
-            ),
+            Event::ModelSaid { model, say, .. } => {
+                format!("**{}** (from {})\n\n", inline(say.trim()), inline(model))
+            }
             Event::Said { text } if text.is_empty() => format!("({minute}) No answer.\n\n"),
             Event::Said { text } | Event::Inquired { text } => {
                 format!("({minute}) {}\n\n", paragraphs(text))
