@@ -157,6 +157,9 @@ onBoard("a design is drawn by touch on a phone", { device: PHONE }, async (page)
   await state(page);
   await page.locator(".wb-canvas").scrollIntoViewIfNeeded();
   await box(page, "client").tap();
+  // The browser can treat a touch that follows a tap at once as part of a double tap.
+  await page.waitForTimeout(500);
+  await state(page);
   await swipe(await middle(box(page, "client").locator(".wb-handle")), await middle(box(page, "partition")));
   assert.deepEqual((await state(page)).problems, []);
   await swipe(await middle(box(page, "replica-3")), await middle(box(page, "replica-2")));

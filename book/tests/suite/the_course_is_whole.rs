@@ -8,7 +8,7 @@ use kvorum_lessons::{cheatsheet, lessons};
 
 use crate::built::BOOK;
 
-/// The maximum size of a page, in bytes. The print page is exempt because it contains the whole book.
+/// The maximum size of a page's markup, in bytes. The print page is exempt because it contains the whole book.
 const PAGE_BYTES_MAX: u64 = 300_000;
 /// Pages that cover the whole book, which are exempt from the per-page checks.
 const WHOLE: [&str; 2] = ["print.html", "toc.html"];
@@ -184,6 +184,7 @@ fn every_link_leads_somewhere() {
             }
             checked += 1;
             let (file, part) = link.split_once('#').unwrap_or((link, ""));
+            let (file, _query) = file.split_once('?').unwrap_or((file, ""));
             let target = match file {
                 "" | "." => name.clone(),
                 file => file.trim_start_matches("./").to_owned(),
@@ -214,11 +215,11 @@ fn no_page_is_heavy_and_none_asks_for_a_byte_from_elsewhere() {
         if WHOLE.contains(&name.as_str()) {
             continue;
         }
-        assert!(
-            page.len() as u64 <= PAGE_BYTES_MAX,
-            "{name} has {} bytes",
-            page.len()
-        );
+        // The grader's data isn't markup. It counts toward the download limit in tests/browser/budget.test.js.
+        let data = page.split_once("<script type=\"application/json\" id=\"kvorum-plain\"");
+        let data_bytes = data.and_then(|(_, rest)| rest.find("</script>"));
+        let bytes = page.len() - data_bytes.unwrap_or(0);
+        assert!(bytes as u64 <= PAGE_BYTES_MAX, "{name} has {bytes} bytes");
         for attribute in [" src=\"", "<link href=\"", "url("] {
             let outside = values(page, attribute).find(|value| value.contains("://"));
             assert_eq!(outside, None, "{name}");

@@ -317,7 +317,7 @@ fn every_mode_runs_over_a_pipe() {
     plain
         .says("Question 1 of 2. Lesson ")
         .says("Your answer: ")
-        .says("Command: kvorum quiz");
+        .says("Command: kvorum plan");
     assert!(kept(&place) > 3);
 }
 

@@ -1,4 +1,4 @@
-//! Tests that `kvorum book build` produces the same pages as an unmodified `mdbook build` with `kvorum` as its
+//! Tests that `kvorum book build` produces the same content as an unmodified `mdbook build` with `kvorum` as its
 //! preprocessor.
 
 #![allow(clippy::disallowed_methods, reason = "the test reads real files")]
@@ -11,7 +11,21 @@ use mdbook_driver::MDBook;
 
 use crate::command::Place;
 
-fn pages(folder: &Path) -> BTreeMap<String, Vec<u8>> {
+/// Returns a page's `<main>` element without its scripts. Only `kvorum book build` bundles the scripts and style sheets,
+/// and replaces the preprocessor's marker with the grader's data.
+fn content(page: &str) -> String {
+    let main = match (page.find("<main>"), page.rfind("</main>")) {
+        (Some(start), Some(end)) => &page[start..end],
+        _ => &page[page.find("<body").unwrap()..],
+    };
+    let main = main.replace("<div id=\"kvorum-static\" hidden=\"\"></div>", "");
+    let parts = main.split("</script>");
+    parts
+        .map(|part| part.split_once("<script").map_or(part, |(text, _)| text))
+        .collect()
+}
+
+fn pages(folder: &Path) -> BTreeMap<String, String> {
     let files = std::fs::read_dir(folder)
         .unwrap()
         .map(|entry| entry.unwrap().path());
@@ -19,7 +33,7 @@ fn pages(folder: &Path) -> BTreeMap<String, Vec<u8>> {
         .filter(|path| path.extension().is_some_and(|kind| kind == "html"))
         .map(|path| {
             let name = path.file_name().unwrap().to_str().unwrap().to_owned();
-            (name, std::fs::read(&path).unwrap())
+            (name, content(&std::fs::read_to_string(&path).unwrap()))
         })
         .collect()
 }
