@@ -37,6 +37,11 @@ struct Fragment {
     sequence: Sequence,
 }
 
+/// The sizes of a [`SkylineLayer`] and a [`Fragment`] on a 64-bit machine. Every target uses these figures, because the
+/// memtable's size decides when it is flushed, and a simulation must run the same way in WebAssembly.
+const LAYER_BYTES: usize = 88;
+const FRAGMENT_BYTES: usize = 72;
+
 impl Ranges {
     /// Creates an empty set of range tombstones.
     pub fn new() -> Self {
@@ -74,10 +79,7 @@ impl Ranges {
             skyline = overlay(&skyline, &layer.skyline);
             older &= older - 1;
         }
-        let bytes = from.len()
-            + to.len()
-            + size_of::<SkylineLayer>()
-            + skyline.len() * size_of::<Fragment>();
+        let bytes = from.len() + to.len() + LAYER_BYTES + skyline.len() * FRAGMENT_BYTES;
         self.deletes.push(SkylineLayer {
             delete,
             skyline: skyline.into_boxed_slice(),

@@ -2,8 +2,6 @@
 
 use std::sync::{Arc, PoisonError};
 
-use bytes::Bytes;
-
 use super::arena::{Bump, Offset};
 use super::cursor::MemtableCursor;
 use super::index::{HashIndex, IndexFill};
@@ -16,6 +14,9 @@ use crate::storage::entry::{Entry, EntryKind, FoundEntry, RangeDelete, SEQUENCE_
 
 /// The assumed size of a key and its value, in bytes. It is used to estimate how large the hash index will grow.
 const ENTRY_BYTES_USUAL: usize = 128;
+
+/// The size of a `Bytes` on a 64-bit machine. Every target uses this figure, so that all of them flush at the same point.
+const VALUE_HANDLE_BYTES: usize = 32;
 
 /// A sorted, in-memory buffer of the writes since the last flush. The [module documentation](super) describes its
 /// design.
@@ -263,7 +264,7 @@ impl MemtableWriter<'_> {
             }
         }
         if value.len() >= LARGE_VALUE_BYTES {
-            writing.other_bytes += value.len() + size_of::<Bytes>();
+            writing.other_bytes += value.len() + VALUE_HANDLE_BYTES;
         }
         writing.entries += 1;
         writing.deletes += usize::from(kind == EntryKind::Delete);
