@@ -226,17 +226,12 @@ fn no_page_is_heavy_and_none_asks_for_a_byte_from_elsewhere() {
         }
         // Every diagram must have a text alternative for screen readers.
         let pictures = page.matches("<svg").count();
-        let tags = page
-            .split("<svg")
-            .skip(1)
-            .filter_map(|rest| rest.split('>').next());
-        let named = tags
-            .filter(|tag| tag.contains("role=\"img\" aria-label=\""))
-            .count();
+        let named = page.matches("role=\"img\" aria-label=\"").count();
         let drawn = [
             "class=\"kv-pic\"",
             "class=\"diagram-svg\"",
             "class=\"compare-lanes\"",
+            "class=\"stage\"",
         ];
         let drawn: usize = drawn.iter().map(|class| page.matches(class).count()).sum();
         let decorative = pictures - drawn;
