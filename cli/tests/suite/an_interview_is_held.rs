@@ -48,7 +48,7 @@ fn each_level_goes_from_the_first_question_to_a_verdict() {
         &all_points("high-level"),
         "/next\n",
         &all_points("deep-dives"),
-        "A cut hits the adds.\n\n1\n/next\nTwo adds overwrite each other.\n\n/next\n\n",
+        "A partition blocks adds.\n\n1\n/next\nTwo adds overwrite each other.\n\n/next\n\n",
         "/next\n",
         &all_points("trade-offs"),
         &all_points("communication"),
@@ -76,7 +76,7 @@ fn each_level_goes_from_the_first_question_to_a_verdict() {
     ran.says("Shopping cart, staff, 45 min: lean no hire")
         .says("4c   4c   4c");
     let page = place.read("interviews/cart-3/verdict.md");
-    assert!(page.contains("A cut hits the adds."), "{page}");
+    assert!(page.contains("A partition blocks adds."), "{page}");
     let kept = place.run(&["progress", "export"]).ends_with(0);
     kept.says("interview/cart/failures");
 }

@@ -23,8 +23,8 @@ const MINUTE_MS: i64 = 60_000;
 /// The time that each lesson's simulated exercise takes, in minutes.
 const EXERCISE_MINUTES: u32 = 30;
 
-/// What one learner was told after the placement test, and what came true. Scores are expected fractions of right
-/// answers on unseen exam questions.
+/// The forecast that one learner received after the placement test, and the actual result. Scores are expected
+/// fractions of right answers on unseen exam questions.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FollowedPlan {
     /// The number of right answers in the placement test.

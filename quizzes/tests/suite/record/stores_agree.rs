@@ -83,7 +83,7 @@ fn study(store: &dyn StudyStore, bank: &Bank, seed: u64, is_clock_unsteady: bool
     }
 }
 
-/// Returns everything that the learner is told. The calibration is rounded, because the stores add it up differently.
+/// Returns everything that the learner sees. The calibration is rounded, because the stores add it up differently.
 fn told(store: &dyn StudyStore, bank: &Bank) -> Value {
     let mut progress = Progress::gather(store, bank, END_MS).unwrap();
     for bucket in &mut progress.calibration {
