@@ -3,8 +3,12 @@
 mod aid;
 mod check;
 mod course;
+mod debug;
+mod judge;
+mod levels;
 mod lint;
 mod list;
+mod run;
 mod torture;
 mod watch;
 
@@ -93,6 +97,11 @@ pub fn exercise(
             }
             aid::solution(exercise, language, workshop, terminal)
         }
+        ExerciseCommand::Clock { exercise, stop } => {
+            let workshop = workshop()?;
+            let exercise = chosen(exercise.as_deref(), &workshop)?;
+            levels::clock(exercise, *stop, workshop, terminal)
+        }
         ExerciseCommand::Reset(Which { exercise, lang }) => {
             let mut workshop = workshop()?;
             let exercise = chosen(exercise.as_deref(), &workshop)?;
@@ -115,6 +124,14 @@ pub fn exercise(
             let exercise = chosen(exercise.as_deref(), &workshop)?;
             torture::torture(exercise, *lang, *seeds, workshop, db, terminal)
         }
+        ExerciseCommand::Run(args) => run::run(args, &workshop()?, terminal),
+        ExerciseCommand::Attach(Which { exercise, lang }) => {
+            let workshop = workshop()?;
+            let exercise = chosen(exercise.as_deref(), &workshop)?;
+            let (language, file) = started(&workshop, exercise, *lang)?;
+            debug::attach(exercise, language, &file, terminal)
+        }
+        ExerciseCommand::Judge => judge::judge(terminal),
         ExerciseCommand::Lint {
             exercise,
             lang,
@@ -168,6 +185,8 @@ fn begin(
     }
     let text = format!("{} {what}", shown(&file));
     terminal.prose(&text)?;
+    levels::show_place(exercise, language, workshop, terminal)?;
+    levels::offer_clock(exercise, workshop, terminal)?;
     Ok(file)
 }
 

@@ -69,7 +69,7 @@
     await loadBackend();
     const [task] = await Promise.all([
       exercises.backend.open({ exercise, language }),
-      load("editor.js", ...scripts("draft", "results", "task", "workspace")),
+      load("editor.js", ...scripts("draft", "levels", "results", "task", "workspace")),
     ]);
     if (wanted() !== exercise) return;
     openAnchor = task.exercise;

@@ -55,6 +55,11 @@
     ...notesOf(beyond),
   ];
 
+  const levelPassed = ({ headline, unlocked }) => [
+    verdict(headline, true),
+    element("p", {}, "The task now shows ", element("strong", {}, unlocked), ". Add its methods to your code."),
+  ];
+
   // Asks for the root cause until the learner picks the right one.
   const rootCause = ({ causes, bug, beyond }) => {
     const reply = element("div", {});
@@ -97,6 +102,7 @@
 
   exercises.result = (told) => {
     if ("printed" in told) return program(told);
+    if ("unlocked" in told) return levelPassed(told);
     if ("events" in told) return hunt(told);
     return told.passed ? pass(told) : failure(told);
   };

@@ -93,8 +93,8 @@
         ? study.exchange(request)
         : exercises.checker.exchange(request, { needsPython, signal, onProgress }));
       if (kind === "playground") return check;
-      await withSettings((settings) => study.record({ call: "exercise/record", sent: { check, settings } }));
-      return check.told;
+      const record = (settings) => study.record({ call: "exercise/record", sent: { check, settings } });
+      return (await withSettings(record)) ?? check.told;
     },
   };
 })(window.kvorum);

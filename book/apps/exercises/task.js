@@ -50,7 +50,7 @@
     cancel.focus();
   };
 
-  /** @type {(task: ExerciseTask, hasPassed: () => boolean) => HTMLElement[]} */
+  /** @type {(task: ExerciseTask, hasPassed: () => boolean) => { parts: HTMLElement[], setHints(to: Hints): void }} */
   const aids = (task, hasPassed) => {
     const problem = element("p", { className: "refused", role: "alert" });
     /** @type {(name: string, show: (told: any) => void) => Promise<void>} */
@@ -104,15 +104,27 @@
     );
     showHints(task.revealed);
     const buttons = task.kind === "hunt" ? [incident, hint, solution] : [hint, solution];
-    return [hints, element("div", { className: "workspace-bar" }, ...buttons), question, problem, shown];
+    return {
+      parts: [hints, element("div", { className: "workspace-bar" }, ...buttons), question, problem, shown],
+      setHints(revealed) {
+        hints.replaceChildren();
+        showHints(revealed);
+      },
+    };
   };
 
-  exercises.taskPanel = (task, hasPassed) =>
-    element(
+  exercises.taskPanel = (task, hasPassed) => {
+    const help = task.kind === "playground" ? undefined : aids(task, hasPassed);
+    const levels = task.levels ? exercises.levels(task, ({ revealed }) => help?.setHints(revealed)) : undefined;
+    if (task.levels) levels?.update(task.levels);
+    const panel = element(
       "details",
       { className: "task", open: true },
       element("summary", {}, task.kind === "playground" ? "About" : "Task"),
       ...instructions(task),
-      ...(task.kind === "playground" ? [] : aids(task, hasPassed)),
+      ...(levels?.parts ?? []),
+      ...(help?.parts ?? []),
     );
+    return { panel, levels };
+  };
 })(window.kvorum);

@@ -24,10 +24,33 @@ interface ExerciseTask {
   starter: string;
   text: string;
   version: unknown;
-  revealed: { hints: string[]; left: number };
+  revealed: Hints;
+  levels?: LevelsState | null;
   needs_threads?: boolean;
   /** Why this site can't run it. */
   obstacle?: string;
+}
+
+/** The hints that have been shown, and the number of others. */
+interface Hints {
+  hints: string[];
+  left: number;
+}
+
+/** The state of an exercise in levels. See `PageTask::levels` in `book/study`. */
+interface LevelsState {
+  count: number;
+  passed: number;
+  /** The revealed levels. Each task is HTML. */
+  shown: { title: string; task: string }[];
+  revealed: Hints;
+  clock: { minutes: number; status: string | null; left_ms: number | null };
+}
+
+interface LevelsView {
+  parts: HTMLElement[];
+  update(levels: LevelsState): void;
+  focusLatest(): void;
 }
 
 interface ExerciseBackend {
@@ -110,7 +133,9 @@ interface ExercisesApp {
   result(told: any): HTMLElement[];
   /** Asks a question in `place`, and calls `act` if the learner presses `answer`. */
   confirm(place: HTMLElement, question: string, answer: string, act: () => void): void;
-  taskPanel(task: ExerciseTask, hasPassed: () => boolean): HTMLElement;
+  /** `onChange` is called when the learner reaches another level. */
+  levels(task: ExerciseTask, onChange: (levels: LevelsState) => void): LevelsView;
+  taskPanel(task: ExerciseTask, hasPassed: () => boolean): { panel: HTMLElement; levels?: LevelsView };
   workspace(
     task: ExerciseTask,
     host: WorkspaceHost,

@@ -9,8 +9,13 @@
   const titleOf = ({ kind, number, title }) =>
     kind === "playground" ? "Playground" : `${kind === "hunt" ? `Hunt ${number}:` : number} ${title}`;
 
-  /** @type {(task: ExerciseTask, host: WorkspaceHost) => { parts: HTMLElement[], open(): void } & WorkspaceLifetime} */
-  const workbench = (task, host) => {
+  /**
+   * @param {ExerciseTask} task
+   * @param {WorkspaceHost} host
+   * @param {LevelsView} [levels]
+   * @returns {{ parts: HTMLElement[], open(): void } & WorkspaceLifetime}
+   */
+  const workbench = (task, host, levels) => {
     const { backend } = exercises;
     const verb = task.kind === "playground" ? "Run" : "Check";
     const draft = exercises.draft(task, KEYS_ID);
@@ -27,6 +32,8 @@
     /** @param {any} told */
     const show = (told) => {
       outcome.replaceChildren(...exercises.result(told));
+      if (told.levels) levels?.update(told.levels);
+      if (told.unlocked) outcome.append(button("Read the new level", () => levels?.focusLatest()));
       const line = Number(told.headline?.match(/^[^\s:]+:(\d+)/)?.[1] ?? told.failed?.[0]?.line);
       if (line && !told.passed) {
         draft.editor.mark(line);
@@ -140,9 +147,9 @@
       title,
       ...(task.kind === "hunt" ? [] : [element("div", { role: "group", ariaLabel: "Language" }, ...languages)]),
     );
-    const bench = task.obstacle ? undefined : workbench(task, host);
+    const { panel, levels } = exercises.taskPanel(task, host.hasPassed);
+    const bench = task.obstacle ? undefined : workbench(task, host, levels);
     const parts = bench?.parts ?? [element("p", { className: "obstacle" }, ...prose(task.obstacle ?? ""))];
-    const panel = exercises.taskPanel(task, host.hasPassed);
     const section = element("section", { className: "workspace kv-controls" }, header, panel, ...parts);
     // mdBook turns the page on an arrow key, and opens its search on others.
     section.addEventListener("keydown", (event) => event.stopPropagation());

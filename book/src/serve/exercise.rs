@@ -8,6 +8,7 @@
 //! | `save` | as for `look`, plus `text` | as for `look`; the file is written only if `version` still matches |
 //! | `hint` | `exercise`, `language` | the next hint and all earlier ones |
 //! | `solution` | `exercise`, `language` | the reference solution |
+//! | `levels` | `exercise`, `language`, and optionally `clock` | the revealed levels and the clock |
 //! | `incident` | `exercise` | a diagram of a hunt's incident |
 //! | `check` | `exercise`, `language` | the tests that passed, or the first failure; see `check.rs` |
 //! | `doing` | empty | the progress of the running check |
@@ -199,11 +200,17 @@ impl Exercises {
         self.reveal(sent, PageTask::solution)
     }
 
-    /// Returns a hint or the solution, and saves that the learner saw it.
+    fn levels(&self, sent: &Value) -> Result<Value, Refusal> {
+        self.reveal(sent, |task, language, settings| {
+            task.update_levels(sent, language, settings, SystemClock.now_ms())
+        })
+    }
+
+    /// Returns a hint, the solution or the levels, and saves the changed settings.
     fn reveal(
         &self,
         sent: &Value,
-        aid: fn(PageTask, Language, &mut Settings) -> Result<Value, Declined>,
+        aid: impl FnOnce(PageTask, Language, &mut Settings) -> Result<Value, Declined>,
     ) -> Result<Value, Refusal> {
         let wanted = Wanted::read(sent)?;
         self.in_folder(&wanted, |workshop| {
@@ -264,6 +271,10 @@ pub(crate) fn routes<S: Clone + Send + Sync + 'static>(exercises: &Arc<Exercises
         .route(
             "/api/exercise/incident",
             post_route(exercises, Exercises::incident),
+        )
+        .route(
+            "/api/exercise/levels",
+            post_route(exercises, Exercises::levels),
         )
         .route("/api/exercise/hint", post_route(exercises, Exercises::hint))
         .route(

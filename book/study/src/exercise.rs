@@ -4,8 +4,9 @@
 //! | Call | Request | Response |
 //! |---|---|---|
 //! | `open`, `hint`, `solution`, `incident` | `exercise`, `language`, `settings` | `told`, and the new `settings` |
+//! | `levels` | the same, and optionally `clock` | the revealed levels and the clock, and the new `settings` |
 //! | `check` | `exercise`, `text`, `settings` | a [`PageCheck`] |
-//! | `record` | `check`, `settings`, the answer log | the new `settings`, and the attempt to append |
+//! | `record` | `check`, `settings`, the answer log | `told`, the new `settings`, and the attempt to append |
 //! | `passed` | the answer log | the tasks that were passed |
 //! | `setup` | empty | the harness's Python modules and limits |
 //! | `run` | `text` | the output of a playground program |
@@ -16,6 +17,7 @@
 mod check;
 #[cfg(any(target_arch = "wasm32", test))]
 mod in_page;
+mod levels;
 #[cfg(any(target_arch = "wasm32", test))]
 mod python;
 mod task;

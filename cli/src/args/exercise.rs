@@ -61,9 +61,23 @@ pub enum ExerciseCommand {
         #[arg(long)]
         show_me: bool,
     },
+    /// Start the optional 90-minute clock of exercise 9.6, or show the time left
+    Clock {
+        /// The number or name of the exercise [default: the exercise in the current folder, or the one you started
+        /// last]
+        exercise: Option<String>,
+        /// Stop the clock and discard its time
+        #[arg(long)]
+        stop: bool,
+    },
     /// Start over with a fresh starter file (your old file is kept as a backup)
     Reset(Which),
-    /// Test your solution to exercise 10.3 with random workloads and faults
+    /// Run a script on a simulated cluster that uses your solution
+    Run(ExerciseRunArgs),
+    /// Serve the checks to a test in the exercise folder, which calls the solution in its own process.
+    #[command(hide = true)]
+    Attach(Which),
+    /// Test your node from exercise 3.4, 3.5 or 10.3 with random workloads and faults
     Torture {
         /// The exercise and the programming language.
         #[command(flatten)]
@@ -72,6 +86,9 @@ pub enum ExerciseCommand {
         #[arg(long, default_value_t = 200, value_parser = clap::value_parser!(u64).range(1..))]
         seeds: u64,
     },
+    /// Check the Python solutions on standard input, for mutation testing.
+    #[command(hide = true)]
+    Judge,
     /// Check that the starter files fail, the solutions pass and the deliberate bugs are caught (for course authors)
     Lint {
         /// Check only this exercise
@@ -84,6 +101,45 @@ pub enum ExerciseCommand {
         lessons: Option<PathBuf>,
     },
 }
+
+/// `kvorum exercise run`
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = SCRIPT_HELP)]
+pub struct ExerciseRunArgs {
+    /// The number or name of the exercise
+    pub exercise: String,
+    /// The script to run, or `-` for standard input [default: failure.kv in the exercise's folder, which the last failed
+    /// check saved]
+    #[arg(value_hint = ValueHint::FilePath)]
+    pub script: Option<PathBuf>,
+    /// The programming language [default: the one you used last]
+    #[arg(long, value_parser = language())]
+    pub lang: Option<Language>,
+    /// Open the run in your browser, where you can step through its messages
+    #[arg(long)]
+    pub play: bool,
+    /// Save the player as a standalone HTML file
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    pub html: Option<PathBuf>,
+}
+
+const SCRIPT_HELP: &str = "\
+If your solution is one part of a node, such as the hash ring, write the script
+as for `kvorum run`. If it is a whole node, use lines like these:
+
+    cluster nodes=5 seed=7
+    replicas cart1 n1 n2 n3
+    network delay=10ms..200ms loss=10% duplicate=10%
+    partition n1 n4 | n2 n3 n5
+    start add cart1 milk via n4     # doesn't wait for the response
+    run 500ms
+    kill n2 after=3                 # after 3 more sends, saves or replies
+    add cart1 tea via n5            -> ok
+    settle                          # ends all faults, and checks recovery
+
+The other faults are `isolate n1`, `pause n1 2s` and `clock n1 +5s`. Use `heal`
+and `restart n1` to end them. The Raft exercises have no `replicas`, their
+request is `propose x1 via n1`, and `leader` names the current leader.";
 
 /// The arguments that select an exercise and a programming language.
 #[derive(Clone, Debug, clap::Args)]

@@ -11,7 +11,7 @@ use kvorum_lessons::exercise::{
 use kvorum_quiz::{Clock as _, SystemClock};
 
 use super::course::{Course, show_gain, show_next};
-use super::{Asking, refused};
+use super::{Asking, debug, levels, refused};
 use crate::exit::{Exit, Stop};
 use crate::name::typed;
 use crate::numbers::counted;
@@ -42,6 +42,7 @@ pub(super) fn check(
             holds += 1;
         },
     );
+    let checked = checked.and_then(|checked| sheet.save_test(&checked, &harness).map(|()| checked));
     line.finish_and_clear();
     show(sheet, &checked.map_err(refused)?, workshop, db, terminal)
 }
@@ -63,23 +64,35 @@ pub(super) fn show(
         None => Course::read(&workshop, db, terminal)?,
         Some(_) => Course::default(),
     };
+    let level = levels::current(sheet.exercise, &workshop);
     keep(sheet, checked, &mut workshop, db, terminal)?;
+    if levels::show_revealed(sheet, checked, level, &workshop, terminal)? {
+        // The exercise as a whole hasn't passed yet.
+        return Ok(Exit::of_check(false));
+    }
     match &checked.failure {
         Some(failure) => {
             failed(failure, terminal)?;
+            levels::show_place(sheet.exercise, sheet.language, &workshop, terminal)?;
+            debug::offer(sheet, failure, &workshop, terminal)?;
             // A compile or load error is shown without the rerun and hint suggestions.
             if !matches!(failure.happened, Happened::NotLoaded(_)) {
                 let number = &sheet.exercise.card.number;
                 let again = format!("kvorum exercise check {number} --seed {}", sheet.seed);
-                terminal.offer("\nRerun: ", &again)?;
+                terminal.offer("Rerun: ", &again)?;
                 terminal.offer("Hint:  ", &format!("kvorum exercise hint {number}"))?;
+                if failure.run.is_some() {
+                    debug::offer_more_faults(sheet.exercise, terminal)?;
+                }
             }
         }
         None => {
             passed(sheet.exercise, checked, Asking::ByCommand, terminal)?;
+            levels::show_place(sheet.exercise, sheet.language, &workshop, terminal)?;
             let course = Course::read(&workshop, db, terminal)?;
             writeln!(terminal)?;
             show_gain(sheet.exercise, &before, &course, terminal)?;
+            debug::offer_more_faults(sheet.exercise, terminal)?;
             let next = course.next(Some(sheet.exercise));
             show_next(next.as_ref(), Asking::ByCommand, terminal)?;
         }

@@ -21,7 +21,7 @@ use self::saves::Saves;
 use self::screen::Screen;
 use super::check::{failed, keep, passed, under_way};
 use super::course::{Course, CourseState, show_gain, show_next};
-use super::{Asking, aid, begin, current, list, refused, started, workshop};
+use super::{Asking, aid, begin, current, levels, list, refused, started, workshop};
 use crate::exit::{Exit, Stop};
 use crate::terminal::Terminal;
 
@@ -146,20 +146,27 @@ impl Watch<'_> {
         let terminal = screen.printer()?;
         let exercise = self.sheet.exercise;
         self.workshop = workshop()?;
+        let level = levels::current(exercise, &self.workshop);
         keep(&self.sheet, checked, &mut self.workshop, self.db, terminal)?;
         writeln!(terminal)?;
+        if levels::show_revealed(&self.sheet, checked, level, &self.workshop, terminal)? {
+            return terminal.finish();
+        }
         match &checked.failure {
             Some(failure) => {
                 failed(failure, terminal)?;
+                levels::show_place(exercise, self.sheet.language, &self.workshop, terminal)?;
+                super::debug::offer(&self.sheet, failure, &self.workshop, terminal)?;
                 if asking == Asking::ByCommand
                     && !matches!(failure.happened, Happened::NotLoaded(_))
                 {
                     let number = &exercise.card.number;
-                    terminal.offer("\nHint:  ", &format!("kvorum exercise hint {number}"))?;
+                    terminal.offer("Hint:  ", &format!("kvorum exercise hint {number}"))?;
                 }
             }
             None => {
                 passed(exercise, checked, asking, terminal)?;
+                levels::show_place(exercise, self.sheet.language, &self.workshop, terminal)?;
                 let course = Course::read(&self.workshop, self.db, terminal)?;
                 let before = std::mem::replace(&mut self.course, course);
                 writeln!(terminal)?;
@@ -221,8 +228,12 @@ impl Watch<'_> {
         let count = format!(" {passed} of {all} passed");
         let bar = columns - count.len() - 2;
         let done = bar * passed / all.max(1);
+        let doing = match levels::clock_status(self.sheet.exercise, &self.workshop) {
+            Some(clock) => format!("{} {clock}", self.doing),
+            None => self.doing.clone(),
+        };
         [
-            self.doing.chars().take(columns).collect(),
+            doing.chars().take(columns).collect(),
             "n next  h hint  c check  l list  q quit".to_owned(),
             format!("[{}{}]{count}", "#".repeat(done), ".".repeat(bar - done)),
         ]

@@ -2,6 +2,8 @@
 
 use super::Folder;
 
+#[path = "cas-store/check.rs"]
+mod cas_store;
 #[path = "is-linearizable/check.rs"]
 mod is_linearizable;
 #[path = "session-client/check.rs"]
@@ -18,13 +20,17 @@ pub(super) const FOLDERS: &[Folder] = &[
     folder!(
         "04-consistency/exercises/stale-probability",
         stale_probability
-    ),
-    folder!("04-consistency/exercises/session-client", session_client),
-    folder!("04-consistency/exercises/is-linearizable", is_linearizable),
+    )
+    .with_rules(stale_probability::directed::rules),
+    folder!("04-consistency/exercises/session-client", session_client)
+        .with_rules(session_client::directed::rules),
+    folder!("04-consistency/exercises/is-linearizable", is_linearizable)
+        .with_rules(is_linearizable::directed::rules),
     folder!("04-consistency/exercises/time-store", time_store, growth),
     folder!(
         "04-consistency/exercises/transaction-store",
         transaction_store,
         growth
     ),
+    folder!("04-consistency/exercises/cas-store", cas_store, races),
 ];

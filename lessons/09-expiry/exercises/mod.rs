@@ -3,6 +3,8 @@
 use super::Folder;
 
 mod aside;
+#[path = "in-memory-db/check.rs"]
+mod in_memory_db;
 #[path = "lru-cache/check.rs"]
 mod lru_cache;
 #[path = "lru-ttl/check.rs"]
@@ -16,9 +18,11 @@ mod ttl_map;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
-    folder!("09-expiry/exercises/ttl-map", ttl_map),
-    folder!("09-expiry/exercises/sampled-lru", sampled_lru, front),
-    folder!("09-expiry/exercises/tiny-lfu", tiny_lfu, front),
+    folder!("09-expiry/exercises/ttl-map", ttl_map).with_rules(ttl_map::directed::rules),
+    folder!("09-expiry/exercises/sampled-lru", sampled_lru, front)
+        .with_rules(sampled_lru::directed::rules),
+    folder!("09-expiry/exercises/tiny-lfu", tiny_lfu, front).with_rules(tiny_lfu::directed::rules),
     folder!("09-expiry/exercises/lru-cache", lru_cache, growth),
     folder!("09-expiry/exercises/lru-ttl", lru_ttl, growth),
+    folder!("09-expiry/exercises/in-memory-db", in_memory_db, levels),
 ];

@@ -54,10 +54,13 @@ pub(super) struct CardExtras {
     pub coding_round: Option<u32>,
     /// The follow-up questions after the first, each with its answer.
     pub more_follow_ups: Vec<String>,
+    /// The hints of each level after the first.
+    pub later_hints: Vec<[String; 3]>,
 }
 
 impl CardExtras {
-    pub(super) const NAMES: [&str; 3] = ["threads", "coding_round", "more_follow_ups"];
+    pub(super) const NAMES: [&str; 4] =
+        ["threads", "coding_round", "more_follow_ups", "later_hints"];
 }
 
 /// A common mistake, expressed as an edit to the reference solution.

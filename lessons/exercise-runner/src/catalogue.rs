@@ -7,12 +7,17 @@ use std::sync::LazyLock;
 use kvorum::base::hash::hash64;
 
 use super::card::{Card, CardExtras};
+use super::check::DirectedRule;
 use super::cluster::{Front, Part, Play};
 use super::error::ExerciseError;
 use super::form::Checks;
 use super::growth::GrowthTest;
+use super::java_file::JavaFile;
 use super::language::Language;
+use super::levels::ExerciseLevels;
+use super::races::RaceChecks;
 use super::whole::{DirectedTest, NodeFaultProfile};
+use super::workshop::Settings;
 
 /// An exercise's checks and embedded files.
 struct Folder {
@@ -23,7 +28,18 @@ struct Folder {
     ordeal: Option<NodeFaultProfile>,
     growth: fn() -> Vec<GrowthTest>,
     directed: Option<&'static [DirectedTest]>,
+    rules: Option<fn() -> Vec<DirectedRule>>,
+    races: Option<RaceChecks>,
+    later_levels: &'static [Checks],
     texts: [&'static str; TEXTS.len()],
+}
+
+impl Folder {
+    /// Adds the fixed cases for the rules of the task.
+    const fn with_rules(mut self, rules: fn() -> Vec<DirectedRule>) -> Self {
+        self.rules = Some(rules);
+        self
+    }
 }
 
 /// The names of the text files that every exercise folder contains.
@@ -37,8 +53,21 @@ const TEXTS: [&str; 6] = [
 ];
 
 /// Builds a `Folder` from an exercise's path and its `check.rs` module. Add `part`, `front` or `whole` if the exercise
-/// also has cluster tests, or `growth` if it has growth tests.
+/// also has cluster tests, `growth` if it has growth tests, `races` if it has thread-safety tests, or `levels` if it
+/// has levels.
 macro_rules! folder {
+    ($path:literal, $module:ident, races) => {
+        Folder {
+            races: Some($module::RACES),
+            ..folder!($path, $module)
+        }
+    };
+    ($path:literal, $module:ident, levels) => {
+        Folder {
+            later_levels: $module::LATER_LEVELS,
+            ..folder!($path, $module)
+        }
+    };
     ($path:literal, $module:ident, growth) => {
         Folder {
             growth: $module::growth,
@@ -72,6 +101,9 @@ macro_rules! folder {
             ordeal: None,
             growth: Vec::new,
             directed: None,
+            races: None,
+            later_levels: &[],
+            rules: None,
             texts: [
                 include_str!(concat!("../../", $path, "/exercise.toml")),
                 include_str!(concat!("../../", $path, "/task.md")),
@@ -139,8 +171,15 @@ pub struct Exercise {
     /// Set if every rule of the task has a directed test, in which case the linter checks the mutants without random
     /// cases. It lists the tests of a whole node. In other exercises, a directed test is a property with one case.
     pub(super) directed: Option<&'static [DirectedTest]>,
-    extras: CardExtras,
-    task: Cow<'static, str>,
+    /// Returns the fixed cases that run after the properties. The linter requires them to catch every mutant that
+    /// isn't left to the cluster.
+    pub(super) rules: Option<fn() -> Vec<DirectedRule>>,
+    /// The thread-safety tests.
+    pub(super) races: Option<RaceChecks>,
+    /// The checks of the levels after the first, whose checks are in `checks`.
+    pub(super) later_levels: &'static [Checks],
+    pub(super) extras: CardExtras,
+    pub(super) task: Cow<'static, str>,
     starters: [Cow<'static, str>; 2],
     solutions: [Cow<'static, str>; 2],
 }
@@ -161,6 +200,9 @@ impl Exercise {
             extras,
             growth: folder.growth,
             directed: folder.directed,
+            races: folder.races,
+            later_levels: folder.later_levels,
+            rules: folder.rules,
             checks: folder.checks,
             part: folder.part,
             front: folder.front,
@@ -201,19 +243,59 @@ impl Exercise {
         front.or(self.part.as_ref().map(|part| part as &dyn Play))
     }
 
-    /// Returns the task as Markdown, with the wording and the naming style of `language`.
+    /// Returns the task as Markdown, with the wording and the naming style of `language`. If the exercise has
+    /// [levels](ExerciseLevels), the text ends after the first.
     #[must_use]
     pub fn task(&self, language: Language) -> String {
-        language.told(&language.worded(&self.task))
+        let first_level = ExerciseLevels::of(self).map(|levels| levels.source_until(1));
+        language.prose(first_level.unwrap_or(&self.task))
+    }
+
+    /// Returns the hints, which depend on the learner's level if the exercise has levels.
+    #[must_use]
+    pub fn hints(&self, settings: &Settings) -> &[String; 3] {
+        let levels = ExerciseLevels::of(self);
+        levels.map_or(&self.card.hints, |all| all.hints(all.current(settings)))
+    }
+
+    /// Returns the checks of every level, in order.
+    pub(super) fn all_checks(&self) -> impl Iterator<Item = &Checks> {
+        std::iter::once(&self.checks).chain(self.later_levels)
+    }
+
+    /// Reads the package and the enums of the learner's Java `source`.
+    pub(crate) fn java_file(&self, source: &str) -> JavaFile {
+        JavaFile::read(of(&self.starters, Language::Java), source)
+    }
+
+    /// Reads the package and the enums of the Java starter.
+    pub(crate) fn java_starter(&self) -> JavaFile {
+        self.java_file(of(&self.starters, Language::Java))
+    }
+
+    /// Replaces the words in `text` with the constants of the enums that the learner's `source` has, if it is Java.
+    pub(crate) fn with_enums(&self, language: Language, source: &str, text: &str) -> String {
+        match language {
+            Language::Python => text.to_owned(),
+            Language::Java => self.java_file(source).with_enums(text),
+        }
+    }
+
+    /// Returns the code of the example that the starter shows.
+    pub(crate) fn first_example(&self, language: Language) -> Option<Vec<String>> {
+        let example = (self.checks.examples)().into_iter().next()?;
+        let python = of(&self.starters, Language::Python);
+        self.example_with_fakes(&example, language, python).or_else(|| {
+            let starter = of(&self.starters, language);
+            let lines = self.card.shown(&example, language).into_iter();
+            Some(lines.map(|line| self.with_enums(language, starter, &line)).collect())
+        })
     }
 
     /// Returns the starter file, which contains the task, an example and a runnable stub.
     #[must_use]
     pub fn starter(&self, language: Language) -> String {
-        let examples = (self.checks.examples)();
-        let shown = examples
-            .first()
-            .map(|example| self.card.shown(example, language));
+        let shown = self.first_example(language);
         let task = self.task(language);
         let task: Vec<String> = task.trim_end().lines().map(str::to_owned).collect();
         let mut text = String::new();

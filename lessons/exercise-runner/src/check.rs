@@ -1,6 +1,8 @@
 //! Runs an exercise's checks on the learner's file, one test layer at a time, and stops at the first failure.
 #![expect(clippy::disallowed_methods, reason = "this reads the learner's file")]
 
+mod directed;
+mod replay;
 mod shrunk;
 mod telling;
 
@@ -12,6 +14,9 @@ use kvorum::base::hash::hash64_with;
 use kvorum::base::rng::Rng;
 use kvorum::base::shrink::leave_out;
 
+pub(crate) use self::directed::{DirectedRule, rule, steps};
+pub(crate) use self::replay::FailingCase;
+pub use self::replay::run_attached;
 use super::budget::TimeBudget;
 use super::catalogue::Exercise;
 use super::error::ExerciseError;
@@ -20,6 +25,7 @@ use super::form::{Adapters, Done, Example, Layer, Property, Step, Wrong};
 use super::growth::check_growth;
 use super::harness::{Harness, Raised};
 use super::language::Language;
+use super::races::{SCHEDULERS, check_locks, check_races};
 use super::value::Value;
 
 /// The total time budget for random test cases in an interactive check. A slow solution gets fewer cases.
@@ -31,7 +37,7 @@ const PATIENT_DRAWING: Duration = Duration::from_secs(120);
 /// The minimum number of random cases per property, however slow the solution is.
 const CASES_MIN: u32 = 10;
 /// The time limit for shrinking a failing case.
-const SHRINKING: Duration = Duration::from_secs(3);
+pub(super) const SHRINKING: Duration = Duration::from_secs(3);
 /// The maximum number of attempts when shrinking a failing case.
 pub(super) const SHRINK_TRIES_MAX: usize = 2_000;
 /// The limit on the output captured from all steps of a test case, in characters.
@@ -114,7 +120,7 @@ pub(super) struct Trial<'a> {
     pub(super) harness: &'a Arc<Mutex<Harness>>,
     pub(super) language: Language,
     is_embedded: bool,
-    source: String,
+    pub(super) source: String,
     reader: Reader,
     pub(super) tell: &'a mut dyn FnMut(&str),
     tests: Vec<Tested>,
@@ -183,12 +189,23 @@ impl<'a> Trial<'a> {
     ) -> Result<Checked, ExerciseError> {
         let mut failure = self.load(file)?;
         if failure.is_none() {
-            failure = self.run(first, seed)?;
+            failure = self.run_all_but_growth(first, seed)?;
         }
         if failure.is_none() {
             failure = check_growth(&mut self, file)?;
         }
         Ok(self.ended(failure))
+    }
+
+    fn run_all_but_growth(&mut self, first: Layer, seed: u64) -> Result<Option<Failure>, ExerciseError> {
+        let mut failure = check_locks(self)?;
+        if failure.is_none() {
+            failure = self.run(first, seed)?;
+        }
+        if failure.is_none() {
+            failure = check_races(self, seed)?;
+        }
+        Ok(failure)
     }
 
     /// Finishes the check and returns its result.
@@ -202,7 +219,8 @@ impl<'a> Trial<'a> {
     /// Loads the learner's file and the exercise's adapter into the harness. Returns a failure if the file doesn't
     /// load.
     pub(super) fn load(&self, file: &Path) -> Result<Option<Failure>, ExerciseError> {
-        self.load_with(file, self.exercise.checks.adapters)
+        let schedulers = self.exercise.races.map(|_| SCHEDULERS);
+        self.load_with(file, schedulers.or(self.exercise.checks.adapters))
     }
 
     /// Loads the learner's file with the given adapter.
@@ -212,6 +230,7 @@ impl<'a> Trial<'a> {
         adapters: Option<Adapters>,
     ) -> Result<Option<Failure>, ExerciseError> {
         let mut harness = locked(self.harness);
+        harness.failing_case = None;
         let adapter = adapters.map(|adapters| match self.language {
             Language::Python => adapters.python,
             Language::Java => adapters.java,
@@ -225,23 +244,27 @@ impl<'a> Trial<'a> {
     }
 
     fn run(&mut self, first: Layer, seed: u64) -> Result<Option<Failure>, ExerciseError> {
-        let checks = &self.exercise.checks;
+        let is_directed = self.skips_random_cases();
+        for checks in self.exercise.all_checks() {
+            let examples = (checks.examples)();
+            for example in examples.iter().filter(|_| first == Layer::Examples) {
+                if let Some(failure) = self.example(example)? {
+                    return Ok(Some(failure));
+                }
+            }
+            let properties = checks.properties.iter();
+            let properties = properties.filter(|property| !is_directed || property.cases == 1);
+            for property in properties.filter(|property| property.layer >= first) {
+                if let Some(failure) = self.property(property, seed)? {
+                    return Ok(Some(failure));
+                }
+            }
+        }
+        if let Some(failure) = self.directed_rules(first, seed)? {
+            return Ok(Some(failure));
+        }
         if let Some(profile) = &self.exercise.ordeal {
             return self.run_fault_profile(profile, seed);
-        }
-        let examples = (checks.examples)();
-        for example in examples.iter().filter(|_| first == Layer::Examples) {
-            if let Some(failure) = self.example(example)? {
-                return Ok(Some(failure));
-            }
-        }
-        let properties = checks.properties.iter();
-        let is_directed = self.skips_random_cases();
-        let properties = properties.filter(|property| !is_directed || property.cases == 1);
-        for property in properties.filter(|property| property.layer >= first) {
-            if let Some(failure) = self.property(property, seed)? {
-                return Ok(Some(failure));
-            }
         }
         match self.exercise.play().filter(|_| !is_directed) {
             Some(play) => self.play(play, seed),
@@ -261,7 +284,8 @@ impl<'a> Trial<'a> {
             (Reader::Learner, Some(profile)) => WHOLE_DRAWING / profile.stages.len().max(1) as u32,
             (Reader::Learner, None) => {
                 let clusters = usize::from(exercise.play().is_some());
-                let tests = exercise.checks.properties.len() + clusters;
+                let properties = exercise.all_checks().flat_map(|checks| checks.properties);
+                let tests = properties.count() + clusters;
                 DRAWING / tests.max(1) as u32
             }
         };

@@ -72,6 +72,13 @@ pub enum Happened {
     Broken(String),
     /// The calls slowed down too much as the object grew. Holds the measurements and advice.
     TooSlow(String),
+    /// Calls from several threads went wrong. The failure's `program` holds their history.
+    Race {
+        /// What went wrong, as a phrase.
+        summary: String,
+        /// An explanation, with advice.
+        why: String,
+    },
 }
 
 /// A failed cluster run, shrunk to a minimal script.
@@ -121,13 +128,26 @@ impl Failure {
         let what = match &self.happened {
             Happened::NotLoaded(words) => return words.clone(),
             Happened::Wrong { .. } => format!("{method} returned the wrong result"),
+            Happened::Raised { text, .. } if self.file.ends_with(".java") => {
+                format!("{method} threw {text}")
+            }
             Happened::Raised { text, .. } => format!("{method} raised {text}"),
             Happened::Stuck => format!("{method} did not finish within {CALL_SECONDS_MAX} s"),
             Happened::TooSlow(_) => format!("{method} is too slow on large inputs"),
+            Happened::Race { summary, .. } => summary.clone(),
             Happened::Gone(how) => format!("{method} terminated the process ({how})"),
             Happened::Broken(_) => "a cluster running your code violated a guarantee".to_owned(),
         };
         format!("{place}  {what}")
+    }
+
+    /// Returns the headline and the explanation as one paragraph.
+    pub(crate) fn summary(&self) -> String {
+        match &self.happened {
+            Happened::Broken(why) => why.clone(),
+            Happened::Wrong { why, .. } => format!("{}. {why}", self.headline()),
+            _ => self.headline(),
+        }
     }
 
     /// Returns the lines of the report after the headline. Indented lines are preformatted, and the caller may wrap the
@@ -159,7 +179,7 @@ impl Failure {
             lines.extend(laid_out("  got      ", got, differ));
             lines.push(why.clone());
         }
-        if let Happened::TooSlow(why) = &self.happened {
+        if let Happened::TooSlow(why) | Happened::Race { why, .. } = &self.happened {
             lines.extend([String::new(), why.clone()]);
         }
         if let Some(run) = &self.run {
@@ -197,7 +217,7 @@ impl Failure {
 }
 
 /// Truncates `text` to `chars_max` characters, including a trailing ellipsis.
-fn cut(text: &str, chars_max: usize) -> String {
+pub(super) fn cut(text: &str, chars_max: usize) -> String {
     const MORE: &str = " ...";
     match text.chars().count() > chars_max {
         true => text

@@ -1,6 +1,7 @@
 //! Records the outcome of a check, both as result files for other tools and as an attempt for the progress database.
 
 use std::path::PathBuf;
+use std::sync::{Arc, Mutex};
 
 use kvorum_quiz::learner::ability::Challenge;
 use kvorum_quiz::{Attempt, AttemptKind};
@@ -8,8 +9,10 @@ use kvorum_quiz::{Attempt, AttemptKind};
 use super::catalogue::{Exercise, tests_out};
 use super::check::Checked;
 use super::error::ExerciseError;
-use super::failure::{Failure, PICTURE};
+use super::failure::{Failure, Happened, PICTURE};
+use super::harness::Harness;
 use super::language::Language;
+use super::levels::ExerciseLevels;
 use super::results::results;
 use super::workshop::Workshop;
 #[cfg(feature = "live")]
@@ -31,8 +34,8 @@ pub struct Sheet {
 #[cfg(feature = "live")]
 impl Sheet {
     /// Writes the result files for other tools, and returns the attempt to store in the progress database. Returns
-    /// `None` if the file is an unmodified starter or the outcome is the same as last time. After storing the attempt,
-    /// the caller must [save](Workshop::keep) the workshop's settings.
+    /// `None` if the file is an unmodified starter, the check revealed a level, or the outcome is the same as last time.
+    /// After storing the attempt, the caller must [save](Workshop::keep) the workshop's settings.
     ///
     /// # Errors
     /// Returns [`ExerciseError::File`] if the result files can't be written.
@@ -55,10 +58,43 @@ impl Sheet {
         }
         let starter = self.exercise.starter(self.language);
         let is_starter = std::fs::read_to_string(&self.file).is_ok_and(|text| text == starter);
+        let reveals_level = ExerciseLevels::of(self.exercise).is_some_and(|levels| {
+            levels.advance(levels.passed_in(checked), &mut workshop.settings, now_ms)
+        });
+        workshop.write_levels(self.exercise, self.language)?;
         let attempt = self.exercise.attempt(checked, self.seed, now_ms);
         Ok(workshop
             .settings
-            .conclude(attempt, checked.outcome(), is_starter))
+            .conclude(attempt, checked.outcome(), is_starter || reveals_level))
+    }
+}
+
+impl Sheet {
+    /// Saves the failure in `checked`, which `harness` has just found, as a test in the learner's folder. It also
+    /// updates the helpers that the tests use. A file outside an exercise folder gets no test.
+    ///
+    /// # Errors
+    /// Returns [`ExerciseError::File`] if a file can't be written, or the errors of [`check`](crate::check()).
+    pub fn save_test(
+        &self,
+        checked: &Checked,
+        harness: &Arc<Mutex<Harness>>,
+    ) -> Result<(), ExerciseError> {
+        let workshop = Workshop::around(self.file.parent().unwrap_or(&self.file), self.seed)?;
+        if workshop.file(self.exercise, self.language) != self.file {
+            return Ok(());
+        }
+        workshop.update_test_helpers(self.exercise, self.language)?;
+        // The learner gets a new level's task instead of its failure.
+        let is_hidden = ExerciseLevels::of(self.exercise)
+            .is_some_and(|levels| levels.passed_in(checked) >= levels.current(&workshop.settings));
+        match &checked.failure {
+            Some(failure) if !is_hidden && !matches!(failure.happened, Happened::NotLoaded(_)) => {
+                let case = self.failing_case(harness, failure)?;
+                workshop.write_failure(self.exercise, self.language, failure, &case)
+            }
+            _ => Ok(()),
+        }
     }
 }
 

@@ -4,10 +4,11 @@
 //! ```text
 //!   kvorum-exercises/
 //!     pyproject.toml  conftest.py           `pytest` runs in every folder
-//!     2.1-ring/       ring.py  test_ring.py  results.json
+//!     2.1-ring/       ring.py  test_ring.py  test_failure_2_1.py  results.json
+//!     kvorum_testing/                        helpers for the Python tests
 //!     java/           pom.xml                `mvn test -Dtest=RingTest`
 //!       src/main/java/  Ring.java
-//!       src/test/java/  RingTest.java  Kvorum.java
+//!       src/test/java/  RingTest.java  RingFailureTest.java  kvorum/
 //!     playground/     playground.py  Playground.java
 //!     .kvorum/                               settings and caches
 //! ```
@@ -15,6 +16,10 @@
     clippy::disallowed_methods,
     reason = "this writes the files that the learner asked for"
 )]
+
+mod levels;
+mod packages;
+mod test_files;
 
 use std::collections::BTreeMap;
 use std::fs::OpenOptions;
@@ -27,7 +32,7 @@ use serde::{Deserialize, Serialize};
 
 use super::catalogue::Exercise;
 use super::error::ExerciseError;
-use super::host::jar;
+use super::host::{jar, own_command};
 use super::language::Language;
 
 /// The name of the learner's exercise folder.
@@ -36,8 +41,10 @@ pub const WORKSHOP: &str = "kvorum-exercises";
 const KEPT: &str = ".kvorum";
 /// The name of the subfolder that holds the Maven project for all Java exercises.
 const JAVA: &str = "java";
-/// The file in [`KEPT`] that holds the path of the JAR. `Kvorum.java` and `conftest.py` read it to run the full check.
+/// The file in [`KEPT`] that holds the path of the JAR. `conftest.py` reads it to run the full check.
 const JAR_PATH: &str = "jar-path";
+/// The file in [`KEPT`] from which the tests read the command that runs Kvorum, with one argument on each line.
+const COMMAND: &str = "command";
 /// The exclusive upper bound on a learner's seed, which keeps it easy to type.
 const SEEDS: u64 = 10_000;
 
@@ -47,13 +54,7 @@ const PYTHON_PROJECT: [(&str, &str); 2] = [
     ("pyproject.toml", include_str!("project/pyproject.toml")),
     ("conftest.py", include_str!("project/conftest.py")),
 ];
-const JAVA_PROJECT: [(&str, &str); 2] = [
-    ("java/pom.xml", include_str!("project/pom.xml")),
-    (
-        "java/src/test/java/Kvorum.java",
-        include_str!("project/Kvorum.java"),
-    ),
-];
+const JAVA_PROJECT: [(&str, &str); 1] = [("java/pom.xml", include_str!("project/pom.xml"))];
 
 /// The learner's exercise folder and its settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -224,9 +225,7 @@ impl Workshop {
         let name = exercise.card.file(language);
         let beside = self.folder(exercise).join(name);
         match language {
-            Language::Java if !beside.is_file() => {
-                self.root.join(JAVA).join("src/main/java").join(name)
-            }
+            Language::Java if !beside.is_file() => self.java_source(exercise),
             _ => beside,
         }
     }
@@ -246,7 +245,7 @@ impl Workshop {
     /// # Errors
     /// Returns [`ExerciseError::File`] if the settings can't be saved.
     pub fn hint<'a>(&mut self, exercise: &'a Exercise) -> Result<&'a [String], ExerciseError> {
-        self.next_hint(&exercise.card.id, &exercise.card.hints)
+        self.next_hint(&exercise.card.id, exercise.hints(&self.settings))
     }
 
     /// Reveals the next of `hints` for the item called `id`, and returns all hints revealed so far.
@@ -310,23 +309,18 @@ impl Workshop {
         self.settings.language = language;
         self.settings.exercise = Some(exercise.card.id.clone());
         self.keep()?;
-        let name = exercise.card.file(language);
-        let (project, tests) = match language {
-            Language::Python => (PYTHON_PROJECT, file.with_file_name(format!("test_{name}"))),
-            Language::Java => {
-                let name = name.replace(".java", "Test.java");
-                let folder = self.root.join(JAVA).join("src/test/java");
-                (JAVA_PROJECT, folder.join(name))
-            }
-        };
-        // Skip the project and test files if the Java file is outside the Maven project, because Maven can't test it.
-        if language == Language::Python || !file.starts_with(self.folder(exercise)) {
-            for (name, text) in PROJECT.into_iter().chain(project) {
+        let is_new = write_new(&file, &exercise.starter(language))?;
+        if self.has_tests(exercise, language) {
+            let project: &[_] = match language {
+                Language::Python => &PYTHON_PROJECT,
+                Language::Java => &JAVA_PROJECT,
+            };
+            for (name, text) in PROJECT.iter().chain(project) {
                 write_new(&self.root.join(name), text)?;
             }
-            write_new(&tests, &exercise.tests(language))?;
+            self.write_example_tests(exercise, language)?;
+            self.update_test_helpers(exercise, language)?;
         }
-        let is_new = write_new(&file, &exercise.starter(language))?;
         Ok((file, is_new))
     }
 
@@ -341,11 +335,11 @@ impl Workshop {
         language: Language,
     ) -> Result<PathBuf, ExerciseError> {
         let file = self.file(exercise, language);
-        let name = exercise.card.file(language);
-        let beside = |number: u32| file.with_file_name(format!("{name}.{number}"));
-        let mut free = (1..).map(beside).filter(|path| !path.exists());
-        let kept = free.next().unwrap_or_else(|| beside(0));
-        std::fs::rename(&file, &kept).map_err(ExerciseError::file(&file))?;
+        if let (Language::Java, Ok(source)) = (language, std::fs::read_to_string(&file)) {
+            self.back_up_outdated_test(exercise, &source)?;
+        }
+        let kept = back_up(&file)?;
+        self.hide_levels(exercise, language)?;
         self.start(exercise, language)?;
         Ok(kept)
     }
@@ -363,10 +357,24 @@ impl Workshop {
             std::fs::write(&path, jar.to_string_lossy().as_bytes())
                 .map_err(ExerciseError::file(path))?;
         }
+        if let Some(command) = own_command() {
+            let lines = command.iter().map(|word| format!("{}\n", word.display()));
+            test_files::update(&kept.join(COMMAND), &String::from_iter(lines))?;
+        }
         let path = kept.join("settings.toml");
         let text = toml::to_string(&self.settings).unwrap_or_default();
         std::fs::write(&path, text).map_err(ExerciseError::file(path))
     }
+}
+
+/// Renames a file to an unused name such as `ring.py.1`, and returns the new path.
+fn back_up(file: &Path) -> Result<PathBuf, ExerciseError> {
+    let name = file.file_name().unwrap_or_default().to_string_lossy();
+    let beside = |number: u32| file.with_file_name(format!("{name}.{number}"));
+    let mut free = (1..).map(beside).filter(|path| !path.exists());
+    let kept = free.next().unwrap_or_else(|| beside(0));
+    std::fs::rename(file, &kept).map_err(ExerciseError::file(file))?;
+    Ok(kept)
 }
 
 /// Creates a file and its parent directories unless the file already exists. Returns whether the file was created.

@@ -80,7 +80,8 @@ impl Bench {
         };
         let (exercise, file, seed) = (sheet.exercise, &sheet.file, sheet.seed);
         self.lend(sheet.language, cache, stop, |harness| {
-            run(exercise, harness, file, seed, &mut hear)
+            let checked = run(exercise, harness, file, seed, &mut hear)?;
+            sheet.save_test(&checked, harness).map(|()| checked)
         })
     }
 
@@ -161,13 +162,15 @@ impl Exercises {
                 recorded.unwrap_or_default().get(id),
                 checked.failure.is_none(),
             );
-            let attempt = sheet.conclude(&checked, workshop, SystemClock.now_ms());
+            let (before, now_ms) = (workshop.settings.clone(), SystemClock.now_ms());
+            let attempt = sheet.conclude(&checked, workshop, now_ms);
             if let Some(attempt) = attempt.map_err(unusable)? {
                 self.answers.keep(&attempt)?;
             }
-            workshop.keep().map_err(unusable)
-        })?;
-        Ok(PageCheck::describe(exercise, &checked))
+            workshop.keep().map_err(unusable)?;
+            let (task, told) = (wanted.task, PageCheck::describe(exercise, &checked));
+            Ok(task.with_levels(told, sheet.language, (&before, &workshop.settings), now_ms))
+        })
     }
 
     fn check_hunt(&self, wanted: &Wanted, hunt: &Hunt, stop: &Stop) -> Result<Value, Refusal> {

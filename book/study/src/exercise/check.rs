@@ -4,13 +4,15 @@ use std::collections::BTreeMap;
 
 use kvorum::base::stop::Stop;
 use kvorum::script::Step;
-use kvorum_lessons::exercise::{Checked, Exercise, Settings};
+use kvorum_lessons::exercise::{Checked, Exercise, ExerciseLevels, Language, Settings, find};
 use kvorum_lessons::hunt::{Hunt, judge_until};
 use kvorum_quiz::Attempt;
 use kvorum_quiz::learner::ItemState;
 use kvorum_stage::html::embed_svg;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+
+use super::PageTask;
 
 /// The width of the text diagram that shows the end of a hunt's run, in columns.
 const EVENT_COLUMNS: usize = 76;
@@ -27,6 +29,8 @@ pub struct PageCheck {
     /// The attempt and its outcome, unless the learner's script was invalid.
     attempt: Option<(Attempt, String)>,
     is_starter: bool,
+    /// The number of levels that passed, if the exercise has levels.
+    levels_passed: Option<usize>,
 }
 
 impl PageCheck {
@@ -43,6 +47,7 @@ impl PageCheck {
         Self {
             told: Self::describe(exercise, checked),
             attempt: Some((attempt, checked.outcome().to_owned())),
+            levels_passed: ExerciseLevels::of(exercise).map(|levels| levels.passed_in(checked)),
             is_starter,
         }
     }
@@ -81,6 +86,7 @@ impl PageCheck {
                 return Self {
                     told: json!({ "passed": false, "headline": error.to_string(), "details": [] }),
                     attempt: None,
+                    levels_passed: None,
                     is_starter,
                 };
             }
@@ -109,6 +115,7 @@ impl PageCheck {
         Self {
             told,
             attempt: Some((attempt, outcome)),
+            levels_passed: None,
             is_starter,
         }
     }
@@ -122,7 +129,24 @@ impl PageCheck {
     ) -> Option<Attempt> {
         let (attempt, outcome) = self.attempt.as_ref()?;
         settings.reconcile(&attempt.item, recorded.get(&attempt.item), attempt.right);
-        settings.conclude(attempt.clone(), outcome, self.is_starter)
+        let levels = find(&attempt.item).and_then(ExerciseLevels::of);
+        let reveals_level = levels
+            .zip(self.levels_passed)
+            .is_some_and(|(levels, passed)| levels.advance(passed, settings, attempt.at_ms));
+        settings.conclude(attempt.clone(), outcome, self.is_starter || reveals_level)
+    }
+
+    /// Returns what the static site shows after [`Self::conclude`] has changed the settings from `before` to `after`.
+    #[must_use]
+    pub fn concluded(&self, before: &Settings, after: &Settings, now_ms: i64) -> Value {
+        let told = self.told.clone();
+        match self.attempt.as_ref().and_then(|(it, _)| find(&it.item)) {
+            Some(exercise) => {
+                let task = PageTask::Exercise(exercise);
+                task.with_levels(told, Language::Python, (before, after), now_ms)
+            }
+            None => told,
+        }
     }
 }
 

@@ -39,18 +39,21 @@ pub(crate) fn in_page(name: &str, request: &Value) -> Result<Value, Declined> {
         "record" => {
             let check: PageCheck = read(&sent["check"])?;
             return with_log(request, |store, _| {
-                let mut settings = settings.clone();
+                let (before, mut settings) = (&settings, settings.clone());
                 let items = store.items(AttemptKind::Exercise);
                 let items = items.map_err(Declined::impossible)?;
                 if let Some(attempt) = check.conclude(&mut settings, &items) {
                     store.append(&attempt).map_err(Declined::impossible)?;
                 }
-                Ok(json!({ "settings": settings }))
+                let told = check.concluded(before, &settings, now_ms);
+                Ok(json!({ "told": told, "settings": settings }))
             });
         }
         "open" => task().map(|(task, language)| task.open(language, &mut settings, now_ms)),
         "hint" => task().and_then(|(task, language)| task.hint(language, &mut settings)),
         "solution" => task().and_then(|(task, language)| task.solution(language, &mut settings)),
+        "levels" => task()
+            .and_then(|(task, language)| task.update_levels(sent, language, &mut settings, now_ms)),
         "incident" => task()?.0.incident(),
         _ => Err(Declined::new(
             Declined::UNKNOWN,

@@ -96,9 +96,9 @@ impl PageTask {
         }
     }
 
-    fn hints(self) -> &'static [String] {
+    fn hints(self, settings: &Settings) -> &'static [String] {
         match self {
-            Self::Exercise(exercise) => &exercise.card.hints,
+            Self::Exercise(exercise) => exercise.hints(settings),
             Self::Hunt(hunt) => &hunt.hints,
             Self::Playground => &[],
         }
@@ -108,8 +108,8 @@ impl PageTask {
     pub fn open(self, language: Language, settings: &mut Settings, now_ms: i64) -> Value {
         let mut told = match self {
             Self::Exercise(exercise) => {
-                let mut task = String::new();
-                html::push_html(&mut task, Parser::new(&exercise.task(language)));
+                let introduction = self.in_levels().map(|levels| levels.introduction(language));
+                let task = rendered(&introduction.unwrap_or_else(|| exercise.task(language)));
                 json!({
                     "kind": "exercise",
                     "number": exercise.card.number,
@@ -117,6 +117,7 @@ impl PageTask {
                     "task": task,
                     "file": exercise.card.file(language),
                     "needs_threads": exercise.needs_threads(),
+                    "levels": self.levels(language, settings, now_ms),
                 })
             }
             Self::Hunt(hunt) => json!({
@@ -132,18 +133,19 @@ impl PageTask {
         told["language"] = language.name().into();
         told["starter"] = self.starter(language).into();
         if let Ok(item) = self.item() {
-            let taken = settings.hints.get(&item).copied().unwrap_or(0);
-            told["revealed"] = self.revealed(taken as usize, language);
+            told["revealed"] = self.revealed(language, settings);
             told["item"] = item.as_str().into();
             settings.work.entry(item).or_default().go_on(now_ms);
         }
         told
     }
 
-    fn revealed(self, count: usize, language: Language) -> Value {
-        let all = self.hints();
+    pub(super) fn revealed(self, language: Language, settings: &Settings) -> Value {
+        let taken = self.item().ok().and_then(|item| settings.hints.get(&item));
+        let count = taken.map_or(0, |taken| *taken as usize);
+        let all = self.hints(settings);
         let told = |hint: &String| match self {
-            Self::Exercise(_) => language.told(hint),
+            Self::Exercise(_) => language.prose(hint),
             _ => hint.clone(),
         };
         let hints: Vec<String> = all.iter().take(count).map(told).collect();
@@ -155,8 +157,8 @@ impl PageTask {
     /// # Errors
     /// Returns [`Declined::UNKNOWN`] for the playground.
     pub fn hint(self, language: Language, settings: &mut Settings) -> Result<Value, Declined> {
-        let count = settings.reveal_hint(&self.item()?, self.hints()).len();
-        Ok(self.revealed(count, language))
+        settings.reveal_hint(&self.item()?, self.hints(settings));
+        Ok(self.revealed(language, settings))
     }
 
     /// Returns the reference solution. As in the terminal, seeing it counts as taking every hint.
@@ -169,7 +171,7 @@ impl PageTask {
             Self::Hunt(hunt) => &hunt.solution,
             Self::Playground => return Err(Self::not_graded()),
         };
-        let count = self.hints().len() as u32;
+        let count = self.hints(settings).len() as u32;
         settings.hints.insert(self.item()?, count);
         Ok(json!({ "solution": solution }))
     }
@@ -186,6 +188,13 @@ impl PageTask {
         let played = hunt::incident(hunt).map_err(Declined::impossible)?;
         Ok(json!({ "picture": embed_svg(&played.picture()) }))
     }
+}
+
+/// Converts a task from Markdown to HTML.
+pub(super) fn rendered(markdown: &str) -> String {
+    let mut text = String::new();
+    html::push_html(&mut text, Parser::new(markdown));
+    text
 }
 
 /// Lists the [anchors](PageTask::anchor) of the tasks that were ever passed, given the exercise items in the answer log.

@@ -1,5 +1,7 @@
 //! Static lint checks, which don't run an exercise's Python or Java code.
 
+use std::collections::BTreeSet;
+
 use kvorum::base::rng::Rng;
 
 use super::SEED;
@@ -7,6 +9,7 @@ use crate::catalogue::Exercise;
 use crate::find;
 use crate::form::Step;
 use crate::language::Language;
+use crate::levels::ExerciseLevels;
 
 /// The minimum length of a solution line, in characters, that counts as a giveaway if a hint contains it.
 const TELLING_CHARS: usize = 24;
@@ -15,10 +18,16 @@ const TASK_COLUMNS_MAX: usize = 80;
 
 /// Returns the problems in an exercise's metadata, task, hints and generated calls.
 pub(super) fn findings(exercise: &Exercise) -> Vec<String> {
+    if let Some(levels) = ExerciseLevels::of(exercise) {
+        let each = (1..=levels.count()).flat_map(|level| findings(&levels.as_exercise(level)));
+        return Vec::from_iter(BTreeSet::from_iter(each.chain(levels.findings())));
+    }
     let mut findings = card(exercise);
     findings.extend(task(exercise));
+    findings.extend(super::java_wording::findings(exercise));
     findings.extend(given(exercise));
     findings.extend(steps(exercise));
+    findings.extend(exercise.script_finding());
     findings
 }
 
@@ -31,6 +40,10 @@ fn card(exercise: &Exercise) -> Vec<String> {
     find_if(
         !(1..=5).contains(&card.difficulty),
         "its difficulty must be from 1 to 5",
+    );
+    find_if(
+        exercise.races.is_some() && !exercise.needs_threads(),
+        "it has thread-safety tests, so it needs `threads = true`",
     );
     find_if(card.mutants.len() < 3, "it needs at least three mutants");
     find_if(
@@ -100,6 +113,11 @@ fn steps(exercise: &Exercise) -> Vec<String> {
     };
     for example in (checks.examples)() {
         look(example.name, &example.steps);
+    }
+    for rule in exercise.rules.iter().flat_map(|rules| rules()) {
+        for steps in &rule.cases {
+            look(rule.name, steps);
+        }
     }
     let mut rng = Rng::from_seed(SEED);
     for property in checks.properties {

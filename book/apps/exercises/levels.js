@@ -1,0 +1,101 @@
+// The task panel's part for an exercise in levels: the progress, the optional clock and each revealed level's task.
+"use strict";
+
+(({ element, button, makeReachable, exercises }) => {
+  const TICK_MS = 500;
+
+  /** @param {number} leftMs */
+  const countdown = (leftMs) => {
+    const seconds = Math.max(0, Math.ceil(leftMs / 1000));
+    return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")} left`;
+  };
+
+  exercises.levels = (task, onChange) => {
+    const steps = element("ol", { className: "level-steps", ariaLabel: "Levels" });
+    const time = element("span", { className: "time", role: "timer" });
+    const result = element("span", { role: "status" });
+    const question = element("div", { className: "conflict", role: "alert" });
+    const problem = element("p", { className: "refused", role: "alert" });
+    const sections = element("div", { className: "level-tasks" });
+    /** @type {LevelsState} */
+    let state;
+    /** @type {number | undefined} */
+    let ticking;
+
+    /** @param {"start" | "stop"} [clock] */
+    const request = async (clock) => {
+      problem.textContent = "";
+      try {
+        update(await exercises.backend.call("levels", { exercise: task.exercise, language: task.language, clock }));
+      } catch (error) {
+        problem.textContent = error.message;
+      }
+    };
+    const toggle = button("", () => {
+      if (!state.clock.status) request("start");
+      else if (state.clock.left_ms === null) request("stop");
+      else exercises.confirm(question, "Stop the clock? It can't be resumed.", "Stop it", () => request("stop"));
+    });
+
+    /** @param {LevelsState["clock"]} clock */
+    const showClock = ({ minutes, status, left_ms }) => {
+      clearInterval(ticking);
+      const stop = left_ms === null ? "Clear the clock" : "Stop the clock";
+      toggle.textContent = status ? stop : `Start a ${minutes}-minute clock`;
+      result.textContent = left_ms === null ? status : "";
+      time.textContent = left_ms === null ? "" : countdown(left_ms);
+      if (left_ms === null) return;
+      const deadline = Date.now() + left_ms;
+      ticking = window.setInterval(() => {
+        time.textContent = countdown(deadline - Date.now());
+        if (time.isConnected && Date.now() < deadline) return;
+        clearInterval(ticking);
+        if (time.isConnected) request();
+      }, TICK_MS);
+    };
+
+    /** @param {LevelsState} levels */
+    const showSteps = ({ count, passed }) =>
+      steps.replaceChildren(
+        ...Array.from({ length: count }, (_, index) => {
+          const kind = index < passed ? "passed" : index === passed ? "current" : "locked";
+          const properties = { className: `is-${kind}`, ariaCurrent: kind === "current" ? "step" : null };
+          return element("li", properties, `Level ${index + 1}`, element("small", {}, kind));
+        }),
+      );
+
+    /** @param {LevelsState} levels */
+    const update = (levels) => {
+      const isNewLevel = levels.shown.length !== state?.shown.length;
+      state = levels;
+      showSteps(levels);
+      showClock(levels.clock);
+      if (!isNewLevel) return;
+      // The task is the course's own text.
+      sections.replaceChildren(
+        ...levels.shown.map(({ title, task: html }, index) =>
+          element(
+            "details",
+            { open: index === levels.shown.length - 1 },
+            element("summary", {}, title),
+            element("div", { innerHTML: html }),
+          ),
+        ),
+      );
+      makeReachable(sections);
+      onChange(levels);
+    };
+
+    const clock = element("div", { className: "level-clock" }, time, result, toggle);
+    return {
+      parts: [steps, clock, question, problem, sections],
+      update,
+      focusLatest() {
+        const summary = /** @type {HTMLElement} */ (sections.lastElementChild?.firstElementChild);
+        sections.closest("details")?.setAttribute("open", "");
+        summary.focus();
+        summary.scrollIntoView({ block: "center" });
+      },
+    };
+  };
+})(window.kvorum);

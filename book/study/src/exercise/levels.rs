@@ -1,0 +1,88 @@
+//! What the exercises page shows about an exercise in levels. Levels that aren't revealed are never sent.
+
+use kvorum_lessons::exercise::{ExerciseLevels, Language, Settings};
+use kvorum_stage::Declined;
+use serde_json::{Value, json};
+
+use super::PageTask;
+use super::task::rendered;
+
+impl PageTask {
+    /// Returns the revealed levels, the current level's hints and the clock, or null if the task has no levels.
+    #[must_use]
+    pub fn levels(self, language: Language, settings: &Settings, now_ms: i64) -> Value {
+        let Some(levels) = self.in_levels() else {
+            return Value::Null;
+        };
+        let level = |level| json!({ "title": levels.title(level), "task": rendered(&levels.task(level, language)) });
+        let clock = levels.clock();
+        json!({
+            "count": levels.count(),
+            "passed": levels.passed(settings),
+            "shown": Vec::from_iter((1..=levels.current(settings)).map(level)),
+            "revealed": self.revealed(language, settings),
+            "clock": {
+                "minutes": clock.minutes(),
+                "status": clock.status(settings, now_ms),
+                "left_ms": clock.left_ms(settings, now_ms),
+            },
+        })
+    }
+
+    /// Starts or stops the clock if the request has `"clock": "start"` or `"stop"`, and returns [`Self::levels`].
+    ///
+    /// # Errors
+    /// Returns [`Declined`] if the task has no levels, or `clock` has another value.
+    pub fn update_levels(
+        self,
+        sent: &Value,
+        language: Language,
+        settings: &mut Settings,
+        now_ms: i64,
+    ) -> Result<Value, Declined> {
+        let no_levels = || Declined::new(Declined::UNKNOWN, "this task has no levels");
+        let clock = self.in_levels().ok_or_else(no_levels)?.clock();
+        match &sent["clock"] {
+            Value::Null => {}
+            action if action == "start" => clock.start(settings, now_ms),
+            action if action == "stop" => clock.stop(settings),
+            _ => {
+                let usage = "\"clock\" must be \"start\" or \"stop\"";
+                return Err(Declined::new(Declined::MALFORMED, usage));
+            }
+        }
+        Ok(self.levels(language, settings, now_ms))
+    }
+
+    /// Adds the levels to `told`, the result of a recorded check that began with the settings `before`. If the check
+    /// revealed a level, that news replaces the failure.
+    #[must_use]
+    pub fn with_levels(
+        self,
+        mut told: Value,
+        language: Language,
+        (before, after): (&Settings, &Settings),
+        now_ms: i64,
+    ) -> Value {
+        let Some(levels) = self.in_levels() else {
+            return told;
+        };
+        let level = levels.current(after);
+        if level > levels.current(before) && told["passed"] == false {
+            told = json!({
+                "passed": false,
+                "headline": format!("Level {} of {}: passed", level - 1, levels.count()),
+                "unlocked": levels.title(level),
+            });
+        }
+        told["levels"] = self.levels(language, after, now_ms);
+        told
+    }
+
+    pub(super) fn in_levels(self) -> Option<ExerciseLevels<'static>> {
+        match self {
+            Self::Exercise(exercise) => ExerciseLevels::of(exercise),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,269 @@
+//! Exercises in levels, where each level is revealed when the previous one passes.
+//!
+//! A check always runs the levels in order until a test fails, so the failure tells how many levels pass. If it is in a
+//! level that the learner hasn't seen, they get that level's task instead of the failure.
+//!
+//! The learner's state is in [`Settings`], under keys that extend the exercise's id: `work["ID/level-2"]` exists once
+//! level 2 has passed, and `hints["ID/earlier"]` is the most hints that an earlier level took.
+
+mod clock;
+
+use std::ops::Range;
+
+pub use self::clock::LevelClock;
+use super::catalogue::Exercise;
+use super::check::Checked;
+use super::form::Checks;
+use super::language::Language;
+use super::workshop::{Settings, Work};
+
+/// The text that starts each level in `task.md`. The level's number and title follow it.
+const HEADING: &str = "\n## Level ";
+
+/// The levels of an exercise, which are numbered from 1.
+#[derive(Clone, Copy, Debug)]
+pub struct ExerciseLevels<'a> {
+    exercise: &'a Exercise,
+}
+
+impl<'a> ExerciseLevels<'a> {
+    /// Returns `None` if the exercise has no levels.
+    #[must_use]
+    pub fn of(exercise: &'a Exercise) -> Option<Self> {
+        (!exercise.later_levels.is_empty()).then_some(Self { exercise })
+    }
+
+    /// Returns the number of levels.
+    #[must_use]
+    pub fn count(self) -> usize {
+        1 + self.exercise.later_levels.len()
+    }
+
+    /// Returns the number of levels that the learner has passed.
+    #[must_use]
+    pub fn passed(self, settings: &Settings) -> usize {
+        let has_passed = |level: &usize| settings.work.contains_key(&self.level_key(*level));
+        (1..=self.count()).take_while(has_passed).count()
+    }
+
+    /// Returns the highest level that has been revealed.
+    #[must_use]
+    pub fn current(self, settings: &Settings) -> usize {
+        self.count().min(self.passed(settings) + 1)
+    }
+
+    /// Returns the number of levels whose tests all passed in `checked`.
+    #[must_use]
+    pub fn passed_in(self, checked: &Checked) -> usize {
+        let Some(failure) = &checked.failure else {
+            return self.count();
+        };
+        let has_test = |checks: &Checks| {
+            let examples = (checks.examples)().into_iter().map(|one| one.name);
+            let properties = checks.properties.iter().map(|one| one.name);
+            examples.chain(properties).any(|name| name == failure.test)
+        };
+        self.exercise.all_checks().position(has_test).unwrap_or(0)
+    }
+
+    /// Records that the first `passed` levels pass. Returns whether that reveals a level, in which case the check's
+    /// failure must be neither shown nor recorded. A level stays revealed even if an earlier one fails again.
+    pub fn advance(self, passed: usize, settings: &mut Settings, now_ms: i64) -> bool {
+        let before = self.current(settings);
+        for level in self.passed(settings) + 1..=passed {
+            let work = Work {
+                last_ms: now_ms,
+                ..Work::default()
+            };
+            settings.work.insert(self.level_key(level), work);
+        }
+        self.clock().record(passed, settings, now_ms);
+        let (id, earlier) = (&self.exercise.card.id, self.key("earlier"));
+        let is_revealed = passed < self.count() && self.current(settings) > before;
+        // Each level has its own hints. The final pass counts with the most that any level took.
+        if is_revealed || passed == self.count() {
+            let most = settings
+                .hints
+                .remove(id)
+                .max(settings.hints.remove(&earlier));
+            let key = if is_revealed { earlier } else { id.clone() };
+            settings.hints.extend(most.map(|most| (key, most)));
+        }
+        is_revealed
+    }
+
+    /// Returns the levels that were revealed since the current level was `before`.
+    #[must_use]
+    pub fn revealed_since(self, before: usize, settings: &Settings) -> Range<usize> {
+        before + 1..self.current(settings) + 1
+    }
+
+    /// Hides all levels but the first, and stops the clock.
+    pub(super) fn start_over(self, settings: &mut Settings) {
+        let prefix = self.key("");
+        settings.work.retain(|key, _| !key.starts_with(&prefix));
+    }
+
+    /// Returns the optional clock.
+    #[must_use]
+    pub fn clock(self) -> LevelClock<'a> {
+        LevelClock { levels: self }
+    }
+
+    /// Returns the Markdown that precedes the first level.
+    #[must_use]
+    pub fn introduction(self, language: Language) -> String {
+        language.prose(self.source_until(0))
+    }
+
+    /// Returns a level's title, such as `Level 2: Prefix scans`.
+    #[must_use]
+    pub fn title(self, level: usize) -> String {
+        format!("Level {}", self.section(level).0)
+    }
+
+    /// Returns a level's task as Markdown, without the title. A later level ends with an example, because the starter
+    /// has only the first level's.
+    #[must_use]
+    pub fn task(self, level: usize, language: Language) -> String {
+        let mut text = language.prose(self.section(level).1.trim()) + "\n";
+        let examples = (self.checks(level).examples)();
+        if let Some(example) = examples.first().filter(|_| level > 1) {
+            text.push_str("\nAn example:\n\n");
+            let lines = self.exercise.card.shown(example, language);
+            text.extend(lines.iter().map(|line| format!("    {line}\n")));
+        }
+        text
+    }
+
+    /// Returns a level's hints.
+    #[must_use]
+    pub fn hints(self, level: usize) -> &'a [String; 3] {
+        let later = level.checked_sub(2);
+        let later = later.and_then(|at| self.exercise.extras.later_hints.get(at));
+        later.unwrap_or(&self.exercise.card.hints)
+    }
+
+    /// Returns one level as an ordinary exercise, whose task includes the earlier levels.
+    pub(super) fn as_exercise(self, level: usize) -> Exercise {
+        let mut exercise = self.exercise.clone();
+        exercise.checks = self.checks(level);
+        exercise.later_levels = &[];
+        exercise.task = self.source_until(level).to_owned().into();
+        exercise.card.hints = self.hints(level).clone();
+        exercise
+    }
+
+    /// Returns what the linter finds wrong with the number of headings and hints.
+    pub(super) fn findings(self) -> Option<String> {
+        let headings = self.exercise.task.matches(HEADING).count();
+        let hints = 1 + self.exercise.extras.later_hints.len();
+        let count = self.count();
+        (headings != count || hints != count).then(|| {
+            format!(
+                "it has {count} levels, but {headings} level headings and {hints} sets of hints"
+            )
+        })
+    }
+
+    /// Returns `task.md` up to the end of `level`.
+    pub(super) fn source_until(self, level: usize) -> &'a str {
+        let task = &self.exercise.task;
+        let next = task.match_indices(HEADING).nth(level);
+        next.map_or(task, |(end, _)| &task[..end])
+    }
+
+    /// Returns the rest of a level's heading, and the text below it.
+    fn section(self, level: usize) -> (&'a str, &'a str) {
+        let section = self.exercise.task.split(HEADING).nth(level);
+        let parts = section.and_then(|text| text.split_once('\n'));
+        parts.unwrap_or_default()
+    }
+
+    fn checks(self, level: usize) -> Checks {
+        let checks = self.exercise.all_checks().nth(level.saturating_sub(1));
+        *checks.unwrap_or(&self.exercise.checks)
+    }
+
+    fn key(self, name: &str) -> String {
+        format!("{}/{name}", self.exercise.card.id)
+    }
+
+    fn level_key(self, level: usize) -> String {
+        self.key(&format!("level-{level}"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::find;
+
+    const MINUTE_MS: i64 = 60_000;
+
+    fn levels() -> ExerciseLevels<'static> {
+        ExerciseLevels::of(find("9.6").unwrap()).unwrap()
+    }
+
+    #[test]
+    fn a_level_is_revealed_once_and_stays_revealed() {
+        let mut settings = Settings::default();
+        let steps = [0, 1, 1, 0, 3, 4].map(|passed| {
+            let is_revealed = levels().advance(passed, &mut settings, 0);
+            (is_revealed, levels().current(&settings))
+        });
+        let (yes, no) = (true, false);
+        let expected = [(no, 1), (yes, 2), (no, 2), (no, 2), (yes, 4), (no, 4)];
+        assert_eq!(steps, expected);
+    }
+
+    #[test]
+    fn each_level_has_fresh_hints_and_the_pass_counts_the_most() {
+        let exercise = find("9.6").unwrap();
+        let mut settings = Settings::default();
+        let mut take_hint = |passed| {
+            levels().advance(passed, &mut settings, 0);
+            let hints = exercise.hints(&settings);
+            settings.reveal_hint(&exercise.card.id, hints).to_vec()
+        };
+        take_hint(0);
+        assert_eq!(take_hint(0), levels().hints(1)[..2]);
+        assert_eq!(take_hint(1), levels().hints(2)[..1]);
+        assert_eq!(take_hint(3), levels().hints(4)[..1]);
+        levels().advance(4, &mut settings, 0);
+        assert_eq!(Vec::from_iter(settings.hints.into_values()), [2]);
+    }
+
+    #[test]
+    fn the_clock_counts_only_the_levels_that_pass_in_time() {
+        let (clock, mut settings) = (levels().clock(), Settings::default());
+        levels().advance(1, &mut settings, 0);
+        assert_eq!(clock.status(&settings, 0), None);
+        clock.start(&mut settings, 10 * MINUTE_MS);
+        clock.start(&mut settings, 20 * MINUTE_MS);
+        assert_eq!(clock.left_ms(&settings, 0), Some(90 * 60_000));
+        levels().advance(2, &mut settings, 99 * MINUTE_MS);
+        let status = |settings: &Settings, at_ms| clock.status(settings, at_ms).unwrap();
+        assert_eq!(status(&settings, 100 * MINUTE_MS - 1), "1 minute left.");
+        levels().advance(3, &mut settings, 101 * MINUTE_MS);
+        assert_eq!(clock.left_ms(&settings, 100 * MINUTE_MS), None);
+        assert_eq!(
+            status(&settings, 101 * MINUTE_MS),
+            "Time is up. You passed 2 of 4 levels in 90 minutes, and you can keep going."
+        );
+        levels().advance(4, &mut settings, 110 * MINUTE_MS);
+        levels().advance(4, &mut settings, 500 * MINUTE_MS);
+        assert_eq!(
+            status(&settings, 500 * MINUTE_MS),
+            "You finished in 100 minutes, and passed 2 of 4 levels in the first 90."
+        );
+        clock.stop(&mut settings);
+        clock.start(&mut settings, 0);
+        levels().advance(4, &mut settings, 30 * MINUTE_MS);
+        assert_eq!(clock.left_ms(&settings, 31 * MINUTE_MS), None);
+        assert_eq!(
+            status(&settings, 500 * MINUTE_MS),
+            "You finished in 30 minutes, within the limit of 90."
+        );
+    }
+}

@@ -1,0 +1,114 @@
+//! The optional clock of an exercise in levels. It measures elapsed time, as an online assessment does, but it never
+//! blocks a check.
+//!
+//! `work["ID/clock"]` holds the start time, and `work["ID/clock/2"]` the time that it took to pass level 2.
+
+use super::ExerciseLevels;
+use crate::workshop::{Settings, Work};
+
+const MINUTE_MS: u64 = 60_000;
+
+/// A countdown for all levels of an exercise.
+#[derive(Clone, Copy, Debug)]
+pub struct LevelClock<'a> {
+    pub(super) levels: ExerciseLevels<'a>,
+}
+
+impl LevelClock<'_> {
+    /// Returns the time limit, which is the exercise's expected duration.
+    #[must_use]
+    pub fn minutes(self) -> u32 {
+        self.levels.exercise.card.minutes
+    }
+
+    /// Starts the clock, unless it has been started already.
+    pub fn start(self, settings: &mut Settings, now_ms: i64) {
+        let started = Work {
+            last_ms: now_ms,
+            ..Work::default()
+        };
+        settings.work.entry(self.key()).or_insert(started);
+    }
+
+    /// Stops the clock and discards its times.
+    pub fn stop(self, settings: &mut Settings) {
+        let prefix = self.key();
+        settings.work.retain(|key, _| !key.starts_with(&prefix));
+    }
+
+    /// Returns the remaining time, or `None` unless the clock is counting down.
+    #[must_use]
+    pub fn left_ms(self, settings: &Settings, now_ms: i64) -> Option<u64> {
+        let is_finished = self.took_ms(self.levels.count(), settings).is_some();
+        let elapsed_ms = self.elapsed_ms(settings, now_ms)?;
+        let left_ms = self.limit_ms().saturating_sub(elapsed_ms);
+        (left_ms > 0 && !is_finished).then_some(left_ms)
+    }
+
+    /// Describes the remaining time or the result. Returns `None` if the clock hasn't been started.
+    #[must_use]
+    pub fn status(self, settings: &Settings, now_ms: i64) -> Option<String> {
+        self.elapsed_ms(settings, now_ms)?;
+        if let Some(left_ms) = self.left_ms(settings, now_ms) {
+            return Some(format!("{} left.", in_minutes(left_ms)));
+        }
+        let (count, limit) = (self.levels.count(), self.minutes());
+        let times = (1..=count).filter_map(|level| self.took_ms(level, settings));
+        let in_time = times.filter(|ms| *ms <= self.limit_ms()).count();
+        Some(match self.took_ms(count, settings).map(in_minutes) {
+            Some(took) if in_time == count => {
+                format!("You finished in {took}, within the limit of {limit}.")
+            }
+            Some(took) => format!(
+                "You finished in {took}, and passed {in_time} of {count} levels in the first {limit}."
+            ),
+            None => format!(
+                "Time is up. You passed {in_time} of {count} levels in {limit} minutes, and you can keep going."
+            ),
+        })
+    }
+
+    /// Notes the time of each of the first `passed` levels that hasn't passed since the clock started.
+    pub(super) fn record(self, passed: usize, settings: &mut Settings, now_ms: i64) {
+        let Some(spent_ms) = self.elapsed_ms(settings, now_ms) else {
+            return;
+        };
+        for level in 1..=passed {
+            let split = Work {
+                last_ms: now_ms,
+                spent_ms,
+                outcome: None,
+            };
+            settings.work.entry(self.split_key(level)).or_insert(split);
+        }
+    }
+
+    fn elapsed_ms(self, settings: &Settings, now_ms: i64) -> Option<u64> {
+        let started_ms = settings.work.get(&self.key())?.last_ms;
+        // The system clock may have been set back.
+        Some(now_ms.saturating_sub(started_ms).try_into().unwrap_or(0))
+    }
+
+    fn took_ms(self, level: usize, settings: &Settings) -> Option<u64> {
+        Some(settings.work.get(&self.split_key(level))?.spent_ms)
+    }
+
+    fn limit_ms(self) -> u64 {
+        u64::from(self.minutes()) * MINUTE_MS
+    }
+
+    fn key(self) -> String {
+        self.levels.key("clock")
+    }
+
+    fn split_key(self, level: usize) -> String {
+        format!("{}/{level}", self.key())
+    }
+}
+
+fn in_minutes(span_ms: u64) -> String {
+    match span_ms.div_ceil(MINUTE_MS) {
+        0 | 1 => "1 minute".to_owned(),
+        minutes => format!("{minutes} minutes"),
+    }
+}

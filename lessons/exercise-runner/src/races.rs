@@ -1,0 +1,292 @@
+//! Checks that the learner's object is thread-safe, by calling it from real threads under a controlled schedule.
+//!
+//! A scheduler next to the learner's code can pause a thread before each access to shared state. The checks try every
+//! such point in turn, so they find a race whatever the seed and the machine's load. Most races need only one or two
+//! pauses (Musuvathi and Qadeer 2007, "Iterative Context Bounding for Systematic Testing of Multithreaded Programs").
+//!
+//! The verdict depends only on the history of calls and results that really occurred. If the scheduler mistakes a slow
+//! thread for a blocked one, it explores another interleaving, but it can't make a correct solution fail.
+
+mod history;
+
+use kvorum::base::rng::Rng;
+
+pub(crate) use self::history::TimedCall;
+use self::history::{RaceHistory, RaceProblem};
+use super::call;
+use super::check::{Miss, Trial, What, locked};
+use super::error::ExerciseError;
+use super::failure::{Failure, Happened};
+use super::form::{Adapters, Layer, Step};
+use super::value::Value;
+
+/// The schedulers. They add a `race` step, and leave all other steps to the learner's object.
+pub(super) const SCHEDULERS: Adapters = Adapters {
+    python: include_str!("races/scheduler.py"),
+    java: include_str!("races/Adapter.java"),
+};
+
+/// The number of pause points in a turn that is meant to run a thread's calls to the end.
+const WHOLE_TURN_POINTS: usize = 1_000;
+/// The maximum number of schedules to try for one program.
+const SCHEDULES_MAX: u32 = 1_500;
+/// The number of random programs.
+const RANDOM_CASES: u32 = 60;
+/// The number of turns in a random schedule.
+const RANDOM_TURNS: usize = 12;
+/// A random turn passes fewer pause points than this.
+const RANDOM_TURN_POINTS: usize = 16;
+
+const LOCKS_TEST: &str = "A call releases its locks, and never waits for itself";
+const RANDOM_TEST: &str = "Random calls from three threads are linearizable";
+
+/// The thread-safety tests of an exercise.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct RaceChecks {
+    /// Returns calls that take every path through the methods, to find a deadlock that needs no race.
+    pub every_path: fn() -> Vec<Step>,
+    /// Returns the tests that don't depend on the seed.
+    pub tests: fn() -> Vec<RaceTest>,
+    /// Generates a program with three threads.
+    pub random: fn(&mut Rng) -> RaceProgram,
+    /// Checks a complete history, and explains why it isn't linearizable.
+    pub judge: fn(&[TimedCall]) -> Result<(), String>,
+}
+
+/// Programs with two threads, each of which runs under every schedule with up to one or two pauses.
+#[derive(Clone, Debug)]
+pub(crate) struct RaceTest {
+    /// The expected behavior, as a sentence without a final period.
+    pub name: &'static str,
+    pub programs: Vec<RaceProgram>,
+    /// Whether the second thread is also paused at each of its points, to let the first one finish.
+    pub pauses_both: bool,
+}
+
+/// The calls to make on one new object.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RaceProgram {
+    /// The calls to make before the threads start.
+    pub before: Vec<Step>,
+    /// The calls of each thread.
+    pub threads: Vec<Vec<Step>>,
+    /// The calls to make after the threads have finished.
+    pub after: Vec<Step>,
+}
+
+/// A thread's index, and the number of pause points that it may pass.
+type RaceTurn = (usize, usize);
+
+/// The ways in which a test ends early.
+enum RaceStop {
+    Found(Box<Failure>),
+    Harness(ExerciseError),
+}
+
+/// Runs the programs of one test.
+struct RaceBench<'a, 't> {
+    trial: &'a Trial<'t>,
+    checks: RaceChecks,
+    name: &'static str,
+    layer: Layer,
+    cases: u32,
+}
+
+/// Looks for a deadlock that needs no race. This runs before the examples, where it would only show as a timeout.
+pub(super) fn check_locks(trial: &mut Trial<'_>) -> Result<Option<Failure>, ExerciseError> {
+    run_test(trial, LOCKS_TEST, Layer::Properties, |bench| {
+        let calls = (bench.checks.every_path)();
+        for last in 0..calls.len() {
+            let program = RaceProgram {
+                before: calls[..last].to_vec(),
+                threads: vec![vec![calls[last].clone()], vec![calls[0].clone()]],
+                after: Vec::new(),
+            };
+            let history = bench.run(&program, &[])?;
+            match history.problem(|_| Ok(())) {
+                Some(problem) if problem.is_hang => return Err(bench.found(&history, problem)),
+                // The examples explain an exception better.
+                Some(_) => break,
+                None => {}
+            }
+        }
+        Ok(())
+    })
+}
+
+/// Runs the exercise's thread-safety tests, if it has any.
+pub(super) fn check_races(
+    trial: &mut Trial<'_>,
+    seed: u64,
+) -> Result<Option<Failure>, ExerciseError> {
+    let tests = trial.exercise.races.map(|checks| (checks.tests)());
+    for test in tests.unwrap_or_default() {
+        let failure = run_test(trial, test.name, Layer::Engine, |bench| {
+            let mut programs = test.programs.iter();
+            programs.try_for_each(|program| bench.explore(program, test.pauses_both))
+        })?;
+        if failure.is_some() {
+            return Ok(failure);
+        }
+    }
+    run_test(trial, RANDOM_TEST, Layer::Engine, |bench| {
+        let mut rng = Rng::from_seed(seed);
+        (0..RANDOM_CASES).try_for_each(|_| {
+            let program = (bench.checks.random)(&mut rng);
+            let threads = program.threads.len();
+            let turn = |_| (rng.index(threads), rng.index(RANDOM_TURN_POINTS));
+            let schedule = Vec::from_iter((0..RANDOM_TURNS).map(turn));
+            match bench.judged(&program, &schedule) {
+                Err(found @ RaceStop::Found(_)) => Err(bench.shrunk(program, &schedule, found)),
+                other => other.map(drop),
+            }
+        })
+    })
+}
+
+fn run_test(
+    trial: &mut Trial<'_>,
+    name: &'static str,
+    layer: Layer,
+    test: impl FnOnce(&mut RaceBench<'_, '_>) -> Result<(), RaceStop>,
+) -> Result<Option<Failure>, ExerciseError> {
+    let Some(checks) = trial.exercise.races else {
+        return Ok(None);
+    };
+    (trial.tell)(name);
+    let mut bench = RaceBench {
+        trial,
+        checks,
+        name,
+        layer,
+        cases: 0,
+    };
+    let ended = test(&mut bench);
+    let cases = bench.cases;
+    trial.tried(name, layer, cases);
+    match ended {
+        Ok(()) => Ok(None),
+        Err(RaceStop::Found(failure)) => Ok(Some(*failure)),
+        Err(RaceStop::Harness(error)) => Err(error),
+    }
+}
+
+impl RaceBench<'_, '_> {
+    /// Pauses the first thread at each of its points in turn, and runs the second thread in that gap.
+    fn explore(&mut self, program: &RaceProgram, pauses_both: bool) -> Result<(), RaceStop> {
+        let mut first = 0;
+        let mut second = if pauses_both { 0 } else { WHOLE_TURN_POINTS };
+        for _ in 0..SCHEDULES_MAX {
+            let history = self.judged(program, &[(0, first), (1, second)])?;
+            if !history.was_paused(0) {
+                break;
+            }
+            match (pauses_both, history.was_paused(1)) {
+                (true, true) => second += 1,
+                (true, false) => (first, second) = (first + 1, 0),
+                (false, _) => first += 1,
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes each call that the failure doesn't need.
+    fn shrunk(
+        &mut self,
+        mut program: RaceProgram,
+        schedule: &[RaceTurn],
+        mut found: RaceStop,
+    ) -> RaceStop {
+        let Some(end) = self.trial.shrinking_ends(super::check::SHRINKING) else {
+            return found;
+        };
+        for thread in 0..program.threads.len() {
+            for at in (0..program.threads[thread].len()).rev() {
+                if end.is_spent() {
+                    return found;
+                }
+                let mut smaller = program.clone();
+                smaller.threads[thread].remove(at);
+                if let Err(stop) = self.judged(&smaller, schedule) {
+                    (program, found) = (smaller, stop);
+                }
+            }
+        }
+        found
+    }
+
+    fn judged(
+        &mut self,
+        program: &RaceProgram,
+        schedule: &[RaceTurn],
+    ) -> Result<RaceHistory, RaceStop> {
+        let history = self.run(program, schedule)?;
+        match history.problem(self.checks.judge) {
+            Some(problem) => Err(self.found(&history, problem)),
+            None => Ok(history),
+        }
+    }
+
+    fn run(
+        &mut self,
+        program: &RaceProgram,
+        schedule: &[RaceTurn],
+    ) -> Result<RaceHistory, RaceStop> {
+        self.cases += 1;
+        let language = self.trial.language;
+        let calls = |steps: &Vec<Step>| {
+            let call = |step: &Step| {
+                let name = Value::from(language.named(step.method));
+                Value::List([vec![name], step.with.clone()].concat())
+            };
+            Value::List(steps.iter().map(call).collect())
+        };
+        let turn = |(thread, points): &RaceTurn| Value::from(vec![*thread, *points]);
+        let race = call!(
+            "race",
+            calls(&program.before),
+            Value::List(program.threads.iter().map(calls).collect()),
+            calls(&program.after),
+            Value::List(schedule.iter().map(turn).collect()),
+        );
+        let replies = locked(self.trial.harness).calls(&[call!("new"), race]);
+        let Some(reply) = replies.map_err(RaceStop::Harness)?.pop() else {
+            return Err(RaceStop::Harness(ExerciseError::Stopped));
+        };
+        match reply.answer {
+            Ok(events) => Ok(RaceHistory::read(program, &events, reply.printed)),
+            // The constructor failed, or a call was stuck where the scheduler couldn't pause it.
+            Err(raised) => {
+                let threads = program.threads.concat();
+                let miss = Miss {
+                    steps: [vec![call!("new")], program.before.clone(), threads].concat(),
+                    what: What::Raised(raised),
+                    printed: reply.printed,
+                    more: reply.more,
+                };
+                let mut failure = self.trial.failure(self.layer, self.name, miss);
+                "a call".clone_into(&mut failure.method);
+                Err(RaceStop::Found(Box::new(failure)))
+            }
+        }
+    }
+
+    fn found(&self, history: &RaceHistory, problem: RaceProblem) -> RaceStop {
+        let language = self.trial.language;
+        RaceStop::Found(Box::new(Failure {
+            layer: self.layer,
+            test: self.name.to_owned(),
+            file: self.trial.file(),
+            line: problem.line,
+            method: String::new(),
+            happened: Happened::Race {
+                summary: problem.summary,
+                why: language.told(&problem.why),
+            },
+            program: history.lines(language, &self.trial.source),
+            run: None,
+            printed: history.printed.clone(),
+            more: 0,
+        }))
+    }
+}
