@@ -37,7 +37,7 @@ pub struct ServeArgs {
     /// wins. With `siblings`, all versions are kept [default: cas]
     #[arg(long, value_parser = ["cas", "lww", "siblings"])]
     pub table: Option<String>,
-    /// The port for node n1. The other nodes use the ports that follow it
+    /// The port for node n1. The other nodes use the ports that follow it. Use 0 to choose free ports
     #[arg(long, default_value_t = 7379)]
     pub port: u16,
     /// The loopback address to listen on
@@ -53,6 +53,17 @@ pub struct ServeArgs {
     /// Allow fault injection with `kvorum fault`
     #[arg(long)]
     pub faults: bool,
+    /// Keep the data in a new temporary folder, and delete it when the cluster stops
+    #[arg(long, conflicts_with = "data")]
+    pub temporary: bool,
+    /// Stop when standard input is closed. If a program starts the cluster with a pipe as its input, the cluster stops
+    /// even if that program is killed
+    #[arg(long)]
+    pub stop_on_eof: bool,
+    /// When the cluster is ready, print its folder and addresses as one line of JSON. Other messages go to standard
+    /// error
+    #[arg(long)]
+    pub json: bool,
     /// List the supported Redis commands and exit
     #[arg(long)]
     pub commands: bool,

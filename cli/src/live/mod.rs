@@ -2,6 +2,7 @@
 #![expect(clippy::disallowed_methods, reason = "real processes run in real time")]
 
 pub mod fault;
+mod scratch;
 pub mod serve;
 pub mod top;
 

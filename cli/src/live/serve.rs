@@ -16,6 +16,7 @@ use kvorum_server::commands::GROUPS;
 use kvorum_server::process::run_node;
 use kvorum_server::supervisor::{ProcessNews, Supervisor};
 
+use super::scratch::{ReservedPorts, temporary_folder};
 use super::stop;
 use crate::args::{ServeArgs, ServeNodeArgs};
 use crate::exit::{Exit, Stop};
@@ -47,9 +48,23 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
                    at the first start";
         return Err(Stop::Usage(why.to_owned()));
     }
-    let folder = ClusterFolder(args.folder.data.clone());
-    let supervisor =
-        Supervisor::claim(folder.clone(), settings(args), args.restart_after).map_err(stop)?;
+    // The supervisor rejects an address that isn't loopback, so don't bind one here.
+    let wants_ports = args.port == 0 && args.bind.is_loopback();
+    let reserved = wants_ports
+        .then(|| ReservedPorts::on(args.bind))
+        .transpose()?;
+    let port = reserved.as_ref().map_or(args.port, |ports| ports.first);
+    let temporary = args.temporary.then(temporary_folder).transpose()?;
+    let path = temporary
+        .as_ref()
+        .map_or(&*args.folder.data, |it| it.path());
+    let folder = ClusterFolder(path.to_owned());
+    let mut supervisor =
+        Supervisor::claim(folder.clone(), settings(args, port), args.restart_after)
+            .map_err(stop)?;
+    if args.stop_on_eof {
+        supervisor.stop_on_eof();
+    }
     let plan = supervisor.plan().clone();
     let command = |node: NodeId| {
         let mut command = own_command();
@@ -60,12 +75,20 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         command
     };
     // Ignore output errors, so that the cluster keeps serving after standard output is closed.
+    let tell = if args.json { tell_program } else { tell };
     let mut tell = |news| drop(tell(&news, &folder, &plan, terminal));
     supervisor.run(&command, &mut tell).map_err(stop)?;
-    terminal.prose(&format!(
-        "All nodes have stopped. The data is still in {}.",
-        folder.0.display()
-    ))?;
+    let data = match temporary.map(tempfile::TempDir::close) {
+        None => format!("The data is still in {}.", folder.0.display()),
+        Some(Ok(())) => "The temporary folder has been deleted.".to_owned(),
+        Some(Err(why)) => {
+            let why = format!("cannot delete the temporary folder: {why}");
+            return Err(Stop::Environment(why));
+        }
+    };
+    if !args.json {
+        terminal.prose(&format!("All nodes have stopped. {data}"))?;
+    }
     Ok(Exit::Done)
 }
 
@@ -78,11 +101,11 @@ pub fn node(args: &ServeNodeArgs) -> Result<Exit, Stop> {
     Ok(Exit::Done)
 }
 
-fn settings(args: &ServeArgs) -> BTreeMap<String, String> {
+fn settings(args: &ServeArgs, port: u16) -> BTreeMap<String, String> {
     let options = [
         ("nodes", args.nodes.map(|count| count.to_string())),
         ("table", args.table.clone()),
-        ("port", Some(args.port.to_string())),
+        ("port", Some(port.to_string())),
         ("bind", Some(args.bind.to_string())),
         ("sync", Some(args.sync.clone())),
         ("faults", args.faults.then(|| "on".to_owned())),
@@ -143,6 +166,32 @@ fn tell(
             }
             writeln!(terminal, "{node} is back{}.", process(folder, *node))?;
         }
+    }
+    terminal.finish()
+}
+
+/// Reports an event for `--json`. Standard output gets only the line that says that the cluster is ready.
+fn tell_program(
+    news: &ProcessNews,
+    folder: &ClusterFolder,
+    plan: &LivePlan,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    match news {
+        ProcessNews::AllServe => {
+            let addresses = plan.nodes().map(|node| plan.address(node).to_string());
+            let ready = serde_json::json!({
+                "addresses": Vec::from_iter(addresses),
+                "folder": std::path::absolute(&folder.0)?.to_string_lossy(),
+            });
+            writeln!(terminal, "{ready}")?;
+            let notices = plan.nodes().filter_map(|node| folder.recovery_notice(node));
+            for text in notices.chain(folder.data_loss_warning(plan)) {
+                terminal.remark(text);
+            }
+        }
+        ProcessNews::Ended(node, why, _) => terminal.remark(format!("{node} stopped: {why}")),
+        ProcessNews::Back(node) => terminal.remark(format!("{node} is back")),
     }
     terminal.finish()
 }

@@ -82,7 +82,7 @@ fn crash_on_panic() {
     }));
 }
 
-fn input_ended() -> Result<oneshot::Receiver<io::Result<u64>>> {
+pub(crate) fn input_ended() -> Result<oneshot::Receiver<io::Result<u64>>> {
     let (tell, ended) = oneshot::channel();
     let watch = move || drop(tell.send(io::copy(&mut io::stdin(), &mut io::sink())));
     match std::thread::Builder::new().spawn(watch) {

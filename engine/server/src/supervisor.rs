@@ -18,7 +18,7 @@ use kvorum::{Error, NodeId, Result};
 use crate::cluster::{ClusterFolder, LivePlan};
 use crate::driver::CANNOT_OPEN_STORE;
 use crate::limits::LOG_BYTES_MAX;
-use crate::process::runtime;
+use crate::process::{input_ended, runtime};
 
 const LOOK_EVERY: Duration = Duration::from_millis(25);
 /// The delay before retrying a failed start. It doubles after each further failure.
@@ -60,6 +60,7 @@ pub struct Supervisor {
     plan: LivePlan,
     restart_after: Duration,
     processes: Vec<NodeProcess>,
+    stops_on_eof: bool,
     _lock: File,
 }
 
@@ -87,6 +88,7 @@ impl Supervisor {
             folder,
             plan,
             restart_after,
+            stops_on_eof: false,
             _lock: lock,
         })
     }
@@ -95,6 +97,11 @@ impl Supervisor {
     #[must_use]
     pub fn plan(&self) -> &LivePlan {
         &self.plan
+    }
+
+    /// Makes [`run`](Self::run) also return when this process's standard input is closed.
+    pub fn stop_on_eof(&mut self) {
+        self.stops_on_eof = true;
     }
 
     /// Keeps the nodes running until Ctrl-C or SIGTERM. `command` builds the command that calls
@@ -108,6 +115,7 @@ impl Supervisor {
         command: &dyn Fn(NodeId) -> Command,
         tell: &mut dyn FnMut(ProcessNews),
     ) -> Result<()> {
+        let mut eof = self.stops_on_eof.then(input_ended).transpose()?;
         runtime()?.block_on(async {
             let mut asked_to_end = pin!(asked_to_end());
             let (mut has_served, mut kept_down) = (false, BTreeSet::new());
@@ -119,6 +127,9 @@ impl Supervisor {
                         return asked.map_err(|why| Error::io(format!("cannot listen for signals: {why}")));
                     }
                     () = tokio::time::sleep(LOOK_EVERY) => {}
+                }
+                if eof.as_mut().is_some_and(|eof| eof.try_recv().is_ok()) {
+                    return Ok(());
                 }
                 if let Ok(faults) = self.folder.faults(&self.plan) {
                     kept_down = faults.down;
