@@ -91,8 +91,8 @@ echo "check-jar.sh: java -jar $(basename "$jar") takes an exercise from its star
 # The helper behind `mvn test` finds the JAR although there is no `kvorum` on the PATH.
 (
     cd work/kvorum-exercises/java
-    echo 'class Full { public static void main(String[] none) throws Exception { Kvorum.check("2.1"); } }' >"$empty/Full.java"
-    "${javac[@]}" -d "$empty/full" src/test/java/Kvorum.java "$empty/Full.java"
+    echo 'class Full { public static void main(String[] none) throws Exception { kvorum.Solution.check("2.1"); } }' >"$empty/Full.java"
+    "${javac[@]}" -d "$empty/full" src/test/java/kvorum/*.java "$empty/Full.java"
     "${alone[@]}" java -cp "$empty/full" Full
 ) || fail "the tests of an exercise could not run the full check"
 

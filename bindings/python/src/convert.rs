@@ -5,11 +5,11 @@ use core::str::FromStr;
 use core::time::Duration;
 
 use kvorum::NodeId;
-use kvorum::base::limits::{RUN_SECONDS_MAX, TTL_MS_MAX};
+use kvorum::base::limits::{BATCH_KEYS_MAX, RUN_SECONDS_MAX, TTL_MS_MAX};
 use kvorum::node::Level;
 use pyo3::exceptions::{PyOverflowError, PyTypeError};
 use pyo3::prelude::*;
-use pyo3::types::{PyBool, PyBytes, PyString};
+use pyo3::types::{PyBool, PyBytes, PyDelta, PyString};
 
 use crate::errors::{invalid, wrong_type};
 
@@ -76,18 +76,26 @@ pub fn signed(name: &str, given: &Bound<'_, PyAny>) -> PyResult<i64> {
     })
 }
 
-/// Extracts a duration given in seconds, up to `RUN_SECONDS_MAX`.
+/// Extracts a duration given in seconds or as a `timedelta`, up to `RUN_SECONDS_MAX`.
 pub fn seconds(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Duration> {
     seconds_up_to(RUN_SECONDS_MAX, name, given)
 }
 
-/// Extracts a TTL given in seconds.
+/// Extracts a TTL given in seconds or as a `timedelta`.
 pub fn lifetime(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Duration> {
     seconds_up_to(TTL_MS_MAX / 1_000, name, given)
 }
 
 fn seconds_up_to(most: u64, name: &str, given: &Bound<'_, PyAny>) -> PyResult<Duration> {
-    let number = float(name, given)?;
+    let number = match given.is_instance_of::<PyDelta>() {
+        true => given.call_method0("total_seconds")?.extract()?,
+        false => float(name, given).map_err(|error| {
+            match error.is_instance_of::<PyTypeError>(given.py()) {
+                true => wrong_type(name, "a number of seconds or a timedelta", given),
+                false => error,
+            }
+        })?,
+    };
     match Duration::try_from_secs_f64(number) {
         Ok(span) if span <= Duration::from_secs(most) => Ok(span),
         _ => Err(invalid(format!(
@@ -173,6 +181,21 @@ pub fn nodes(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Vec<NodeId>> {
         .try_iter()
         .map_err(|_| wrong_type(name, wanted, given))?
         .map(|node| named(name, &node?))
+        .collect()
+}
+
+/// Extracts an iterable of keys. A single key is rejected, even though Python can iterate over it.
+pub fn keys(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Vec<Vec<u8>>> {
+    let wanted = "a list of keys, like ['cart', 'seat']";
+    if given.is_instance_of::<PyString>() || given.is_instance_of::<PyBytes>() {
+        return Err(wrong_type(name, wanted, given));
+    }
+    given
+        .try_iter()
+        .map_err(|_| wrong_type(name, wanted, given))?
+        // An iterable without a length may be endless. One key beyond the limit makes the engine reject the batch.
+        .take(given.len().unwrap_or(BATCH_KEYS_MAX + 1))
+        .map(|key| octets("key", &key?).map(<[u8]>::to_vec))
         .collect()
 }
 

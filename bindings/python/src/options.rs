@@ -132,7 +132,7 @@ fn condition(
     Ok(())
 }
 
-/// Parses the keyword arguments of `get()` and `scan()`. `scan()` does not accept `to` or `session`.
+/// Parses the keyword arguments of `get()`, `mget()` and `scan()`. `scan()` does not accept `to` or `session`.
 pub fn read(method: &str, keywords: Keywords<'_, '_>) -> PyResult<GetOptions> {
     let mut options = GetOptions::default();
     each(keywords, |name, value| {
@@ -141,8 +141,8 @@ pub fn read(method: &str, keywords: Keywords<'_, '_>) -> PyResult<GetOptions> {
             "read" => options.read = Some(level(name, value)?),
             "timeout" => options.timeout = Some(seconds(name, value)?),
             "table" => options.table = Some(text(name, value)?),
-            "to" if method == "get" => options.to = nodes(name, value)?,
-            "session" if method == "get" => options.session = Some(text(name, value)?),
+            "to" if method != "scan" => options.to = nodes(name, value)?,
+            "session" if method != "scan" => options.session = Some(text(name, value)?),
             _ => return Err(unexpected(method, name)),
         }
         Ok(())

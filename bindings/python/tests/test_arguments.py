@@ -53,7 +53,7 @@ BAD_SETTINGS: list[tuple[dict[str, Any], type[Exception], str]] = [
     ({"timeout": -1}, kvorum.InvalidArgument, "seconds, not -1"),
     ({"timeout": math.inf}, kvorum.InvalidArgument, "seconds, not inf"),
     ({"timeout": 10**400}, kvorum.InvalidArgument, "seconds, not 1000"),
-    ({"timeout": "1s"}, TypeError, "timeout must be a number, not str"),
+    ({"timeout": "1s"}, TypeError, "timeout must be a number of seconds or a timedelta, not str"),
     ({"delay_min": 0.2, "delay_max": 0.1}, kvorum.InvalidArgument, "delay"),
     ({"loss": -0.1}, kvorum.InvalidArgument, "loss"),
     ({"loss": 1.5}, kvorum.InvalidArgument, "loss"),
@@ -137,7 +137,7 @@ BAD_CALLS: list[tuple[Callable[[Any], object], type[Exception], str]] = [
     (lambda c: c.run_for(-1), kvorum.InvalidArgument, "seconds"),
     (lambda c: c.run_for(math.nan), kvorum.InvalidArgument, "nan"),
     (lambda c: c.run_for(864_001), kvorum.InvalidArgument, "864000"),
-    (lambda c: c.run_for("10s"), TypeError, "seconds must be a number, not str"),
+    (lambda c: c.run_for("10s"), TypeError, "seconds must be a number of seconds or a timedelta, not str"),
 ]
 
 

@@ -186,7 +186,7 @@ fn python_keywords(spec: &SettingSpec, config: &mut ClusterConfig) -> Vec<Python
     let keyword = |name, about: &str, kind: &str, value| PythonKeyword {
         name,
         about: about.to_owned(),
-        accepted: kind.to_owned(),
+        accepted: kind.replace("float", "float | timedelta"),
         reported: kind.to_owned(),
         value,
     };
@@ -233,7 +233,11 @@ fn python_keywords(spec: &SettingSpec, config: &mut ClusterConfig) -> Vec<Python
     if matches!(&value, Value::Hedge(_))
         || matches!(&value, Value::Word(choice) if choice.words().contains(&"on"))
     {
-        keyword.accepted = format!("bool | {kind}");
+        keyword.accepted = format!("bool | {}", keyword.accepted);
+    }
+    // Every other float is a duration.
+    if matches!(&value, Value::Share(_)) {
+        keyword.accepted = kind.to_owned();
     }
     if PARTS.iter().any(|part| part.name == name) {
         keyword.accepted += &format!(" | {}", python_part_type(name));

@@ -59,6 +59,7 @@ from kvorum.errors import (
     TooLarge,
     Unavailable,
 )
+from kvorum.live import LiveCluster
 
 __all__ = [
     "Ambiguous",
@@ -79,6 +80,7 @@ __all__ = [
     "Io",
     "KvorumError",
     "Lease",
+    "LiveCluster",
     "LostWrite",
     "MerkleTree",
     "OrSet",

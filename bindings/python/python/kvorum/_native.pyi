@@ -3,6 +3,7 @@
 # The docstrings are copied from the built extension by `BLESS=1 pytest bindings/python/tests/test_documentation.py`.
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from datetime import timedelta
 from os import PathLike
 from types import GenericAlias, TracebackType
 from typing import Any, ClassVar, Generic, Literal, Self, TypedDict, TypeVar, final
@@ -393,8 +394,8 @@ class Trace:
         self,
         *,
         upkeep: bool = False,
-        start: float | None = None,
-        end: float | None = None,
+        start: float | timedelta | None = None,
+        end: float | timedelta | None = None,
         max_messages: int = 200,
         last: int | None = None,
     ) -> str:
@@ -407,8 +408,8 @@ class Trace:
         *,
         width: int = 100,
         upkeep: bool = False,
-        start: float | None = None,
-        end: float | None = None,
+        start: float | timedelta | None = None,
+        end: float | timedelta | None = None,
         max_messages: int = 200,
         last: int | None = None,
     ) -> str:
@@ -424,8 +425,9 @@ class Cluster:
     and the same calls produce an identical run in every language binding.
 
     Keys and values are bytes, or str encoded as UTF-8. Values are returned as bytes. Times are float seconds of virtual
-    time. Use the cluster in a ``with`` statement, or call close(). Threads may share a cluster, and their calls run one
-    at a time. A cluster created before a fork is closed in the child process.
+    time, and every duration can also be given as a ``datetime.timedelta``. Use the cluster in a ``with`` statement, or
+    call close(). Threads may share a cluster, and their calls run one at a time. A cluster created before a fork is
+    closed in the child process.
 
     ``mode`` selects the architecture: 'leaderless', 'raft' (a Raft group per partition) or 'primary' (a primary with
     asynchronous replicas). A setting that doesn't apply to the mode raises InvalidArgument unless it has its default.
@@ -502,37 +504,37 @@ class Cluster:
         read: _Level = 2,
         write: _Level = 2,
         conflict: _Kind | parts.Merge = "siblings",
-        ttl: float | None = None,
+        ttl: float | timedelta | None = None,
         placement: _Placement | parts.Placement = "ring",
         sloppy: bool = False,
         readrepair: bool | Literal["off", "async", "blocking"] = "async",
         digests: bool = True,
-        hedge: bool | Literal["off", "p99"] | float = "p99",
+        hedge: bool | Literal["off", "p99"] | float | timedelta = "p99",
         hints: bool | Callable[[int], parts.HintStore] = True,
-        hintwindow: float = 10800.0,
+        hintwindow: float | timedelta = 10800.0,
         hintrate: int = 1048576,
-        repair: float = 1.0,
+        repair: float | timedelta = 1.0,
         repairrate: int = 0,
         purge: Literal["off", "safe", "grace"] = "safe",
-        purgeevery: float = 60.0,
-        grace: float = 60.0,
+        purgeevery: float | timedelta = 60.0,
+        grace: float | timedelta = 60.0,
         detector: Literal["swim", "phi", "off"] | Callable[[int], parts.Suspicion] = "swim",
-        gossip: float = 1.0,
+        gossip: float | timedelta = 1.0,
         health: bool = True,
         memtable: int = 262144,
         rate: int = 0,
         burst: int = 100,
-        timeout: float = 0.5,
-        delay_min: float = 0.001,
-        delay_max: float = 0.005,
+        timeout: float | timedelta = 0.5,
+        delay_min: float | timedelta = 0.001,
+        delay_max: float | timedelta = 0.005,
         loss: float = 0.0,
         duplicate: float = 0.0,
         reorder: float = 0.0,
         mutant: str | None = None,
         mode: Literal["leaderless", "raft", "primary"] = "leaderless",
         partitions: int = 4,
-        heartbeat: float = 0.1,
-        election: float = 0.5,
+        heartbeat: float | timedelta = 0.1,
+        election: float | timedelta = 0.5,
         backlog: int = 1000,
         prevote: bool = True,
         checkquorum: bool = True,
@@ -559,9 +561,9 @@ class Cluster:
         via: str | None = None,
         write: _Level | None = None,
         context: Context | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
-        ttl: float | None = None,
+        ttl: float | timedelta | None = None,
         token: int | None = None,
         to: Iterable[str] | None = None,
         session: str | None = None,
@@ -585,7 +587,7 @@ class Cluster:
         *,
         via: str | None = None,
         read: _Level | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
         to: Iterable[str] | None = None,
         session: str | None = None,
@@ -597,6 +599,21 @@ class Cluster:
         In the leader-based modes, a read goes through the leader ('strong') by default. With ``read='eventual'``, one
         replica answers and the value may be stale. That replica is the one on ``via``, if that node has one.
         """
+    def mget(
+        self,
+        keys: Iterable[bytes | str],
+        *,
+        via: str | None = None,
+        read: _Level | None = None,
+        timeout: float | timedelta | None = None,
+        table: str | None = None,
+        to: Iterable[str] | None = None,
+        session: str | None = None,
+    ) -> list[Read]:
+        """Reads several keys concurrently, and returns one Read for each key, in the same order. Takes the options of
+        get(). The reads are independent, so the result is not a snapshot. If any read fails, this raises the error of
+        the first such key after all of them have finished. To handle each key's error separately, use ``start.get()``.
+        """
     def delete(
         self,
         key: bytes | str,
@@ -604,7 +621,7 @@ class Cluster:
         via: str | None = None,
         write: _Level | None = None,
         context: Context | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
         token: int | None = None,
         to: Iterable[str] | None = None,
@@ -619,7 +636,7 @@ class Cluster:
         name: str,
         conflict: _Kind = "siblings",
         replication: int | None = None,
-        ttl: float | None = None,
+        ttl: float | timedelta | None = None,
     ) -> None:
         """Adds a table with its own settings. Requests select the table with ``table=name``.
 
@@ -638,9 +655,9 @@ class Cluster:
         if_value: bytes | str | None = None,
         via: str | None = None,
         write: _Level | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
-        ttl: float | None = None,
+        ttl: float | timedelta | None = None,
         token: int | None = None,
         to: Iterable[str] | None = None,
         session: str | None = None,
@@ -661,9 +678,9 @@ class Cluster:
         if_version: int | None = None,
         if_value: bytes | str | None = None,
         via: str | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
-        ttl: float | None = None,
+        ttl: float | timedelta | None = None,
         token: int | None = None,
         wait: int | None = None,
     ) -> Read:
@@ -683,7 +700,7 @@ class Cluster:
         if_version: int | None = None,
         if_value: bytes | str | None = None,
         via: str | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
         token: int | None = None,
         wait: int | None = None,
@@ -693,10 +710,10 @@ class Cluster:
         self,
         name: str,
         holder: str,
-        ttl: float,
+        ttl: float | timedelta,
         *,
         via: str | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
     ) -> Lease:
         """Acquires a lease in a 'cas' table for ``ttl`` seconds. Raises Conflict, which names the holder, if the lease is
@@ -705,10 +722,10 @@ class Cluster:
     def renew_lease(
         self,
         lease: Lease,
-        ttl: float,
+        ttl: float | timedelta,
         *,
         via: str | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
     ) -> Lease:
         """Extends a lease to ``ttl`` seconds from now, keeping its fencing token. Raises Conflict if the lease has expired
@@ -719,7 +736,7 @@ class Cluster:
         lease: Lease,
         *,
         via: str | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
     ) -> None:
         """Releases a lease, which makes it available immediately. Raises Conflict if another holder has since acquired it."""
@@ -730,7 +747,7 @@ class Cluster:
         *,
         via: str | None = None,
         write: _Level | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
         token: int | None = None,
         to: Iterable[str] | None = None,
@@ -744,7 +761,7 @@ class Cluster:
         *,
         via: str | None = None,
         write: _Level | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
         token: int | None = None,
         to: Iterable[str] | None = None,
@@ -757,7 +774,7 @@ class Cluster:
         *words: bytes | str,
         via: str | None = None,
         write: _Level | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
         token: int | None = None,
         to: Iterable[str] | None = None,
@@ -771,7 +788,7 @@ class Cluster:
         *,
         via: str | None = None,
         write: _Level | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
         token: int | None = None,
         to: Iterable[str] | None = None,
@@ -782,10 +799,10 @@ class Cluster:
         self,
         name: str,
         holder: str,
-        ttl: float,
+        ttl: float | timedelta,
         *,
         via: str | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
     ) -> Held:
         """Holds a lease for the duration of a ``with`` block. Takes the same arguments as acquire_lease().
@@ -820,7 +837,7 @@ class Cluster:
         limit: int = 1000,
         via: str | None = None,
         read: _Level | None = None,
-        timeout: float | None = None,
+        timeout: float | timedelta | None = None,
         table: str | None = None,
     ) -> list[tuple[bytes, list[bytes]]]:
         """Returns up to ``limit`` keys with their values, in key order, skipping keys that have no value. Scans from
@@ -867,7 +884,7 @@ class Cluster:
         """Cancels the topology change in progress, keeps the previous topology, and returns the epoch. Raises Conflict if
         no change is in progress.
         """
-    def run_until_moved(self, within: float = 60.0) -> None:
+    def run_until_moved(self, within: float | timedelta = 60.0) -> None:
         """Advances virtual time until all ranges have moved and every running member knows that. Raises CheckFailed if
         this takes longer than ``within`` seconds. Ctrl-C stops it early and leaves the cluster usable.
         """
@@ -882,7 +899,7 @@ class Cluster:
         """Restarts killed nodes, which recover their state from disk."""
     def wipe(self, *nodes: str) -> None:
         """Erases the nodes' disks, killing the nodes first if they are up. They have no data when they restart."""
-    def pause(self, node: str, seconds: float) -> None:
+    def pause(self, node: str, seconds: float | timedelta) -> None:
         """Freezes a node for ``seconds``. Messages to the node are queued, and delivered in order when it resumes."""
     def partition(self, *groups: Iterable[str]) -> None:
         """Partitions the network into groups that cannot reach each other. Unlisted nodes form one more group."""
@@ -896,7 +913,7 @@ class Cluster:
         """Delivers the messages from ``source`` to ``target`` that hold() held back, in their original order."""
     def heal(self) -> None:
         """Ends all network partitions and releases all held messages, so that every node can reach every other."""
-    def run_for(self, seconds: float) -> None:
+    def run_for(self, seconds: float | timedelta) -> None:
         """Advances virtual time by ``seconds``. Ctrl-C stops it early and leaves the cluster usable."""
     def settle(self) -> None:
         """Runs until no request and no message is in flight."""
@@ -1165,11 +1182,18 @@ class Cache:
 
     POLICIES: ClassVar[list[str]]
     def __new__(cls, size: int, policy: str = "allkeys-lru", *, seed: int = 0) -> Self: ...
-    def get(self, key: bytes | str, *, now: float = 0.0) -> bytes | None:
+    def get(self, key: bytes | str, *, now: float | timedelta = 0.0) -> bytes | None:
         """The value of a key, or None."""
-    def put(self, key: bytes | str, value: bytes | str, *, ttl: float | None = None, now: float = 0.0) -> None:
+    def put(
+        self,
+        key: bytes | str,
+        value: bytes | str,
+        *,
+        ttl: float | timedelta | None = None,
+        now: float | timedelta = 0.0,
+    ) -> None:
         """Stores a value, evicting other entries if necessary. With ``ttl``, the value expires after that many seconds."""
-    def delete(self, key: bytes | str, *, now: float = 0.0) -> bool:
+    def delete(self, key: bytes | str, *, now: float | timedelta = 0.0) -> bool:
         """Removes a key. Returns False if the key was not cached."""
     def stats(self) -> dict[str, int]:
         """Returns the cache's statistics: hits, misses, evictions, refused, entries and bytes."""
@@ -1179,10 +1203,12 @@ class PhiDetector:
     """A phi accrual failure detector for one peer. The suspicion level, phi, grows while no heartbeat arrives, and the
     peer is marked down when phi reaches ``threshold``. Times are in seconds.
     """
-    def __new__(cls, now: float = 0.0, *, threshold: float = 8.0, mean_min: float = 1.0) -> Self: ...
-    def heartbeat(self, now: float) -> None:
+    def __new__(
+        cls, now: float | timedelta = 0.0, *, threshold: float = 8.0, mean_min: float | timedelta = 1.0
+    ) -> Self: ...
+    def heartbeat(self, now: float | timedelta) -> None:
         """Records a heartbeat from the peer at time ``now``."""
-    def phi(self, now: float) -> float:
+    def phi(self, now: float | timedelta) -> float:
         """Returns the suspicion level at time ``now``. 0 means no suspicion, and higher values mean that the peer is more
         likely to be down.
         """
@@ -1312,7 +1338,7 @@ class Store:
         key: bytes | str,
         value: bytes | str,
         *,
-        ttl: float | None = None,
+        ttl: float | timedelta | None = None,
         durability: _Durability | None = None,
     ) -> None:
         """Writes a value. With ``ttl``, the value expires after that many seconds."""
@@ -1323,7 +1349,7 @@ class Store:
         changes: Mapping[Any, bytes | str | None],
         *,
         only_if: Mapping[Any, bytes | str | None] | None = None,
-        ttl: float | None = None,
+        ttl: float | timedelta | None = None,
         durability: _Durability | None = None,
     ) -> None:
         """Writes several keys atomically. ``changes`` maps each key to its new value, or to None to delete the key.

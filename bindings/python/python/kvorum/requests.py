@@ -1,5 +1,6 @@
 """Requests that are under way together, and leases held for a block: ``cluster.start`` and ``cluster.lease``."""
 
+from datetime import timedelta
 from types import TracebackType
 from typing import TypedDict, Unpack
 
@@ -11,7 +12,7 @@ __all__ = ["Held", "Start"]
 
 class _Terms(TypedDict, total=False):
     via: str
-    timeout: float
+    timeout: float | timedelta
     table: str
 
 
@@ -34,7 +35,7 @@ class _Deletes(_Changes, total=False):
 
 
 class _Writes(_Deletes, total=False):
-    ttl: float
+    ttl: float | timedelta
 
 
 class _Conditions(_Terms, total=False):
@@ -48,13 +49,13 @@ class _Conditions(_Terms, total=False):
 
 class _Sums(_Conditions, total=False):
     write: int | str
-    ttl: float
+    ttl: float | timedelta
     to: list[str]
     session: str
 
 
 class _Cas(_Conditions, total=False):
-    ttl: float
+    ttl: float | timedelta
 
 
 class Start:
@@ -108,7 +109,7 @@ class Start:
 class Held:
     """A lease that a ``with`` block holds: acquired where it begins, given back where it ends."""
 
-    def __init__(self, cluster: Cluster, name: str, holder: str, ttl: float, options: _Terms) -> None:
+    def __init__(self, cluster: Cluster, name: str, holder: str, ttl: float | timedelta, options: _Terms) -> None:
         """Nothing is asked yet."""
         self._cluster = cluster
         self._asked = (name, holder, ttl)

@@ -7,19 +7,29 @@
 Each cluster has the seed of ``--kvorum-seed``, 0 where that is not given, unless the test names one, and is closed at
 the end. A test that fails shows the seed, the last ten things that happened, the script that has the run again, and the
 path of its picture.
+
+The ``kvorum_live`` fixture starts real servers instead, with the options of ``kvorum.LiveCluster``. If the test fails,
+its report shows their logs.
+
+    def test_cart(kvorum_live):
+        cluster = kvorum_live(nodes=3)
+        client = redis.Redis.from_url(cluster.url())
 """
 
 from collections.abc import Callable, Generator, Iterator
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from kvorum._native import Cluster
+from kvorum.live import LiveCluster
 
-__all__ = ["kvorum_cluster"]
+__all__ = ["kvorum_cluster", "kvorum_live"]
 
 _CLUSTERS = pytest.StashKey[list[Cluster]]()
+_LIVE_CLUSTERS = pytest.StashKey[list[LiveCluster]]()
 _EVENTS_TOLD = 10
 
 
@@ -43,6 +53,19 @@ def kvorum_cluster(request: pytest.FixtureRequest) -> Iterator[Callable[..., Clu
     yield make
     for cluster in made:
         cluster.close()
+
+
+@pytest.fixture
+def kvorum_live(request: pytest.FixtureRequest) -> Iterator[Callable[..., LiveCluster]]:
+    """Starts clusters of real processes, with the options of ``kvorum.LiveCluster``, and stops them after the test."""
+    started = request.node.stash.setdefault(_LIVE_CLUSTERS, [])
+    with ExitStack() as running:
+
+        def start(nodes: int = 3, **options: Any) -> LiveCluster:
+            started.append(running.enter_context(LiveCluster(nodes, **options)))
+            return started[-1]
+
+        yield start
 
 
 def _picture(item: pytest.Item, number: int, cluster: Cluster) -> Path:
@@ -76,4 +99,6 @@ def pytest_runtest_makereport(
                 cluster.to_script(),
             ]
             report.sections.append((f"kvorum cluster {number}", "\n".join(told)))
+        for number, live in enumerate(item.stash.get(_LIVE_CLUSTERS, []), 1):
+            report.sections.append((f"kvorum live cluster {number}", live.logs()))
     return report

@@ -8,7 +8,7 @@ use pyo3::types::{PyBytes, PyDict, PyTuple};
 
 use super::Cluster;
 use super::requests::assigned;
-use crate::convert::{lifetime, octets, signed, whole};
+use crate::convert::{self, lifetime, octets, signed, whole};
 use crate::errors::invalid;
 use crate::lease::PyLease;
 use crate::options;
@@ -105,6 +105,29 @@ impl Cluster {
         let options = options::read("get", options)?;
         let read = self.with(py, |cluster| Ok(cluster.get(key, &options)?))?;
         Ok(Read::found(read))
+    }
+
+    /// Reads several keys concurrently, and returns one Read for each key, in the same order. Takes the options of
+    /// get(). The reads are independent, so the result is not a snapshot. If any read fails, this raises the error of
+    /// the first such key after all of them have finished. To handle each key's error separately, use ``start.get()``.
+    #[pyo3(
+        signature = (keys, **options),
+        text_signature = "($self, keys, *, via=None, read=None, timeout=None, table=None, to=None, \
+            session=None)"
+    )]
+    fn mget(
+        &self,
+        py: Python<'_>,
+        keys: &Bound<'_, PyAny>,
+        options: Option<&Bound<'_, PyDict>>,
+    ) -> PyResult<Vec<Read>> {
+        let keys = convert::keys("keys", keys)?;
+        let keys: Vec<&[u8]> = keys.iter().map(Vec::as_slice).collect();
+        let options = options::read("mget", options)?;
+        self.with(py, |cluster| {
+            let reads = cluster.get_many(&keys, &options)?.into_iter();
+            reads.map(|read| Ok(Read::found(read?))).collect()
+        })
     }
 
     /// Deletes a key by writing a tombstone, and returns the write's causal context. Takes the options of put().

@@ -41,8 +41,9 @@ use crate::trace::PyTrace;
 /// and the same calls produce an identical run in every language binding.
 ///
 /// Keys and values are bytes, or str encoded as UTF-8. Values are returned as bytes. Times are float seconds of virtual
-/// time. Use the cluster in a ``with`` statement, or call close(). Threads may share a cluster, and their calls run one
-/// at a time. A cluster created before a fork is closed in the child process.
+/// time, and every duration can also be given as a ``datetime.timedelta``. Use the cluster in a ``with`` statement, or
+/// call close(). Threads may share a cluster, and their calls run one at a time. A cluster created before a fork is
+/// closed in the child process.
 ///
 /// ``mode`` selects the architecture: 'leaderless', 'raft' (a Raft group per partition) or 'primary' (a primary with
 /// asynchronous replicas). A setting that doesn't apply to the mode raises InvalidArgument unless it has its default.

@@ -1,6 +1,9 @@
 package dev.kvorum;
 
-/** Which algorithm places keys on nodes. */
+/**
+ * Which algorithm places keys on nodes. If you also import {@code dev.kvorum.parts.*}, which has an interface of this
+ * name, use {@link Placements}.
+ */
 public enum Placement {
     /** A hash ring with random tokens. */
     RING,

@@ -1,2 +1,2 @@
-/** For JUnit 5: clusters for a test, and what they did where it fails. */
+/** JUnit 5 extensions that give a test a simulated or a live cluster, and report on it if the test fails. */
 package dev.kvorum.junit;

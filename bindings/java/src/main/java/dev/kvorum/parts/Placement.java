@@ -3,7 +3,10 @@ package dev.kvorum.parts;
 import dev.kvorum.Member;
 import java.util.List;
 
-/** Which nodes own a key. */
+/**
+ * Which nodes own a key. If you also import {@code dev.kvorum.*}, which has an enum of this name, use {@link
+ * Partitioner}.
+ */
 public interface Placement {
 
     /**

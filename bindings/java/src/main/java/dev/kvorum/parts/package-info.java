@@ -3,7 +3,7 @@
  * given to {@link dev.kvorum.ClusterConfig} where the setting's name stands.
  *
  * <pre>{@code
- * Placement alphabet = (key, copies, members) -> {
+ * Partitioner alphabet = (key, copies, members) -> {
  *     List<String> owners = new ArrayList<>();
  *     for (int place = 0; place < copies; place++) {
  *         owners.add(members.get((key[0] + place) % members.size()).node());

@@ -1,0 +1,268 @@
+package dev.kvorum;
+
+import dev.kvorum.internal.CommandProcess;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A cluster of real processes that speak the Redis protocol, on free loopback ports and in a temporary folder.
+ *
+ * <pre>{@code
+ * try (LiveCluster cluster = LiveCluster.start("--nodes", "3");
+ *         Jedis client = new Jedis(cluster.uri("n1"))) {
+ *     client.set("cart", "milk");
+ *     cluster.kill("n2");
+ * }
+ * }</pre>
+ *
+ * <p>The cluster stops and its folder is deleted when you close it or when this JVM ends, even if it crashes or is
+ * killed. An invalid option, node or fault throws {@link InvalidArgumentException}, and any other failure throws {@link
+ * IoException}.
+ */
+public final class LiveCluster implements AutoCloseable {
+
+    private static final Pattern JSON_STRING = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+    private static final Pattern JSON_ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|.)");
+
+    private final CommandProcess supervisor;
+    private final Map<String, URI> uris = new LinkedHashMap<>();
+    private final Path folder;
+    private volatile boolean closed;
+
+    /** Reads the line {@code {"addresses": [...], "folder": "..."}} that says that the cluster is ready. */
+    private LiveCluster(CommandProcess supervisor, String ready) {
+        this.supervisor = supervisor;
+        String addresses = ready.substring(ready.indexOf("\"addresses\":"));
+        List<String> strings = strings(addresses.substring(0, addresses.indexOf("\"]") + 1));
+        for (String address : strings.subList(1, strings.size())) {
+            uris.put("n" + (uris.size() + 1), URI.create("redis://" + address));
+        }
+        folder = Path.of(strings(ready.substring(ready.indexOf("\"folder\":"))).get(1));
+    }
+
+    /**
+     * Starts a cluster, and waits until every node is serving.
+     *
+     * @param options the arguments of {@code kvorum serve}, such as {@code "--table", "lww", "write=1"}; without any,
+     *     the cluster has three nodes
+     * @return the running cluster
+     */
+    public static LiveCluster start(String... options) {
+        List<String> given = List.of(options);
+        // The supervisor stops when its input closes, which the system does for us if this JVM dies.
+        List<String> arguments = new ArrayList<>(List.of("serve", "--stop-on-eof", "--json"));
+        if (!has(given, "--faults")) {
+            arguments.add("--faults");
+        }
+        if (!has(given, "--port")) {
+            arguments.add("--port=0");
+        }
+        if (!has(given, "--data") && !has(given, "--temporary")) {
+            arguments.add("--temporary");
+        }
+        arguments.addAll(given);
+        CommandProcess supervisor = CommandProcess.start(arguments);
+        try {
+            return new LiveCluster(supervisor, supervisor.awaitJson());
+        } catch (RuntimeException e) {
+            supervisor.stop();
+            throw e;
+        }
+    }
+
+    /**
+     * Returns the names of the nodes.
+     *
+     * @return "n1", "n2" and so on
+     */
+    public List<String> nodes() {
+        return List.copyOf(uris.keySet());
+    }
+
+    /**
+     * Returns the data folder, which contains each node's store and log.
+     *
+     * @return the path to pass to {@code kvorum top --data}
+     */
+    public Path folder() {
+        return folder;
+    }
+
+    /**
+     * Returns a node's host and port, which stay the same when it restarts.
+     *
+     * @param node the node's name
+     * @return the address
+     */
+    public InetSocketAddress address(String node) {
+        return new InetSocketAddress(uri(node).getHost(), uri(node).getPort());
+    }
+
+    /**
+     * Returns a node's address as a URI.
+     *
+     * @param node the node's name
+     * @return a URI such as {@code redis://127.0.0.1:20000}
+     */
+    public URI uri(String node) {
+        return uris.get(known(node));
+    }
+
+    /**
+     * Kills a node's process with SIGKILL, and keeps it down until {@link #restart}.
+     *
+     * @param node the node's name
+     */
+    public void kill(String node) {
+        fault("kill " + known(node));
+    }
+
+    /**
+     * Starts a killed node with the data on its disk, and waits until it is serving.
+     *
+     * @param node the node's name
+     */
+    public void restart(String node) {
+        fault("restart " + known(node));
+    }
+
+    /**
+     * Drops all messages between a node and the other nodes. Clients can still connect to it.
+     *
+     * @param node the node's name
+     */
+    public void isolate(String node) {
+        fault("isolate " + known(node));
+    }
+
+    /**
+     * Drops all messages between groups of nodes.
+     *
+     * @param groups two or more lists of node names
+     */
+    @SafeVarargs
+    public final void partition(List<String>... groups) {
+        if (groups.length < 2) {
+            throw new InvalidArgumentException("a partition needs two or more groups of nodes");
+        }
+        List<String> sides = new ArrayList<>();
+        for (List<String> group : groups) {
+            sides.add(group.stream().map(this::known).collect(Collectors.joining(" ")));
+        }
+        fault("partition " + String.join(" | ", sides));
+    }
+
+    /**
+     * Delays a node's messages to the other nodes.
+     *
+     * @param node the node's name
+     * @param delay the time to add to each message
+     */
+    public void slow(String node, Duration delay) {
+        if (delay.isNegative()) {
+            throw new InvalidArgumentException("the delay must be 0 or more, not " + delay);
+        }
+        fault("slow " + known(node) + " " + TimeUnit.MICROSECONDS.convert(delay) + "us");
+    }
+
+    /** Removes all network faults and delays. Killed nodes stay down. */
+    public void heal() {
+        fault("heal");
+    }
+
+    /**
+     * Applies a fault, and waits until it takes effect.
+     *
+     * @param line anything that {@code kvorum fault} accepts, such as {@code "clock n2 +30s"}
+     */
+    public synchronized void fault(String line) {
+        if (closed) {
+            throw new ClosedException("the live cluster is closed");
+        }
+        List<String> arguments = new ArrayList<>(List.of("fault", "--data=" + folder, "--"));
+        arguments.addAll(List.of(line.strip().split("\\s+")));
+        CommandProcess command = CommandProcess.start(arguments);
+        try {
+            command.awaitSuccess();
+        } finally {
+            command.stop();
+        }
+    }
+
+    /**
+     * Returns the last lines of the supervisor's output and of each node's log.
+     *
+     * @return the lines, each after the name of its source
+     */
+    public String logs() {
+        List<String> lines = new ArrayList<>();
+        supervisor.output().forEach(line -> lines.add("supervisor: " + line));
+        for (String node : nodes()) {
+            try {
+                byte[] bytes = Files.readAllBytes(folder.resolve(node + ".log"));
+                List<String> log =
+                        new String(bytes, StandardCharsets.UTF_8).lines().toList();
+                int skipped = Math.max(0, log.size() - CommandProcess.OUTPUT_LINES_MAX);
+                log.stream().skip(skipped).forEach(line -> lines.add(node + ": " + line));
+            } catch (IOException e) {
+                lines.add(node + ": cannot read its log: " + e);
+            }
+        }
+        return String.join("\n", lines);
+    }
+
+    /** Stops all nodes, deletes the temporary folder, and waits until that is done. Does nothing a second time. */
+    @Override
+    public void close() {
+        closed = true;
+        supervisor.stop();
+    }
+
+    @Override
+    public String toString() {
+        return "LiveCluster" + (closed ? "[closed]" : uris.values());
+    }
+
+    private String known(String node) {
+        if (!uris.containsKey(node)) {
+            throw new InvalidArgumentException(
+                    "there is no node " + node + ": the nodes are " + String.join(", ", nodes()));
+        }
+        return node;
+    }
+
+    private static boolean has(List<String> options, String name) {
+        return options.stream().anyMatch(option -> option.equals(name) || option.startsWith(name + "="));
+    }
+
+    /** Returns the strings in a piece of JSON. The JDK has no JSON parser, and this JAR has no dependencies. */
+    private static List<String> strings(String json) {
+        return JSON_STRING
+                .matcher(json)
+                .results()
+                .map(string -> JSON_ESCAPE.matcher(string.group(1)).replaceAll(LiveCluster::unescaped))
+                .toList();
+    }
+
+    private static String unescaped(MatchResult escape) {
+        String code = escape.group(1);
+        return Matcher.quoteReplacement(
+                code.length() == 1
+                        ? escape.group().translateEscapes()
+                        : Character.toString(Integer.parseInt(code.substring(1), 16)));
+    }
+}
