@@ -11,6 +11,7 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+PACKAGE = re.compile(r"^package [\w.]+;", re.MULTILINE)
 PUBLIC = re.compile(r"^public (?:final )?(?:class|record|interface) (\w+)", re.MULTILINE)
 
 
@@ -52,6 +53,7 @@ def check_java(folder: Path) -> bool:
         text = (ROOT / file).read_text(encoding="utf-8")
         # An adapter is compiled with the learner's file.
         package = package_of(file.with_name("solution.java") if file.name == "Adapter.java" else file)
+        text = PACKAGE.sub("", text)
         public = PUBLIC.search(text)
         copy = folder / package / f"{public[1] if public else file.stem}.java"
         copy.parent.mkdir(exist_ok=True)

@@ -20,7 +20,7 @@ pub(super) fn hint(
     let hints = workshop.hint(exercise).map_err(refused)?;
     let is_last = hints.len() == card.hints.len();
     for (number, hint) in (1..).zip(hints) {
-        terminal.prose(&format!("{number}. {}", language.told(hint)))?;
+        terminal.prose(&format!("{number}. {}", language.prose(hint)))?;
     }
     let next = match (is_last, asking) {
         (true, _) => format!("kvorum exercise solution {} --show-me", card.number),

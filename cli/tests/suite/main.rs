@@ -19,6 +19,7 @@ mod bad_input;
 mod coding_round;
 mod command;
 mod it_came_in_a_package;
+mod java_projects;
 mod no_file_is_harmed;
 mod old_names;
 mod plain_output;

@@ -68,6 +68,12 @@ impl Language {
         worded + rest
     }
 
+    /// Returns a task or a hint in this language's wording and naming style.
+    #[must_use]
+    pub fn prose(self, text: &str) -> String {
+        self.told(&self.worded(text))
+    }
+
     /// Converts every identifier between backticks in `text` to this language's naming style.
     #[must_use]
     pub fn told(self, text: &str) -> String {

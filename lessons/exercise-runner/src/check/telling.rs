@@ -1,6 +1,7 @@
 //! Builds failure reports in the learner's programming language, with line numbers from the learner's file.
 
-use super::{Miss, Trial, What};
+use super::{FailingCase, Miss, Trial, What, locked};
+use crate::code::wrapped;
 use crate::failure::{Failure, Frame, Happened};
 use crate::form::{Layer, Step, Wrong};
 use crate::harness::{Raised, Reply};
@@ -68,14 +69,24 @@ impl Trial<'_> {
     }
 
     pub(crate) fn failure(&self, layer: Layer, test: &str, miss: Miss) -> Failure {
+        self.keep_case(FailingCase::Calls {
+            rule: test.to_owned(),
+            steps: miss.steps.clone(),
+        });
         let last = miss.steps.last().cloned();
+        let with_enums =
+            |text: String| self.exercise.with_enums(self.language, &self.source, &text);
+        let calls = self.exercise.card.calls(&miss.steps, self.language);
+        let program = calls
+            .into_iter()
+            .flat_map(|call| wrapped(&with_enums(call)));
         let (happened, line) = match miss.what {
             What::Raised(raised) => self.told(raised),
             What::Wrong(Wrong { expected, why }, got) => {
                 let happened = Happened::Wrong {
-                    got: got.told(self.language),
-                    expected: expected.map(|expected| expected.told(self.language)),
-                    why: self.language.told(&why),
+                    got: with_enums(got.told(self.language)),
+                    expected: expected.map(|expected| with_enums(expected.told(self.language))),
+                    why: with_enums(self.language.told(&why)),
                 };
                 (happened, None)
             }
@@ -87,10 +98,31 @@ impl Trial<'_> {
             line: line.or_else(|| self.declared(last.as_ref()?)),
             method: last.map_or(String::new(), |step| self.method(&step)),
             happened,
-            program: self.exercise.card.program(&miss.steps, self.language),
+            program: program.collect(),
             run: None,
             printed: miss.printed,
             more: miss.more,
+        }
+    }
+
+    /// Remembers the inputs of the failure that is being reported, so that they can be saved as a test.
+    pub(crate) fn keep_case(&self, case: FailingCase) {
+        locked(self.harness).failing_case = Some(case);
+    }
+
+    /// Reports that a cluster violated a guarantee.
+    pub(crate) fn violation(&self, test: &str, why: &str) -> Failure {
+        Failure {
+            layer: Layer::Cluster,
+            test: test.to_owned(),
+            file: self.file(),
+            line: None,
+            method: String::new(),
+            happened: Happened::Broken(self.language.told(why)),
+            program: Vec::new(),
+            run: None,
+            printed: String::new(),
+            more: 0,
         }
     }
 

@@ -16,7 +16,9 @@ final class Adapter {
     private Adapter() {}
 
     static Object make(String name, List<?> arguments) throws Throwable {
-        for (Constructor<?> constructor : Class.forName(name).getDeclaredConstructors()) {
+        // The harness compiles this class in the learner's package.
+        String prefix = Adapter.class.getName().replaceFirst("Adapter$", "");
+        for (Constructor<?> constructor : Class.forName(prefix + name).getDeclaredConstructors()) {
             if (constructor.getParameterCount() == arguments.size()) {
                 constructor.setAccessible(true);
                 try {

@@ -34,6 +34,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -41,6 +42,8 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
@@ -71,6 +74,10 @@ public final class Harness {
     /** The name of the loader of the learner's classes: it tells their frames from all others. */
     private static final String LEARNER = "learner";
 
+    /** Matches the start of a file up to its package declaration, which only comments can precede. */
+    private static final Pattern PACKAGE =
+            Pattern.compile("(?s)(?:\\s++|//[^\\n]*+|/\\*.*?\\*/)*+package\\s+([\\p{javaJavaIdentifierPart}.]+)\\s*;");
+
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private final PrintStream told;
@@ -82,6 +89,8 @@ public final class Harness {
     private Class<?> adapter;
     private boolean hasObjects;
     private Path classes;
+    /** The loader of the libraries in pom.xml. It is separate so that their stack frames aren't shown as the learner's. */
+    private URLClassLoader libraryLoader;
     /** The answers to the line under way. */
     private final StringBuilder answers = new StringBuilder();
     /** When the call under way must be over; 0 where there is none. */
@@ -92,6 +101,20 @@ public final class Harness {
     private Harness(PrintStream told, long limitNanos) {
         this.told = told;
         this.limitNanos = limitNanos;
+    }
+
+    /** Creates a harness for classes that a JUnit test has already loaded. It has no time limit and captures nothing. */
+    static Harness attached(Class<?> made, Class<?> adapter, boolean hasObjects) {
+        Harness harness = new Harness(null, 0);
+        harness.made = made;
+        harness.adapter = adapter;
+        harness.hasObjects = hasObjects;
+        return harness;
+    }
+
+    /** Makes the call that an order describes, and returns its result in the types that JSON can hold. */
+    Object invoke(Map<?, ?> order) throws Throwable {
+        return Json.encoded(call((String) order.get("call"), (Long) order.get("on"), meant((List<?>) order.get("with"))));
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -168,7 +191,12 @@ public final class Harness {
             if (order.get("load") instanceof Map<?, ?> load) {
                 dueOfProcessor = Long.MAX_VALUE;
                 due = System.nanoTime() + COMPILE_NANOS;
-                String wrong = load((String) load.get("file"), (String) load.get("make"), (String) load.get("adapter"));
+                List<Path> libraries = new ArrayList<>();
+                if (load.get("libraries") instanceof List<?> jars) {
+                    jars.forEach(jar -> libraries.add(Path.of((String) jar)));
+                }
+                String wrong = load(
+                        (String) load.get("file"), (String) load.get("make"), (String) load.get("adapter"), libraries);
                 if (wrong != null) {
                     answer.put("raised", "SyntaxError");
                     answer.put("text", wrong);
@@ -178,9 +206,7 @@ public final class Harness {
                 }
             } else {
                 beginCall();
-                Object value =
-                        call((String) order.get("call"), (Long) order.get("on"), meant((List<?>) order.get("with")));
-                answer.put("value", Json.encoded(value));
+                answer.put("value", invoke(order));
             }
         } catch (SetupException failed) {
             answer.put("setup_failed", failed.getMessage());
@@ -214,7 +240,7 @@ public final class Harness {
     }
 
     /** Compiles the learner's file and makes its class ready; gives the compiler's words where it does not compile. */
-    private String load(String file, String make, String adapterSource) throws Exception {
+    private String load(String file, String make, String adapterSource, List<Path> libraries) throws Exception {
         forget();
         objects.clear();
         try {
@@ -229,11 +255,13 @@ public final class Harness {
             throw new SetupException("this Java runtime has no compiler; set JAVA_HOME to the folder of a JDK");
         }
         String name = source.getFileName().toString().replace(".java", "");
+        String ownPackage = packageOf(source);
+        Path root = sourceRoot(source, ownPackage);
         try (var files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
             // As command-line options, these paths would be split at every colon.
             files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(classes));
-            files.setLocationFromPaths(StandardLocation.CLASS_PATH, List.of(classes));
-            files.setLocationFromPaths(StandardLocation.SOURCE_PATH, List.of(source.getParent()));
+            files.setLocationFromPaths(StandardLocation.CLASS_PATH, libraries);
+            files.setLocationFromPaths(StandardLocation.SOURCE_PATH, List.of(root, source.getParent()));
             List<String> options = List.of("-g", "-proc:none", "-nowarn", "-encoding", "UTF-8");
             Function<List<JavaFileObject>, String> wrong = sources -> {
                 StringWriter words = new StringWriter();
@@ -243,6 +271,7 @@ public final class Harness {
                         ? null
                         : words.toString()
                                 .replace(source.getParent() + File.separator, "")
+                                .replace(root + File.separator, "")
                                 .strip();
             };
             List<JavaFileObject> own = new ArrayList<>();
@@ -254,7 +283,8 @@ public final class Harness {
                 all.add(new SimpleJavaFileObject(URI.create("string:///Adapter.java"), JavaFileObject.Kind.SOURCE) {
                     @Override
                     public CharSequence getCharContent(boolean ignored) {
-                        return adapterSource;
+                        // The adapter needs the learner's package-private types. Its line numbers stay the same.
+                        return ownPackage.isEmpty() ? adapterSource : "package " + ownPackage + "; " + adapterSource;
                     }
                 });
             }
@@ -267,35 +297,78 @@ public final class Harness {
                 return words;
             }
         }
-        var loader = new URLClassLoader(LEARNER, new URL[] {classes.toUri().toURL()}, Harness.class.getClassLoader());
+        List<URL> jars = new ArrayList<>();
+        for (Path library : libraries) {
+            jars.add(library.toUri().toURL());
+        }
+        libraryLoader = new URLClassLoader(jars.toArray(URL[]::new), Harness.class.getClassLoader());
+        var loader = new URLClassLoader(LEARNER, new URL[] {classes.toUri().toURL()}, libraryLoader);
+        loader.setDefaultAssertionStatus(true);
+        String prefix = ownPackage.isEmpty() ? "" : ownPackage + ".";
         // From here on it is the learner's code that runs.
         beginCall();
-        made = Class.forName(name, true, loader);
-        adapter = adapterSource == null ? null : Class.forName("Adapter", true, loader);
+        made = Class.forName(prefix + name, true, loader);
+        adapter = adapterSource == null ? null : Class.forName(prefix + "Adapter", true, loader);
         hasObjects = make != null;
         return null;
     }
 
-    /** Decodes a file that starts with a byte order mark, which Windows tools add and the compiler rejects. */
-    private static JavaFileObject decoded(Path source, JavaFileObject saved) throws Exception {
+    /** Returns the package that a file declares, or "" for the default package. */
+    private static String packageOf(Path source) throws IOException {
         byte[] bytes = Files.readAllBytes(source);
+        Matcher declared = PACKAGE.matcher(afterByteOrderMark(bytes).orElse(new String(bytes, StandardCharsets.UTF_8)));
+        return declared.lookingAt() ? declared.group(1) : "";
+    }
+
+    /** Returns the folder in which the compiler finds the learner's other classes by their package names. */
+    private Path sourceRoot(Path source, String ownPackage) throws IOException {
+        Path folder = source.getParent();
+        Path below = Path.of("", ownPackage.split("\\."));
+        if (ownPackage.isEmpty()) {
+            return folder;
+        } else if (folder.endsWith(below)) {
+            return folder.resolve("../".repeat(below.getNameCount())).normalize();
+        }
+        // Maven accepts a package line that doesn't match the folder, so arrange copies as the compiler expects them.
+        Path root = classes.resolve("copied-sources");
+        Files.createDirectories(root.resolve(below));
+        try (var siblings = Files.newDirectoryStream(folder, "*.java")) {
+            for (Path sibling : siblings) {
+                if (Files.isRegularFile(sibling) && packageOf(sibling).equals(ownPackage)) {
+                    Files.copy(sibling, root.resolve(below).resolve(sibling.getFileName()));
+                }
+            }
+        }
+        return root;
+    }
+
+    /** Decodes a file that starts with a byte order mark, which Windows tools add and the compiler rejects. */
+    private static Optional<String> afterByteOrderMark(byte[] bytes) {
         for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
             String text = new String(bytes, charset);
             if (text.startsWith("\uFEFF")) {
-                return new SimpleJavaFileObject(source.toUri(), JavaFileObject.Kind.SOURCE) {
-                    @Override
-                    public CharSequence getCharContent(boolean ignored) {
-                        return text.substring(1);
-                    }
-
-                    @Override
-                    public String getName() {
-                        return saved.getName();
-                    }
-                };
+                return Optional.of(text.substring(1));
             }
         }
-        return saved;
+        return Optional.empty();
+    }
+
+    private static JavaFileObject decoded(Path source, JavaFileObject saved) throws Exception {
+        Optional<String> text = afterByteOrderMark(Files.readAllBytes(source));
+        if (text.isEmpty()) {
+            return saved;
+        }
+        return new SimpleJavaFileObject(source.toUri(), JavaFileObject.Kind.SOURCE) {
+            @Override
+            public CharSequence getCharContent(boolean ignored) {
+                return text.get();
+            }
+
+            @Override
+            public String getName() {
+                return saved.getName();
+            }
+        };
     }
 
     private void forget() {
@@ -305,6 +378,9 @@ public final class Harness {
         try (var files = Files.walk(classes)) {
             files.sorted(Comparator.reverseOrder())
                     .forEach(path -> path.toFile().delete());
+            if (libraryLoader != null) {
+                libraryLoader.close();
+            }
         } catch (IOException left) {
             // The system clears its folder for temporary files by itself.
         }
@@ -386,6 +462,14 @@ public final class Harness {
             return value == null ? OptionalInt.empty() : OptionalInt.of(((Long) value).intValue());
         } else if (wanted == Optional.class) {
             return Optional.ofNullable(value).map(some -> fit(some, first));
+        } else if (value instanceof String word && wanted.isEnum()) {
+            for (Object constant : wanted.getEnumConstants()) {
+                if (Json.word((Enum<?>) constant).equals(word)) {
+                    return constant;
+                }
+            }
+            throw new IllegalArgumentException("the enum " + wanted.getSimpleName() + " has no constant "
+                    + word.toUpperCase(Locale.ROOT).replace('-', '_') + "; restore it as it was in the starter");
         } else if (value instanceof Number number) {
             if (wanted == int.class || wanted == Integer.class) {
                 return number.intValue();
@@ -574,6 +658,11 @@ final class Json {
         return string.toString();
     }
 
+    /** Returns the word that the checks use for an enum constant, such as "ping-req" for {@code PING_REQ}. */
+    static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
     /** What a learner's method gave, in the types that {@link #text} writes. */
     static Object encoded(Object value) throws ReflectiveOperationException {
         if (value == null || value instanceof Boolean || value instanceof Long || value instanceof Double) {
@@ -582,6 +671,8 @@ final class Json {
             return ((Number) value).longValue();
         } else if (value instanceof CharSequence) {
             return value.toString();
+        } else if (value instanceof Enum<?> constant) {
+            return word(constant);
         } else if (value instanceof byte[] bytes) {
             return Map.of("bytes", HexFormat.of().formatHex(bytes));
         } else if (value instanceof Optional<?> optional) {

@@ -5,6 +5,7 @@
 
 mod embedded;
 mod jdk;
+mod maven;
 mod process;
 mod program;
 mod runtime;
@@ -19,6 +20,7 @@ use self::jdk::Jdk;
 use self::process::{Process, Silence};
 pub use self::program::Ran;
 use self::runtime::Runtime;
+use super::check::FailingCase;
 use super::error::ExerciseError;
 use super::failure::Frame;
 use super::form::Step;
@@ -36,9 +38,11 @@ pub struct Harness {
     transport: HarnessTransport,
     source: Option<Source>,
     stop: Stop,
+    /// The inputs of the latest failure that a check reported since the file was loaded.
+    pub(crate) failing_case: Option<FailingCase>,
 }
 
-/// How requests reach the learner's code. Both transports carry the same JSON.
+/// How requests reach the learner's code. All transports carry the same JSON.
 #[derive(Debug)]
 enum HarnessTransport {
     Child {
@@ -47,6 +51,11 @@ enum HarnessTransport {
         process: Option<Process>,
     },
     Embedded(EmbeddedPython),
+    /// The learner's test, which has started this process.
+    Attached {
+        language: Language,
+        exchange: fn(&str) -> Option<String>,
+    },
 }
 
 #[derive(Clone, Debug)]
@@ -108,6 +117,7 @@ impl Harness {
             },
             source: None,
             stop: Stop::default(),
+            failing_case: None,
         })
     }
 
@@ -119,7 +129,26 @@ impl Harness {
             transport: HarnessTransport::Embedded(python),
             source: None,
             stop: Stop::default(),
+            failing_case: None,
         }
+    }
+
+    /// Creates a harness whose calls run in the learner's own test, where a debugger can stop them. `exchange` sends a
+    /// line of JSON to the test and returns its reply, or `None` if the test has ended. Calls have no time limit.
+    #[must_use]
+    pub fn attached(language: Language, exchange: fn(&str) -> Option<String>) -> Self {
+        Self {
+            transport: HarnessTransport::Attached { language, exchange },
+            source: None,
+            stop: Stop::default(),
+            failing_case: None,
+        }
+    }
+
+    /// Returns whether the loaded adapter has a function called `name`.
+    pub(crate) fn adapter_defines(&self, name: &str) -> bool {
+        let adapter = self.source.as_ref().and_then(|source| source.adapter);
+        adapter.is_some_and(|adapter| adapter.contains(&format!(" {name}(")))
     }
 
     pub(crate) fn is_embedded(&self) -> bool {
@@ -129,7 +158,7 @@ impl Harness {
     /// Returns the factor by which a check's time budgets are extended for this harness.
     pub(crate) fn slowdown(&self) -> u32 {
         match self.transport {
-            HarnessTransport::Child { .. } => 1,
+            HarnessTransport::Child { .. } | HarnessTransport::Attached { .. } => 1,
             HarnessTransport::Embedded(_) => embedded::SLOWDOWN,
         }
     }
@@ -151,6 +180,7 @@ impl Harness {
         match &self.transport {
             HarnessTransport::Child { runtime, .. } => runtime.language,
             HarnessTransport::Embedded(_) => Language::Python,
+            HarnessTransport::Attached { language, .. } => *language,
         }
     }
 
@@ -305,6 +335,10 @@ impl Harness {
     }
 
     fn load_again(&mut self) -> Result<Reply, ExerciseError> {
+        if let HarnessTransport::Attached { .. } = self.transport {
+            // The test has already loaded the learner's code.
+            return Ok(Reply::of(Ok(Value::Nothing)));
+        }
         let Some(Source {
             file,
             text,
@@ -318,9 +352,13 @@ impl Harness {
         if let Some(text) = text {
             load["text"] = text.as_str().into();
         }
+        if self.language() == Language::Java {
+            let libraries = maven::libraries(file, &self.stop)?;
+            load["libraries"] = libraries.iter().map(|it| it.to_string_lossy()).collect();
+        }
         let compile_seconds_max = match &self.transport {
             HarnessTransport::Child { runtime, .. } => runtime.compile_seconds_max(),
-            HarnessTransport::Embedded(_) => 0,
+            HarnessTransport::Embedded(_) | HarnessTransport::Attached { .. } => 0,
         };
         let replies = self.ask(vec![json!({ "load": load })], compile_seconds_max)?;
         Ok(match replies {
@@ -344,6 +382,10 @@ impl Harness {
             HarnessTransport::Child { runtime, process } => (runtime, process),
             HarnessTransport::Embedded(python) => {
                 return Ok(Reply::read_all(&python.ask(&orders)?));
+            }
+            HarnessTransport::Attached { exchange, .. } => {
+                let line = exchange(&orders.to_string()).ok_or(ExerciseError::Stopped)?;
+                return Ok(Reply::read_all(&serde_json::from_str(&line).unwrap_or_default()));
             }
         };
         let Some(process) = running else {

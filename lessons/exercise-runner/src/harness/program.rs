@@ -72,6 +72,7 @@ impl Harness {
                 command.args(["-u", "-X", "utf8"]);
             }
             Language::Java => {
+                command.arg("-enableassertions");
                 if let Some(library) = library {
                     // Without this option, Java 24 and newer print a warning when the bindings load.
                     command.arg("--enable-native-access=ALL-UNNAMED");

@@ -14,6 +14,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
+  <!-- Libraries that you add here are also available in `kvorum exercise check`. -->
   <dependencies>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -17,8 +17,15 @@ public class QuorumWrite {
         CompletableFuture<Void> after(long ms);
     }
 
+    /** What the client knows about its write. Do not change this enum. */
+    enum Outcome {
+        OK,
+        UNAVAILABLE,
+        AMBIGUOUS
+    }
+
     /** The result that is returned to the client. Do not change this class. */
-    record WriteResult(String outcome, List<String> acks) {}
+    record WriteResult(Outcome outcome, List<String> acks) {}
 
     static CompletableFuture<WriteResult> quorumWrite(
             List<Replica> replicas, String item, int w, long timeoutMs, Timer timer) {
@@ -56,11 +63,11 @@ public class QuorumWrite {
 
         /** Responds to the client. Only the first call has any effect. */
         synchronized void decide() {
-            String outcome = "ambiguous";
+            Outcome outcome = Outcome.AMBIGUOUS;
             if (acks.size() >= w) {
-                outcome = "ok";
+                outcome = Outcome.OK;
             } else if (refusals == replicas) {
-                outcome = "unavailable";
+                outcome = Outcome.UNAVAILABLE;
             }
             result.complete(new WriteResult(outcome, List.copyOf(acks)));
         }

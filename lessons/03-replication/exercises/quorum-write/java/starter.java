@@ -24,11 +24,18 @@ public class QuorumWrite {
         CompletableFuture<Void> after(long ms);
     }
 
+    /** What the client knows about its write. Do not change this enum. */
+    enum Outcome {
+        OK,
+        UNAVAILABLE,
+        AMBIGUOUS
+    }
+
     /** The result that is returned to the client. Do not change this class. */
-    record WriteResult(String outcome, List<String> acks) {}
+    record WriteResult(Outcome outcome, List<String> acks) {}
 
     static CompletableFuture<WriteResult> quorumWrite(
             List<Replica> replicas, String item, int w, long timeoutMs, Timer timer) {
-        return timer.after(timeoutMs).thenApply(done -> new WriteResult("ambiguous", List.of()));
+        return timer.after(timeoutMs).thenApply(done -> new WriteResult(Outcome.AMBIGUOUS, List.of()));
     }
 }

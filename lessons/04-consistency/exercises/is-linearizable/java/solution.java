@@ -4,15 +4,28 @@ import java.util.Set;
 
 /** Exercise 4.3: is it linearizable? */
 public class IsLinearizable {
-    /** The kind is "put" or "get". The outcome is "ok", "ambiguous" or "unavailable". */
-    record Op(String kind, String value, int called, int ended, String outcome) {}
+    /** Whether an operation is a write or a read. Do not change this enum. */
+    enum Kind {
+        PUT,
+        GET
+    }
+
+    /** What the client learned about its operation. Do not change this enum. */
+    enum Outcome {
+        OK,
+        AMBIGUOUS,
+        UNAVAILABLE
+    }
+
+    /** One operation in a history. Don't change this record. */
+    record Op(Kind kind, String value, int called, int ended, Outcome outcome) {}
 
     /** A search state: a bitmask of the placed operations, and the key's value after them. */
     private record State(int placed, String held) {}
 
     public static boolean isLinearizable(List<Op> ops, String init) {
         List<Op> happened =
-                ops.stream().filter(op -> !op.outcome().equals("unavailable")).toList();
+                ops.stream().filter(op -> op.outcome() != Outcome.UNAVAILABLE).toList();
         return leadsOn(happened, new State(0, init), new HashSet<>());
     }
 
@@ -23,7 +36,7 @@ public class IsLinearizable {
         }
         int firstEnd = Integer.MAX_VALUE;
         for (int at = 0; at < ops.size(); at++) {
-            if ((state.placed >> at & 1) == 0 && ops.get(at).outcome().equals("ok")) {
+            if ((state.placed >> at & 1) == 0 && ops.get(at).outcome() == Outcome.OK) {
                 firstEnd = Math.min(firstEnd, ops.get(at).ended());
             }
         }
@@ -37,7 +50,7 @@ public class IsLinearizable {
             if (isPlaced || op.called() > firstEnd) {
                 continue;
             }
-            if (op.kind().equals("get") && !op.value().equals(state.held)) {
+            if (op.kind() == Kind.GET && !op.value().equals(state.held)) {
                 continue;
             }
             if (leadsOn(ops, new State(state.placed | 1 << at, op.value()), hopeless)) {

@@ -1,3 +1,6 @@
+// This exercise has its own package, because other exercises also have classes called Disk and Bloom.
+package lsm;
+
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,23 +1,26 @@
 import java.util.Comparator;
-import java.util.List;
 
 /** Exercise 6.2: merging gossip updates. */
 public class MergeMember {
-    /** What a node believes about one member. Don't change this type. */
-    public record Belief(long incarnation, String status) {}
+    /** A member's status, ordered from best to worst. Do not change this enum. */
+    public enum Status {
+        ALIVE,
+        SUSPECT,
+        DEAD
+    }
 
-    /** The statuses, ordered from best to worst. */
-    private static final List<String> STATUSES = List.of("alive", "suspect", "dead");
+    /** What a node believes about one member. Don't change this type. */
+    public record Belief(long incarnation, Status status) {}
 
     private static final Comparator<Belief> BY_WEIGHT =
-            Comparator.comparingLong(Belief::incarnation).thenComparingInt(belief -> STATUSES.indexOf(belief.status()));
+            Comparator.comparingLong(Belief::incarnation).thenComparing(Belief::status);
 
     public static Belief mergeMember(Belief a, Belief b) {
         return BY_WEIGHT.compare(a, b) >= 0 ? a : b;
     }
 
     public static long refute(long incarnation, Belief heard) {
-        if (!heard.status().equals("alive") && heard.incarnation() >= incarnation) {
+        if (heard.status() != Status.ALIVE && heard.incarnation() >= incarnation) {
             return heard.incarnation() + 1;
         }
         return Math.max(incarnation, heard.incarnation());

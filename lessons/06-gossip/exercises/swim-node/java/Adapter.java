@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
@@ -82,12 +83,35 @@ final class Adapter {
             }
         }
         for (String other : nodes.keySet()) {
-            String status = nodes.get(name).status(other);
+            String status = word(nodes.get(name).status(other));
             String before = seen.put(new Link(name, other), status);
             if (!status.equals(before == null ? "alive" : before)) {
                 changes.add(new Change(nowMs / (2 * HALF_MS), name, other, status));
             }
         }
+    }
+
+    /**
+     * Converts a word or an enum constant to the type that the learner's code expects. That is an enum, or a string if
+     * the file began as a starter of version 0.1. The empty array reveals the type that the compiler inferred.
+     */
+    @SafeVarargs
+    @SuppressWarnings("unchecked")
+    private static <T> T named(Object name, T... inferred) {
+        Object[] constants = inferred.getClass().getComponentType().getEnumConstants();
+        for (Object constant : constants == null ? new Object[0] : constants) {
+            if (word(constant).equals(word(name))) {
+                return (T) constant;
+            }
+        }
+        return (T) word(name);
+    }
+
+    /** Returns the word that the checks use for an enum constant, such as "ping-req" for {@code PING_REQ}. */
+    private static String word(Object name) {
+        return name instanceof Enum<?> constant
+                ? constant.name().toLowerCase(Locale.ROOT).replace('_', '-')
+                : (String) name;
     }
 
     static Adapter make(int size, int loss, long seed) {
@@ -130,7 +154,7 @@ final class Adapter {
         cluster.cuts.clear();
     }
 
-    static String status(Adapter cluster, String node, String member) {
+    static Object status(Adapter cluster, String node, String member) {
         return cluster.nodes.get(node).status(member);
     }
 
@@ -146,15 +170,15 @@ final class Adapter {
 
     static List<SwimNode.Message> receive(
             Adapter cluster,
-            String kind,
+            Object kind,
             String sender,
             String asker,
             String target,
             Map<String, SwimNode.Belief> news) {
         Map<String, SwimNode.Belief> beliefs = new LinkedHashMap<>();
-        cluster.nodes.keySet().forEach(member -> beliefs.put(member, new SwimNode.Belief(0, "alive")));
+        cluster.nodes.keySet().forEach(member -> beliefs.put(member, new SwimNode.Belief(0, named("alive"))));
         beliefs.putAll(news);
-        return cluster.nodes.get("n1").receive(new SwimNode.Message(kind, sender, "n1", asker, target, beliefs));
+        return cluster.nodes.get("n1").receive(new SwimNode.Message(named(kind), sender, "n1", asker, target, beliefs));
     }
 
     static List<SwimNode.Message> ack(Adapter cluster, int period, boolean forwarded) {

@@ -13,15 +13,26 @@ public class SwimNode {
     private static final int HELPERS = 2;
     /** The number of periods that a suspect has to refute the suspicion. */
     private static final int SUSPECT_PERIODS = 8;
-    /** The statuses, ordered from best to worst. */
-    private static final List<String> STATUSES = List.of("alive", "suspect", "dead");
+
+    /** A member's status, ordered from best to worst. Do not change this enum. */
+    public enum Status {
+        ALIVE,
+        SUSPECT,
+        DEAD
+    }
+
+    /** The type of a message. Do not change this enum. */
+    public enum Kind {
+        PING,
+        PING_REQ,
+        ACK
+    }
 
     /** What a node believes about one member. Don't change this type. */
-    public record Belief(int incarnation, String status) {}
+    public record Belief(int incarnation, Status status) {}
 
     /** {@code asker} wants to know whether {@code target} responds. Don't change this type. */
-    public record Message(
-            String kind, String sender, String to, String asker, String target, Map<String, Belief> news) {}
+    public record Message(Kind kind, String sender, String to, String asker, String target, Map<String, Belief> news) {}
 
     private final String name;
     private final List<String> others;
@@ -39,31 +50,31 @@ public class SwimNode {
         this.others = members.stream().filter(member -> !member.equals(name)).toList();
         this.rng = rng;
         for (String member : members) {
-            beliefs.put(member, new Belief(0, "alive"));
+            beliefs.put(member, new Belief(0, Status.ALIVE));
             ages.put(member, 0);
         }
     }
 
-    public String status(String member) {
+    public Status status(String member) {
         return beliefs.get(member).status();
     }
 
     public List<Message> beginPeriod() {
         if (silent != null) {
-            believe(silent, new Belief(beliefs.get(silent).incarnation(), "suspect"));
+            believe(silent, new Belief(beliefs.get(silent).incarnation(), Status.SUSPECT));
         }
         for (String member : others) {
             Belief belief = beliefs.get(member);
             int age = ages.merge(member, 1, Integer::sum);
-            if (belief.status().equals("suspect") && age > SUSPECT_PERIODS) {
-                believe(member, new Belief(belief.incarnation(), "dead"));
+            if (belief.status() == Status.SUSPECT && age > SUSPECT_PERIODS) {
+                believe(member, new Belief(belief.incarnation(), Status.DEAD));
             }
         }
         if (round.isEmpty()) {
             round.addAll(shuffled());
         }
         silent = round.pop();
-        return List.of(message("ping", silent, name, silent));
+        return List.of(message(Kind.PING, silent, name, silent));
     }
 
     public List<Message> halfPeriod() {
@@ -73,7 +84,7 @@ public class SwimNode {
         return shuffled().stream()
                 .filter(helper -> !helper.equals(silent))
                 .limit(HELPERS)
-                .map(helper -> message("ping-req", helper, name, silent))
+                .map(helper -> message(Kind.PING_REQ, helper, name, silent))
                 .toList();
     }
 
@@ -81,14 +92,14 @@ public class SwimNode {
         message.news().forEach(this::believe);
         String asker = message.asker();
         String target = message.target();
-        if (message.kind().equals("ping-req")) {
-            return List.of(message("ping", target, asker, target));
+        if (message.kind() == Kind.PING_REQ) {
+            return List.of(message(Kind.PING, target, asker, target));
         }
-        if (message.kind().equals("ping")) {
-            return List.of(message("ack", message.sender(), asker, target));
+        if (message.kind() == Kind.PING) {
+            return List.of(message(Kind.ACK, message.sender(), asker, target));
         }
         if (!asker.equals(name)) {
-            return List.of(message("ack", asker, asker, target));
+            return List.of(message(Kind.ACK, asker, asker, target));
         }
         if (target.equals(silent)) {
             silent = null;
@@ -96,15 +107,15 @@ public class SwimNode {
         return List.of();
     }
 
-    private Message message(String kind, String to, String asker, String target) {
+    private Message message(Kind kind, String to, String asker, String target) {
         return new Message(kind, name, to, asker, target, Map.copyOf(beliefs));
     }
 
     private void believe(String member, Belief heard) {
         Belief before = beliefs.get(member);
         Belief after = rank(heard) > rank(before) ? heard : before;
-        if (member.equals(name) && !after.status().equals("alive")) {
-            after = new Belief(after.incarnation() + 1, "alive");
+        if (member.equals(name) && after.status() != Status.ALIVE) {
+            after = new Belief(after.incarnation() + 1, Status.ALIVE);
         }
         if (!after.equals(before)) {
             beliefs.put(member, after);
@@ -114,7 +125,7 @@ public class SwimNode {
 
     /** Ranks beliefs by incarnation first, and then by how bad the status is. */
     private static int rank(Belief belief) {
-        return belief.incarnation() * STATUSES.size() + STATUSES.indexOf(belief.status());
+        return belief.incarnation() * Status.values().length + belief.status().ordinal();
     }
 
     private List<String> shuffled() {

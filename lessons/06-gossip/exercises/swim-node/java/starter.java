@@ -12,12 +12,25 @@ import java.util.Random;
  *     {{example}}
  */
 public class SwimNode {
+    /** A member's status, ordered from best to worst. Do not change this enum. */
+    public enum Status {
+        ALIVE,
+        SUSPECT,
+        DEAD
+    }
+
+    /** The type of a message. Do not change this enum. */
+    public enum Kind {
+        PING,
+        PING_REQ,
+        ACK
+    }
+
     /** What a node believes about one member. Don't change this type. */
-    public record Belief(int incarnation, String status) {}
+    public record Belief(int incarnation, Status status) {}
 
     /** {@code asker} wants to know whether {@code target} responds. Don't change this type. */
-    public record Message(
-            String kind, String sender, String to, String asker, String target, Map<String, Belief> news) {}
+    public record Message(Kind kind, String sender, String to, String asker, String target, Map<String, Belief> news) {}
 
     // What does a node need to remember from one period to the next?
     // Use lists to pick members and order messages. Set.of and Map.of iterate in a different order on every run.
@@ -36,7 +49,7 @@ public class SwimNode {
         return List.of();
     }
 
-    public String status(String member) {
-        return "alive";
+    public Status status(String member) {
+        return Status.ALIVE;
     }
 }

@@ -5,15 +5,23 @@ import java.util.Map;
 
 /** Exercise 7.1: version vectors. */
 public class VersionVector {
-    public static String compare(Map<String, Integer> a, Map<String, Integer> b) {
+    /** How one vector relates to another. Do not change this enum. */
+    public enum Order {
+        EQUAL,
+        BEFORE,
+        AFTER,
+        CONCURRENT
+    }
+
+    public static Order compare(Map<String, Integer> a, Map<String, Integer> b) {
         boolean aHasMore = hasMore(a, b);
         boolean bHasMore = hasMore(b, a);
         if (aHasMore && bHasMore) {
-            return "concurrent";
+            return Order.CONCURRENT;
         } else if (aHasMore) {
-            return "after";
+            return Order.AFTER;
         }
-        return bHasMore ? "before" : "equal";
+        return bHasMore ? Order.BEFORE : Order.EQUAL;
     }
 
     private static boolean hasMore(Map<String, Integer> one, Map<String, Integer> other) {
@@ -29,8 +37,7 @@ public class VersionVector {
     public static List<Map<String, Integer>> siblings(List<Map<String, Integer>> versions) {
         List<Map<String, Integer>> standing = new ArrayList<>();
         for (Map<String, Integer> version : versions) {
-            boolean isReplaced =
-                    versions.stream().anyMatch(other -> compare(version, other).equals("before"));
+            boolean isReplaced = versions.stream().anyMatch(other -> compare(version, other) == Order.BEFORE);
             if (!isReplaced && !standing.contains(version)) {
                 standing.add(version);
             }

@@ -11,8 +11,16 @@ import java.util.Map;
  *     {{example}}
  */
 public class VersionVector {
-    public static String compare(Map<String, Integer> a, Map<String, Integer> b) {
-        return "equal";
+    /** How one vector relates to another. Do not change this enum. */
+    public enum Order {
+        EQUAL,
+        BEFORE,
+        AFTER,
+        CONCURRENT
+    }
+
+    public static Order compare(Map<String, Integer> a, Map<String, Integer> b) {
+        return Order.EQUAL;
     }
 
     public static Map<String, Integer> join(Map<String, Integer> a, Map<String, Integer> b) {

@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 public class Merkle {
     static final int POSITIONS = 65536;
 
-    /** Node 1 is the root. The children of node i are 2 * i and 2 * i + 1. Leaf j is node 2**depth + j. */
+    /** Node 1 is the root. The children of node i are 2 * i and 2 * i + 1. Leaf j is node 2^depth + j. */
     private final long[] hashes;
 
     private final int leaves;

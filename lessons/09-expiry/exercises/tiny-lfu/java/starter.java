@@ -26,7 +26,7 @@ public class TinyLfu {
         return false;
     }
 
-    /** Returns the index of the key's counter in a row. Do not change this function. */
+    /** Returns the index of the key's counter in a row. Do not change this method. */
     static int spot(long key, int row, int width) {
         long mixed = (key + 1) * (0x9E3779B97F4A7C15L + 2 * row * 0x632BE59BD9B4E019L);
         return (int) ((mixed >>> 32) % width);

@@ -3,17 +3,30 @@ import java.util.Optional;
 
 /** Exercise 10.2: choose a configuration. */
 public class ChooseConfig {
-    /** The rivals field is "both", "latest" or "first". */
-    record Requirements(int failures, boolean fresh, boolean alwaysWritable, String rivals) {}
+    /** What must happen to two concurrent writes. Do not change this enum or the types below. */
+    enum Rivals {
+        BOTH,
+        LATEST,
+        FIRST
+    }
 
-    /** The conflict field is "siblings", "lww" or "cas". */
-    record Config(int copies, int read, int write, boolean sloppy, String conflict) {}
+    /** How the store resolves concurrent writes. */
+    enum Conflict {
+        SIBLINGS,
+        LWW,
+        CAS
+    }
 
-    private static final Map<String, String> CONFLICT = Map.of("both", "siblings", "latest", "lww", "first", "cas");
+    record Requirements(int failures, boolean fresh, boolean alwaysWritable, Rivals rivals) {}
+
+    record Config(int copies, int read, int write, boolean sloppy, Conflict conflict) {}
+
+    private static final Map<Rivals, Conflict> CONFLICT =
+            Map.of(Rivals.BOTH, Conflict.SIBLINGS, Rivals.LATEST, Conflict.LWW, Rivals.FIRST, Conflict.CAS);
 
     public static Optional<Config> chooseConfig(Requirements needs) {
         // CAP: unreachable replicas can't serve fresh reads or agree on which write came first.
-        if (needs.alwaysWritable() && (needs.fresh() || needs.rivals().equals("first"))) {
+        if (needs.alwaysWritable() && (needs.fresh() || needs.rivals() == Rivals.FIRST)) {
             return Optional.empty();
         }
         // At least one replica that acknowledged the write must survive the failures.

@@ -10,13 +10,25 @@ import java.util.Optional;
  *     {{example}}
  */
 public class ChooseConfig {
-    /** The rivals field is "both", "latest" or "first". Do not change this record or the next one. */
-    record Requirements(int failures, boolean fresh, boolean alwaysWritable, String rivals) {}
+    /** What must happen to two concurrent writes. Do not change this enum or the types below. */
+    enum Rivals {
+        BOTH,
+        LATEST,
+        FIRST
+    }
 
-    /** The conflict field is "siblings", "lww" or "cas". */
-    record Config(int copies, int read, int write, boolean sloppy, String conflict) {}
+    /** How the store resolves concurrent writes. */
+    enum Conflict {
+        SIBLINGS,
+        LWW,
+        CAS
+    }
+
+    record Requirements(int failures, boolean fresh, boolean alwaysWritable, Rivals rivals) {}
+
+    record Config(int copies, int read, int write, boolean sloppy, Conflict conflict) {}
 
     public static Optional<Config> chooseConfig(Requirements needs) {
-        return Optional.of(new Config(3, 2, 2, false, "siblings"));
+        return Optional.of(new Config(3, 2, 2, false, Conflict.SIBLINGS));
     }
 }

@@ -14,7 +14,15 @@ public class Estimate {
 
     record Design(int copies, int readReplicas, double writeAmplification, double spaceAmplification, int zones) {}
 
-    record Plan(int byDisk, int bySpace, int byNetwork, int nodes, String decisive, int rebuildMinutes) {}
+    /** A requirement that can decide the size of the cluster. */
+    enum Bottleneck {
+        DISK,
+        SPACE,
+        NETWORK,
+        COPIES
+    }
+
+    record Plan(int byDisk, int bySpace, int byNetwork, int nodes, Bottleneck decisive, int rebuildMinutes) {}
 
     public static Plan estimate(Workload workload, Design design) {
         double item = workload.itemBytes();
@@ -31,8 +39,9 @@ public class Estimate {
         int byNetwork = up(network / NETWORK_RATE);
 
         int most = Math.max(Math.max(byDisk, bySpace), Math.max(byNetwork, design.copies()));
-        String decisive =
-                byDisk == most ? "disk" : bySpace == most ? "space" : byNetwork == most ? "network" : "copies";
+        Bottleneck decisive = byDisk == most
+                ? Bottleneck.DISK
+                : bySpace == most ? Bottleneck.SPACE : byNetwork == most ? Bottleneck.NETWORK : Bottleneck.COPIES;
         int inAZone = up((double) most / (design.zones() - 1));
         int nodes = inAZone * design.zones();
         return new Plan(byDisk, bySpace, byNetwork, nodes, decisive, up(stored / nodes / REBUILD_RATE / 60));

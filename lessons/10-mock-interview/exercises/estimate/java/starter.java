@@ -23,9 +23,17 @@ public class Estimate {
 
     record Design(int copies, int readReplicas, double writeAmplification, double spaceAmplification, int zones) {}
 
-    record Plan(int byDisk, int bySpace, int byNetwork, int nodes, String decisive, int rebuildMinutes) {}
+    /** A requirement that can decide the size of the cluster. */
+    enum Bottleneck {
+        DISK,
+        SPACE,
+        NETWORK,
+        COPIES
+    }
+
+    record Plan(int byDisk, int bySpace, int byNetwork, int nodes, Bottleneck decisive, int rebuildMinutes) {}
 
     public static Plan estimate(Workload workload, Design design) {
-        return new Plan(0, 0, 0, 0, "", 0);
+        return new Plan(0, 0, 0, 0, Bottleneck.DISK, 0);
     }
 }

@@ -5,10 +5,12 @@ import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -171,7 +173,7 @@ final class Adapter {
             return;
         } else if (kind.equals("request")) {
             machine.node.onRequest(
-                    (Long) about.get(0), (String) about.get(1), (String) about.get(2), (String) about.get(3));
+                    (Long) about.get(0), named(about.get(1)), (String) about.get(2), (String) about.get(3));
         } else if (kind.equals("message")) {
             int message = ((Long) about.get(1)).intValue();
             machine.node.onMessage((String) about.get(0), value(cluster.messages.get(message)));
@@ -192,6 +194,54 @@ final class Adapter {
                 .forEach((cart, owners) -> owners.forEach(owner -> held.add(new ArrayList<>(
                         new TreeSet<>(cluster.machines.get(owner).node.items(cart))))));
         return held;
+    }
+
+    /**
+     * Converts a word or an enum constant to the type that the learner's code expects. That is an enum, or a string if
+     * the file began as a starter of version 0.1. The empty array reveals the type that the compiler inferred.
+     */
+    @SafeVarargs
+    @SuppressWarnings("unchecked")
+    private static <T> T named(Object name, T... inferred) {
+        Object[] constants = inferred.getClass().getComponentType().getEnumConstants();
+        for (Object constant : constants == null ? new Object[0] : constants) {
+            if (word(constant).equals(word(name))) {
+                return (T) constant;
+            }
+        }
+        return (T) word(name);
+    }
+
+    /** Returns the word that the checks use for an enum constant, such as "add" for {@code ADD}. */
+    private static String word(Object name) {
+        return name instanceof Enum<?> constant
+                ? constant.name().toLowerCase(Locale.ROOT).replace('_', '-')
+                : (String) name;
+    }
+
+    /** Returns the contents of every message, in the order in which they were sent. */
+    static List<String> describe(Cluster cluster) throws ReflectiveOperationException {
+        List<String> all = new ArrayList<>();
+        for (byte[] data : cluster.messages) {
+            all.add(contents(value(data)));
+        }
+        return all;
+    }
+
+    private static String contents(Object message) throws ReflectiveOperationException {
+        Class<?> type = message.getClass();
+        if (message instanceof Object[] items) {
+            return Arrays.deepToString(items);
+        } else if (type.getMethod("toString").getDeclaringClass() != Object.class) {
+            return message.toString();
+        }
+        List<String> fields = new ArrayList<>();
+        for (var field : type.getDeclaredFields()) {
+            if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()) {
+                fields.add(field.getName() + "=" + field.get(message));
+            }
+        }
+        return type.getSimpleName() + fields;
     }
 
     private static byte[] bytes(Object value) {

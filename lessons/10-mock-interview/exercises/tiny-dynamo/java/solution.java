@@ -15,6 +15,13 @@ public class TinyDynamo {
     /** A request fails after this many timer ticks of 200 ms each. */
     private static final int PATIENCE = 9;
 
+    /** What a client asks for. Do not change this enum. */
+    public enum Op {
+        ADD,
+        REMOVE,
+        GET
+    }
+
     record Version(long counter, String node) implements Comparable<Version>, Serializable {
         private static final Comparator<Version> ORDER =
                 Comparator.comparingLong(Version::counter).thenComparing(Version::node);
@@ -68,14 +75,14 @@ public class TinyDynamo {
 
     /** A request in progress. It reads from a majority. A change then writes to a majority. */
     private static final class Pending {
-        final String op;
+        final Op op;
         final String cart;
         final String item;
         final Map<String, Cart> answers = new HashMap<>();
         Question question;
         int timers;
 
-        Pending(String op, String cart, String item, Question question) {
+        Pending(Op op, String cart, String item, Question question) {
             this.op = op;
             this.cart = cart;
             this.item = item;
@@ -100,7 +107,7 @@ public class TinyDynamo {
         });
     }
 
-    public void onRequest(long request, String op, String cart, String item) {
+    public void onRequest(long request, Op op, String cart, String item) {
         pending.put(request, new Pending(op, cart, item, new Read(request, cart)));
         ask(pending.get(request));
     }
@@ -150,7 +157,7 @@ public class TinyDynamo {
         if (2 * asked.answers.size() <= env.owners(asked.cart).size()) {
             return;
         }
-        if (asked.op.equals("get") || asked.question instanceof Write) {
+        if (asked.op == Op.GET || asked.question instanceof Write) {
             pending.remove(request);
             env.reply(request, Cart.newest(asked.answers.values()).present());
         } else {
@@ -165,7 +172,7 @@ public class TinyDynamo {
         }
         counter++;
         env.save("counter", counter);
-        Entry entry = new Entry(new Version(counter, env.name()), asked.op.equals("add"));
+        Entry entry = new Entry(new Version(counter, env.name()), asked.op == Op.ADD);
         asked.question = new Write(request, asked.cart, new Cart(new TreeMap<>(Map.of(asked.item, entry))));
         asked.answers.clear();
         ask(asked);

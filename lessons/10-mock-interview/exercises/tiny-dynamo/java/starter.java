@@ -11,6 +11,13 @@ import java.util.random.RandomGenerator;
  * {{task}}
  */
 public class TinyDynamo {
+    /** What a client asks for. Do not change this enum. */
+    public enum Op {
+        ADD,
+        REMOVE,
+        GET
+    }
+
     private final Env env;
 
     public TinyDynamo(Env env) {
@@ -18,7 +25,7 @@ public class TinyDynamo {
     }
 
     /** Handles a client request. */
-    public void onRequest(long request, String op, String cart, String item) {}
+    public void onRequest(long request, Op op, String cart, String item) {}
 
     /** Handles a message that a node sent with {@code env.send}. */
     public void onMessage(String sender, Object message) {}

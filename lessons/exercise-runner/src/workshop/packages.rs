@@ -1,0 +1,53 @@
+//! Finds a Java exercise's file in the Maven project, where the learner may have moved it to any package.
+
+use std::path::{Path, PathBuf};
+
+use super::{JAVA, Workshop, back_up};
+use crate::catalogue::Exercise;
+use crate::error::ExerciseError;
+use crate::language::Language;
+
+/// The maximum number of nested package folders to search.
+const PACKAGE_DEPTH_MAX: usize = 12;
+
+impl Workshop {
+    /// Returns the path of the learner's file, or the path at which to create the starter.
+    pub(super) fn java_source(&self, exercise: &Exercise) -> PathBuf {
+        let root = self.root.join(JAVA).join("src/main/java");
+        let name = &exercise.card.java;
+        find_below(&root, name)
+            .unwrap_or_else(|| root.join(exercise.java_starter().folder()).join(name))
+    }
+
+    /// Renames the test of the learner's `source` to a backup if the starter has another package or other enums. The
+    /// test might not compile with the starter, and Maven would then run no test at all.
+    pub(super) fn back_up_outdated_test(
+        &self,
+        exercise: &Exercise,
+        source: &str,
+    ) -> Result<(), ExerciseError> {
+        let name = format!("{}Test.java", exercise.card.stem(Language::Java));
+        if exercise.java_file(source) != exercise.java_starter()
+            && let Some(test) = find_below(&self.root.join(JAVA).join("src/test/java"), &name)
+        {
+            back_up(&test)?;
+        }
+        Ok(())
+    }
+}
+
+/// Finds the file called `name` that is closest to `root`.
+pub(super) fn find_below(root: &Path, name: &str) -> Option<PathBuf> {
+    let mut folders = vec![root.to_owned()];
+    for _ in 0..=PACKAGE_DEPTH_MAX {
+        let mut files = folders.iter().map(|folder| folder.join(name));
+        if let Some(file) = files.find(|file| file.is_file()) {
+            return Some(file);
+        }
+        let entries = folders.iter().flat_map(std::fs::read_dir).flatten();
+        let below = entries.flatten().map(|entry| entry.path());
+        folders = below.filter(|it| it.is_dir() && !it.is_symlink()).collect();
+        folders.sort();
+    }
+    None
+}
