@@ -11,10 +11,12 @@ mod repair_pair;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
-    folder!("08-anti-entropy/exercises/hint-store", hint_store, part),
+    folder!("08-anti-entropy/exercises/hint-store", hint_store, part)
+        .with_rules(hint_store::directed::rules),
     Folder {
         directed: Some(&[]),
         ..folder!("08-anti-entropy/exercises/merkle", merkle, part)
     },
-    folder!("08-anti-entropy/exercises/repair-pair", repair_pair),
+    folder!("08-anti-entropy/exercises/repair-pair", repair_pair)
+        .with_rules(repair_pair::directed::rules),
 ];

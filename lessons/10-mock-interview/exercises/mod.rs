@@ -13,8 +13,9 @@ mod tiny_dynamo;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
-    folder!("10-mock-interview/exercises/estimate", estimate),
-    folder!("10-mock-interview/exercises/choose-config", choose_config),
+    folder!("10-mock-interview/exercises/estimate", estimate).with_rules(estimate::directed::rules),
+    folder!("10-mock-interview/exercises/choose-config", choose_config)
+        .with_rules(choose_config::directed::rules),
     Folder {
         directed: Some(tiny_dynamo::directed::TESTS),
         ..folder!(

@@ -8,6 +8,8 @@ use crate::{
     Checks, Done, Example, Step, Value, Wrong, adapters, call, examples, properties, record,
 };
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,
@@ -132,12 +134,16 @@ fn right(done: &[Done]) -> Result<(), Wrong> {
         // After a merge, the files must contain exactly one frame for each live key.
         Some(Done { step, answer }) if step.method == "merge" && answer.text() != Some(CUT) => {
             let (frames, living) = (answer.int().unwrap_or(0) as usize, store.living());
+            // After a power failure, an interrupted write may or may not have taken effect.
+            let due = match living.clone().into_inner() {
+                (low, high) if low == high => low.to_string(),
+                (low, high) => format!("between {low} and {high}"),
+            };
             match living.contains(&frames) {
                 true => Ok(()),
                 false => Err(Wrong::rule(format!(
                     "After a merge, the files must contain one frame for each key that has a value. The \
-                     number of frames is {frames}, but it should be {}.",
-                    living.end()
+                     number of frames is {frames}, but it should be {due}."
                 ))),
             }
         }

@@ -9,6 +9,8 @@ use kvorum::{Error, Result as EngineResult};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,
@@ -125,13 +127,17 @@ fn one_winner(done: &[Done]) -> Result<(), Wrong> {
     let (value, key) = (told(value), told(key));
     match (winner, last.answer.int()) {
         (Some(winner), Some(_)) => {
-            let first = asked(&winner.step).map(|(_, value, _)| told(value));
+            let change = match asked(&winner.step) {
+                Some((_, first, _)) if winner.step.method == "put" => {
+                    format!("'{}' was written first", told(first))
+                }
+                _ => "it was deleted".to_owned(),
+            };
             Err(Wrong::answer(
                 Value::Nothing,
                 format!(
-                    "Key {key} was no longer at version {seen}, because '{}' was written first. The put of \
-                     '{value}' must be rejected, or that update is lost.",
-                    first.unwrap_or_default()
+                    "Key {key} was no longer at version {seen}, because {change}. The put of '{value}' must be \
+                     rejected, or that update is lost."
                 ),
             ))
         }

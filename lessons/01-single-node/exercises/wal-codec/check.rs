@@ -5,6 +5,8 @@ use kvorum::base::rng::Rng;
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

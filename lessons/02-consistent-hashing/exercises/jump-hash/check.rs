@@ -5,6 +5,8 @@ use kvorum::ring::jump_hash;
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

@@ -9,6 +9,8 @@ use kvorum::{NodeId, Zone};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

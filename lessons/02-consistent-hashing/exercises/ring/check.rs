@@ -9,6 +9,7 @@ use kvorum::{NodeId, Zone};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties};
 
+pub(super) mod directed;
 pub(super) mod part;
 
 pub(super) const CHECKS: Checks = Checks {
@@ -307,9 +308,13 @@ fn stays(done: &[Done]) -> Result<(), Wrong> {
                     })
                 })
                 .collect();
+            let what = match what.is_empty() {
+                true => "No node joined or left, so no key may move".to_owned(),
+                false => what.join("; "),
+            };
             Err(Wrong::answer(
                 vec![*old],
-                format!("{}. This key was on {old}.", what.join("; ")),
+                format!("{what}. This key was on {old}."),
             ))
         }
         _ => Ok(()),

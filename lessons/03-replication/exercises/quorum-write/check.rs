@@ -4,6 +4,8 @@
 use crate::{Checks, Done, Example, Step, Value, Wrong, adapters, call, properties, record};
 use kvorum::base::rng::Rng;
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

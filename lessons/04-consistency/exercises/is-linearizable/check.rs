@@ -10,6 +10,8 @@ use kvorum::{Code, NodeId};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties, record};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

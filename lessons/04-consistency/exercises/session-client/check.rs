@@ -12,6 +12,8 @@ use kvorum::{Code, NodeId};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, adapters, call, examples, properties};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

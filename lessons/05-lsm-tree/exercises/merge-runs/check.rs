@@ -9,6 +9,8 @@ use crate::{
     Checks, Done, Example, Step, Value, Wrong, adapters, call, examples, properties, record,
 };
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

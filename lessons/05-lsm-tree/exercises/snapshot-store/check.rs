@@ -9,6 +9,8 @@ use crate::growth::{GrowthTest, loop_call};
 use crate::model::{calls_fit, replay};
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

@@ -11,6 +11,8 @@ use kvorum::membership::{
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

@@ -9,6 +9,7 @@ use kvorum::membership::{PhiDetector, PhiSettings};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
+pub(super) mod directed;
 pub(super) mod part;
 
 pub(super) const CHECKS: Checks = Checks {

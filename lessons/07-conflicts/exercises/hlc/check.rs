@@ -8,6 +8,7 @@ use kvorum::causal::{HLC_AHEAD_MS_MAX, Hlc, Stamp, StampClock as _};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
+pub(super) mod directed;
 pub(super) mod part;
 
 pub(super) const CHECKS: Checks = Checks {

@@ -10,6 +10,8 @@ use kvorum::crdt::{Change, Kind, Origin, State};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

@@ -6,6 +6,8 @@ use kvorum::causal::Relation;
 use super::vectors::Vector;
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,
@@ -138,9 +140,10 @@ fn mirrored(done: &[Done]) -> Result<(), Wrong> {
         Some("after") => "before",
         Some(word @ ("equal" | "concurrent")) => word,
         _ => {
-            return Err(Wrong::rule(
-                "`compare` must return \"equal\", \"before\", \"after\" or \"concurrent\".",
-            ));
+            return Err(Wrong::rule(format!(
+                "The first call returned {}. `compare` must return \"equal\", \"before\", \"after\" or \"concurrent\".",
+                shown(other)
+            )));
         }
     };
     if last.answer.text() == Some(expected) {

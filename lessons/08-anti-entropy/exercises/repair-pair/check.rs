@@ -9,6 +9,8 @@ use kvorum::causal::{Actor, Dot, Relation, VersionVector};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,
@@ -433,8 +435,12 @@ impl Model {
             return "The replica must return exactly the values that have not been superseded."
                 .to_owned();
         };
-        let mut later = self.log.iter().filter(|later| version.is_before(later));
-        match (missing, later.next()) {
+        let later = self.log.iter().find(|later| version.is_before(later));
+        let what = |by: &Version| match by.value {
+            Some(_) => "replaced",
+            None => "deleted",
+        };
+        match (missing, later) {
             (Some(_), None) => {
                 format!(
                     "No write to {} supersedes {value}, so the replica must keep it.",
@@ -442,22 +448,18 @@ impl Model {
                 )
             }
             (Some(_), Some(by)) => format!(
-                "{value} was superseded at time {}, but the tombstone was purged before it could reach {on}. \
-                 Nothing supersedes {value} now, so it must come back.",
+                "{value} was {} on replica {} at time {}, but that change either hasn't reached {on} or has been \
+                 purged. No version on {on} supersedes {value}, so {on} must have it.",
+                what(by),
+                name(by.by),
                 by.written
             ),
-            (None, Some(by)) => {
-                let what = match by.value {
-                    Some(_) => "replaced",
-                    None => "deleted",
-                };
-                format!(
-                    "{value} was {what} on replica {} at time {}, and {on} has synchronized with a replica that \
-                     still had that change.",
-                    name(by.by),
-                    by.written
-                )
-            }
+            (None, Some(by)) => format!(
+                "{value} was {} on replica {} at time {}. After these calls, {on} must not have it.",
+                what(by),
+                name(by.by),
+                by.written
+            ),
             (None, None) => format!("Replica {on} has not received {value}."),
         }
     }

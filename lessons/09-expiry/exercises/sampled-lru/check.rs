@@ -7,6 +7,7 @@ use kvorum::expiry::{NEVER_MS, Slot};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
+pub(super) mod directed;
 pub(super) mod front;
 
 pub(super) const CHECKS: Checks = Checks {
@@ -73,14 +74,14 @@ fn fits(steps: &[Step]) -> bool {
         [capacity, samples, Value::Record(..)] => is_size(capacity) && is_size(samples),
         _ => false,
     };
-    steps
-        .iter()
-        .enumerate()
-        .all(|(at, step)| match step.method {
-            "new" => at == 0 && is_cache(step),
-            "get" => at > 0 && step.with.len() == 1 && key_number(step).is_some(),
-            _ => at > 0 && step.with.len() == 2 && key_number(step).is_some(),
-        })
+    steps.iter().enumerate().all(|(at, step)| {
+        let exists = steps[..at].iter().any(|earlier| earlier.on == step.on);
+        match step.method {
+            "new" => !exists && is_cache(step),
+            "get" => exists && step.with.len() == 1 && key_number(step).is_some(),
+            _ => exists && step.with.len() == 2 && key_number(step).is_some(),
+        }
+    })
 }
 
 // Generators for random test cases.

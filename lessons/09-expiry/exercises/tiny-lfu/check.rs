@@ -7,6 +7,7 @@ use kvorum::expiry::trace::Replay;
 
 use crate::{Checks, Done, Example, Step, Wrong, adapters, call, examples, properties};
 
+pub(super) mod directed;
 pub(super) mod front;
 
 pub(super) const CHECKS: Checks = Checks {

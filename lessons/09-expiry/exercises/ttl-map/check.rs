@@ -6,6 +6,8 @@ use kvorum::expiry::cache::{ByteCache, CacheConfig, MaxmemoryPolicy};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

@@ -10,6 +10,8 @@ use kvorum::{Error, NodeId, Result};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties, record};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

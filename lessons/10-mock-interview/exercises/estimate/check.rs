@@ -5,6 +5,8 @@ use kvorum_estimator::{Inputs, Worksheet, estimate, shown};
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties, record};
 
+pub(super) mod directed;
+
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits,

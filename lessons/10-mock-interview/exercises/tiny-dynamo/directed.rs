@@ -84,6 +84,14 @@ pub(in crate::catalogue) const TESTS: &[DirectedTest] = &[
         then: Then::Stop,
     },
     DirectedTest {
+        name: "A request outlasts one slow round trip",
+        rule: "availability when messages are delayed: a request has 2 seconds, so the coordinator must not give up \
+               after one second.",
+        before: LOSSY,
+        scenes: slow_start,
+        then: Then::Stop,
+    },
+    DirectedTest {
         name: "Lost messages are sent again",
         rule: "availability: a request must succeed even if 10% of messages are lost.",
         before: LOSSY,
@@ -333,6 +341,13 @@ fn every_coordinator() -> Vec<Scene> {
 
 fn slow_network() -> Vec<Scene> {
     vec![five_on(fixed(200), [vec![add("milk", N4), get(N5)]])]
+}
+
+/// The first round trip takes a full second, and then the network is fast.
+fn slow_start() -> Vec<Scene> {
+    let slow = vec![start(add("milk", N4)), run(2 * DELAY_MS_MAX - HOP_MS)];
+    let fast = vec![delay(HOP_MS), run(1_100), get(N5)];
+    vec![five_on(fixed(DELAY_MS_MAX), [slow, fast])]
 }
 
 fn overlapping_requests() -> Vec<Scene> {

@@ -5,7 +5,7 @@
 
 use kvorum::base::rng::Rng;
 
-use super::{Miss, Trial, What};
+use super::{Judge, Miss, Trial, What};
 use crate::error::ExerciseError;
 use crate::form::{Property, Step};
 
@@ -23,23 +23,35 @@ impl Trial<'_> {
         property: &Property,
         rng: &mut Rng,
     ) -> Result<Option<Miss>, ExerciseError> {
-        let fits = self.exercise.checks.fits;
         for _ in 0..property.cases.min(CASES_MAX) {
-            let mut steps = (property.draw)(rng);
-            for _ in 0..SIMPLIFICATIONS_MAX {
-                let mut tries = (0..TRIES_MAX).filter_map(|_| simplified(&steps, rng));
-                let Some(simpler) = tries.find(|steps| fits(steps)) else {
-                    break;
-                };
-                steps = simpler;
-                if let Some(mut miss) = self.carry_out(&steps, &property.judge)? {
-                    if let What::Wrong(wrong, _) = &mut miss.what {
-                        wrong.why.push_str(
-                            " Shrinking can produce this case, so the judge must handle it or `fits` must reject it.",
-                        );
-                    }
-                    return Ok(Some(miss));
+            if let Some(miss) = self.shrunk_case((property.draw)(rng), &property.judge, rng)? {
+                return Ok(Some(miss));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Simplifies `steps` at random several times, and returns the first result that fails.
+    pub(super) fn shrunk_case(
+        &self,
+        mut steps: Vec<Step>,
+        judge: Judge<'_>,
+        rng: &mut Rng,
+    ) -> Result<Option<Miss>, ExerciseError> {
+        let fits = self.exercise.checks.fits;
+        for _ in 0..SIMPLIFICATIONS_MAX {
+            let mut tries = (0..TRIES_MAX).filter_map(|_| simplified(&steps, rng));
+            let Some(simpler) = tries.find(|steps| fits(steps)) else {
+                break;
+            };
+            steps = simpler;
+            if let Some(mut miss) = self.carry_out(&steps, judge)? {
+                if let What::Wrong(wrong, _) = &mut miss.what {
+                    wrong.why.push_str(
+                        " Shrinking can produce this case, so the judge must handle it or `fits` must reject it.",
+                    );
                 }
+                return Ok(Some(miss));
             }
         }
         Ok(None)

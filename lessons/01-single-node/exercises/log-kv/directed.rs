@@ -1,0 +1,93 @@
+//! Directed tests for the log-structured store exercise.
+
+use super::{opened, right, then_ask};
+use crate::check::{DirectedRule, rule, steps};
+use crate::{Step, call};
+
+/// The lengths of a torn write to try: nothing, part of the header, the header, part of the data, and everything.
+const KEPT: [u64; 6] = [0, 5, 12, 13, 14, 16];
+
+/// Opens a store, runs `steps`, and reads every key before and after a restart.
+fn case(steps: Vec<Step>) -> Vec<Step> {
+    let mut all = then_ask([vec![opened()], steps].concat());
+    all.push(call!("restart"));
+    then_ask(all)
+}
+
+/// Spreads values, overwrites and tombstones over several files.
+fn layered() -> Vec<Step> {
+    steps![
+        put(b"a", b"1"),
+        put(b"b", b"2"),
+        put(b"c", b"3"),
+        restart(),
+        put(b"b", b"44"),
+        restart(),
+        delete(b"a"),
+        put(b"c", b"555"),
+    ]
+}
+
+fn torn(kept: u64) -> [Vec<Step>; 2] {
+    [call!("put", b"a", b"222"), call!("delete", b"a")].map(|change| {
+        let before = steps![put(b"a", b"1"), power_cut(1, kept)];
+        let after = steps![get(b"a"), put(b"b", b"3"), restart(), put(b"c", b"4")];
+        case([before, vec![change], after].concat())
+    })
+}
+
+fn interrupted_merge(changes: u64, kept: u64) -> Vec<Step> {
+    let cut = steps![
+        power_cut(changes, kept),
+        merge(),
+        get(b"a"),
+        get(b"b"),
+        get(b"c"),
+        put(b"b", b"6"),
+        merge(),
+    ];
+    case([layered(), cut].concat())
+}
+
+pub(crate) fn rules() -> Vec<DirectedRule> {
+    vec![
+        rule(
+            "A restart keeps every put and every delete",
+            right,
+            [
+                case(layered()),
+                case(steps![delete(b"a"), put(b"b", b"1"), put(b"b", b"2")]),
+                case(steps![put(b"a", b"1"), delete(b"a"), put(b"a", b"2")]),
+                case(steps![put(b"a", b"1"), delete(b"a"), delete(b"a")]),
+            ],
+        ),
+        rule(
+            "A merge leaves one frame for each key that has a value",
+            right,
+            [
+                case(steps![merge(), put(b"a", b"1")]),
+                case(steps![put(b"a", b"1"), put(b"a", b"2"), merge(), merge()]),
+                case(steps![put(b"a", b"1"), delete(b"a"), merge()]),
+                case([layered(), steps![merge()]].concat()),
+                case([layered(), steps![restart(), merge()]].concat()),
+            ],
+        ),
+        rule(
+            "Writes after a merge replace the merged values",
+            right,
+            [case(
+                [layered(), steps![merge(), put(b"b", b"6"), delete(b"c")]].concat(),
+            )],
+        ),
+        rule(
+            "A torn write doesn't hide the writes that follow it",
+            right,
+            KEPT.into_iter().flat_map(torn),
+        ),
+        rule(
+            "A power failure at each step of a merge changes no value",
+            right,
+            (1..=7).flat_map(|changes| [0, 13, 16].map(|kept| interrupted_merge(changes, kept))),
+        ),
+    ]
+}

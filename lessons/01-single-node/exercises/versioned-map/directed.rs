@@ -1,0 +1,64 @@
+//! Directed tests for the versioned map exercise.
+
+use super::same;
+use crate::check::{DirectedRule, rule, steps};
+use crate::{Step, call};
+
+/// Tries `change` with every condition on a key that was never written, has a value, or was deleted.
+fn conditions(change: &Step) -> Vec<Vec<Step>> {
+    let histories = [
+        steps![new()],
+        steps![new(), put(b"a", b"milk"), put(b"a", b"tea")],
+        steps![new(), put(b"a", b"milk"), put(b"a", b"tea"), delete(b"a")],
+    ];
+    let mut cases = Vec::new();
+    for history in histories {
+        for version in 0..=3 {
+            let mut change = change.clone();
+            change.with.push(version.into());
+            let after = steps![get(b"a"), put(b"a", b"rice")];
+            cases.push([history.clone(), vec![change], after].concat());
+        }
+    }
+    cases
+}
+
+pub(crate) fn rules() -> Vec<DirectedRule> {
+    vec![
+        rule(
+            "Each key has its own versions, which every put increments",
+            same,
+            [steps![
+                new(),
+                get(b"a"),
+                put(b"a", b"milk"),
+                put(b"a", b"milk"),
+                put(b"b", b"tea"),
+                get(b"a"),
+                get(b"b"),
+            ]],
+        ),
+        rule(
+            "Versions continue after a delete",
+            same,
+            [steps![
+                new(),
+                delete(b"a"),
+                put(b"a", b"milk"),
+                delete(b"a"),
+                put(b"a", b"tea"),
+                get(b"a"),
+            ]],
+        ),
+        rule(
+            "A conditional put changes the key only if the version matches",
+            same,
+            conditions(&call!("put", b"a", b"eggs")),
+        ),
+        rule(
+            "A conditional delete changes the key only if the version matches",
+            same,
+            conditions(&call!("delete", b"a")),
+        ),
+    ]
+}

@@ -1,0 +1,31 @@
+//! Directed tests for the membership merge exercise. They try every status at a lower, equal and higher incarnation.
+
+use super::{INCARNATION_MAX, STATUSES, belief, same};
+use crate::check::{DirectedRule, rule};
+use crate::{Value, call};
+
+const INCARNATIONS: [u64; 4] = [0, 9, 10, INCARNATION_MAX];
+
+fn beliefs() -> impl Iterator<Item = Value> {
+    let at = |incarnation| STATUSES.map(|status| belief(incarnation, status));
+    INCARNATIONS.into_iter().flat_map(at)
+}
+
+pub(crate) fn rules() -> Vec<DirectedRule> {
+    vec![
+        rule(
+            "A merge compares the incarnations first, and then the statuses",
+            same,
+            beliefs().map(|a| {
+                beliefs()
+                    .map(|b| call!("merge_member", a.clone(), b))
+                    .collect()
+            }),
+        ),
+        rule(
+            "A node raises its incarnation exactly as far as each update requires",
+            same,
+            INCARNATIONS.map(|own| beliefs().map(|heard| call!("refute", own, heard)).collect()),
+        ),
+    ]
+}

@@ -1,0 +1,105 @@
+//! Directed tests for the observed-remove set exercise.
+
+use super::{replicas, same};
+use crate::check::{DirectedRule, rule, steps};
+use crate::{Step, Value, call};
+
+/// Runs `steps` on three replicas, and lists the elements of each replica after every step.
+fn watched(steps: Vec<Step>) -> Vec<Step> {
+    let mut all = replicas(3);
+    for step in steps {
+        all.push(step);
+        all.extend((1..=3).map(|on| call!("elements").on(on)));
+    }
+    all
+}
+
+pub(crate) fn rules() -> Vec<DirectedRule> {
+    let (a, b, c) = (1, 2, 3);
+    let from = Value::Object;
+    vec![
+        rule(
+            "Adding an element that is already in the set is a new addition",
+            same,
+            [watched(steps![
+                a.add("milk"),
+                b.merge(from(a)),
+                b.remove("milk"),
+                a.add("milk"),
+                a.merge(from(b)),
+                b.merge(from(a))
+            ])],
+        ),
+        rule(
+            "A removal covers every addition that it has seen, and only that element",
+            same,
+            [watched(steps![
+                a.add("milk"),
+                a.add("tea"),
+                a.add("milk"),
+                b.add("milk"),
+                a.merge(from(b)),
+                a.remove("milk"),
+                a.merge(from(b)),
+                b.merge(from(a)),
+            ])],
+        ),
+        rule(
+            "A second removal doesn't undo the first",
+            same,
+            [watched(steps![
+                a.add("milk"),
+                a.add("tea"),
+                b.merge(from(a)),
+                a.remove("milk"),
+                a.remove("tea"),
+                a.add("milk"),
+                a.remove("milk"),
+                a.merge(from(b)),
+            ])],
+        ),
+        rule(
+            "Additions and removals travel through a third replica",
+            same,
+            [watched(steps![
+                a.add("milk"),
+                b.merge(from(a)),
+                c.merge(from(b)),
+                a.remove("milk"),
+                b.merge(from(a)),
+                b.merge(from(c)),
+                c.merge(from(b)),
+            ])],
+        ),
+        rule(
+            "Replicas share no state after a merge",
+            same,
+            [watched(steps![
+                a.add("tea"),
+                a.add("pen"),
+                a.remove("pen"),
+                b.merge(from(a)),
+                b.add("pen"),
+                b.remove("tea"),
+                a.add("tea"),
+                a.add("eggs"),
+                a.remove("pen"),
+                c.add("milk"),
+                b.merge(from(c)),
+                b.merge(from(a)),
+            ])],
+        ),
+        rule(
+            "The elements are sorted, without duplicates",
+            same,
+            [watched(steps![
+                a.add("tea"),
+                a.add("pen"),
+                a.add("milk"),
+                a.add("tea"),
+                a.add("eggs"),
+                a.add("jam")
+            ])],
+        ),
+    ]
+}

@@ -1,0 +1,111 @@
+//! Directed tests for the anti-entropy repair exercise.
+
+use super::{few, replicas, same_count, same_values};
+use crate::check::{DirectedRule, rule, steps};
+use crate::{Done, Step, Value, Wrong, call};
+
+/// Runs `steps` on three replicas with a grace period of 10 seconds, and then reads every key on each. The keys ann and
+/// nan are in the same leaf.
+fn case(steps: Vec<Step>) -> Vec<Step> {
+    let reads = |on| ["ann", "nan", "bob"].map(|key| call!("get", key).on(on));
+    [replicas(3, 10), steps, (1..=3).flat_map(reads).collect()].concat()
+}
+
+fn as_modeled(done: &[Done]) -> Result<(), Wrong> {
+    same_values(done)?;
+    same_count(done)?;
+    few(done)
+}
+
+pub(crate) fn rules() -> Vec<DirectedRule> {
+    let (a, b, c) = (1, 2, 3);
+    let with = Value::Object;
+    // Every replica has three values, and then only `a` deletes them, at time 5.
+    let after_deletes = |more: Vec<Step>| {
+        let deletes = steps![
+            a.put("ann", "milk", 0),
+            a.put("nan", "tea", 0),
+            a.put("bob", "pen", 0),
+            a.repair(with(b), 1),
+            a.repair(with(c), 1),
+            a.delete("ann", 5),
+            a.delete("nan", 5),
+            a.delete("bob", 5),
+        ];
+        case([deletes, more].concat())
+    };
+    vec![
+        rule(
+            "A purge removes exactly the tombstones that have reached the grace period",
+            as_modeled,
+            [14, 15].map(|now| after_deletes(steps![a.purge(now), a.repair(with(b), now)])),
+        ),
+        rule(
+            "A purge keeps every value, even next to an old tombstone",
+            as_modeled,
+            [after_deletes(steps![
+                b.put("ann", "jam", 6),
+                a.repair(with(b), 7),
+                a.purge(900),
+                a.get("ann"),
+                a.repair(with(c), 900),
+            ])],
+        ),
+        rule(
+            "A repair merges old tombstones before it purges them",
+            as_modeled,
+            [
+                after_deletes(steps![a.repair(with(b), 50)]),
+                after_deletes(steps![b.repair(with(a), 50)]),
+            ],
+        ),
+        rule(
+            "A repair keeps young tombstones, which a third replica may still need",
+            as_modeled,
+            [a, b]
+                .map(|next| after_deletes(steps![a.repair(with(b), 14), next.repair(with(c), 14)])),
+        ),
+        rule(
+            "A repair purges both replicas, even if they already agree",
+            as_modeled,
+            [a, b].into_iter().flat_map(|next| {
+                [
+                    after_deletes(steps![a.repair(with(b), 50), next.repair(with(c), 50)]),
+                    after_deletes(steps![
+                        a.repair(with(b), 6),
+                        a.repair(with(b), 50),
+                        next.repair(with(c), 50)
+                    ]),
+                ]
+            }),
+        ),
+        rule(
+            "A version is sent only if the merge keeps it and a replica lacks it",
+            as_modeled,
+            [case(steps![
+                a.put("ann", "milk", 0),
+                b.put("ann", "tea", 0),
+                b.put("nan", "pen", 0),
+                a.repair(with(b), 1),
+                c.put("ann", "jam", 2),
+                a.repair(with(c), 3),
+                b.put("ann", "ink", 4),
+                b.repair(with(c), 5),
+                a.repair(with(b), 6),
+            ])],
+        ),
+        rule(
+            "A leaf with several differing keys is read once",
+            as_modeled,
+            [case(steps![
+                a.put("bob", "pen", 0),
+                a.repair(with(b), 0),
+                a.put("ann", "milk", 1),
+                b.put("nan", "tea", 1),
+                a.repair(with(b), 2),
+                a.repair(with(b), 3),
+                b.told(),
+            ])],
+        ),
+    ]
+}

@@ -1,0 +1,114 @@
+//! Directed tests for the sampled LRU exercise.
+
+use super::{cache, key, old_enough, same, sizes, victims};
+use crate::check::{DirectedRule, rule, steps};
+use crate::{Done, Step, Wrong, call};
+
+/// The number of consecutive evictions in which every possible victim must occur. In a cache of up to three entries,
+/// a correct solution misses one with a probability below 1e-8.
+const EVICTIONS: usize = 50;
+
+fn put(number: u64) -> Step {
+    call!("put", key(number), "milk")
+}
+
+fn newcomers(capacity: u64, samples: u64, evictions: u64) -> Vec<Step> {
+    let puts = (1..=capacity + evictions).map(put);
+    [cache(capacity, samples, 7)]
+        .into_iter()
+        .chain(puts)
+        .collect()
+}
+
+/// Fills an exact LRU cache with k1 to k3, runs `steps`, and then evicts all three entries.
+fn exact(samples: u64, steps: Vec<Step>) -> Vec<Step> {
+    let full = vec![cache(3, samples, 7), put(1), put(2), put(3)];
+    [full, steps, vec![put(4), put(5), put(6)]].concat()
+}
+
+fn reaches_every_age(done: &[Done]) -> Result<(), Wrong> {
+    let steps: Vec<&Step> = done.iter().map(|done| &done.step).collect();
+    let victims = victims(done)?;
+    let (Some((capacity @ ..=3, samples)), Some(recent)) =
+        (sizes(&steps), victims.last_chunk::<EVICTIONS>())
+    else {
+        return Ok(());
+    };
+    let occurs = |age: &usize| recent.iter().any(|(gone, there)| there[*age] == *gone);
+    match (0..=capacity.saturating_sub(samples)).find(|age| !occurs(age)) {
+        None => Ok(()),
+        Some(age) => Err(Wrong::rule(format!(
+            "With a sample of {samples} from {capacity} entries, the {} entry must sometimes be evicted. None of the \
+             last {EVICTIONS} evictions picked it. Check the size of the sample, and that it can contain any entry.",
+            ["oldest", "second oldest", "newest"][age]
+        ))),
+    }
+}
+
+/// Compares the last result of the second cache with that of the first, if both have had the same calls.
+fn repeatable(done: &[Done]) -> Result<(), Wrong> {
+    let [first, second] =
+        [1, 2].map(|on| Vec::from_iter(done.iter().filter(|done| done.step.on == on)));
+    let Some(first) = first.get(..second.len()) else {
+        return Ok(());
+    };
+    let is_same = first
+        .iter()
+        .zip(&second)
+        .all(|(a, b)| a.step.with == b.step.with);
+    match (first.last(), second.last()) {
+        (Some(a), Some(b)) if is_same && a.answer != b.answer => Err(Wrong::answer(
+            a.answer.clone(),
+            "Both caches had the same seed and the same calls, so they must evict the same keys. Make every random \
+             choice with `rng`.",
+        )),
+        _ => Ok(()),
+    }
+}
+
+pub(crate) fn rules() -> Vec<DirectedRule> {
+    let twin = |on| newcomers(6, 1, 20).into_iter().map(move |step| step.on(on));
+    vec![
+        rule(
+            "A hit and an update each count as a use, and a miss doesn't",
+            same,
+            [
+                exact(3, steps![get("k1")]),
+                exact(3, steps![get("k2"), get("k1"), put("k3", "tea"), get("k2")]),
+                exact(3, steps![put("k2", "tea"), get("k1"), get("k4")]),
+                exact(12, steps![get("k3"), get("k3"), get("k2"), get("k1")]),
+            ],
+        ),
+        rule(
+            "The new key takes the place of the evicted one",
+            same,
+            [exact(
+                3,
+                steps![put("k7", "tea"), get("k7"), get("k1"), put("k7", "jam")],
+            )],
+        ),
+        rule(
+            "An empty string is a value like any other",
+            same,
+            [exact(
+                3,
+                steps![put("k1", ""), put("k2", ""), get("k1"), put("k2", "tea")],
+            )],
+        ),
+        rule(
+            "The sampled entries are distinct, and don't include the new key",
+            old_enough,
+            [newcomers(3, 2, 60), newcomers(6, 5, 60), newcomers(1, 1, 3)],
+        ),
+        rule(
+            "The sample has the given size, and can contain any entry",
+            reaches_every_age,
+            [1, 2].map(|samples| newcomers(3, samples, 60)),
+        ),
+        rule(
+            "All random choices come from the given generator",
+            repeatable,
+            [twin(1).chain(twin(2)).collect()],
+        ),
+    ]
+}

@@ -1,0 +1,90 @@
+//! Directed tests for the TTL map exercise.
+
+use super::{lives_as_long_as_said, same};
+use crate::check::{DirectedRule, rule, steps};
+use crate::{Done, Step, Wrong};
+
+/// Writes three entries that expire at 40, 20 and 30 ms, runs `steps`, and asks for the size.
+fn case(steps: Vec<Step>) -> Vec<Step> {
+    let entries = steps![
+        new(),
+        put(0, "a", "milk", 40),
+        put(5, "b", "tea", 15),
+        put(18, "c", "rice", 12)
+    ];
+    [entries, steps, steps![size()]].concat()
+}
+
+fn as_modeled(done: &[Done]) -> Result<(), Wrong> {
+    lives_as_long_as_said(done)?;
+    same(done)
+}
+
+pub(crate) fn rules() -> Vec<DirectedRule> {
+    vec![
+        rule(
+            "A read doesn't extend the TTL, and removes only its own expired entry",
+            as_modeled,
+            [case(steps![
+                get(19, "b"),
+                get(20, "b"),
+                size(),
+                get(50, "d"),
+                get(50, "c")
+            ])],
+        ),
+        rule(
+            "A put replaces the expiration time with a later one, an earlier one or none",
+            as_modeled,
+            [
+                case(steps![
+                    put(19, "b", "eggs", 81),
+                    sweep(50, 5),
+                    get(99, "b"),
+                    sweep(100, 5)
+                ]),
+                case(steps![put(19, "a", "eggs", 2), sweep(21, 5), get(21, "a")]),
+                case(steps![put(19, "b", "eggs"), sweep(50, 5), get(9_000, "b")]),
+                case(steps![
+                    put(19, "d", "eggs"),
+                    put(19, "d", "tea", 2),
+                    sweep(21, 5)
+                ]),
+            ],
+        ),
+        rule(
+            "A sweep removes an entry at its exact expiration time, and not before",
+            as_modeled,
+            [case(steps![
+                sweep(19, 5),
+                sweep(20, 5),
+                size(),
+                sweep(40, 5),
+                sweep(41, 5)
+            ])],
+        ),
+        // A read of an entry that the sweep should have removed must not change the size.
+        rule(
+            "A sweep removes the entries that expired first",
+            as_modeled,
+            [
+                case(steps![sweep(50, 1), get(50, "b")]),
+                case(steps![sweep(50, 2), get(50, "b"), get(50, "c")]),
+            ],
+        ),
+        rule(
+            "An entry that was overwritten or already removed uses none of the budget",
+            as_modeled,
+            [
+                case(steps![put(19, "b", "eggs"), sweep(50, 2)]),
+                case(steps![get(50, "b"), sweep(50, 2)]),
+                case(steps![
+                    get(50, "b"),
+                    put(50, "b", "eggs", 9),
+                    sweep(50, 5),
+                    get(50, "b")
+                ]),
+            ],
+        ),
+    ]
+}

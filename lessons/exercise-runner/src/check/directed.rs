@@ -1,0 +1,70 @@
+//! Directed tests that consist of fixed calls, so that no rule of a task depends on a lucky seed.
+
+use kvorum::base::rng::Rng;
+
+use super::{Reader, Trial};
+use crate::error::ExerciseError;
+use crate::failure::Failure;
+use crate::form::{Done, Layer, Step, Wrong};
+
+/// The fixed cases for one rule of a task.
+#[derive(Clone, Debug)]
+pub(crate) struct DirectedRule {
+    /// The rule, as a sentence without a final period.
+    pub(crate) name: &'static str,
+    pub(super) judge: fn(&[Done]) -> Result<(), Wrong>,
+    pub(crate) cases: Vec<Vec<Step>>,
+}
+
+/// Creates a rule whose cases `judge` validates after every step, as it would for a property.
+pub(crate) fn rule(
+    name: &'static str,
+    judge: fn(&[Done]) -> Result<(), Wrong>,
+    cases: impl IntoIterator<Item = Vec<Step>>,
+) -> DirectedRule {
+    let cases = cases.into_iter().collect();
+    DirectedRule { name, judge, cases }
+}
+
+/// Lists calls in the notation of [`examples!`](crate::examples), as in `steps![new(), put("a", 1), get("a")]`.
+macro_rules! steps {
+    ($($call:ident $(.$method:ident)? ($($argument:expr),* $(,)?)),+ $(,)?) => {
+        vec![$($crate::examples!(@ $call $(.$method)? $($argument),*)),+]
+    };
+}
+pub(crate) use steps;
+
+impl Trial<'_> {
+    /// Runs the exercise's directed rules and returns the first failure, shrunk. They are reported under the layer of
+    /// the last property, and skipped if that layer is before `first`.
+    pub(super) fn directed_rules(
+        &mut self,
+        first: Layer,
+        seed: u64,
+    ) -> Result<Option<Failure>, ExerciseError> {
+        let last = self.exercise.checks.properties.last();
+        let layer = last.map_or(Layer::Properties, |property| property.layer);
+        let Some(rules) = self.exercise.rules.filter(|_| layer >= first) else {
+            return Ok(None);
+        };
+        let mut rng = Rng::from_seed(seed);
+        for rule in rules() {
+            (self.tell)(rule.name);
+            for (cases, steps) in (1..).zip(&rule.cases) {
+                if let Some(miss) = self.carry_out(steps, &rule.judge)? {
+                    self.tried(rule.name, layer, cases);
+                    let smallest = self.smallest(miss, &rule.judge)?;
+                    return Ok(Some(self.failure(layer, rule.name, smallest)));
+                }
+            }
+            self.tried(rule.name, layer, rule.cases.len() as u32);
+            if self.reader == Reader::Author {
+                let steps = rule.cases[rng.index(rule.cases.len())].clone();
+                if let Some(miss) = self.shrunk_case(steps, &rule.judge, &mut rng)? {
+                    return Ok(Some(self.failure(layer, rule.name, miss)));
+                }
+            }
+        }
+        Ok(None)
+    }
+}

@@ -1,0 +1,68 @@
+//! Checks many variants of a solution quickly, for mutation testing.
+#![expect(
+    clippy::disallowed_methods,
+    reason = "this writes each variant into a folder of its own"
+)]
+
+use std::path::Path;
+use std::sync::{Arc, Mutex};
+
+use super::catalogue::Exercise;
+use super::check::{Reader, Trial, locked};
+use super::error::ExerciseError;
+use super::failure::Failure;
+use super::form::Layer;
+use super::harness::Harness;
+
+/// Selects the tests that [`judge`] runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum JudgeScope {
+    /// The examples, the directed tests and the growth tests, which don't depend on the seed.
+    Directed,
+    /// All tests. A failure isn't shrunk.
+    All,
+    /// All tests, and randomly shrunk cases too. A failure is shrunk.
+    Shrunk,
+}
+
+/// Checks `code` and returns its first failure. Unlike [`check`](crate::check()), this runs every random case even on
+/// a busy machine.
+///
+/// # Errors
+/// Returns [`ExerciseError`] for problems that `code` didn't cause.
+pub fn judge(
+    exercise: &Exercise,
+    harness: &Arc<Mutex<Harness>>,
+    code: &str,
+    scope: JudgeScope,
+    seed: u64,
+) -> Result<Option<Failure>, ExerciseError> {
+    let reader = match scope {
+        JudgeScope::Directed => Reader::Directed,
+        JudgeScope::All => Reader::Nobody,
+        JudgeScope::Shrunk => Reader::Author,
+    };
+    first_failure(exercise, harness, code, Layer::Examples, reader, seed)
+}
+
+/// Checks `code`, skipping the layers before `first`.
+pub(crate) fn first_failure(
+    exercise: &Exercise,
+    harness: &Arc<Mutex<Harness>>,
+    code: &str,
+    first: Layer,
+    reader: Reader,
+    seed: u64,
+) -> Result<Option<Failure>, ExerciseError> {
+    let quiet = &mut |_: &str| ();
+    let trial = Trial::of_text(exercise, harness, code, reader, quiet);
+    let name = Path::new(exercise.card.file(trial.language));
+    if locked(harness).is_embedded() {
+        return Ok(trial.check_from(first, name, seed)?.failure);
+    }
+    let folder = tempfile::tempdir().map_err(ExerciseError::file(std::env::temp_dir()))?;
+    let file = folder.path().join(name);
+    std::fs::write(&file, code).map_err(ExerciseError::file(&file))?;
+    Ok(trial.check_from(first, &file, seed)?.failure)
+}
