@@ -90,6 +90,39 @@ for (const [mode, address] of [
     await shows(page, ".tally", /^1 of/);
   });
 
+  onPage(`${mode}: levels are revealed one at a time, against the clock`, `${address}#9.6`, async (page) => {
+    const solution = lessonFile("09-expiry/exercises/in-memory-db/python/solution.py");
+    const levelOne = solution.replace("def scan(", "def other(");
+    await press(page, "Start a 90-minute clock");
+    await shows(page, ".level-clock", /\d+:\d\d left/);
+    await press(page, "Hint (3 left)");
+    await shows(page, ".hints li", "A record is a map");
+    assert.doesNotMatch(await page.locator(".task").textContent(), /prefix|TTL/);
+
+    await write(page, levelOne);
+    await press(page, "Check");
+    await shows(page, ".verdict.is-right", "Level 1 of 4: passed");
+    await press(page, "Read the new level");
+    await shows(page, ".level-tasks summary:focus", "Level 2: Prefix scans");
+    await press(page, "Hint (3 left)");
+    await shows(page, ".hints li:only-child", "trie");
+    assert.deepEqual(await attemptsAt(page, "in-memory-db"), []);
+    assert.deepEqual(await violations(page), []);
+
+    await page.reload();
+    await shows(page, ".level-steps .is-current", "Level 2");
+    await shows(page, ".level-clock", /\d+:\d\d left/);
+    assert.doesNotMatch(await page.locator(".task").textContent(), /TTL/);
+    await press(page, "Check");
+    await shows(page, ".verdict.is-wrong", "no attribute 'scan'");
+
+    await write(page, solution);
+    await press(page, "Check");
+    await shows(page, ".verdict.is-right", "four levels: passed");
+    await shows(page, ".level-clock", "within the limit of 90");
+    assert.equal(await page.locator(".level-steps .is-passed").count(), 4);
+  });
+
   onPage(`${mode}: a hunt is solved and explained`, `${address}#hunt-one-of-five`, async (page) => {
     await press(page, "Incident trace");
     await shows(page, ".task .picture svg", "cart-7");
@@ -138,6 +171,20 @@ onPage("static: a coding round exercise fails when it is slow, and then shows it
   await press(page, "Check");
   await shows(page, ".verdict", "4.4 Time-based store: passed");
   assert.equal(await page.getByText("Follow-up question:").count(), 3);
+});
+
+onPage("static: an exercise with threads says that it needs kvorum learn", `${STATIC}#4.6`, async (page) => {
+  await shows(page, ".obstacle", /real threads.*kvorum learn/);
+  await shows(page, ".task", "linearizable");
+  assert.equal(await page.getByRole("button", { name: "Check" }).count(), 0);
+});
+
+onPage("served: an exercise with threads shows the history of a race", `${SERVED}#4.6`, async (page) => {
+  const solution = lessonFile("04-consistency/exercises/cas-store/python/solution.py");
+  await write(page, solution.replaceAll("with self._lock:", "if True:"));
+  await press(page, "Check");
+  await shows(page, ".verdict.is-wrong", "not linearizable");
+  await shows(page, ".outcome pre", /thread 1 +is paused at line/);
 });
 
 onPage("static: an endless loop is stopped, and the next check works", `${STATIC}#2.2`, async (page) => {

@@ -90,6 +90,66 @@ fn the_plan_includes_the_track_only_on_request() {
 }
 
 #[test]
+fn levels_are_revealed_one_at_a_time_and_the_file_is_kept() {
+    for (language, file, [scan, set_time, backup]) in [
+        (
+            Language::Python,
+            "kvorum-exercises/9.6-in-memory-db/database.py",
+            ["scan", "set_time", "backup"],
+        ),
+        (
+            Language::Java,
+            "kvorum-exercises/java/src/main/java/Database.java",
+            ["scan", "setTime", "backup"],
+        ),
+    ] {
+        let place = Place::new();
+        let start = ["exercise", "start", "9.6", "--lang", language.name()];
+        place.run(&start).ends_with(0).says("exercise clock 9.6");
+        let clock = place.run(&["exercise", "clock"]).ends_with(0);
+        clock.says("The clock is running");
+        let starter = place.read(file);
+        assert!(starter.contains("Level 1:") && !starter.contains(scan));
+        let level_file = |level: u8| {
+            let name = language.name();
+            place.path(&format!(
+                "kvorum-exercises/9.6-in-memory-db/level-{level}-{name}.md"
+            ))
+        };
+        let solution = find("9.6").unwrap().solution(language);
+        let check_without = |method: &str| {
+            let code = solution.replacen(&format!(" {method}("), " other(", 1);
+            place.write(file, &code);
+            let ran = place.run(&["exercise", "check"]).ends_with(1);
+            assert_eq!(place.read(file), code);
+            assert!(ran.out.lines().all(|line| line.chars().count() <= 80));
+            ran
+        };
+
+        let first = check_without(scan).says("Level 1 of 4: passed");
+        let first = first.says("Level 2: Prefix scans").says("minutes");
+        assert!(!first.out.contains("TTL") && !first.out.contains("Rerun"));
+        assert!(level_file(2).is_file() && !level_file(3).exists());
+        let hint = place.run(&["exercise", "hint"]).ends_with(0);
+        hint.says("1. You don't need a trie");
+        check_without(set_time).says("Level 3: TTLs");
+        // A regression is reported as a failure, and doesn't hide a level again.
+        let broken = check_without("size").says("level 3 of 4").says("Rerun");
+        assert!(!broken.out.contains("passed") && !level_file(4).exists());
+        check_without(backup).says("Level 4: Backup and restore");
+
+        place.write(file, solution);
+        let passed = place.run(&["exercise", "check"]).ends_with(0);
+        passed.says("levels: passed").says("within the limit of 90");
+        place.run(&["exercise", "reset"]).ends_with(0);
+        let again = place.run(&start).ends_with(0).says("level 1 of 4");
+        again.says("exercise clock 9.6");
+    }
+    let untimed = Place::new().run(&["exercise", "clock", "2.1"]);
+    untimed.ends_with(2).complains("has no clock");
+}
+
+#[test]
 fn a_linear_solution_fails_and_a_pass_shows_the_follow_ups() {
     let place = Place::new();
     let file = "kvorum-exercises/9.4-lru-cache/lru_cache.py";

@@ -14,7 +14,7 @@ use kvorum::base::rng::Rng;
 pub(crate) use self::history::TimedCall;
 use self::history::{RaceHistory, RaceProblem};
 use super::call;
-use super::check::{Miss, Trial, What, locked};
+use super::check::{FailingCase, Miss, Trial, What, locked};
 use super::error::ExerciseError;
 use super::failure::{Failure, Happened};
 use super::form::{Adapters, Layer, Step};
@@ -90,6 +90,8 @@ struct RaceBench<'a, 't> {
     name: &'static str,
     layer: Layer,
     cases: u32,
+    /// The adapter call that made the latest run.
+    latest: Option<Step>,
 }
 
 /// Looks for a deadlock that needs no race. This runs before the examples, where it would only show as a timeout.
@@ -144,6 +146,52 @@ pub(super) fn check_races(
     })
 }
 
+/// Runs the program and the schedule that the adapter call `race` describes.
+pub(super) fn replay_race(
+    trial: &mut Trial<'_>,
+    race: &Step,
+) -> Result<Option<Failure>, ExerciseError> {
+    let known = trial.exercise.races.map(|checks| (checks.every_path)());
+    let (known, language) = (known.unwrap_or_default(), trial.language);
+    let call = |call: &Value| {
+        let (name, with) = call.items()?.split_first()?;
+        let is_same = |step: &&Step| {
+            name.text() == Some(&language.named(step.method)) && step.with.len() == with.len()
+        };
+        Some(Step::new(known.iter().find(is_same)?.method, with.to_vec()))
+    };
+    let calls = |list: &Value| list.items()?.iter().map(call).collect::<Option<Vec<_>>>();
+    let turn = |turn: &Value| match turn.items()? {
+        [thread, points] => Some((
+            thread.int()?.try_into().ok()?,
+            points.int()?.try_into().ok()?,
+        )),
+        _ => None,
+    };
+    let read = || {
+        let [before, threads, after, schedule] = race.with.as_slice() else {
+            return None;
+        };
+        let program = RaceProgram {
+            before: calls(before)?,
+            threads: threads.items()?.iter().map(calls).collect::<Option<_>>()?,
+            after: calls(after)?,
+        };
+        let schedule: Vec<RaceTurn> = schedule.items()?.iter().map(turn).collect::<Option<_>>()?;
+        Some((program, schedule))
+    };
+    let Some((program, schedule)) = read() else {
+        let what = "the race has a call that isn't in the task; write each call as a method's name and its arguments";
+        return Err(ExerciseError::Request(what.to_owned()));
+    };
+    run_test(
+        trial,
+        "The calls are linearizable",
+        Layer::Engine,
+        |bench| bench.judged(&program, &schedule).map(drop),
+    )
+}
+
 fn run_test(
     trial: &mut Trial<'_>,
     name: &'static str,
@@ -160,6 +208,7 @@ fn run_test(
         name,
         layer,
         cases: 0,
+        latest: None,
     };
     let ended = test(&mut bench);
     let cases = bench.cases;
@@ -174,18 +223,33 @@ fn run_test(
 impl RaceBench<'_, '_> {
     /// Pauses the first thread at each of its points in turn, and runs the second thread in that gap.
     fn explore(&mut self, program: &RaceProgram, pauses_both: bool) -> Result<(), RaceStop> {
-        let mut first = 0;
-        let mut second = if pauses_both { 0 } else { WHOLE_TURN_POINTS };
+        // The first row of schedules shows how many points the second thread has. A thread that spins has more.
+        let mut second_max = if pauses_both { WHOLE_TURN_POINTS } else { 0 };
+        let (mut first, mut second, mut unpaused) = (0, 0, 0);
         for _ in 0..SCHEDULES_MAX {
-            let history = self.judged(program, &[(0, first), (1, second)])?;
-            if !history.was_paused(0) {
+            let points = if pauses_both {
+                second
+            } else {
+                WHOLE_TURN_POINTS
+            };
+            let history = self.judged(program, &[(0, first), (1, points)])?;
+            if history.was_paused(0) && history.was_paused(1) && second < second_max {
+                second += 1;
+                continue;
+            }
+            // One run without a pause doesn't prove that the points are used up, because the runtime can block a thread.
+            unpaused = if history.was_paused(0) {
+                0
+            } else {
+                unpaused + 1
+            };
+            if unpaused == 2 {
                 break;
             }
-            match (pauses_both, history.was_paused(1)) {
-                (true, true) => second += 1,
-                (true, false) => (first, second) = (first + 1, 0),
-                (false, _) => first += 1,
+            if first == 0 && history.was_paused(0) && !history.has_waited(1) {
+                second_max = second;
             }
+            (first, second) = (first + 1, 0);
         }
         Ok(())
     }
@@ -249,6 +313,7 @@ impl RaceBench<'_, '_> {
             calls(&program.after),
             Value::List(schedule.iter().map(turn).collect()),
         );
+        self.latest = Some(race.clone());
         let replies = locked(self.trial.harness).calls(&[call!("new"), race]);
         let Some(reply) = replies.map_err(RaceStop::Harness)?.pop() else {
             return Err(RaceStop::Harness(ExerciseError::Stopped));
@@ -266,12 +331,20 @@ impl RaceBench<'_, '_> {
                 };
                 let mut failure = self.trial.failure(self.layer, self.name, miss);
                 "a call".clone_into(&mut failure.method);
+                self.keep_case();
                 Err(RaceStop::Found(Box::new(failure)))
             }
         }
     }
 
+    fn keep_case(&self) {
+        if let Some(race) = &self.latest {
+            self.trial.keep_case(FailingCase::Race(race.clone()));
+        }
+    }
+
     fn found(&self, history: &RaceHistory, problem: RaceProblem) -> RaceStop {
+        self.keep_case();
         let language = self.trial.language;
         RaceStop::Found(Box::new(Failure {
             layer: self.layer,

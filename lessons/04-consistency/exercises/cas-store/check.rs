@@ -304,8 +304,8 @@ fn is_linearizable(calls: &[TimedCall]) -> Result<(), String> {
         ))
     });
     Err(format!(
-        "If these calls took effect one at a time, no order would give these results.{} Another thread got in while \
-         a call was paused. Make each call's reads and writes one atomic step.",
+        "If these calls took effect one at a time, no order would give these results.{} Another thread ran in the \
+         middle of a call. Make each call's reads and writes one atomic step.",
         twice.unwrap_or_default()
     ))
 }

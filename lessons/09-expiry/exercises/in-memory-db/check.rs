@@ -92,7 +92,7 @@ fn scan_examples() -> Vec<Example> {
 }
 
 fn ttl_examples() -> Vec<Example> {
-    examples! {
+    let mut all = examples! {
         after [first_steps(), vec![call!("set_time", 10), call!("put_with_ttl", "bob", "code", "42", 5)]].concat();
         "A field expires at its deadline": set_time(15), get("bob", "code") => Value::Nothing;
         "A field is live just before its deadline": set_time(14), get("bob", "code") => "42";
@@ -110,7 +110,11 @@ fn ttl_examples() -> Vec<Example> {
         "An expired record is not listed": set_time(15), keys("") => vec!["ann"];
         "Times can be large":
             set_time(EPOCH_MS), put_with_ttl("ann", "city", "Lima", EPOCH_MS), ttl("ann", "city") => EPOCH_MS;
-    }
+    };
+    all.extend(examples! {
+        "The clock starts at 0": new(), put_with_ttl("bob", "code", "42", 5), set_time(4), ttl("bob", "code") => 1;
+    });
+    all
 }
 
 fn backup_examples() -> Vec<Example> {
@@ -137,6 +141,11 @@ fn backup_examples() -> Vec<Example> {
         "A later backup survives a restore":
             backup(), set_time(20), put("ann", "city", "Lima"), backup(), restore(10), restore(20),
             get("ann", "city") => "Lima";
+        "A restored field with a TTL keeps its value":
+            put_with_ttl("bob", "code", "42", 5), backup(), set_time(100), restore(10), get("bob", "code") => "42";
+        "The oldest of several backups can be restored":
+            backup(), set_time(20), put("ann", "city", "Lima"), backup(), set_time(30), backup(), set_time(40),
+            backup(), restore(10), get("ann", "city") => "Oslo";
         "The last backup with the same time counts":
             backup(), put("ann", "city", "Lima"), backup(), restore(10), get("ann", "city") => "Lima";
     }

@@ -93,10 +93,12 @@ public final class Adapter {
                 break;
             }
             boolean hasMoved = false;
+            // Spinning is normal while another thread is busy elsewhere, for example asleep.
+            boolean areAllPaused = unfinished.stream().allMatch(worker -> worker.isPaused);
             for (Worker worker : unfinished) {
                 if (worker.isPaused) {
                     worker.takeTurn(TURN_POINTS_MAX);
-                    turns += worker.isPaused ? 1 : 0;
+                    turns += worker.isPaused && areAllPaused ? 1 : 0;
                     hasMoved = true;
                 }
             }

@@ -95,6 +95,12 @@ impl RaceHistory {
         own.any(|event| matches!(event.kind, RaceEventKind::Pause(_)))
     }
 
+    /// Returns whether this thread blocked during a turn of the schedule.
+    pub(super) fn has_waited(&self, thread: usize) -> bool {
+        let mut own = self.events.iter().filter(|one| one.thread == Some(thread));
+        own.any(|event| matches!(event.kind, RaceEventKind::Wait(_)))
+    }
+
     /// Returns the first exception or hang or, if all calls returned, the complaint of `judge`.
     pub(super) fn problem(
         &self,
@@ -121,7 +127,7 @@ impl RaceHistory {
                 RaceEventKind::Raise(text, line) => {
                     let why = "These calls work one at a time, so one thread probably saw a change that another \
                                thread had only half finished.";
-                    let summary = format!("a concurrent call raised {text}");
+                    let summary = format!("a concurrent call failed with {text}");
                     return Some(problem(&summary, why, *line, false));
                 }
                 RaceEventKind::Deadlock(line) => {
@@ -184,7 +190,7 @@ impl RaceHistory {
                 RaceEventKind::Return(answer) => {
                     format!("resumes and returns {}", answer.told(language))
                 }
-                RaceEventKind::Raise(_, line) => format!("raises the exception{}", at(line)),
+                RaceEventKind::Raise(_, line) => format!("fails{}", at(line)),
                 RaceEventKind::Pause(line) => format!("is paused{}", at(line)),
                 RaceEventKind::Wait(line) => format!("waits{}", at(line)),
                 RaceEventKind::Deadlock(line) => format!("waits forever{}", at(line)),

@@ -34,6 +34,10 @@ PAUSE_OPCODES = {
 MAIN = -1
 
 
+def finished_frame() -> FrameType:
+    return sys._getframe()
+
+
 class Run:
     """One object, and the log of the calls on it. An event is `[kind, thread, detail]`."""
 
@@ -79,8 +83,9 @@ class Worker:
         threading.Thread(target=self.work, daemon=True).start()
 
     def work(self) -> None:
-        # Python 3.12 reports instructions only if some frame asked for them before `settrace`.
-        sys._getframe().f_trace_opcodes = True
+        # Python 3.12 reports instructions only if some frame asked for them before `settrace`. It crashes if that
+        # frame is still running.
+        finished_frame().f_trace_opcodes = True
         sys.settrace(self.enter)
         self.await_turn()
         try:
@@ -126,6 +131,13 @@ class Worker:
         self.run.events.append([kind, self.number, self.line])
 
 
+def is_at_breakpoint() -> bool:
+    """Returns whether a debugger has stopped a thread, which would otherwise look like a deadlock."""
+    stacks = map(traceback.walk_stack, sys._current_frames().values())
+    modules = (frame.f_globals.get("__name__", "") for stack in stacks for frame, _ in stack)
+    return any(name == "bdb" or name.startswith("_pydevd_bundle.pydevd_frame") for name in modules)
+
+
 def finish(run: Run, workers: list[Worker]) -> bool:
     """Gives the threads turns until all are done. Returns false if they never will be."""
     turns = waits = 0
@@ -137,8 +149,9 @@ def finish(run: Run, workers: list[Worker]) -> bool:
         paused = [worker for worker in unfinished if worker.is_paused]
         for worker in paused:
             worker.take_turn(TURN_POINTS_MAX)
-            turns += worker.is_paused
-        waits = 0 if paused or run.has_news(DEADLOCK_WAIT_S) else waits + 1
+            # Spinning is normal while another thread is busy elsewhere, for example asleep.
+            turns += worker.is_paused and len(paused) == len(unfinished)
+        waits = 0 if paused or run.has_news(DEADLOCK_WAIT_S) or is_at_breakpoint() else waits + 1
     return True
 
 
