@@ -51,11 +51,16 @@ pub(super) fn findings(exercise: &Exercise) -> Vec<String> {
     texts.extend(names.map(|name| ("test name", name.to_owned())));
 
     let enums = exercise.java_starter();
+    // The example is generated. If it calls the fakes, its arguments and results really are strings.
+    let example = exercise.first_example(java).unwrap_or_default();
     let mut findings = Vec::new();
     for (place, text) in texts {
         for line in text.lines() {
             let mut found = python_wording(line);
-            if ["task or starter", "hint"].contains(&place) && enums.with_enums(line) != line {
+            if ["task or starter", "hint"].contains(&place)
+                && enums.with_enums(line) != line
+                && !example.iter().any(|code| line.ends_with(code.as_str()))
+            {
                 found.push(("a string".to_owned(), "the enum constant"));
             }
             let line = line.trim_start_matches([' ', '*']);
