@@ -35,6 +35,10 @@ interface Scene {
   leaders?: { mode: string; election: number; partitions: string[]; homes: string[][] };
   stores: StoreSnapshot[];
   are_stores_cut: boolean;
+  /** Set for a run of a learner's code, which the page can't repeat with changes. */
+  is_read_only?: boolean;
+  /** Set if the scene doesn't say what each node stores. */
+  hides_values?: boolean;
 }
 
 /** A node's storage engine at one moment. If the store can't be opened, `tables` and the sizes are missing. */

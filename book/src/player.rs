@@ -1,8 +1,9 @@
 //! Generates the simulation player as a single HTML file with the engine embedded.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use kvorum_stage::PAGE_SCRIPT_BYTES_MAX;
+use kvorum_lessons::exercise::{ScriptEvents, ScriptOutcome};
 use kvorum_stage::html::escape;
+use kvorum_stage::{PAGE_SCRIPT_BYTES_MAX, recorded};
 
 use crate::BookError;
 use crate::source::theme_file;
@@ -77,5 +78,35 @@ pub fn player_page(title: &str, script: &str) -> Result<String, BookError> {
         page = theme_file("page.js"),
         engine = engine_script(),
         scripts = SCRIPTS.map(theme_file).concat(),
+    ))
+}
+
+/// Returns a self-contained HTML page that plays a run of a learner's code, or `None` if the cluster didn't start. The
+/// page holds the run's events instead of the engine, so the reader can't change the run.
+#[must_use]
+pub fn recorded_player_page(title: &str, script: &str, outcome: &ScriptOutcome) -> Option<String> {
+    let steps = &outcome.steps;
+    let mut ran = match outcome.events.as_ref().filter(|_| !steps.is_empty())? {
+        ScriptEvents::Recorded(cluster) => recorded::of_cluster(steps, cluster)?,
+        ScriptEvents::Traced(run) => {
+            recorded::of_trace(steps, &run.starts, &run.trace, &run.replicas, &run.messages)
+        }
+    };
+    ran["script"] = script.into();
+    Some(format!(
+        "<!DOCTYPE html>\n<html lang=\"en\"><meta charset=\"utf-8\">\n\
+         <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
+         <title>{title} - Kvorum</title>\n<style>{styles}</style>\n\
+         <main><h1>{title}</h1><p>This is a recording of your code. To try something else, edit the script and run it \
+         again.</p><div class=\"bench\" id=\"recorded\"></div></main>\n\
+         <script type=\"application/json\" id=\"recorded-run\">{ran}</script>\n\
+         <script>{page}{scripts}{start}</script></html>\n",
+        title = escape(title),
+        // The learner's messages could otherwise close the script element.
+        ran = ran.to_string().replace('<', "\\u003c"),
+        styles = STYLES.map(theme_file).concat(),
+        page = theme_file("page.js"),
+        scripts = SCRIPTS.map(theme_file).concat(),
+        start = theme_file("player/recorded.js"),
     ))
 }

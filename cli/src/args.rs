@@ -19,7 +19,7 @@ pub use engine::{
     ClusterArgs, LoadFormat, LoadOptions, PlacementName, RingArgs, RunArgs, SEEDS_USUAL,
     StoreAction, StoreArgs, TortureArgs, TourArgs,
 };
-pub use exercise::{ExerciseArgs, ExerciseCommand, Which};
+pub use exercise::{ExerciseArgs, ExerciseCommand, ExerciseRunArgs, Which};
 pub use hunt::{HuntArgs, HuntCommand};
 pub use interview::InterviewArgs;
 pub use learner::{

@@ -1,6 +1,6 @@
 //! `kvorum run FILE --play` and `--html`: writes an HTML page that replays a run in the interactive player.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use kvorum::base::text::plain;
 use kvorum::script::{Step, override_mode};
@@ -31,18 +31,25 @@ pub fn play(args: &RunArgs, script: &str, steps: &[Step]) -> Result<Option<Strin
     };
     let page = kvorum_book::player_page(&title, &script)
         .map_err(|wrong| Stop::Usage(wrong.to_string()))?;
-    let path = args.html.clone().map_or_else(passing_file, Ok)?;
-    write_file(&path, &page)?;
+    show_page(&page, args.html.as_deref(), args.play).map(Some)
+}
+
+/// Writes a player page to `path` or to a temporary file, and opens it in a browser if `opens` is set. Returns a message
+/// with its path.
+///
+/// # Errors
+/// Returns [`Stop::Environment`] if the page can't be written.
+pub(crate) fn show_page(page: &str, path: Option<&Path>, opens: bool) -> Result<String, Stop> {
+    let path = path.map_or_else(passing_file, |path| Ok(path.to_owned()))?;
+    write_file(&path, page)?;
     let path = std::path::absolute(&path)
         .unwrap_or(path)
         .display()
         .to_string();
-    Ok(Some(
-        match args.play && browser::open(&path) == Opened::Started {
-            true => path,
-            false => format!("{path} (open it in a browser)"),
-        },
-    ))
+    Ok(match opens && browser::open(&path) == Opened::Started {
+        true => path,
+        false => format!("{path} (open it in a browser)"),
+    })
 }
 
 /// Creates a temporary file that isn't deleted on exit, because the browser may read it after the command ends.

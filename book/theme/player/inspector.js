@@ -94,19 +94,24 @@
     const { line, source, printed, expected, ok, detail } = (mark.start ?? mark).step;
     if (mark.kind === "replica" || mark.kind === "store")
       return [title(`Line ${line}: `), element("code", {}, source), list([mark.text])];
-    const facts = [`result: ${printed}`, !ok && expected && `expected: ${expected}`, detail];
+    const facts = [printed && `result: ${printed}`, !ok && expected && `expected: ${expected}`, detail];
     return [title(`Line ${line}: `), element("code", {}, source), list(facts.filter(Boolean))];
   };
 
   window.kvorum.inspect = (chosen, film, moment, key, change) => {
-    if (chosen?.node) return ofNode(chosen.node, film, moment, key, change);
-    if (chosen?.message) return ofMessage(chosen.message, change);
+    const { is_read_only } = film.scene;
+    // The last part of each view has the buttons that change the run.
+    const allowed = (parts) => (is_read_only ? parts.slice(0, -1) : parts);
+    if (chosen?.node) return allowed(ofNode(chosen.node, film, moment, key, change));
+    if (chosen?.message) return allowed(ofMessage(chosen.message, change));
     if (chosen?.mark) return ofMark(chosen.mark);
     return [
       element(
         "span",
         { className: "kv-aside" },
-        "Click a node to look inside it, or click a node or a message to inject a failure.",
+        is_read_only
+          ? "Click a message to see its contents."
+          : "Click a node to look inside it, or click a node or a message to inject a failure.",
       ),
     ];
   };

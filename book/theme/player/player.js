@@ -6,6 +6,7 @@
     let script, ran, forked, shown, showing;
     const scenes = element("select", { ariaLabel: "Cluster to show", onchange: () => unfork() });
     const routine = element("input", { type: "checkbox" });
+    const routineLabel = element("label", {}, routine, " Show heartbeats");
     // In the leader-based modes, this chooses the key or the partition that the player follows.
     const picker = element("select", { ariaLabel: "Key or partition to show" });
     const [room, ends, given] = [
@@ -105,14 +106,15 @@
     };
 
     const undo = button("Undo changes", unfork);
+    // A notebook's frame has no address.
+    const sharer = button("Share", share, { hidden: location.protocol === "about:" });
     const bar = element(
       "div",
       { className: "kv-controls kv-bar" },
       undo,
       button("Show script", () => give("Script for this run", forked?.script ?? script)),
-      // A notebook's frame has no address.
-      button("Share", share, { hidden: location.protocol === "about:" }),
-      element("label", {}, routine, " Show heartbeats"),
+      sharer,
+      routineLabel,
     );
     const box = element(
       "div",
@@ -126,6 +128,10 @@
     /** @param {URLSearchParams} [link] */
     const open = async (text, run, link) => {
       [script, ran, forked, showing] = [text, run, undefined, undefined];
+      if (ran.scenes[0]?.is_read_only) {
+        sharer.hidden = true;
+        routineLabel.replaceChildren(routine, " Show background messages");
+      }
       const failed = ran.steps.find((step) => !step.ok);
       const holding = (line) => ran.scenes.findIndex((it) => it.frames.some((frame) => frame.line === line));
       // A script that only counts keys has nothing to play.

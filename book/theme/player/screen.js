@@ -99,8 +99,12 @@
         .map((it) => `${it}.`)
         .join(" ");
       clock.textContent = words.time(moment.at);
+      const name = keys[key] && words.key(keys[key]);
+      const subject = film.scene.hides_values
+        ? `Replicas of ${name}`
+        : `Each node shows its value for ${name}. Replicas of this key`;
       legend.textContent = keys[key]
-        ? `Each node shows its value for ${words.key(keys[key])}. Replicas of this key have a solid border${leaders ? "" : ", and the node that receives a request is blue"}.`
+        ? `${subject} have a solid border${leaders ? "" : ", and the node that receives a request is blue"}.`
         : "";
       inside.replaceChildren(...inspect(chosen, film, moment, key, (lines, at = moment.at) => change(lines, at)));
     };

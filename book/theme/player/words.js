@@ -56,6 +56,7 @@
     const { node, text, start, at, step } = frame;
     switch (frame.kind) {
       case "line":
+        if (!step.ok && step.printed === "") return "The run failed at this line";
         return step.ok ? "" : `Unexpected result: this line printed ${step.printed}`;
       case "call":
         return `A client sends n${node} a request: ${text}`;
@@ -69,7 +70,7 @@
       case "lose":
         return `“${start.label}” from n${start.node} to n${start.to} is lost: ${text}`;
       case "stored":
-        return `n${node} has saved a ${text} to disk (fsync)`;
+        return frame.phrase ?? `n${node} has saved a ${text} to disk (fsync)`;
       case "sight": {
         const held = frame.holds[key]?.length ? [`holds ${values(frame.holds[key], at)}`] : [];
         const all = [...held, ...beliefs(frame)];

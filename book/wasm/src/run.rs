@@ -123,7 +123,7 @@ fn not_run(line: &str, wrong: ScriptError) -> Step {
     }
 }
 
-fn told(step: &Step) -> Value {
+pub(crate) fn told(step: &Step) -> Value {
     json!({
         "line": step.line,
         "label": step.label,

@@ -171,7 +171,7 @@ fn around_the_ring(cluster: &Cluster, recording: &Recording) -> Vec<NodeId> {
     nodes
 }
 
-fn numbers(nodes: &[NodeId]) -> Value {
+pub(crate) fn numbers(nodes: &[NodeId]) -> Value {
     nodes.iter().map(|node| node.0).collect()
 }
 
@@ -206,7 +206,7 @@ fn sight(node: NodeId, seen: &NodeSight) -> Value {
     })
 }
 
-fn event(recording: &Recording, nodes: &[NodeId], what: &EventKind) -> Value {
+pub(crate) fn event(recording: &Recording, nodes: &[NodeId], what: &EventKind) -> Value {
     let of_node = |kind: &str, node: &NodeId| json!({ "kind": kind, "node": node.0, "text": what.to_string() });
     // These events block messages from each group to later groups. The reverse direction is blocked too, except for
     // `oneway` and `hold`.

@@ -55,6 +55,7 @@ pub(super) fn torture(
             file,
             seed,
         };
+        sheet.save_test(&checked, &harness).map_err(refused)?;
         return check::show(&sheet, &checked, workshop, db, terminal);
     }
     if interrupt.came() {

@@ -285,11 +285,16 @@ impl Exercise {
     pub(crate) fn first_example(&self, language: Language) -> Option<Vec<String>> {
         let example = (self.checks.examples)().into_iter().next()?;
         let python = of(&self.starters, Language::Python);
-        self.example_with_fakes(&example, language, python).or_else(|| {
-            let starter = of(&self.starters, language);
-            let lines = self.card.shown(&example, language).into_iter();
-            Some(lines.map(|line| self.with_enums(language, starter, &line)).collect())
-        })
+        self.example_with_fakes(&example, language, python)
+            .or_else(|| {
+                let starter = of(&self.starters, language);
+                let lines = self.card.shown(&example, language).into_iter();
+                Some(
+                    lines
+                        .map(|line| self.with_enums(language, starter, &line))
+                        .collect(),
+                )
+            })
     }
 
     /// Returns the starter file, which contains the task, an example and a runnable stub.

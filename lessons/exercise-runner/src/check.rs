@@ -25,7 +25,7 @@ use super::form::{Adapters, Done, Example, Layer, Property, Step, Wrong};
 use super::growth::check_growth;
 use super::harness::{Harness, Raised};
 use super::language::Language;
-use super::races::{SCHEDULERS, check_locks, check_races};
+use super::races::{check_locks, check_races};
 use super::value::Value;
 
 /// The total time budget for random test cases in an interactive check. A slow solution gets fewer cases.
@@ -197,7 +197,11 @@ impl<'a> Trial<'a> {
         Ok(self.ended(failure))
     }
 
-    fn run_all_but_growth(&mut self, first: Layer, seed: u64) -> Result<Option<Failure>, ExerciseError> {
+    fn run_all_but_growth(
+        &mut self,
+        first: Layer,
+        seed: u64,
+    ) -> Result<Option<Failure>, ExerciseError> {
         let mut failure = check_locks(self)?;
         if failure.is_none() {
             failure = self.run(first, seed)?;
@@ -219,8 +223,7 @@ impl<'a> Trial<'a> {
     /// Loads the learner's file and the exercise's adapter into the harness. Returns a failure if the file doesn't
     /// load.
     pub(super) fn load(&self, file: &Path) -> Result<Option<Failure>, ExerciseError> {
-        let schedulers = self.exercise.races.map(|_| SCHEDULERS);
-        self.load_with(file, schedulers.or(self.exercise.checks.adapters))
+        self.load_with(file, self.exercise.fakes())
     }
 
     /// Loads the learner's file with the given adapter.

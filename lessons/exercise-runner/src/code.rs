@@ -25,7 +25,7 @@ impl Card {
     }
 
     /// Returns the receiver's name. A lone object is named after its class, such as `ttl_map` or `ttlMap`.
-    fn object(&self, number: u64, language: Language) -> String {
+    pub(super) fn object(&self, number: u64, language: Language) -> String {
         if number > 0 {
             return Value::Object(number).code(language);
         }
@@ -63,23 +63,32 @@ impl Card {
 
     /// Formats an example as code, with the expected result in a trailing comment.
     pub(super) fn shown(&self, example: &Example, language: Language) -> Vec<String> {
-        let mut lines = self.program(&example.steps, language);
-        let comment = match language {
-            Language::Python => "#",
-            Language::Java => "//",
-        };
-        let expected = example.expected.told(language);
-        match lines.last_mut() {
-            Some(last) if last.len() + expected.len() < LINE_CHARS_MAX => {
-                last.push_str(&format!("  {comment} {expected}"));
-            }
-            _ => {
-                let told = wrapped(&expected);
-                lines.extend(told.iter().map(|line| format!("{comment} {line}")));
-            }
-        }
-        lines
+        let lines = self.program(&example.steps, language);
+        with_result(lines, &example.expected, language)
     }
+}
+
+/// Adds a comment with the result of the last line.
+pub(super) fn with_result(
+    mut lines: Vec<String>,
+    result: &Value,
+    language: Language,
+) -> Vec<String> {
+    let comment = match language {
+        Language::Python => "#",
+        Language::Java => "//",
+    };
+    let expected = result.told(language);
+    match lines.last_mut() {
+        Some(last) if last.len() + expected.len() < LINE_CHARS_MAX => {
+            last.push_str(&format!("  {comment} {expected}"));
+        }
+        _ => {
+            let told = wrapped(&expected);
+            lines.extend(told.iter().map(|line| format!("{comment} {line}")));
+        }
+    }
+    lines
 }
 
 /// Wraps a long line after commas. It never breaks inside a string, a record, or brackets nested three deep.

@@ -12,6 +12,9 @@ pub enum ExerciseError {
     /// The check was canceled through the harness's [`stopper`](super::Harness::stopper).
     #[error("the check was stopped")]
     Stopped,
+    /// A script, or a request from the learner's test, is invalid. The text says how to correct it.
+    #[error("{0}")]
+    Request(String),
     /// A file or folder could not be read or written.
     #[error("{path}: {source}")]
     File {

@@ -43,7 +43,7 @@ const SAMPLES_MIN: u32 = 3;
 /// The number of samples of each object before a solution fails.
 const SAMPLES_MAX: u32 = 12;
 
-const TIMERS: Adapters = Adapters {
+pub(crate) const TIMERS: Adapters = Adapters {
     python: include_str!("growth/timer.py"),
     java: include_str!("growth/Adapter.java"),
 };

@@ -21,6 +21,21 @@ pub(super) fn jar() -> Option<PathBuf> {
     jar.is_file().then_some(jar)
 }
 
+/// Returns the program and the arguments that start this command again.
+pub(super) fn own_command() -> Option<Vec<PathBuf>> {
+    if let Some(jar) = jar() {
+        let java = named(Language::Java).unwrap_or_else(|| "java".into());
+        return Some(vec![java, "-jar".into(), jar]);
+    }
+    let program = std::env::current_exe().ok()?;
+    let name = program.file_name()?.to_string_lossy().to_lowercase();
+    // The wheel runs the command inside Python, whose real path would bypass its virtual environment.
+    match name.starts_with("py") {
+        true => Some(vec![named(Language::Python)?, "-m".into(), "kvorum".into()]),
+        false => Some(vec![program]),
+    }
+}
+
 /// Returns the path of `program` under the directory in the environment variable `variable`, if that file exists.
 pub(super) fn below(variable: &str, program: &str) -> Option<PathBuf> {
     let program = format!("{program}{EXE_SUFFIX}");

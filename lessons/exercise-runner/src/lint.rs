@@ -8,7 +8,7 @@
 //! ```
 #![expect(
     clippy::disallowed_methods,
-    reason = "this writes solutions and mutants into a folder of its own"
+    reason = "this runs the checks on all cores"
 )]
 
 use std::collections::BTreeMap;
@@ -18,13 +18,16 @@ use std::sync::{Arc, Mutex};
 
 use super::card::Mutant;
 use super::catalogue::Exercise;
-use super::check::{Reader, Trial};
+use super::check::Reader;
 use super::error::ExerciseError;
 use super::failure::{Failure, Happened};
 use super::form::Layer;
 use super::harness::Harness;
+use super::judge::first_failure;
 use super::language::Language;
 
+mod examples;
+mod java_wording;
 mod texts;
 
 /// The seed for all random test cases in a lint run.
@@ -184,6 +187,7 @@ struct LintJob<'a> {
 enum LintedCheck<'a> {
     Texts,
     Starter(usize),
+    Examples(usize),
     Solution(usize),
     Mutant(usize, &'a Mutant),
     Cluster(usize),
@@ -197,6 +201,7 @@ impl<'a> LintJob<'a> {
         for language in 0..languages {
             all.extend([
                 LintedCheck::Starter(language),
+                LintedCheck::Examples(language),
                 LintedCheck::Solution(language),
             ]);
             all.extend(
@@ -225,6 +230,7 @@ impl<'a> LintJob<'a> {
                 ..Report::default()
             },
             LintedCheck::Starter(language) => bench(language).starter()?,
+            LintedCheck::Examples(language) => bench(language).examples()?,
             LintedCheck::Solution(language) => bench(language).solution()?,
             LintedCheck::Mutant(language, mutant) => bench(language).mutant(mutant)?,
             LintedCheck::Cluster(language) => bench(language).cluster()?,
@@ -292,6 +298,18 @@ impl LintBench<'_> {
             failure.layer == mutant.caught_by && !matches!(failure.happened, Happened::NotLoaded(_))
         };
         if caught.as_ref().is_some_and(is_meant) {
+            let needs_rule = self.exercise.rules.is_some()
+                && matches!(mutant.caught_by, Layer::Properties | Layer::Engine);
+            if needs_rule
+                && self
+                    .failure(Layer::Examples, Reader::Directed, &code)?
+                    .is_none()
+            {
+                report.findings.push(format!(
+                    "{name} in {title} is caught only by random cases; add a case to directed.rs"
+                ));
+                return Ok(report);
+            }
             report.caught.insert(mutant.caught_by, 1);
             return Ok(report);
         }
@@ -330,17 +348,7 @@ impl LintBench<'_> {
         reader: Reader,
         code: &str,
     ) -> Result<Option<Failure>, ExerciseError> {
-        let quiet = &mut |_: &str| ();
-        let trial = Trial::of_text(self.exercise, self.harness, code, reader, quiet);
-        let name = std::path::Path::new(self.exercise.card.file(self.language));
-        if super::check::locked(self.harness).is_embedded() {
-            return Ok(trial.check_from(first, name, SEED)?.failure);
-        }
-        let folder = tempfile::tempdir()
-            .map_err(|error| ExerciseError::file(std::env::temp_dir())(error))?;
-        let file = folder.path().join(name);
-        std::fs::write(&file, code).map_err(ExerciseError::file(&file))?;
-        Ok(trial.check_from(first, &file, SEED)?.failure)
+        first_failure(self.exercise, self.harness, code, first, reader, SEED)
     }
 }
 

@@ -85,11 +85,15 @@ fn in_java() {
     std::fs::create_dir_all(&stub).unwrap();
     std::fs::write(stub.join("Test.java"), TEST).unwrap();
     std::fs::write(tests.join("Run.java"), RUN).unwrap();
-    let mut names = Vec::new();
+    let (mut names, mut files) = (Vec::new(), Vec::new());
     for exercise in exercises() {
-        names.push(exercise.card.java.replace(".java", "Test"));
+        // A test is in the package of its solution.
+        let solution = workshop.file(exercise, Language::Java);
+        let path = solution.strip_prefix(java.join("src/main/java")).unwrap();
+        let class = path.to_str().unwrap().replace(".java", "Test");
+        names.push(class.replace(std::path::MAIN_SEPARATOR, "."));
+        files.extend([tests.join(class + ".java"), solution]);
     }
-    let files = names.iter().map(|name| tests.join(format!("{name}.java")));
     runs(
         Command::new("javac")
             .args(["--release", "17", "-nowarn", "-encoding", "UTF-8", "-d"])

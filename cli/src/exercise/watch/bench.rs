@@ -151,6 +151,8 @@ fn work(
             begun += 1;
         };
         let checked = check(sheet.exercise, &harness, &sheet.file, sheet.seed, &mut hear);
+        let checked =
+            checked.and_then(|checked| sheet.save_test(&checked, &harness).map(|()| checked));
         if tell
             .send(Told::Ended(number, checked.map(Box::new)))
             .is_err()

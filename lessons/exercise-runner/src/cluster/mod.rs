@@ -11,6 +11,7 @@
 
 mod object;
 mod play;
+mod script;
 mod trial;
 
 use std::sync::Arc;

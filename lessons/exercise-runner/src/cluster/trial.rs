@@ -10,9 +10,9 @@ use kvorum::draw::{SpacetimeOptions, spacetime_svg, spacetime_text};
 use kvorum::script::torture::Ran;
 
 use super::{Play, Stage};
-use crate::check::{Miss, SHRINK_TRIES_MAX, Trial, What, locked};
+use crate::check::{FailingCase, Miss, SHRINK_TRIES_MAX, Trial, What, locked};
 use crate::error::ExerciseError;
-use crate::failure::{Failure, Happened, Run};
+use crate::failure::{Failure, Run};
 use crate::form::Layer;
 use crate::harness::Raised;
 
@@ -56,7 +56,20 @@ impl Trial<'_> {
         self.tried(play.name(), Layer::Cluster, cases);
         let Some(fall) = fall else { return Ok(None) };
         let smallest = self.smallest_run(play, fall)?;
-        Ok(Some(self.told_run(play, smallest)))
+        let case = FailingCase::Script(smallest.lines.clone());
+        let failure = self.told_run(play, smallest);
+        self.keep_case(case);
+        Ok(Some(failure))
+    }
+
+    /// Runs one scenario without shrinking it, and returns its failure.
+    pub(crate) fn replay_lines(
+        &self,
+        play: &dyn Play,
+        lines: &[String],
+    ) -> Result<Option<Failure>, ExerciseError> {
+        let fall = self.fall(play, lines.to_vec())?;
+        Ok(fall.map(|fall| self.told_run(play, fall)))
     }
 
     /// Runs one scenario. Returns `None` if it passes, or if it also fails with the engine's built-in component.
@@ -188,16 +201,10 @@ impl Trial<'_> {
             }
         };
         Failure {
-            layer: Layer::Cluster,
-            test: play.name().to_owned(),
-            file: self.file(),
-            line: None,
-            method: String::new(),
-            happened: Happened::Broken(self.language.told(&why)),
-            program: Vec::new(),
             run: Some(run),
             printed: fall.printed,
             more: fall.more,
+            ..self.violation(play.name(), &why)
         }
     }
 }

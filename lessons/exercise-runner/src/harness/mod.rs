@@ -385,7 +385,9 @@ impl Harness {
             }
             HarnessTransport::Attached { exchange, .. } => {
                 let line = exchange(&orders.to_string()).ok_or(ExerciseError::Stopped)?;
-                return Ok(Reply::read_all(&serde_json::from_str(&line).unwrap_or_default()));
+                return Ok(Reply::read_all(
+                    &serde_json::from_str(&line).unwrap_or_default(),
+                ));
             }
         };
         let Some(process) = running else {

@@ -7,8 +7,11 @@
 mod directed;
 mod history;
 mod hunt;
+mod messages;
 mod play;
+pub(crate) mod raft;
 mod scene;
+mod script;
 mod told;
 mod world;
 

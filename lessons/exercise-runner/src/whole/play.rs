@@ -1,5 +1,8 @@
 //! Runs a whole-node scenario to completion, and shrinks a scenario that fails.
 
+mod raft;
+mod scripted;
+
 use core::time::Duration;
 use std::sync::Mutex;
 
@@ -9,7 +12,7 @@ use kvorum::base::time::Mono;
 use kvorum::sim::trace::Trace;
 
 use super::NodeFaultProfile;
-use super::history::Ended;
+use super::history::{Asked, Ended};
 use super::scene::{Act, Scene, told};
 use super::world::{Halt, NodeWorld, USUAL};
 use crate::budget::TimeBudget;
@@ -31,6 +34,10 @@ pub(crate) struct BrokenPromise {
     pub(crate) what: Broken,
     /// The scenario up to the failure, as script lines.
     pub(crate) script: Vec<String>,
+    /// A script that repeats the scenario, without its results.
+    pub(crate) scenario: Vec<String>,
+    /// The contents of each message in the trace.
+    pub(crate) messages: Vec<String>,
     /// The number of actions that ran before the failure. `then` records whether the convergence phase also ran.
     acts: usize,
     then: Then,
@@ -67,11 +74,11 @@ pub(crate) fn play(
     let mut lines = ScriptLines::default();
     let mut world = match NodeWorld::new(locked(harness), scene, profile.judge) {
         Ok(world) => world,
-        Err(halt) => return lines.miss(None, halt),
+        Err(halt) => return lines.miss(scene, None, halt),
     };
     for act in &scene.acts {
         if let Err(halt) = lines.act(&mut world, act) {
-            return lines.miss(Some(world), halt);
+            return lines.miss(scene, Some(world), halt);
         }
     }
     if then == Then::Stop {
@@ -80,7 +87,7 @@ pub(crate) fn play(
     lines.then = Some(Then::Settle);
     match settle(&mut world, scene, &mut lines) {
         Ok(()) => Ok(None),
-        Err(halt) => lines.miss(Some(world), halt),
+        Err(halt) => lines.miss(scene, Some(world), halt),
     }
 }
 
@@ -97,6 +104,7 @@ struct ScriptLines {
 impl ScriptLines {
     fn act(&mut self, world: &mut NodeWorld<'_>, act: &Act) -> Result<(), Halt> {
         self.last = world.now;
+        let act = &world.raft.resolved(act);
         let before = world.asked.len();
         let is_request = matches!(act, Act::Ask { via, .. } if world.is_up(*via));
         self.acts.push((act.clone(), is_request.then_some(before)));
@@ -105,6 +113,7 @@ impl ScriptLines {
 
     fn miss(
         self,
+        scene: &Scene,
         world: Option<NodeWorld<'_>>,
         halt: Halt,
     ) -> Result<Option<BrokenPromise>, ExerciseError> {
@@ -113,15 +122,7 @@ impl ScriptLines {
             Halt::Broken(why) => Broken::Rule(why),
             Halt::Failed(error) => return Err(error),
         };
-        let answered = |request: usize| {
-            let asked = world.as_ref()?.asked.get(request)?;
-            Some(match &asked.ended {
-                Ended::Open => "(no answer)".to_owned(),
-                Ended::Failed => "failed".to_owned(),
-                Ended::Done(answer, _) if asked.step.method == "get" => told(answer),
-                Ended::Done(..) => "ok".to_owned(),
-            })
-        };
+        let answered = |request: usize| world.as_ref()?.asked.get(request).map(result);
         let line = |(act, request): &(Act, Option<usize>)| {
             let text = act.to_string();
             match (act, request) {
@@ -136,22 +137,37 @@ impl ScriptLines {
                 _ => text,
             }
         };
-        let mut script: Vec<String> = self.acts.iter().map(line).collect();
+        let mut script = scene.header();
+        script.extend(self.acts.iter().map(line));
         script.extend(self.seen);
-        let (trace, printed, more) = match world {
-            Some(world) => (world.trace, world.printed, world.more),
-            None => (Trace::new(Vec::new()), String::new(), 0),
+        script.extend(world.iter().flat_map(|world| world.raft.states()));
+        let ((trace, messages), printed, more) = match world {
+            Some(mut world) => (world.labeled_trace(), world.printed, world.more),
+            None => ((Trace::new(Vec::new()), Vec::new()), String::new(), 0),
         };
+        let then = self.then.unwrap_or(Then::Stop);
         Ok(Some(BrokenPromise {
             what,
             script,
             acts: self.acts.len(),
-            then: self.then.unwrap_or(Then::Stop),
+            scenario: scene.script(self.acts.len(), then),
+            messages,
+            then,
             trace,
             last: self.last,
             printed,
             more,
         }))
+    }
+}
+
+/// Formats the outcome of a request as it appears after `->`.
+fn result(asked: &Asked) -> String {
+    match &asked.ended {
+        Ended::Open => "(no answer)".to_owned(),
+        Ended::Failed => "failed".to_owned(),
+        Ended::Done(answer, _) if asked.step.method == "get" => told(answer),
+        Ended::Done(..) => "ok".to_owned(),
     }
 }
 
@@ -174,6 +190,9 @@ fn settle(world: &mut NodeWorld<'_>, scene: &Scene, lines: &mut ScriptLines) -> 
         lines.act(world, &Act::Network(USUAL))?;
     }
     lines.last = world.now;
+    if world.raft.is_active() {
+        return raft::recover(world, lines);
+    }
     let end = world.last_resume().after(SETTLE);
     let mut before = Vec::new();
     loop {

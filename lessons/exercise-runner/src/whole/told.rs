@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use kvorum::draw::{SpacetimeOptions, spacetime_svg, spacetime_text};
 
+use super::messages::last_sent;
 use super::play::{Broken, BrokenPromise, Then, play, smallest};
 use super::{NodeFaultProfile, Stage};
-use crate::check::Trial;
+use crate::check::{FailingCase, Trial};
 use crate::error::ExerciseError;
 use crate::failure::{Failure, Happened, Run};
 use crate::form::Layer;
@@ -15,7 +16,7 @@ use crate::harness::Raised;
 /// The time limit for shrinking a failing scenario.
 const SHRINKING: Duration = Duration::from_secs(8);
 /// The maximum height of a failed run's text diagram, in lines.
-const EVENTS_LINES_MAX: usize = 24;
+const EVENTS_LINES_MAX: usize = 18;
 /// The width of a failed run's text diagram, in columns.
 const EVENTS_COLUMNS: usize = 76;
 
@@ -90,6 +91,13 @@ impl Trial<'_> {
             ..options.clone()
         };
         let events = spacetime_text(&miss.trace, &end, EVENTS_COLUMNS);
+        let mut events: Vec<String> = events.lines().map(str::to_owned).collect();
+        let sent = last_sent(&miss.trace, &miss.messages, EVENTS_COLUMNS);
+        if !sent.is_empty() {
+            events.push("The last messages:".to_owned());
+            events.extend(sent);
+        }
+        self.keep_case(FailingCase::Script(miss.scenario));
         Failure {
             layer,
             test: test.to_owned(),
@@ -100,7 +108,7 @@ impl Trial<'_> {
             program: Vec::new(),
             run: Some(Run {
                 script: miss.script,
-                events: events.lines().map(str::to_owned).collect(),
+                events,
                 picture: spacetime_svg(&miss.trace, &options),
                 kept: self.exercise.card.picture(),
             }),

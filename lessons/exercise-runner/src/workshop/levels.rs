@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::{JAVA, Workshop, back_up, write_new};
+use super::{Workshop, back_up, write_new};
 use crate::catalogue::Exercise;
 use crate::error::ExerciseError;
 use crate::language::Language;
@@ -25,26 +25,20 @@ impl Workshop {
         let Some(levels) = ExerciseLevels::of(exercise) else {
             return Ok(());
         };
-        let source = self.source(exercise, language);
         for level in 2..=levels.current(&self.settings) {
             let (title, task) = (levels.title(level), levels.task(level, language));
             let file = self.level_file(exercise, level, language);
             write_new(&file, &format!("# {title}\n\n{task}"))?;
 
-            let part = levels.as_exercise(level);
-            let mut tests = part.tests(language);
+            let path = self.level_tests(exercise, level, language);
+            let mut tests = levels.as_exercise(level).tests(language);
             if language == Language::Java {
-                // A test that calls a missing method would keep Maven from compiling any test, so wait for the methods.
-                let steps = (part.checks.examples)().into_iter().flat_map(|it| it.steps);
-                let mut methods = steps.map(|step| step.method).filter(|it| *it != "new");
-                if !methods.all(|name| source.contains(&format!(" {}(", language.named(name)))) {
-                    continue;
-                }
                 let stem = exercise.card.stem(language);
                 let class = format!("class {stem}Level{level}Test");
                 tests = tests.replace(&format!("class {stem}Test"), &class);
+                tests = self.java_file(exercise).in_package(&tests);
             }
-            write_new(&self.level_tests(exercise, level, language), &tests)?;
+            write_new(&path, &tests)?;
         }
         Ok(())
     }
@@ -71,15 +65,10 @@ impl Workshop {
             Language::Python => self
                 .folder(exercise)
                 .join(format!("test_{stem}_level_{level}.py")),
-            Language::Java => self
-                .root
-                .join(JAVA)
-                .join(format!("src/test/java/{stem}Level{level}Test.java")),
+            Language::Java => {
+                let folder = self.java_tests().join(self.java_file(exercise).folder());
+                folder.join(format!("{stem}Level{level}Test.java"))
+            }
         }
-    }
-
-    /// Returns the learner's code, or nothing if the file can't be read.
-    fn source(&self, exercise: &Exercise, language: Language) -> String {
-        std::fs::read_to_string(self.file(exercise, language)).unwrap_or_default()
     }
 }

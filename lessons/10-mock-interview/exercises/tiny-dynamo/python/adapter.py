@@ -124,6 +124,18 @@ def done(cluster: Cluster) -> list[list[Any]]:
     return cluster.done
 
 
+def describe(cluster: Cluster) -> list[str]:
+    """Returns the contents of every message, in the order in which they were sent."""
+    return [contents(pickle.loads(data)) for data in cluster.messages]
+
+
+def contents(message: Any) -> str:
+    if type(message).__repr__ is not object.__repr__:
+        return repr(message)
+    fields = ", ".join(f"{name}={value!r}" for name, value in getattr(message, "__dict__", {}).items())
+    return f"{type(message).__name__}({fields})"
+
+
 def held(cluster: Cluster) -> list[list[str]]:
     """Returns each replica's items for each cart, ordered by cart and then by replica."""
     carts = sorted(cluster.owners.items())

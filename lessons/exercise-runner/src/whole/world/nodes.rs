@@ -5,15 +5,25 @@ use core::time::Duration;
 use kvorum::NodeId;
 use kvorum::base::time::Mono;
 use kvorum::sim::Posted;
-use kvorum::sim::trace::{EventKind, Lost, MessageId, MessagePurpose};
+use kvorum::sim::trace::{EventKind, Lost, MessageId, MessagePurpose, Trace};
 
 use super::{Halt, HeldMessage, NodeInput, NodeWorld, TIMER, WINDOW};
 use crate::form::Step;
 use crate::harness::Raised;
 use crate::value::Value;
+use crate::whole::messages::summarized;
+use crate::whole::raft::{RaftCaption, ReportedAction};
 
 /// The maximum number of messages per simulated second, across all nodes.
 const MESSAGES_A_SECOND_MAX: u32 = 2_000;
+
+/// Returns the action in an effect of the form `["raft", action]`.
+fn raft_action(effect: &Value) -> Option<&Value> {
+    match effect.items()? {
+        [Value::Text(kind), action] if kind == "raft" => Some(action),
+        _ => None,
+    }
+}
 
 impl<'a> NodeWorld<'a> {
     /// Returns the value that each replica stores locally for each key.
@@ -27,6 +37,17 @@ impl<'a> NodeWorld<'a> {
             (key.as_str(), held.collect())
         });
         Ok(keys.collect())
+    }
+
+    /// Returns the trace with a summary of each message on its arrow, and the contents of the messages. Formatting
+    /// every message is slow, so the adapter does it only now.
+    pub(in crate::whole) fn labeled_trace(&mut self) -> (Trace, Vec<String>) {
+        let describes = self.harness.adapter_defines("describe");
+        let reply = describes.then(|| self.harness.call(&Step::new("describe", Vec::new()), 0));
+        // After a timeout, the messages are gone with the learner's process.
+        let described = reply.and_then(|reply| reply.ok()?.answer.ok());
+        let texts = described.as_ref().and_then(Value::texts);
+        summarized(&self.trace, &texts.unwrap_or_default())
     }
 
     /// Cancels a delayed kill that is pending for `node`.
@@ -169,8 +190,19 @@ impl<'a> NodeWorld<'a> {
         let Some(Value::List(effects)) = effects else {
             return Ok(());
         };
+        // A Raft message isn't background traffic if its sender's state changed.
+        let has_changed = effects.iter().any(|effect| raft_action(effect).is_some());
+        let purpose = match has_changed || self.raft.draws_all_messages {
+            true => MessagePurpose::Request,
+            false => purpose,
+        };
         for effect in effects {
+            if let Some(action) = raft_action(effect) {
+                self.observe_raft(at, node, action)?;
+                continue;
+            }
             let Value::List(parts) = effect else { continue };
+            validate_effect(node, parts)?;
             match parts.as_slice() {
                 [Value::Text(_), Value::Text(to), body, Value::Text(kind)] => {
                     let to = to.parse().unwrap_or(node);
@@ -202,6 +234,7 @@ impl<'a> NodeWorld<'a> {
                 [Value::Text(_), Value::Int(request)] => self.answers(at, node, *request, None)?,
                 _ => {
                     self.trace.push(at, EventKind::Kill { node });
+                    self.raft.crashed(node);
                     if let Some(machine) = self.machines.get_mut(&node) {
                         machine.is_up = false;
                         machine.paused_until = None;
@@ -212,6 +245,20 @@ impl<'a> NodeWorld<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Adds a Raft node's action to the trace, and checks it against Raft's safety properties.
+    fn observe_raft(&mut self, at: Mono, node: NodeId, action: &Value) -> Result<(), Halt> {
+        let action = ReportedAction::parse(action).map_err(Halt::Broken)?;
+        match self.raft.caption(node, &action) {
+            Some(RaftCaption::Stored(text)) => {
+                let text = text.into();
+                self.trace.push(at, EventKind::Stored { node, text });
+            }
+            Some(RaftCaption::Note(text)) => self.trace.push(at, EventKind::Note { text }),
+            None => {}
+        }
+        self.raft.observe(node, action).map_err(Halt::Broken)
     }
 
     fn sends(&mut self, at: Mono, from: NodeId, to: NodeId, input: NodeInput) -> Result<(), Halt> {
@@ -232,4 +279,20 @@ impl<'a> NodeWorld<'a> {
         }
         Ok(())
     }
+}
+
+/// Rejects a call to `env` whose first argument has the wrong type. It would be mistaken for another kind of effect.
+fn validate_effect(node: NodeId, parts: &[Value]) -> Result<(), Halt> {
+    let [Value::Text(method), argument, ..] = parts else {
+        return Ok(());
+    };
+    let expected = match (method.as_str(), argument) {
+        ("reply" | "fail", Value::Int(_)) | ("save", Value::Text(_)) => return Ok(()),
+        ("reply" | "fail", _) => "the number of the request",
+        ("save", _) => "a string key",
+        _ => return Ok(()),
+    };
+    Err(Halt::Broken(format!(
+        "{node} called `env.{method}` with the wrong first argument. It must be {expected}."
+    )))
 }

@@ -1,0 +1,89 @@
+//! Converts a run that the page can't repeat, because it used a learner's code, to the player's format.
+
+use std::collections::BTreeMap;
+
+use kvorum::NodeId;
+use kvorum::base::time::Mono;
+use kvorum::blocking::Cluster;
+use kvorum::script::Step;
+use kvorum::sim::trace::{EventKind, MessagePurpose, Recording, Trace};
+use serde_json::{Value, json};
+
+use crate::run::told;
+use crate::scene::{event, numbers, scene};
+
+/// The maximum number of events to take from a trace. The player lays out all of them at once.
+const EVENTS_MAX: usize = 10_000;
+
+/// Returns the steps and the scene of a cluster that has recorded its run.
+#[must_use]
+pub fn of_cluster(steps: &[Step], cluster: &Cluster) -> Option<Value> {
+    Some(ran(steps, scene(cluster)?))
+}
+
+/// Returns the steps and the scene of a trace. `starts` has the number of events before each step and its time, and
+/// `messages` has the contents of each message, by its number.
+#[must_use]
+pub fn of_trace(
+    steps: &[Step],
+    starts: &[(usize, Mono)],
+    trace: &Trace,
+    replicas: &BTreeMap<String, Vec<NodeId>>,
+    messages: &[String],
+) -> Value {
+    let (nothing, events) = (Recording::default(), trace.events());
+    let mut lines = steps.iter().zip(starts).peekable();
+    let line = |(step, (_, at)): (&Step, &(usize, Mono))| json!({ "kind": "line", "line": step.line, "at": at.0 });
+    // The player needs a line before the first event.
+    let mut frames = Vec::from_iter(lines.next().map(line));
+    for (index, it) in events.iter().enumerate().take(EVENTS_MAX) {
+        while let Some(next) = lines.next_if(|(_, (before, _))| *before <= index) {
+            frames.push(line(next));
+        }
+        let mut frame = event(&nothing, trace.nodes(), &it.what);
+        frame["at"] = it.at.0.into();
+        match &it.what {
+            EventKind::Send {
+                message,
+                label,
+                purpose,
+                ..
+            } => {
+                let contents = messages.get(message.0 as usize);
+                frame["text"] = contents.map_or(&**label, String::as_str).into();
+                frame["is_routine"] = (*purpose == MessagePurpose::Upkeep).into();
+            }
+            EventKind::Call { text, .. } => {
+                let key = text.split(' ').nth(1);
+                frame["key"] = replicas.keys().position(|it| Some(&**it) == key).into();
+            }
+            EventKind::Stored { node, text } => {
+                frame["phrase"] = format!("{node} has saved {text} to disk").into();
+            }
+            _ => {}
+        }
+        frames.push(frame);
+    }
+    frames.extend(lines.map(line));
+    let keys = replicas.iter().map(|(name, nodes)| {
+        json!({ "name": name, "table": null, "is_register": false, "owners": numbers(nodes) })
+    });
+    let end = frames.last().map_or(json!(0), |frame| frame["at"].clone());
+    let scene = json!({
+        "nodes": numbers(trace.nodes()),
+        "keys": keys.collect::<Value>(),
+        "frames": frames,
+        "end": end,
+        "is_cut": events.len() > EVENTS_MAX,
+        "settings": {},
+        "stores": [],
+        "are_stores_cut": false,
+        "hides_values": true,
+    });
+    ran(steps, scene)
+}
+
+fn ran(steps: &[Step], mut scene: Value) -> Value {
+    scene["is_read_only"] = true.into();
+    json!({ "steps": steps.iter().map(told).collect::<Value>(), "scenes": [scene] })
+}

@@ -1,0 +1,110 @@
+//! Runs a learner's own script on the engine's cluster, with the learner's code inside the nodes or in front of them.
+
+use kvorum::base::stop::Stop;
+use kvorum::base::time::Mono;
+use kvorum::script::torture::Ran;
+use kvorum::script::{self, RunOptions, Session};
+
+use super::{Front, Part, Play, Stage};
+use crate::check::Trial;
+use crate::error::ExerciseError;
+use crate::failure::Failure;
+use crate::form::Layer;
+use crate::script_run::{ScriptEvents, ScriptOutcome, TracedRun, plain_step};
+
+fn invalid(error: impl ToString) -> ExerciseError {
+    ExerciseError::Request(error.to_string())
+}
+
+impl Trial<'_> {
+    /// Runs a script as `kvorum run` does, with the learner's part in every node.
+    pub(crate) fn run_part_script(
+        &self,
+        part: &Part,
+        name: &str,
+        text: &str,
+    ) -> Result<ScriptOutcome, ExerciseError> {
+        let text = script::check(name, text).map_err(invalid)?;
+        let stop = Stop::default();
+        let stage = Stage::new(self.harness, stop.clone());
+        let mut session = Session::recorded(&RunOptions {
+            stop: stop.clone(),
+            parts: Some((part.made)(&stage)),
+            ..RunOptions::default()
+        });
+        let mut steps = Vec::new();
+        for (number, line) in (1..).zip(text.lines()) {
+            match session.execute(name, number, line) {
+                Ok(step) => steps.extend(step),
+                Err(_) if stop.is_stopped() => {}
+                Err(error) => return Err(invalid(error)),
+            }
+            if stop.is_stopped() {
+                break;
+            }
+        }
+        let cluster = session.into_cluster().ok().map(Box::new);
+        Ok(ScriptOutcome {
+            steps,
+            failure: self.stopped_by(&stage, part.name)?,
+            events: cluster.map(ScriptEvents::Recorded),
+        })
+    }
+
+    /// Runs a script's reads and writes through the learner's cache.
+    pub(crate) fn run_front_script(
+        &self,
+        front: &Front,
+        name: &str,
+        text: &str,
+    ) -> Result<ScriptOutcome, ExerciseError> {
+        let text = script::check(name, text).map_err(invalid)?;
+        let mut lines = Vec::new();
+        for (number, line) in (1..).zip(text.lines()) {
+            let code = line.split('#').next().unwrap_or_default();
+            let words: Vec<&str> = code.split_whitespace().collect();
+            let is_key =
+                |key: &str| (key.strip_prefix('k')).is_some_and(|it| it.parse::<u32>().is_ok());
+            let is_valid = match words.as_slice() {
+                ["get", key] | ["put", key, _] => is_key(key),
+                ["get" | "put" | "delete", ..] => false,
+                _ => !code.contains("->"),
+            };
+            if !is_valid {
+                return Err(invalid(format!(
+                    "{name}:{number}: a cache takes only `get k1` and `put k1 VALUE`, with numbered keys and no \
+                     expected results"
+                )));
+            }
+            lines.extend((!words.is_empty()).then(|| words.join(" ")));
+        }
+        let stop = Stop::default();
+        let stage = Stage::new(self.harness, stop.clone());
+        let ran: Ran = Play::run(front, &lines, &stage, stop).map_err(invalid)?;
+        let stopped = self.stopped_by(&stage, front.name)?;
+        let broken = ran.broken.as_ref();
+        let failure =
+            stopped.or_else(|| Some(self.violation(front.name, &format!("{}.", broken?))));
+        // A cache hit leaves no event, so only the two ends of the script have a known place in the trace.
+        let trace = ran.cluster.trace().clone();
+        let mut starts = vec![(0, Mono(0)); ran.script.len().saturating_sub(1)];
+        starts.push((trace.events().len(), ran.cluster.now()));
+        let steps = (1..).zip(&ran.script);
+        Ok(ScriptOutcome {
+            steps: steps.map(|(at, line)| plain_step(at, line, "")).collect(),
+            failure,
+            events: Some(ScriptEvents::Traced(Box::new(TracedRun {
+                trace,
+                starts,
+                replicas: Default::default(),
+                messages: Vec::new(),
+            }))),
+        })
+    }
+
+    /// Returns the exception, timeout or invalid result that stopped a run, if there was one.
+    fn stopped_by(&self, stage: &Stage, test: &str) -> Result<Option<Failure>, ExerciseError> {
+        let miss = stage.state().over.take().transpose()?;
+        Ok(miss.map(|miss| self.failure(Layer::Cluster, test, miss)))
+    }
+}

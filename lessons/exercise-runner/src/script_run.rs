@@ -1,0 +1,119 @@
+//! Runs a learner's own script on a cluster that uses their code.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
+use kvorum::NodeId;
+use kvorum::base::time::Mono;
+use kvorum::blocking::Cluster;
+use kvorum::script::Step;
+use kvorum::sim::trace::Trace;
+
+use super::catalogue::Exercise;
+use super::check::{Reader, Trial};
+use super::error::ExerciseError;
+use super::failure::Failure;
+use super::harness::Harness;
+use super::sheet::Sheet;
+
+/// The result of running a script with the learner's code.
+#[non_exhaustive]
+pub struct ScriptOutcome {
+    /// The lines that ran, with their results.
+    pub steps: Vec<Step>,
+    /// The exception or the violated guarantee that ended the run, if any.
+    pub failure: Option<Failure>,
+    /// What the player shows, or `None` if the learner's file didn't load.
+    pub events: Option<ScriptEvents>,
+}
+
+/// The events of a script's run.
+pub enum ScriptEvents {
+    /// A cluster of the engine's nodes, which has recorded its run.
+    Recorded(Box<Cluster>),
+    /// A run of which there is only a trace.
+    Traced(Box<TracedRun>),
+}
+
+/// A trace, with the details that the player needs.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct TracedRun {
+    /// The events. The label of a message is a short summary of its contents.
+    pub trace: Trace,
+    /// For each step, the number of events before it and the time at which it started.
+    pub starts: Vec<(usize, Mono)>,
+    /// The replicas of each key.
+    pub replicas: BTreeMap<String, Vec<NodeId>>,
+    /// The full contents of each message, by its number, if they are known.
+    pub messages: Vec<String>,
+}
+
+impl ScriptOutcome {
+    /// Returns whether every line had its expected result and no guarantee was violated.
+    #[must_use]
+    pub fn passed(&self) -> bool {
+        self.failure.is_none() && self.steps.iter().all(|step| step.ok)
+    }
+
+    /// Marks the last line as the one that failed, if the run ended with a failure.
+    fn mark_failure(mut self) -> Self {
+        if let (Some(failure), Some(last)) = (&self.failure, self.steps.last_mut()) {
+            last.ok = false;
+            last.detail = Some(failure.summary());
+        }
+        self
+    }
+}
+
+impl Exercise {
+    /// Returns whether the exercise runs in a simulated cluster that a script can control.
+    #[must_use]
+    pub fn runs_scripts(&self) -> bool {
+        self.ordeal.is_some() || self.play().is_some()
+    }
+}
+
+impl Sheet {
+    /// Runs `script` with the learner's code. Error messages call the script `name`.
+    ///
+    /// # Errors
+    /// Returns [`ExerciseError::Request`] if the script is invalid, or if the exercise doesn't
+    /// [run scripts](Exercise::runs_scripts).
+    pub fn run_script(
+        &self,
+        harness: &Arc<Mutex<Harness>>,
+        name: &str,
+        script: &str,
+    ) -> Result<ScriptOutcome, ExerciseError> {
+        let quiet = &mut |_: &str| ();
+        let trial = Trial::new(self.exercise, harness, &self.file, Reader::Nobody, quiet)?;
+        if let Some(failure) = trial.load(&self.file)? {
+            return Ok(ScriptOutcome {
+                steps: Vec::new(),
+                failure: Some(failure),
+                events: None,
+            });
+        }
+        let outcome = match (&self.exercise.part, &self.exercise.front) {
+            (_, Some(front)) => trial.run_front_script(front, name, script),
+            (Some(part), None) => trial.run_part_script(part, name, script),
+            (None, None) => trial.run_scene_script(name, script),
+        };
+        outcome.map(ScriptOutcome::mark_failure)
+    }
+}
+
+/// Returns the step of a line that ran without an expectation.
+pub(crate) fn plain_step(line: usize, source: &str, printed: &str) -> Step {
+    Step {
+        line,
+        source: source.to_owned(),
+        label: None,
+        printed: printed.to_owned(),
+        expected: None,
+        ok: true,
+        detail: None,
+        picture: None,
+    }
+}

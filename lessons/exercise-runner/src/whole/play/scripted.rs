@@ -1,0 +1,92 @@
+//! Runs a script on a cluster of the learner's nodes, and reports the result of each line.
+
+use super::{ScriptLines, Then, result, settle};
+use crate::check::{Trial, locked};
+use crate::error::ExerciseError;
+use crate::form::Layer;
+use crate::script_run::{ScriptEvents, ScriptOutcome, TracedRun, plain_step};
+use crate::whole::scene::Act;
+use crate::whole::script::{ScriptVocabulary, script_line};
+use crate::whole::world::NodeWorld;
+
+/// The name under which a script's failure is reported.
+const TEST: &str = "The script violates no guarantee";
+
+impl Trial<'_> {
+    /// Runs the script `text`, which error messages call `name`.
+    pub(crate) fn run_scene_script(
+        &self,
+        name: &str,
+        text: &str,
+    ) -> Result<ScriptOutcome, ExerciseError> {
+        let Some(profile) = &self.exercise.ordeal else {
+            return Err(ExerciseError::Request(format!(
+                "exercise {0} doesn't run scripts, so test it with `kvorum exercise check {0}`",
+                self.exercise.card.number
+            )));
+        };
+        let parsed = ScriptVocabulary::of(self.exercise).parse(text);
+        let script = parsed
+            .map_err(|(line, wrong)| ExerciseError::Request(format!("{name}:{line}: {wrong}")))?;
+        let scene = &script.scene;
+        let (mut lines, mut starts) = (ScriptLines::default(), Vec::new());
+        let (mut world, mut ended) =
+            match NodeWorld::new(locked(self.harness), scene, profile.judge) {
+                Ok(world) => (Some(world), Ok(())),
+                Err(halt) => (None, Err(halt)),
+            };
+        let mut steps = Vec::new();
+        if let Some(world) = &mut world {
+            ended = scene.acts.iter().try_for_each(|act| {
+                starts.push((world.trace.events().len(), world.now));
+                lines.act(world, act)
+            });
+            let acts = starts.len();
+            let settles = ended.is_ok() && script.then == Then::Settle;
+            if settles {
+                starts.push((world.trace.events().len(), world.now));
+                lines.then = Some(Then::Settle);
+                ended = settle(world, scene, &mut lines);
+            }
+            // A request that the script didn't wait for has its result only now.
+            for (at, (number, expected)) in script.lines.iter().enumerate().take(acts) {
+                let printed = match lines.acts[at] {
+                    (_, Some(request)) => result(&world.asked[request]),
+                    (Act::Ask { .. }, None) => "(the node is down)".to_owned(),
+                    _ => "ok".to_owned(),
+                };
+                let mut step = plain_step(*number, &script_line(&scene.acts[at]), &printed);
+                step.ok = expected.as_ref().is_none_or(|it| *it == printed);
+                step.expected.clone_from(expected);
+                steps.push(step);
+            }
+            steps.extend(settles.then(|| plain_step(script.last_line, "settle", "ok")));
+            let is_request = !settles && matches!(lines.acts.last(), Some((_, Some(_))));
+            if let Some(last) = steps.last_mut().filter(|_| ended.is_err() && !is_request) {
+                // The line didn't finish, so it has no result.
+                last.printed.clear();
+            }
+        }
+        let events = world.as_mut().map(|world| {
+            let (trace, messages) = world.labeled_trace();
+            ScriptEvents::Traced(Box::new(TracedRun {
+                trace,
+                starts,
+                replicas: scene.owners.clone(),
+                messages,
+            }))
+        });
+        let miss = match ended {
+            Ok(()) => {
+                drop(world);
+                None
+            }
+            Err(halt) => lines.miss(scene, world, halt)?,
+        };
+        Ok(ScriptOutcome {
+            steps,
+            failure: miss.map(|miss| self.shown(Layer::Cluster, TEST, miss)),
+            events,
+        })
+    }
+}

@@ -1,0 +1,206 @@
+//! Writes the learner's tests, and the helpers and fakes that they use.
+//!
+//! The tests of the examples belong to the learner, and are written once. The other files are generated, and are
+//! replaced whenever they differ.
+
+use std::path::{Path, PathBuf};
+
+use super::packages::find_below;
+use super::{JAVA, Workshop, back_up, write_new};
+use crate::catalogue::Exercise;
+use crate::check::FailingCase;
+use crate::error::ExerciseError;
+use crate::failure::Failure;
+use crate::growth::TIMERS;
+use crate::java_file::JavaFile;
+use crate::language::Language;
+
+/// The file name of the latest failing script, which is in the exercise's folder.
+const SCRIPT: &str = "failure.kv";
+const PYTHON_HELPERS: [(&str, &str); 3] = [
+    ("__init__.py", include_str!("../project/kvorum_testing.py")),
+    ("harness.py", include_str!("../harness/harness.py")),
+    ("timer.py", TIMERS.python),
+];
+/// Turns off JUnit's time limits while a debugger is attached.
+const JUNIT_SETTINGS: &str = "junit.jupiter.execution.timeout.mode = disabled_on_debug\n";
+
+impl Workshop {
+    /// Returns whether the learner's file can have tests. A Java file outside the Maven project can't.
+    pub(super) fn has_tests(&self, exercise: &Exercise, language: Language) -> bool {
+        let file = self.file(exercise, language);
+        language == Language::Python || !file.starts_with(self.folder(exercise))
+    }
+
+    /// Returns the path of the test for the latest failure, if there is one.
+    #[must_use]
+    pub fn failure_test(&self, exercise: &Exercise, language: Language) -> Option<PathBuf> {
+        match language {
+            Language::Python => Some(self.python_failure_test(exercise)).filter(|it| it.is_file()),
+            Language::Java => find_below(&self.java_tests(), &java_name(exercise, "FailureTest")),
+        }
+    }
+
+    /// Returns the path at which the latest failing script is saved.
+    #[must_use]
+    pub fn failure_script(&self, exercise: &Exercise) -> PathBuf {
+        self.folder(exercise).join(SCRIPT)
+    }
+
+    /// Returns the folder of the Maven project.
+    #[must_use]
+    pub fn maven_project(&self) -> PathBuf {
+        self.root.join(JAVA)
+    }
+
+    pub(super) fn java_tests(&self) -> PathBuf {
+        self.maven_project().join("src/test/java")
+    }
+
+    fn python_failure_test(&self, exercise: &Exercise) -> PathBuf {
+        // pytest needs a name that no other folder has.
+        let number = exercise.card.number.replace('.', "_");
+        let name = format!("test_failure_{number}.py");
+        self.folder(exercise).join(name)
+    }
+
+    pub(super) fn java_file(&self, exercise: &Exercise) -> JavaFile {
+        let source = std::fs::read(self.file(exercise, Language::Java)).unwrap_or_default();
+        exercise.java_file(&String::from_utf8_lossy(&source))
+    }
+
+    /// Writes the tests of the examples unless they exist.
+    pub(super) fn write_example_tests(
+        &self,
+        exercise: &Exercise,
+        language: Language,
+    ) -> Result<(), ExerciseError> {
+        let (name, tests) = (java_name(exercise, "Test"), exercise.tests(language));
+        match language {
+            Language::Python => {
+                let name = format!("test_{}", exercise.card.python);
+                write_new(&self.folder(exercise).join(name), &tests).map(drop)
+            }
+            Language::Java if find_below(&self.java_tests(), &name).is_some() => Ok(()),
+            Language::Java => self.write_java(&self.java_file(exercise), &name, &tests),
+        }
+    }
+
+    /// Brings the helpers and the exercise's fakes up to date, and moves Java tests to the solution's package.
+    pub(crate) fn update_test_helpers(
+        &self,
+        exercise: &Exercise,
+        language: Language,
+    ) -> Result<(), ExerciseError> {
+        match language {
+            _ if !self.has_tests(exercise, language) => Ok(()),
+            Language::Python => self.update_python_helpers(exercise),
+            Language::Java => self.update_java_helpers(exercise),
+        }
+    }
+
+    fn update_python_helpers(&self, exercise: &Exercise) -> Result<(), ExerciseError> {
+        for (name, text) in PYTHON_HELPERS {
+            update(&self.root.join("kvorum_testing").join(name), text)?;
+        }
+        let Some(adapters) = exercise.fakes() else {
+            return Ok(());
+        };
+        let fakes = self.folder(exercise);
+        let fakes = fakes.join(exercise.fakes_name(Language::Python));
+        update(&fakes.join("__init__.py"), &exercise.fakes_package())?;
+        update(&fakes.join("adapter.py"), adapters.python)
+    }
+
+    fn update_java_helpers(&self, exercise: &Exercise) -> Result<(), ExerciseError> {
+        let (tests, java) = (self.java_tests(), self.java_file(exercise));
+        let harness = concat!(
+            "package kvorum;\n\n",
+            include_str!("../harness/Harness.java")
+        );
+        update(&tests.join("kvorum/Harness.java"), harness)?;
+        let solution = include_str!("../project/Solution.java");
+        update(&tests.join("kvorum/Solution.java"), solution)?;
+        let settings = tests.with_file_name("resources/junit-platform.properties");
+        write_new(&settings, JUNIT_SETTINGS)?;
+        let timer = (!(exercise.growth)().is_empty()).then_some(TIMERS);
+        for (suffix, adapters) in [("Fakes", exercise.fakes()), ("Timer", timer)] {
+            let Some(adapters) = adapters else { continue };
+            let class = format!("{}{suffix}", exercise.card.stem(Language::Java));
+            let text = adapters.java.replace("Adapter", &class);
+            self.write_java(&java, &java_name(exercise, suffix), &text)?;
+        }
+        let levels = (2..exercise.later_levels.len() + 2).map(|level| format!("Level{level}Test"));
+        for suffix in levels.chain(["Test", "FailureTest"].map(str::to_owned)) {
+            let name = java_name(exercise, &suffix);
+            let found = find_below(&tests, &name);
+            let Some((text, path)) =
+                found.and_then(|path| Some((std::fs::read_to_string(&path).ok()?, path)))
+            else {
+                continue;
+            };
+            if exercise.java_file(&text).folder() == java.folder() {
+                continue;
+            }
+            if text.contains("Kvorum.") {
+                // A test from version 0.1 uses a helper in the default package, which other packages can't see.
+                back_up(&path)?;
+                self.write_example_tests(exercise, Language::Java)?;
+            } else {
+                self.write_java(&java, &name, &text)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Writes a test class in the solution's package, and removes the class from its earlier package.
+    fn write_java(&self, java: &JavaFile, name: &str, text: &str) -> Result<(), ExerciseError> {
+        let earlier = find_below(&self.java_tests(), name);
+        let path = self.java_tests().join(java.folder()).join(name);
+        update(&path, &java.in_package(text))?;
+        match earlier.filter(|earlier| *earlier != path) {
+            Some(earlier) => std::fs::remove_file(&earlier).map_err(ExerciseError::file(earlier)),
+            None => Ok(()),
+        }
+    }
+
+    /// Writes the test that reproduces `failure`, and its script if it has one.
+    pub(crate) fn write_failure(
+        &self,
+        exercise: &Exercise,
+        language: Language,
+        failure: &Failure,
+        case: &FailingCase,
+    ) -> Result<(), ExerciseError> {
+        // The engine's own nodes record which requests a fault made fail, and `kvorum run` needs that.
+        let lines = match (case, &failure.run) {
+            (_, Some(run)) if exercise.part.is_some() => Some(&run.script),
+            (FailingCase::Script(lines), _) => Some(lines),
+            (_, run) => run.as_ref().map(|run| &run.script),
+        };
+        if let Some(lines) = lines {
+            update(&self.failure_script(exercise), &(lines.join("\n") + "\n"))?;
+        }
+        let text = exercise.failure_test(language, failure, case);
+        match language {
+            _ if !self.has_tests(exercise, language) => Ok(()),
+            Language::Python => update(&self.python_failure_test(exercise), &text),
+            Language::Java => {
+                let name = java_name(exercise, "FailureTest");
+                self.write_java(&self.java_file(exercise), &name, &text)
+            }
+        }
+    }
+}
+
+fn java_name(exercise: &Exercise, suffix: &str) -> String {
+    format!("{}{suffix}.java", exercise.card.stem(Language::Java))
+}
+
+/// Writes a generated file unless it already has this text, so that editors and build tools see no change.
+pub(super) fn update(path: &Path, text: &str) -> Result<(), ExerciseError> {
+    if write_new(path, text)? || std::fs::read(path).is_ok_and(|old| old == text.as_bytes()) {
+        return Ok(());
+    }
+    std::fs::write(path, text).map_err(ExerciseError::file(path))
+}

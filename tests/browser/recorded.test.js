@@ -1,0 +1,54 @@
+// The player for a run of a learner's own code, which `kvorum exercise run --html` writes.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { folder, KVORUM, open, record, violations } from "./served.js";
+
+/** @param {string} path */
+const solutionOf = (path) => readFileSync(new URL(`../../lessons/${path}/python/solution.py`, import.meta.url), "utf8");
+
+/** Runs a script on `code`, and opens the player. @param {string} file @param {string} code @param {string} script */
+const play = (file, code, script) => {
+  const [number] = file.split("-");
+  /** @param {string[]} words */
+  const exercise = (...words) =>
+    spawnSync(KVORUM, ["--db", record, "exercise", ...words], { cwd: folder, input: script, encoding: "utf8" });
+  exercise("start", number, "--lang", "python");
+  writeFileSync(join(folder, "kvorum-exercises", file), code);
+  const { stdout, stderr } = exercise("run", number, "-", "--html", `${number}.html`);
+  assert.match(stdout, /^player/m, stderr);
+  return open(pathToFileURL(join(folder, `${number}.html`)).href, { offline: true, reducedMotion: "reduce" });
+};
+
+test("a failure of the learner's node opens at the failed line, and its messages can be read", async () => {
+  const code = solutionOf("10-mock-interview/exercises/tiny-dynamo")
+    .replace("if 2 * len(pending.answers) <= len(self.env.owners(pending.cart)):", "if False:")
+    .replace("class Read:", 'class Read:\n    def __repr__(self): return "Read(note=</script><b>x)"\n');
+  const script = "partition n1 | n2 n3 n4 n5\nadd cart1 tea via n1\nget cart1 via n2";
+  const { page, wrong, close } = await play("10.3-tiny-dynamo/tiny_dynamo.py", code, script);
+  try {
+    const inspector = page.locator(".inspector");
+    assert.match(await inspector.innerText(), /Line 3: get cart1 via n2.*n2 has no tea in cart1/s);
+    await page.locator(".diagram .flight:has(.grip)").first().dispatchEvent("click");
+    assert.match(await inspector.innerText(), /Read\(note=<\/script><b>x\)/);
+    assert.equal(await inspector.getByRole("button").count(), 0);
+    assert.equal(await page.getByRole("button", { name: "Share" }).count(), 0);
+    assert.deepEqual([...(await violations(page)), ...wrong], []);
+  } finally {
+    await close();
+  }
+});
+
+test("a run with the learner's ring shows what each node stores", async () => {
+  const code = solutionOf("02-consistent-hashing/exercises/ring");
+  const { page, wrong, close } = await play("2.1-ring/ring.py", code, "cluster nodes=5\nput cart milk\nrun 1s");
+  try {
+    assert.equal(await page.locator(".node.owner", { hasText: "milk" }).count(), 3);
+    assert.deepEqual(wrong, []);
+  } finally {
+    await close();
+  }
+});
