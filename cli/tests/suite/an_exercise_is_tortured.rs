@@ -1,6 +1,8 @@
 //! Tests `kvorum exercise torture`. A buggy node fails with a short reproduction script, and the reference solution
 //! passes.
 
+use kvorum_lessons::exercise::Language;
+
 use crate::command::Place;
 
 const FILE: &str = "kvorum-exercises/10.3-tiny-dynamo/tiny_dynamo.py";
@@ -37,4 +39,39 @@ fn what_is_no_whole_node_is_checked_instead() {
     let place = Place::new();
     let refused = place.run(&["exercise", "torture", "ring"]).ends_with(2);
     refused.complains("kvorum exercise check 2.1");
+}
+
+/// The linter tests the Raft mutants only with directed scenarios, so this shows that the clusters find bugs too.
+#[test]
+fn a_raft_cluster_names_the_violated_property() {
+    let place = Place::new();
+    for (name, from, to, property) in [
+        (
+            "raft-election",
+            "and is_free and",
+            "and",
+            "Election Safety is violated",
+        ),
+        (
+            "raft-replication",
+            "len(stored) // 2",
+            "0",
+            "Leader Completeness depends on committing only what a majority has",
+        ),
+        (
+            "raft-replication",
+            "min(self.next_index[sender], reply.index)",
+            "self.next_index[sender]",
+            "Liveness is violated",
+        ),
+    ] {
+        let exercise = kvorum_lessons::exercise::find(name).unwrap();
+        let (card, solution) = (&exercise.card, exercise.solution(Language::Python));
+        let file = format!("kvorum-exercises/{}/{}", card.folder(), card.python);
+        place.run(&["exercise", "start", name]).ends_with(0);
+        assert!(solution.contains(from), "{from}");
+        place.write(&file, &solution.replace(from, to));
+        let found = place.run(&["exercise", "torture", name, "--seeds", "20"]);
+        found.ends_with(1).says(property).says("# n1: ");
+    }
 }

@@ -6,12 +6,36 @@ use super::Folder;
 mod kth_latency;
 #[path = "quorum-write/check.rs"]
 mod quorum_write;
+mod raft;
+#[path = "raft-election/check.rs"]
+mod raft_election;
+#[path = "raft-replication/check.rs"]
+mod raft_replication;
 #[path = "resolve-read/check.rs"]
 mod resolve_read;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[Folder] = &[
-    folder!("03-replication/exercises/quorum-write", quorum_write),
-    folder!("03-replication/exercises/resolve-read", resolve_read, part),
-    folder!("03-replication/exercises/kth-latency", kth_latency),
+    folder!("03-replication/exercises/quorum-write", quorum_write)
+        .with_rules(quorum_write::directed::rules),
+    folder!("03-replication/exercises/resolve-read", resolve_read, part)
+        .with_rules(resolve_read::directed::rules),
+    folder!("03-replication/exercises/kth-latency", kth_latency)
+        .with_rules(kth_latency::directed::rules),
+    Folder {
+        directed: Some(&[]),
+        ..folder!(
+            "03-replication/exercises/raft-election",
+            raft_election,
+            whole
+        )
+    },
+    Folder {
+        directed: Some(&[]),
+        ..folder!(
+            "03-replication/exercises/raft-replication",
+            raft_replication,
+            whole
+        )
+    },
 ];

@@ -65,6 +65,9 @@ pub(super) const CHECKS: Checks = Checks {
             new(3), append_entries("n2", 1, 0, 0, log("a1 b1 c1"), 2), restart(),
             append_entries("n2", 1, 3, 1, log(""), 2),
         ] => rules;
+        "Saving entries keeps the saved vote": steps![
+            new(3), time_out(), restart(), append_entries("n2", 1, 0, 0, log("a1"), 0),
+        ] => rules;
         "Only the leader accepts a command": steps![
             new(3), propose("a"), time_out(), propose("b"), win_election(), propose("c"), propose("d"), tick(),
         ] => rules;

@@ -48,6 +48,8 @@ struct ReplicationModel {
     term: i64,
     log: Vec<ReportedEntry>,
     disk: Vec<ReportedEntry>,
+    /// The term and the vote on disk.
+    vote: (i64, Option<String>),
     commit: i64,
 }
 
@@ -76,6 +78,7 @@ impl ReplicationModel {
             term: log.last().map_or(0, |entry| entry.term),
             disk: log.clone(),
             log,
+            vote: (0, None),
             commit: 0,
         }
     }
@@ -131,6 +134,7 @@ impl ReplicationModel {
                 self.term
             ));
         }
+        self.check_vote(&actions)?;
         self.check_reply(&actions, &duties)?;
         self.check_log(&actions, &duties)?;
         self.check_applied(&actions, applied, &duties)?;
@@ -295,6 +299,23 @@ impl ReplicationModel {
             true => Ok(()),
             false => Err(duties.log_rule.clone()),
         }
+    }
+
+    /// Checks that saving the log doesn't erase the vote, which is stored with it.
+    fn check_vote(&mut self, actions: &[ReportedAction]) -> Result<(), String> {
+        for action in actions {
+            let ReportedAction::Save { term, vote, .. } = action else {
+                continue;
+            };
+            if self.vote.0 == *term && self.vote.1.is_some() && self.vote.1 != *vote {
+                return Err(format!(
+                    "Rule 12: n1 overwrote its saved vote in term {term}, which can violate Election Safety. Save \
+                     with `persist()`, and leave `voted_for` to the election code."
+                ));
+            }
+            self.vote = (*term, vote.clone());
+        }
+        Ok(())
     }
 
     fn check_reply(&self, actions: &[ReportedAction], duties: &StepDuties) -> Result<(), String> {

@@ -24,6 +24,7 @@ use kvorum::sim::{Delay, MachineClock, NetworkConfig, Post, Posted};
 
 use self::clients::Care;
 use super::history::Asked;
+use super::raft::RaftObserver;
 use super::scene::{Act, Scene};
 use crate::error::ExerciseError;
 use crate::form::Step;
@@ -108,6 +109,7 @@ pub(super) struct NodeWorld<'a> {
     cares: Vec<Care>,
     judge: fn(&[Asked], usize) -> Result<(), String>,
     pub(super) trace: Trace,
+    pub(super) raft: RaftObserver,
     messages: u64,
     /// The start of the current one-second rate limit window, and the number of messages sent in it.
     lately: (Mono, u32),
@@ -144,6 +146,7 @@ impl<'a> NodeWorld<'a> {
             cares: Vec::new(),
             judge,
             trace: Trace::new(nodes.clone()),
+            raft: RaftObserver::default(),
             messages: 0,
             lately: (Mono(0), 0),
             printed: String::new(),
