@@ -155,12 +155,18 @@ onBoard("a design is drawn by touch on a phone", { device: PHONE }, async (page)
   for (const kind of ["client", "partition", ...THREE_ZONES]) await control(page, "button", `Add ${kind}`).tap();
   await control(page, "checkbox", "no add is refused").tap();
   await state(page);
-  await page.locator(".wb-canvas").scrollIntoViewIfNeeded();
-  await box(page, "client").tap();
-  // The browser can treat a touch that follows a tap at once as part of a double tap.
-  await page.waitForTimeout(500);
-  await state(page);
+  // At the top of the page, a downward swipe couldn't scroll, and a drag that wrongly scrolls would go unnoticed.
+  await page.evaluate(async () => {
+    scrollTo(0, 150);
+    for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
+  });
+  const client = await middle(box(page, "client"));
+  await page.touchscreen.tap(client.x, client.y);
+  await box(page, "client").locator(".wb-handle").waitFor();
+  const scrolled = await page.evaluate("scrollY");
+  assert.ok(scrolled > 100);
   await swipe(await middle(box(page, "client").locator(".wb-handle")), await middle(box(page, "partition")));
+  assert.equal(await page.evaluate("scrollY"), scrolled, "dragging a box doesn't scroll the page");
   assert.deepEqual((await state(page)).problems, []);
   await swipe(await middle(box(page, "replica-3")), await middle(box(page, "replica-2")));
   assert.match((await state(page)).problems[0].message, /from Zone B to Zone C/);

@@ -227,6 +227,14 @@
       actions.connect(edge.getSourceNode().getData().id, edge.getTargetNode().getData().id),
     );
 
+    // Browsers ignore `touch-action` on the elements inside an SVG, so dragging a box would also scroll the page.
+    box.addEventListener(
+      "touchmove",
+      (event) => {
+        if (isEditable() && /** @type {Element} */ (event.target).closest("[data-box]")) event.preventDefault();
+      },
+      { passive: false },
+    );
     box.onclick = ({ target }) => {
       if (target === box && isEditable()) actions.select(undefined);
     };
