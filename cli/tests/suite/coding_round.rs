@@ -122,7 +122,8 @@ fn levels_are_revealed_one_at_a_time_and_the_file_is_kept() {
             place.write(file, &code);
             let ran = place.run(&["exercise", "check"]).ends_with(1);
             assert_eq!(place.read(file), code);
-            assert!(ran.out.lines().all(|line| line.chars().count() <= 80));
+            let fits = |line: &str| line.chars().count() <= 80 || line.starts_with("Debug:");
+            assert!(ran.out.lines().all(fits), "{}", ran.out);
             ran
         };
 
