@@ -64,6 +64,11 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
             ],
         ),
         rule(
+            "A list doesn't depend on the lookups before it",
+            same,
+            [at_tokens(five(1), "n1", &[0; 70])],
+        ),
+        rule(
             "Skipped nodes come last, in the order of the walk",
             same,
             ["aaaaa", "aaaab", "aabbc", "ababa"].map(zoned),
