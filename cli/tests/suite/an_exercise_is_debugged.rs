@@ -45,6 +45,15 @@ const JUNIT: [(&str, &str); 3] = [
     ),
 ];
 
+/// Returns a Python that has pytest: the one that `tests/run` sets up, if it exists.
+fn python_with_pytest() -> &'static str {
+    let own = concat!(env!("CARGO_MANIFEST_DIR"), "/../.venv/bin/python");
+    match std::path::Path::new(own).exists() {
+        true => own,
+        false => "python3",
+    }
+}
+
 /// A learner's folder with one exercise.
 struct Desk {
     place: Place,
@@ -56,7 +65,7 @@ impl Desk {
     /// Returns `None` if the language's tools aren't installed.
     fn new(number: &str, language: Language) -> Option<Self> {
         let tool: &[&str] = match language {
-            Language::Python => &["python3", "-m", "pytest", "--version"],
+            Language::Python => &[python_with_pytest(), "-m", "pytest", "--version"],
             Language::Java => &["javac", "--version"],
         };
         let version = Command::new(tool[0]).args(&tool[1..]).output().ok()?;
@@ -102,7 +111,7 @@ impl Desk {
     }
 
     fn python(&self) -> Command {
-        let mut python = Command::new("python3");
+        let mut python = Command::new(python_with_pytest());
         python.arg("-B").env("PYTHONHASHSEED", "0");
         python.current_dir(self.place.path(""));
         python
@@ -187,7 +196,7 @@ fn each_kind_of_failure_becomes_a_pytest_test_that_passes_after_the_fix() {
     for (number, layer, shape) in [
         ("2.1", Layer::Examples, "assert_result(result, "),
         ("7.4", Layer::Properties, "solution.assert_rule("),
-        ("2.1", Layer::Cluster, "solution.run_script("),
+        ("5.1", Layer::Cluster, "solution.run_script("),
         ("9.4", Layer::Growth, "solution.assert_time_complexity()"),
         ("4.6", Layer::Engine, "solution.assert_thread_safe("),
     ] {
@@ -265,6 +274,25 @@ fn a_failure_that_needs_earlier_cases_is_reproduced_too() {
                   def LruCache(size):\n    _made.append(size)\n    return _Right(size + (len(_made) > 30))\n";
     let test = desk.reproduces(&format!("{}{shared}", desk.solution()));
     assert!(test.contains("solution.run_checks("), "{test}");
+}
+
+#[test]
+fn a_call_that_is_only_too_slow_fails_its_test_too() {
+    let Some(desk) = Desk::new("2.2", Language::Python) else {
+        return;
+    };
+    let slow = "\nimport time\n_right = jump_hash\ndef jump_hash(*all):\n    end = time.process_time() + 3\n    \
+                while time.process_time() < end: pass\n    return _right(*all)\n";
+    desk.reproduces(&format!("{}{slow}", desk.solution()));
+}
+
+#[test]
+fn a_check_ignores_a_breakpoint_that_is_left_in_the_code() {
+    let Some(desk) = Desk::new("2.1", Language::Python) else {
+        return;
+    };
+    desk.save(&format!("{}\nbreakpoint()\n", desk.solution()));
+    desk.check().ends_with(0);
 }
 
 #[test]
@@ -363,6 +391,21 @@ fn a_learners_script_runs_on_their_node() {
         .ends_with(2)
         .complains("my.kv:2")
         .complains("n1 to n5");
+}
+
+#[test]
+fn a_learners_script_runs_through_their_cache() {
+    let Some(desk) = Desk::new("9.2", Language::Python) else {
+        return;
+    };
+    desk.save(desk.solution());
+    desk.run_script("put k1 a\nkill n2\nget k1", &[])
+        .ends_with(0);
+    for invalid in ["get k1\nget cart", "get k1\nkill n77"] {
+        desk.run_script(invalid, &[])
+            .ends_with(2)
+            .complains("my.kv:2");
+    }
 }
 
 #[test]

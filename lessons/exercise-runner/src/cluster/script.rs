@@ -60,6 +60,8 @@ impl Trial<'_> {
     ) -> Result<ScriptOutcome, ExerciseError> {
         let text = script::check(name, text).map_err(invalid)?;
         let mut lines = Vec::new();
+        // The cache's own run skips a line that doesn't apply, so a plain cluster looks for such lines first.
+        let mut plain = Session::new(&RunOptions::default());
         for (number, line) in (1..).zip(text.lines()) {
             let code = line.split('#').next().unwrap_or_default();
             let words: Vec<&str> = code.split_whitespace().collect();
@@ -75,6 +77,12 @@ impl Trial<'_> {
                     "{name}:{number}: a cache takes only `get k1` and `put k1 VALUE`, with numbered keys and no \
                      expected results"
                 )));
+            }
+            let step = plain.execute(name, number, line).map_err(invalid)?;
+            let is_request = matches!(words.first(), Some(&("get" | "put")));
+            if let Some(step) = step.filter(|step| !step.ok && !is_request) {
+                let why = step.detail.unwrap_or(step.printed);
+                return Err(invalid(format!("{name}:{number}: {why}")));
             }
             lines.extend((!words.is_empty()).then(|| words.join(" ")));
         }

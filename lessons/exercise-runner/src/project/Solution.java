@@ -3,6 +3,8 @@ package kvorum;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.lang.reflect.InvocationTargetException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +28,15 @@ import java.util.stream.IntStream;
  * runs in the test's own JVM, where a debugger can stop it. When a test needs a simulated cluster or a rule from the
  * checks, {@code kvorum exercise attach} provides it from a child process.
  */
+@SuppressWarnings("auxiliaryclass") // Json is in Harness.java, which is always compiled with this file.
 public final class Solution {
+    /** The limit of the checks on one call. It doesn't apply while a debugger is attached. */
+    private static final int CPU_SECONDS_MAX = 2;
+
+    private static final boolean IS_DEBUGGING =
+            ManagementFactory.getRuntimeMXBean().getInputArguments().toString().contains("jdwp");
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
     private final String number;
     private final Class<?> type;
     private final boolean hasObjects;
@@ -196,7 +206,12 @@ public final class Solution {
 
     private Object follow(Map<?, ?> order) throws Throwable {
         try {
-            return harness.invoke(order);
+            long start = THREADS.getCurrentThreadCpuTime();
+            Object result = harness.invoke(order);
+            if (!IS_DEBUGGING && THREADS.getCurrentThreadCpuTime() - start > CPU_SECONDS_MAX * 1e9) {
+                throw new AssertionError(order.get("call") + " did not finish within " + CPU_SECONDS_MAX + " s");
+            }
+            return result;
         } catch (InvocationTargetException wrapped) {
             if (Boolean.TRUE.equals(order.get("may_raise"))) {
                 return wrapped.getCause().getClass().getSimpleName();

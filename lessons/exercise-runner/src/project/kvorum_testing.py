@@ -15,6 +15,7 @@ import signal
 import subprocess
 import sys
 import threading
+import time
 import traceback
 import types
 from collections.abc import Callable, Iterator
@@ -22,13 +23,14 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from . import harness  # type: ignore[attr-defined]
+from . import harness
 
 # pytest leaves these modules out of its tracebacks.
-__tracebackhide__ = harness.__tracebackhide__ = True
+__tracebackhide__ = harness.__tracebackhide__ = True  # type: ignore[attr-defined]
 
-# A call that takes longer than this fails, unless a debugger is in use.
-CALL_SECONDS_MAX = 10
+# The limits of the checks on one call. They don't apply while a debugger is in use.
+CPU_SECONDS_MAX = 2
+CALL_SECONDS_MAX = 4 * CPU_SECONDS_MAX
 HERE = Path(__file__).resolve().parent
 # Every check saves the command that runs Kvorum in this file, with one argument on each line.
 COMMAND = HERE.parent / ".kvorum" / "command"
@@ -213,28 +215,29 @@ def _matches(actual: Any, expected: Any) -> bool:
     return type(actual) is type(expected) and bool(actual == expected)
 
 
-def _is_debugging(frame: types.FrameType | None) -> bool:
-    in_pdb = any(caller.f_globals.get("__name__") == "bdb" for caller, _ in traceback.walk_stack(frame))
+def _is_debugging() -> bool:
+    stacks = map(traceback.walk_stack, sys._current_frames().values())
+    in_pdb = any(frame.f_globals.get("__name__") == "bdb" for stack in stacks for frame, _ in stack)
     return in_pdb or sys.gettrace() is not None or "pydevd" in sys.modules
 
 
 @contextlib.contextmanager
 def _time_limit() -> Iterator[None]:
-    """Interrupts an endless call where the system has timer signals, unless something else is using them."""
+    """Interrupts a slow call where the system has timer signals, unless something else is using them."""
     is_main = threading.current_thread() is threading.main_thread()
     if not (is_main and hasattr(signal, "setitimer")) or signal.getitimer(signal.ITIMER_REAL)[0]:
         yield
         return
-    seconds = 0
+    start_s, start_cpu_s = time.monotonic(), time.process_time()
 
-    def tick(_signal: int, frame: types.FrameType | None) -> None:
-        nonlocal seconds
-        seconds = 0 if _is_debugging(frame) else seconds + 1
-        if seconds >= CALL_SECONDS_MAX:
-            raise harness.Stuck(f"the call did not finish within {CALL_SECONDS_MAX} s")
+    def tick(_signal: int, _frame: types.FrameType | None) -> None:
+        if _is_debugging():
+            signal.setitimer(signal.ITIMER_REAL, 0)
+        elif time.process_time() - start_cpu_s > CPU_SECONDS_MAX or time.monotonic() - start_s > CALL_SECONDS_MAX:
+            raise harness.Stuck(f"the call did not finish within {CPU_SECONDS_MAX} s")
 
     previous = signal.signal(signal.SIGALRM, tick)
-    signal.setitimer(signal.ITIMER_REAL, 1, 1)
+    signal.setitimer(signal.ITIMER_REAL, harness.RING_AGAIN_S, harness.RING_AGAIN_S)
     try:
         yield
     finally:

@@ -15,6 +15,8 @@ pub(super) struct TestCode<'a> {
     /// The import lines, as pairs of a Python module or a Java class and a name in it.
     imports: BTreeSet<(String, String)>,
     tests: Vec<String>,
+    /// Whether all calls go through the helper, which enforces the time limit.
+    pub(super) limits_time: bool,
 }
 
 impl<'a> TestCode<'a> {
@@ -24,6 +26,7 @@ impl<'a> TestCode<'a> {
             language,
             imports: BTreeSet::new(),
             tests: Vec::new(),
+            limits_time: false,
         }
     }
 
@@ -78,6 +81,7 @@ impl<'a> TestCode<'a> {
     /// Returns the statements that run an example and compare its result.
     pub(super) fn example(&mut self, example: &Example) -> Vec<String> {
         let is_direct = self.language == Language::Python
+            && !self.limits_time
             && self.exercise.checks.adapters.is_none()
             && !example.steps.iter().any(|step| step.may_raise);
         let mut lines = match is_direct {

@@ -24,6 +24,7 @@ impl Exercise {
         case: &FailingCase,
     ) -> String {
         let mut code = TestCode::new(self, language);
+        code.limits_time = failure.happened == Happened::Stuck;
         let call = |method: &str, argument: &str| {
             let end = if language == Language::Java { ";" } else { "" };
             format!("solution.{}({argument}){end}", language.named(method))

@@ -90,11 +90,11 @@ impl fmt::Display for Act {
                 let start = if *waits { "" } else { "start " };
                 write!(f, "{start}{} via {via}", asked(step))
             }
-            Self::Run(span) => write!(f, "run {}", Pretty(*span)),
+            Self::Run(span) => write!(f, "run {}", exact(*span)),
             Self::Kill(node, 0) => write!(f, "kill {node}"),
             Self::Kill(node, after) => write!(f, "kill {node} after={after}"),
             Self::Restart(node) => write!(f, "restart {node}"),
-            Self::Pause(node, span) => write!(f, "pause {node} {}", Pretty(*span)),
+            Self::Pause(node, span) => write!(f, "pause {node} {}", exact(*span)),
             Self::Isolate(node) => write!(f, "isolate {node}"),
             Self::Partition(left, right) => {
                 write!(f, "partition {} | {}", named(left), named(right))
@@ -107,13 +107,23 @@ impl fmt::Display for Act {
                     _ => (config.delay_min, config.delay_max),
                 };
                 let (loss, duplicate) = (100.0 * config.loss, 100.0 * config.duplicate);
-                let (min, max) = (Pretty(min), Pretty(max));
+                let (min, max) = (exact(min), exact(max));
                 write!(
                     f,
                     "network delay={min}..{max} loss={loss:.0}% duplicate={duplicate:.0}%"
                 )
             }
         }
+    }
+}
+
+/// Formats a duration without rounding it, so that a script repeats its scenario exactly.
+fn exact(span: Duration) -> String {
+    let short = Pretty(span).to_string();
+    match kvorum::script::values::duration(&short) {
+        Ok(parsed) if parsed == span => short,
+        _ if span.subsec_nanos().is_multiple_of(1_000_000) => format!("{}ms", span.as_millis()),
+        _ => format!("{}ns", span.as_nanos()),
     }
 }
 
@@ -158,6 +168,7 @@ mod tests {
                 "add cart1 milk via n1",
             ),
             (ask(call!("get", "cart1"), false), "start get cart1 via n1"),
+            (Act::Run(Duration::from_millis(1_223)), "run 1223ms"),
             (Act::Kill(n1, 0), "kill n1"),
             (Act::Kill(n1, 3), "kill n1 after=3"),
             (Act::Partition(vec![n1], vec![n2]), "partition n1 | n2"),
