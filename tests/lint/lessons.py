@@ -38,10 +38,13 @@ def run(command: list[str], copies: dict[Path, Path]) -> bool:
 
 def check_python(folder: Path) -> bool:
     copies = {}
+    # In a learner's folder, these two files are one package.
+    together = {"kvorum_testing.py": "kvorum_testing/__init__.py", "harness.py": "kvorum_testing/harness.py"}
+    (folder / "kvorum_testing").mkdir()
     for file in files("*.py"):
         # An adapter runs within the learner's file.
         if file.name != "adapter.py":
-            copy = folder / f"{package_of(file)}.py"
+            copy = folder / together.get(file.name, f"{package_of(file)}.py")
             copy.write_text((ROOT / file).read_text(encoding="utf-8"), encoding="utf-8")
             copies[copy] = file
     return run([sys.executable, "-m", "mypy", "--strict"], copies)
@@ -53,6 +56,9 @@ def check_java(folder: Path) -> bool:
         text = (ROOT / file).read_text(encoding="utf-8")
         # An adapter is compiled with the learner's file.
         package = package_of(file.with_name("solution.java") if file.name == "Adapter.java" else file)
+        # In a learner's folder, these two files are one package.
+        if file.name in ("Solution.java", "Harness.java"):
+            package = "kvorum"
         text = PACKAGE.sub("", text)
         public = PUBLIC.search(text)
         copy = folder / package / f"{public[1] if public else file.stem}.java"

@@ -25,7 +25,7 @@ RUN_TIME = {
     "book/text/architectures.md": ["compare.kv"],
     "book/text/live.md": ["n[12]/*", "n2.old-1/", "lives/", "recovery/*", "kvorum-data/*"],
     "engine/fuzz/README.md": ["artifacts/"],
-    "lessons/README.md": ["kvorum-exercises/*"],
+    "lessons/README.md": ["kvorum-exercises/*", "test_failure_2_1.py", "*FailureTest.java", "*_fakes/", "*Fakes.java"],
     "tests/live/README.md": ["target/*"],
 }
 # The files of other projects that the documents cite, and text that only looks like a path.

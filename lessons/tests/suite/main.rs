@@ -15,3 +15,4 @@ mod objects_meet;
 mod reading_times_fit;
 mod records_go_in;
 mod shrunk_cases_are_true;
+mod wrong_solutions_fail;

@@ -114,7 +114,8 @@ public final class Harness {
 
     /** Makes the call that an order describes, and returns its result in the types that JSON can hold. */
     Object invoke(Map<?, ?> order) throws Throwable {
-        return Json.encoded(call((String) order.get("call"), (Long) order.get("on"), meant((List<?>) order.get("with"))));
+        return Json.encoded(
+                call((String) order.get("call"), (Long) order.get("on"), meant((List<?>) order.get("with"))));
     }
 
     public static void main(String[] arguments) throws Exception {

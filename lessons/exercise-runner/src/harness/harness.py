@@ -303,6 +303,8 @@ def main() -> None:
         responder.add({"stuck": frames(stack, responder.learner.folder), "restart": True})
         print(responder.take(), file=told, flush=True)
 
+    # A check has no terminal for a debugger, so it ignores a `breakpoint()` that is left from debugging a saved test.
+    sys.breakpointhook = lambda *_arguments, **_options: None
     limit_memory(memory_bytes)
     timer = Alarm(limit_s) if hasattr(signal, "setitimer") else Watchdog(limit_s, report_stuck)
     # The version is sent after all setup, because any failure after this line is blamed on the learner's code.
