@@ -70,7 +70,7 @@ fn a_raft_cluster_names_the_violated_property() {
         let file = format!("kvorum-exercises/{}/{}", card.folder(), card.python);
         place.run(&["exercise", "start", name]).ends_with(0);
         assert!(solution.contains(from), "{from}");
-        place.write(&file, &solution.replace(from, to));
+        place.write(&file, solution.replace(from, to));
         let found = place.run(&["exercise", "torture", name, "--seeds", "20"]);
         found.ends_with(1).says(property).says("# n1: ");
     }
