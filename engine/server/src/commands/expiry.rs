@@ -1,9 +1,9 @@
 //! The Redis commands that get and set key expiration, such as `EXPIRE` and `TTL`.
 
 use bytes::Bytes;
+use kvorum_keyspace::resp::deadlines::ExpireConditions;
+use kvorum_keyspace::resp::deadlines::TimeUnit::{self, Ms, Seconds, UnixMs, UnixSeconds};
 
-use self::TimeUnit::{Ms, Seconds, UnixMs, UnixSeconds};
-use super::words::{integer, option, shown};
 use super::{RedisCommand, Replied, reads, writes};
 use crate::keys::KeyGroup;
 use crate::resp::Resp;
@@ -21,104 +21,19 @@ pub(super) const COMMANDS: &[RedisCommand] = &[
     writes("persist", 2, "Removes a key's TTL", persist),
 ];
 
-/// How a command expresses an expiration time: relative or as a Unix time, in seconds or milliseconds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum TimeUnit {
-    Seconds,
-    Ms,
-    UnixSeconds,
-    UnixMs,
-}
-
-impl TimeUnit {
-    pub(super) fn of_option(word: &str) -> Option<Self> {
-        match word {
-            "ex" => Some(Seconds),
-            "px" => Some(Ms),
-            "exat" => Some(UnixSeconds),
-            "pxat" => Some(UnixMs),
-            _ => None,
-        }
-    }
-
-    /// Returns the Unix time that this unit counts from and the length of one unit, both in milliseconds.
-    fn scale_ms(self, keys: &KeyGroup) -> (i64, i64) {
-        match self {
-            Seconds => (keys.now_ms, 1000),
-            Ms => (keys.now_ms, 1),
-            UnixSeconds => (0, 1000),
-            UnixMs => (0, 1),
-        }
-    }
-
-    fn deadline_ms(self, time: i64, keys: &KeyGroup) -> Option<i64> {
-        let (origin, unit) = self.scale_ms(keys);
-        time.checked_mul(unit)?.checked_add(origin)
-    }
-
-    pub(super) fn positive_deadline_ms(
-        self,
-        time: &[u8],
-        keys: &KeyGroup,
-        command: &[u8],
-    ) -> Result<i64, Resp> {
-        let time = integer(time)?;
-        self.deadline_ms(time, keys)
-            .filter(|_| time > 0)
-            .ok_or_else(|| invalid_time(command))
-    }
-}
-
-fn invalid_time(command: &[u8]) -> Resp {
-    Resp::err(format_args!(
-        "invalid expire time in '{}' command",
-        option(command)
-    ))
-}
-
 fn expire(keys: &mut KeyGroup, words: &[Bytes], unit: TimeUnit) -> Replied {
-    let [mut nx, mut xx, mut gt, mut lt] = [false; 4];
-    for word in &words[3..] {
-        match &*option(word) {
-            "nx" => nx = true,
-            "xx" => xx = true,
-            "gt" => gt = true,
-            "lt" => lt = true,
-            _ => {
-                return Err(Resp::err(format_args!(
-                    "Unsupported option {}",
-                    shown(word)
-                )));
-            }
-        }
-    }
-    if nx && (xx || gt || lt) {
-        return Err(Resp::err(
-            "NX and XX, GT or LT options at the same time are not compatible",
-        ));
-    }
-    if gt && lt {
-        return Err(Resp::err(
-            "GT and LT options at the same time are not compatible",
-        ));
-    }
-    let new = unit
-        .deadline_ms(integer(&words[2])?, keys)
-        .ok_or_else(|| invalid_time(&words[0]))?;
-    let is_refused = match keys.deadline_ms(&words[1]) {
-        Some(old) => nx || gt && new <= old || lt && new >= old,
-        None => xx || gt || !keys.has(&words[1]),
-    };
-    if !is_refused {
+    let conditions = ExpireConditions::read(&words[3..])?;
+    let new = unit.deadline_ms(&words[2], keys.now_ms, &words[0])?;
+    let is_allowed = keys.has(&words[1]) && conditions.allow(keys.deadline_ms(&words[1]), new);
+    if is_allowed {
         keys.set_deadline(&words[1], Some(new));
     }
-    Ok((!is_refused).into())
+    Ok(is_allowed.into())
 }
 
 fn deadline(keys: &KeyGroup, words: &[Bytes], unit: TimeUnit) -> Replied {
-    let (origin, unit) = unit.scale_ms(keys);
     Ok(Resp::Integer(match keys.deadline_ms(&words[1]) {
-        Some(ms) => (ms - origin).saturating_add(unit / 2) / unit,
+        Some(ms) => unit.express(ms, keys.now_ms),
         None if keys.has(&words[1]) => -1,
         None => -2,
     }))

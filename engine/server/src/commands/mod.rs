@@ -8,16 +8,15 @@ mod generic;
 mod hashes;
 mod lists;
 mod of_node;
-pub(crate) mod pattern;
 mod sets;
 mod sorted;
 mod sorted_range;
 mod strings;
-pub(crate) mod words;
 
 use std::sync::LazyLock;
 
 use bytes::Bytes;
+pub(crate) use kvorum_keyspace::resp::{pattern, words};
 
 use crate::keys::KeyGroup;
 use crate::resp::Resp;
@@ -184,7 +183,7 @@ impl CommandCall {
         match (self.command.name, &self.words[..]) {
             ("set" | "mset", [_, _, _]) | ("setex" | "psetex", _) => true,
             ("set", [_, _, _, unit, _]) => {
-                expiry::TimeUnit::of_option(&words::option(unit)).is_some()
+                kvorum_keyspace::resp::deadlines::TimeUnit::of_option(unit).is_some()
             }
             _ => false,
         }

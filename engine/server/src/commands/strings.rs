@@ -2,10 +2,10 @@
 
 use bytes::Bytes;
 use kvorum::base::limits::VALUE_BYTES_MAX;
+use kvorum_keyspace::resp::deadlines::{StringOptions, TimeUnit};
 
 use super::AcrossRegisters::{KeyByKey, Refused};
-use super::expiry::TimeUnit;
-use super::words::{float, float_sum, integer, option, pairs, places, sum, syntax};
+use super::words::{float, float_sum, integer, pairs, string_places, sum};
 use super::{RedisCommand, Replied, reads, writes};
 use crate::keys::{KeyGroup, RedisValue};
 use crate::resp::Resp;
@@ -39,52 +39,11 @@ fn get(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
     Ok(keys.get::<Bytes>(&words[1])?.into())
 }
 
-/// The options of `SET` and `GETEX`.
-#[derive(Default)]
-struct StringOptions<'a> {
-    must_exist: Option<bool>,
-    gets: bool,
-    expires: Option<(TimeUnit, &'a Bytes)>,
-    /// Whether `KEEPTTL` or `PERSIST` was given. Each reverses its command's default: `SET` clears the TTL and `GETEX`
-    /// keeps it.
-    is_opposite: bool,
-}
-
-impl<'a> StringOptions<'a> {
-    fn read(words: &'a [Bytes], opposite: &str) -> Result<Self, Resp> {
-        let (mut options, mut words) = (Self::default(), words.iter());
-        while let Some(word) = words.next() {
-            match &*option(word) {
-                "nx" if options.must_exist != Some(true) => options.must_exist = Some(false),
-                "xx" if options.must_exist != Some(false) => options.must_exist = Some(true),
-                "get" => options.gets = true,
-                word if word == opposite && options.expires.is_none() => options.is_opposite = true,
-                word => {
-                    let unit = TimeUnit::of_option(word).ok_or_else(syntax)?;
-                    if options.is_opposite
-                        || options.expires.is_some_and(|(other, _)| other != unit)
-                    {
-                        return Err(syntax());
-                    }
-                    options.expires = Some((unit, words.next().ok_or_else(syntax)?));
-                }
-            }
-        }
-        Ok(options)
-    }
-
-    fn deadline_ms(&self, keys: &KeyGroup, command: &[u8]) -> Result<Option<i64>, Resp> {
-        self.expires
-            .map(|(unit, time)| unit.positive_deadline_ms(time, keys, command))
-            .transpose()
-    }
-}
-
 fn set(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
-    let (key, options) = (&words[1], StringOptions::read(&words[3..], "keepttl")?);
+    let (key, options) = (&words[1], StringOptions::of_set(&words[3..])?);
     let deadline_ms = match options.is_opposite {
         true => keys.deadline_ms(key),
-        false => options.deadline_ms(keys, &words[0])?,
+        false => options.deadline_ms(keys.now_ms, &words[0])?,
     };
     let before = options.gets.then(|| get(keys, words)).transpose()?;
     if options.must_exist.is_some_and(|must| must != keys.has(key)) {
@@ -95,7 +54,7 @@ fn set(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
 }
 
 fn set_for(keys: &mut KeyGroup, words: &[Bytes], unit: TimeUnit) -> Replied {
-    let deadline_ms = unit.positive_deadline_ms(&words[2], keys, &words[0])?;
+    let deadline_ms = unit.positive_deadline_ms(&words[2], keys.now_ms, &words[0])?;
     keys.set(
         &words[1],
         RedisValue::String(words[3].clone()),
@@ -116,13 +75,10 @@ fn get_and_delete(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
 }
 
 fn get_and_expire(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
-    let options = StringOptions::read(&words[2..], "persist")?;
-    if options.gets || options.must_exist.is_some() {
-        return Err(syntax());
-    }
+    let options = StringOptions::of_getex(&words[2..])?;
     let value = get(keys, words)?;
     if value != Resp::Nil && words.len() > 2 {
-        keys.set_deadline(&words[1], options.deadline_ms(keys, &words[0])?);
+        keys.set_deadline(&words[1], options.deadline_ms(keys.now_ms, &words[0])?);
     }
     Ok(value)
 }
@@ -194,14 +150,7 @@ fn set_range(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
 fn get_range(keys: &mut KeyGroup, words: &[Bytes]) -> Replied {
     let (first, last) = (integer(&words[2])?, integer(&words[3])?);
     keys.view(&words[1], |value: &Bytes| {
-        // Unlike `LRANGE`, `GETRANGE` clamps an end offset before the start of the string to the first byte.
-        let is_backwards = first < 0 && last < first;
-        let last = if is_backwards {
-            last
-        } else {
-            last.max(-(value.len() as i64))
-        };
-        Resp::Bulk(value.slice(places(first, last, value.len())))
+        Resp::Bulk(value.slice(string_places(first, last, value.len())))
     })
 }
 

@@ -1,0 +1,122 @@
+//! The commands that have no key: those on whole databases, and those that scripts and transactions need.
+
+use bytes::Bytes;
+
+use super::{KeyspaceCommand, reads, writes};
+use crate::data::{Fallible, Keyspace};
+use crate::limits::DATABASES;
+use crate::resp::Resp;
+use crate::resp::words::{integer, keyword, syntax, wrong_count};
+
+#[rustfmt::skip]
+pub(super) const SERVER_COMMANDS: &[KeyspaceCommand] = &[
+    reads("dbsize", 1, "Returns the number of keys", |keyspace, _| Ok(Resp::Integer(keyspace.counts().keys.cast_signed()))).keyless(),
+    writes("flushdb", -1, "Deletes all keys of the selected database", |keyspace, words| {
+        flush(keyspace, words, keyspace.db..keyspace.db + 1)
+    }).keyless(),
+    writes("flushall", -1, "Deletes all keys of all databases", |keyspace, words| flush(keyspace, words, 0..DATABASES)).keyless(),
+    writes("swapdb", 3, "Exchanges the contents of two databases", swap).keyless(),
+    reads("time", 1, "Returns the leader's time in seconds and microseconds", time).keyless(),
+];
+
+#[rustfmt::skip]
+pub(super) const CONNECTION_COMMANDS: &[KeyspaceCommand] = &[
+    reads("ping", -1, "Returns PONG, or its argument", ping).keyless(),
+    reads("echo", 2, "Returns its argument", |_, words| Ok((&words[1]).into())).keyless(),
+    reads("select", 2, "Chooses a database", select).keyless(),
+];
+
+#[rustfmt::skip]
+pub(super) const PUBSUB_COMMANDS: &[KeyspaceCommand] = &[
+    writes("publish", 3, "Sends a message to a channel's subscribers", |keyspace, words| {
+        keyspace.publish(&words[1], &words[2]).map(Resp::from)
+    }).keyless(),
+];
+
+/// Parses a 32-bit integer, as Redis does before it checks a database's number.
+fn small_integer(word: &[u8]) -> Fallible<i32> {
+    let out_of_range = || {
+        format!(
+            "value is out of range, value must between {} and {}",
+            i32::MIN,
+            i32::MAX
+        )
+    };
+    i32::try_from(integer(word)?).map_err(|_| Resp::err(out_of_range()))
+}
+
+fn existing_database(index: i32) -> Fallible<usize> {
+    usize::try_from(index)
+        .ok()
+        .filter(|db| *db < DATABASES)
+        .ok_or_else(|| Resp::err("DB index is out of range"))
+}
+
+pub(super) fn database_index(word: &[u8]) -> Fallible<usize> {
+    existing_database(small_integer(word)?)
+}
+
+/// Rejects an action that needs several databases if the keyspace has shards, as Redis Cluster does.
+pub(super) fn single_database(keyspace: &Keyspace<'_>, action: &str) -> Fallible<()> {
+    match keyspace.context.slots {
+        Some(_) => Err(Resp::err(format_args!(
+            "{action} is not allowed in cluster mode"
+        ))),
+        None => Ok(()),
+    }
+}
+
+/// Returns whether the arguments are a valid mode for a flush. Both modes are accepted and do the same.
+pub(super) fn is_flush_mode(words: &[Bytes]) -> bool {
+    words.len() <= 1
+        && words
+            .iter()
+            .all(|mode| matches!(&keyword(mode)[..], b"sync" | b"async"))
+}
+
+fn flush(
+    keyspace: &mut Keyspace<'_>,
+    words: &[Bytes],
+    databases: core::ops::Range<usize>,
+) -> Fallible<Resp> {
+    if !is_flush_mode(&words[1..]) {
+        return Err(syntax());
+    }
+    databases.for_each(|db| keyspace.flush(db));
+    Ok(Resp::OK)
+}
+
+fn swap(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    single_database(keyspace, "SWAPDB")?;
+    let one = small_integer(&words[1]).map_err(|_| Resp::err("invalid first DB index"))?;
+    let other = small_integer(&words[2]).map_err(|_| Resp::err("invalid second DB index"))?;
+    let (one, other) = (existing_database(one)?, existing_database(other)?);
+    if one != other {
+        keyspace.swap(one, other)?;
+    }
+    Ok(Resp::OK)
+}
+
+fn time(keyspace: &mut Keyspace<'_>, _: &[Bytes]) -> Fallible<Resp> {
+    let now_ms = keyspace.context.now_ms;
+    Ok(Resp::array(
+        [now_ms / 1000, now_ms % 1000 * 1000].map(Resp::text),
+    ))
+}
+
+fn ping(_: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    match words {
+        [_] => Ok(Resp::status("PONG")),
+        [_, message] => Ok(message.into()),
+        _ => Err(wrong_count(&words[0])),
+    }
+}
+
+fn select(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let index = small_integer(&words[1])?;
+    if index != 0 {
+        single_database(keyspace, "SELECT")?;
+    }
+    keyspace.db = existing_database(index)?;
+    Ok(Resp::OK)
+}

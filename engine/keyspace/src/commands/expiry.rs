@@ -1,0 +1,72 @@
+//! The commands that get and set a key's deadline, such as `EXPIRE` and `TTL`.
+
+use bytes::Bytes;
+
+use super::{KeyspaceCommand, reads, writes};
+use crate::data::{Fallible, KeyRecord, Keyspace};
+use crate::resp::Resp;
+use crate::resp::deadlines::ExpireConditions;
+use crate::resp::deadlines::TimeUnit::{self, Ms, Seconds, UnixMs, UnixSeconds};
+
+#[rustfmt::skip]
+pub(super) const COMMANDS: &[KeyspaceCommand] = &[
+    writes("expire", -3, "Sets a key's TTL in seconds; NX, XX, GT, LT", |keyspace, words| expire(keyspace, words, Seconds)),
+    writes("pexpire", -3, "EXPIRE in milliseconds", |keyspace, words| expire(keyspace, words, Ms)),
+    writes("expireat", -3, "EXPIRE at a Unix time", |keyspace, words| expire(keyspace, words, UnixSeconds)),
+    writes("pexpireat", -3, "EXPIREAT in milliseconds", |keyspace, words| expire(keyspace, words, UnixMs)),
+    reads("ttl", 2, "Returns a key's remaining TTL in seconds", |keyspace, words| deadline(keyspace, words, Seconds)),
+    reads("pttl", 2, "TTL in milliseconds", |keyspace, words| deadline(keyspace, words, Ms)),
+    reads("expiretime", 2, "Returns the Unix time at which a key expires", |keyspace, words| deadline(keyspace, words, UnixSeconds)),
+    reads("pexpiretime", 2, "EXPIRETIME in milliseconds", |keyspace, words| deadline(keyspace, words, UnixMs)),
+    writes("persist", 2, "Removes a key's TTL", persist),
+];
+
+/// Returns the leader's time as a signed number, because clients can name times before 1970.
+pub(super) fn now_ms(keyspace: &Keyspace<'_>) -> i64 {
+    keyspace.context.now_ms.cast_signed()
+}
+
+/// Saves a record with a new deadline, or deletes the key if that deadline isn't in the future.
+pub(super) fn save_until(
+    keyspace: &mut Keyspace<'_>,
+    key: &Bytes,
+    mut record: KeyRecord,
+    deadline_ms: Option<i64>,
+) -> Fallible<()> {
+    if deadline_ms.is_some_and(|deadline_ms| deadline_ms <= now_ms(keyspace)) {
+        return keyspace.remove(key).map(drop);
+    }
+    record.deadline_ms = deadline_ms.map(i64::cast_unsigned);
+    keyspace.save(key, &record)
+}
+
+fn expire(keyspace: &mut Keyspace<'_>, words: &[Bytes], unit: TimeUnit) -> Fallible<Resp> {
+    let conditions = ExpireConditions::read(&words[3..])?;
+    let new_ms = unit.deadline_ms(&words[2], now_ms(keyspace), &words[0])?;
+    match keyspace.get(&words[1])? {
+        Some(record) if conditions.allow(record.deadline_ms.map(u64::cast_signed), new_ms) => {
+            save_until(keyspace, &words[1], record, Some(new_ms)).map(|()| true.into())
+        }
+        _ => Ok(false.into()),
+    }
+}
+
+fn deadline(keyspace: &mut Keyspace<'_>, words: &[Bytes], unit: TimeUnit) -> Fallible<Resp> {
+    Ok(Resp::Integer(
+        match keyspace.get(&words[1])?.map(|record| record.deadline_ms) {
+            Some(Some(deadline_ms)) => unit.express(deadline_ms.cast_signed(), now_ms(keyspace)),
+            Some(None) => -1,
+            None => -2,
+        },
+    ))
+}
+
+fn persist(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    match keyspace
+        .get(&words[1])?
+        .filter(|record| record.deadline_ms.is_some())
+    {
+        Some(record) => save_until(keyspace, &words[1], record, None).map(|()| true.into()),
+        None => Ok(false.into()),
+    }
+}

@@ -1,0 +1,237 @@
+//! The string commands, including counters such as `INCR`.
+
+use bytes::Bytes;
+
+use super::expiry::{now_ms, save_until};
+use super::{KeyspaceCommand, lcs, reads, writes};
+use crate::data::{Fallible, KeyRecord, Keyspace, ValueType};
+use crate::limits::{REPLY_BYTES_MAX, STRING_BYTES_MAX};
+use crate::resp::Resp;
+use crate::resp::deadlines::{StringOptions, TimeUnit};
+use crate::resp::decimal::add_floats;
+use crate::resp::words::{integer, pairs, string_places, sum};
+
+#[rustfmt::skip]
+pub(super) const COMMANDS: &[KeyspaceCommand] = &[
+    reads("get", 2, "Returns a key's string value", get),
+    writes("set", -3, "Sets a key's string value; NX, XX, GET, EX, PX, EXAT, PXAT, KEEPTTL", set),
+    writes("setnx", 3, "SET, only if the key does not exist", set_all_if_absent),
+    writes("setex", 4, "SET with a TTL in seconds", |keyspace, words| set_for(keyspace, words, TimeUnit::Seconds)),
+    writes("psetex", 4, "SET with a TTL in milliseconds", |keyspace, words| set_for(keyspace, words, TimeUnit::Ms)),
+    writes("getset", 3, "GET, then SET", get_and_set),
+    writes("getdel", 2, "GET, then DEL", get_and_delete),
+    writes("getex", -2, "GET, and sets or removes the TTL", get_and_expire),
+    reads("mget", -2, "Returns the string values of several keys", get_all).with_keys(1, -1, 1),
+    writes("mset", -3, "SET for several keys", set_all).with_keys(1, -1, 2),
+    writes("msetnx", -3, "MSET, only if none of the keys exists", set_all_if_absent).with_keys(1, -1, 2),
+    writes("append", 3, "Appends bytes to a string", append),
+    reads("strlen", 2, "Returns a string's length", length),
+    reads("getrange", 4, "Returns the bytes in an offset range", get_range),
+    reads("substr", 4, "The old name of GETRANGE", get_range),
+    writes("setrange", 4, "Overwrites the bytes starting at an offset", set_range),
+    writes("incr", 2, "Adds 1", |keyspace, words| add(keyspace, &words[1], 1)),
+    writes("decr", 2, "Subtracts 1", |keyspace, words| add(keyspace, &words[1], -1)),
+    writes("incrby", 3, "Adds an integer", |keyspace, words| add(keyspace, &words[1], integer(&words[2])?)),
+    writes("decrby", 3, "Subtracts an integer", subtract),
+    writes("incrbyfloat", 3, "Adds a floating-point number", add_float),
+    reads("lcs", -3, "Finds the longest common subsequence of two strings", lcs::run).with_keys(1, 2, 1),
+];
+
+/// Returns a key's string value, or fails if the key has another type.
+pub(super) fn string(keyspace: &mut Keyspace<'_>, key: &Bytes) -> Fallible<Option<Bytes>> {
+    Ok(keyspace
+        .get_as(key, ValueType::String)?
+        .map(|record| record.body))
+}
+
+/// Changes a string in place and keeps its TTL. The string is first created or padded with zeros to have at least
+/// `length` bytes.
+pub(super) fn edit<T>(
+    keyspace: &mut Keyspace<'_>,
+    key: &Bytes,
+    length: usize,
+    change: impl FnOnce(&mut [u8]) -> T,
+) -> Fallible<T> {
+    let old = keyspace.get_as(key, ValueType::String)?;
+    if length > STRING_BYTES_MAX {
+        return Err(Resp::err(format_args!(
+            "string exceeds maximum allowed size ({STRING_BYTES_MAX} bytes)"
+        )));
+    }
+    let before = old.as_ref().map_or(&[][..], |old| &old.body);
+    let mut value = vec![0; length.max(before.len())];
+    value[..before.len()].copy_from_slice(before);
+    let result = change(&mut value);
+    if old.is_none() || value != before {
+        keyspace.save(
+            key,
+            &KeyRecord::string(value.into(), old.and_then(|old| old.deadline_ms)),
+        )?;
+    }
+    Ok(result)
+}
+
+fn get(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    Ok(string(keyspace, &words[1])?.map_or(Resp::Nil, Resp::Bulk))
+}
+
+fn set(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let (key, options) = (&words[1], StringOptions::of_set(&words[3..])?);
+    let mut deadline_ms = options
+        .deadline_ms(now_ms(keyspace), &words[0])?
+        .map(i64::cast_unsigned);
+    let before = options.gets.then(|| get(keyspace, words)).transpose()?;
+    if options.must_exist.is_some() || options.is_opposite {
+        let old = keyspace.get(key)?;
+        if options
+            .must_exist
+            .is_some_and(|must_exist| must_exist != old.is_some())
+        {
+            return Ok(before.unwrap_or(Resp::Nil));
+        }
+        if options.is_opposite {
+            deadline_ms = old.and_then(|old| old.deadline_ms);
+        }
+    }
+    match deadline_ms.is_some_and(|deadline_ms| deadline_ms < keyspace.context.now_ms) {
+        true => _ = keyspace.remove(key)?,
+        false => keyspace.save(key, &KeyRecord::string(words[2].clone(), deadline_ms))?,
+    }
+    Ok(before.unwrap_or(Resp::OK))
+}
+
+fn set_for(keyspace: &mut Keyspace<'_>, words: &[Bytes], unit: TimeUnit) -> Fallible<Resp> {
+    let deadline_ms = unit.positive_deadline_ms(&words[2], now_ms(keyspace), &words[0])?;
+    save_until(
+        keyspace,
+        &words[1],
+        KeyRecord::string(words[3].clone(), None),
+        Some(deadline_ms),
+    )?;
+    Ok(Resp::OK)
+}
+
+fn get_and_set(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let before = get(keyspace, words)?;
+    set(keyspace, words).map(|_| before)
+}
+
+fn get_and_delete(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let before = get(keyspace, words)?;
+    keyspace.remove(&words[1]).map(|_| before)
+}
+
+fn get_and_expire(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let options = StringOptions::of_getex(&words[2..])?;
+    let Some(record) = keyspace.get_as(&words[1], ValueType::String)? else {
+        return Ok(Resp::Nil);
+    };
+    let (value, deadline_ms) = (
+        record.body.clone(),
+        options.deadline_ms(now_ms(keyspace), &words[0])?,
+    );
+    if deadline_ms.is_some() || options.is_opposite && record.deadline_ms.is_some() {
+        save_until(keyspace, &words[1], record, deadline_ms)?;
+    }
+    Ok(Resp::Bulk(value))
+}
+
+fn get_all(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let (mut values, mut room) = (Vec::with_capacity(words.len() - 1), REPLY_BYTES_MAX);
+    for key in &words[1..] {
+        let record = keyspace
+            .get(key)?
+            .filter(|record| record.kind == ValueType::String);
+        let value = record.map_or(Resp::Nil, |record| Resp::Bulk(record.body));
+        room = room.checked_sub(value.bytes()).ok_or_else(Resp::too_long)?;
+        values.push(value);
+    }
+    Ok(Resp::Array(values))
+}
+
+fn set_all(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    for [key, value] in pairs(words, 1)? {
+        keyspace.save(key, &KeyRecord::string(value.clone(), None))?;
+    }
+    Ok(Resp::OK)
+}
+
+fn set_all_if_absent(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    for [key, _] in pairs(words, 1)? {
+        if keyspace.get(key)?.is_some() {
+            return Ok(false.into());
+        }
+    }
+    set_all(keyspace, words).map(|_| true.into())
+}
+
+fn length(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    Ok(string(keyspace, &words[1])?
+        .map_or(0, |value| value.len())
+        .into())
+}
+
+fn overwrite(
+    keyspace: &mut Keyspace<'_>,
+    key: &Bytes,
+    from: usize,
+    bytes: &[u8],
+) -> Fallible<Resp> {
+    let end = from.saturating_add(bytes.len());
+    edit(keyspace, key, end, |value| {
+        value[from..end].copy_from_slice(bytes);
+        value.len().into()
+    })
+}
+
+fn append(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let end = string(keyspace, &words[1])?.map_or(0, |value| value.len());
+    overwrite(keyspace, &words[1], end, &words[2])
+}
+
+fn set_range(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let from =
+        usize::try_from(integer(&words[2])?).map_err(|_| Resp::err("offset is out of range"))?;
+    match words[3].is_empty() {
+        true => length(keyspace, words),
+        false => overwrite(keyspace, &words[1], from, &words[3]),
+    }
+}
+
+fn get_range(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let (first, last) = (integer(&words[2])?, integer(&words[3])?);
+    let value = string(keyspace, &words[1])?.unwrap_or_default();
+    Ok(Resp::Bulk(value.slice(string_places(
+        first,
+        last,
+        value.len(),
+    ))))
+}
+
+fn add(keyspace: &mut Keyspace<'_>, key: &Bytes, by: i64) -> Fallible<Resp> {
+    let old = keyspace.get_as(key, ValueType::String)?;
+    let sum = sum(old.as_ref().map_or(Ok(0), |old| integer(&old.body))?, by)?;
+    let text = Bytes::copy_from_slice(itoa::Buffer::new().format(sum).as_bytes());
+    keyspace.save(
+        key,
+        &KeyRecord::string(text, old.and_then(|old| old.deadline_ms)),
+    )?;
+    Ok(Resp::Integer(sum))
+}
+
+fn subtract(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let by = integer(&words[2])?
+        .checked_neg()
+        .ok_or_else(|| Resp::err("decrement would overflow"))?;
+    add(keyspace, &words[1], by)
+}
+
+fn add_float(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let old = keyspace.get_as(&words[1], ValueType::String)?;
+    let sum = add_floats(old.as_ref().map_or(&b"0"[..], |old| &old.body), &words[2])?;
+    keyspace.save(
+        &words[1],
+        &KeyRecord::string(sum.clone(), old.and_then(|old| old.deadline_ms)),
+    )?;
+    Ok(Resp::Bulk(sum))
+}

@@ -1,0 +1,52 @@
+//! The limits of the Redis protocol and of the replicated keyspace.
+
+pub use kvorum::base::limits::KEY_BYTES_MAX;
+
+/// The maximum length of an inline request, in bytes.
+pub const LINE_BYTES_MAX: usize = 64 << 10;
+/// The maximum length of a `KEYS` or `MATCH` pattern, in bytes. Matching time is proportional to the pattern length
+/// times the key length.
+pub const PATTERN_BYTES_MAX: usize = 1 << 10;
+/// The maximum size of a reply, in bytes. The node also stops reading from a client that has more unsent bytes than
+/// this.
+pub const REPLY_BYTES_MAX: usize = 64 << 20;
+/// The maximum size of one request, or of all commands queued in one transaction, in bytes.
+pub const REQUEST_BYTES_MAX: usize = 16 << 20;
+/// The maximum number of arguments in a request, including the command name.
+pub const REQUEST_WORDS_MAX: usize = 1 << 18;
+/// The maximum number of members that `SRANDMEMBER` returns for a negative count, which allows repeats.
+pub const DRAWS_MAX: u64 = 1 << 16;
+/// The number of databases that `SELECT` can choose from.
+pub const DATABASES: usize = 16;
+/// The maximum number of Raft groups in a cluster.
+pub const SHARDS_MAX: usize = 64;
+/// The maximum size of a string, in bytes.
+pub const STRING_BYTES_MAX: usize = 16 << 20;
+/// The maximum size of the key under which a collection stores an element, in bytes.
+pub const ELEMENT_KEY_BYTES_MAX: usize = KEY_BYTES_MAX + 32;
+/// The maximum amount of data that one command, transaction or script can write, in bytes.
+pub const WRITE_BYTES_MAX: usize = 24 << 20;
+/// The size of a batch of changes, in bytes, at which a leader stops adding commands to it.
+pub const BATCH_BYTES_MAX: usize = 4 << 20;
+/// The maximum number of batches that a leader has proposed and not yet applied. Later commands share the next batch.
+pub const BATCHES_IN_FLIGHT_MAX: usize = 3;
+/// The maximum number of a client's pipelined commands that go to the leader together.
+pub const WORK_STEPS_MAX: usize = 512;
+/// The size of the replies, in bytes, at which the leader returns the rest of a pipeline to its connection.
+pub const WORK_REPLY_BYTES_MAX: usize = 1 << 20;
+/// The maximum total size of the replies that a leader holds until a majority confirms them, in bytes.
+pub const HELD_REPLY_BYTES_MAX: usize = 256 << 20;
+/// The number of watched keys that a leader is sure to remember. If it has forgotten one, `EXEC` aborts.
+pub const WATCHED_KEYS_MAX: usize = 1 << 16;
+/// The size of the applied log entries that a replica keeps for followers that fall behind, in bytes.
+pub const KEPT_LOG_BYTES_MAX: usize = 32 << 20;
+/// The number of applied log entries that a replica keeps for followers that fall behind.
+pub const KEPT_LOG_ENTRIES_MAX: u64 = 1 << 15;
+/// The maximum product of the lengths of the two strings that `LCS` compares. Its time and memory grow with this number.
+pub const LCS_CELLS_MAX: usize = 1 << 25;
+/// The size of a client's pipelined commands, in bytes, at which the rest waits for the next piece of work.
+pub const WORK_REQUEST_BYTES_MAX: usize = 1 << 20;
+/// The amount of input that a session reads ahead while it waits for the leader or for its client, in bytes.
+pub const INPUT_AHEAD_BYTES_MAX: usize = 1 << 20;
+/// The maximum number of different channels and patterns that one node's clients subscribe to.
+pub const SUBSCRIPTIONS_MAX: usize = 1 << 15;
