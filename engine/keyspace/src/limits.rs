@@ -50,3 +50,13 @@ pub const WORK_REQUEST_BYTES_MAX: usize = 1 << 20;
 pub const INPUT_AHEAD_BYTES_MAX: usize = 1 << 20;
 /// The maximum number of different channels and patterns that one node's clients subscribe to.
 pub const SUBSCRIPTIONS_MAX: usize = 1 << 15;
+/// The maximum size of a script's source code, in bytes.
+pub const SCRIPT_BYTES_MAX: usize = 256 << 10;
+/// The work that a script can do, in milliseconds on a typical machine. It is estimated from counts, without a clock.
+pub const SCRIPT_WORK_MS_MAX: usize = 250;
+/// The real time after which a live node stops a script whose work was underestimated, in milliseconds.
+pub const SCRIPT_ELAPSED_MS_MAX: u64 = 500;
+/// The maximum amount of memory that a script can use, including garbage that isn't collected yet, in bytes.
+pub const SCRIPT_MEMORY_BYTES_MAX: usize = 64 << 20;
+/// The total size of the scripts that a node keeps in compiled form, in bytes of source code.
+pub const COMPILED_BYTES_MAX: usize = 2 << 20;

@@ -1,0 +1,353 @@
+//! The Lua 5.1 interpreter that runs scripts.
+//!
+//! A script runs on the node's only thread, so it must end well before followers start an election. If it reaches a limit,
+//! all of its writes are undone. After any other error they stay, as in Redis.
+
+mod bit;
+mod budget;
+mod cjson;
+mod cmsgpack;
+mod header;
+mod library;
+mod patterns;
+mod redis;
+mod replies;
+mod structs;
+
+use core::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use bytes::Bytes;
+use kvorum::base::rng::Rng;
+use mlua::chunk::ChunkMode;
+use mlua::{
+    Error, Function, HookTriggers, Lua, LuaOptions, MultiValue, Result, StdLib, Table, Value,
+    VmState,
+};
+
+pub use self::budget::ScriptClock;
+use self::budget::{INSTRUCTIONS_PER_CHECK, OPERATION_NS, ScriptBudget, ScriptLimit, VALUE_NS};
+use self::header::ScriptHeader;
+use self::library::{LibraryCall, LibraryFn, SCRIPT_NAME, library, script_line, with_position};
+use self::redis::RaisedReply;
+use self::replies::{ReplyConverter, line_field, tagged};
+use crate::data::{Fallible, Keyspace, RunsScripts, ScriptCall};
+use crate::limits::{COMPILED_BYTES_MAX, SCRIPT_BYTES_MAX, SCRIPT_MEMORY_BYTES_MAX};
+use crate::resp::{Protocol, Resp};
+
+/// The size of the heap, in bytes, above which the interpreter is replaced after a script to release its garbage.
+const IDLE_HEAP_BYTES_MAX: usize = 4 * COMPILED_BYTES_MAX;
+/// The start of the messages of errors that Lua raises inside `sandbox.lua`.
+const SANDBOX_POSITION: &str = "sandbox:";
+
+/// The functions that only `sandbox.lua` can call.
+const HOST_FUNCTIONS: &[(&str, LibraryFn)] = &[
+    ("spend", |call| {
+        call.returns(call.budget.spend(call.number(0)? as usize)?)
+    }),
+    ("caught", |call| {
+        call.returns(caught(call.lua, call.budget, call.value(0))?)
+    }),
+    ("fail", |call| {
+        Err(Error::runtime(call.string(0)?.to_string_lossy()))
+    }),
+    ("random", |call| {
+        call.returns(call.lua.app_data_mut::<Rng>().map(|mut rng| rng.unit()))
+    }),
+    ("randomseed", seed_random),
+];
+
+pub(super) fn sha1_hex(bytes: &[u8]) -> String {
+    sha1_smol::Sha1::from(bytes).digest().to_string()
+}
+
+/// A node's interpreter, which is created when a script first needs it.
+#[derive(Debug, Default)]
+pub(crate) struct LuaScripts {
+    pub(crate) clock: Option<ScriptClock>,
+    interpreter: RefCell<Option<LuaInterpreter>>,
+}
+
+impl LuaScripts {
+    fn with_interpreter<T>(&self, run: impl FnOnce(&LuaInterpreter) -> Fallible<T>) -> Fallible<T> {
+        let interpreter = self
+            .interpreter
+            .take()
+            .map_or_else(LuaInterpreter::new, Ok)
+            .map_err(internal)?;
+        let result = run(&interpreter);
+        if interpreter.budget.reached().is_none()
+            && interpreter.lua.used_memory() <= IDLE_HEAP_BYTES_MAX
+        {
+            self.interpreter.replace(Some(interpreter));
+        }
+        result
+    }
+}
+
+impl RunsScripts for LuaScripts {
+    fn compile(&self, digest: &[u8], source: &[u8]) -> Fallible<()> {
+        let header = ScriptHeader::read(source)?;
+        self.with_interpreter(|interpreter| interpreter.compiled(digest, header.body).map(drop))
+    }
+
+    fn run(&self, keyspace: &mut Keyspace<'_>, mut call: ScriptCall<'_>) -> Fallible<Resp> {
+        let header = ScriptHeader::read(call.source)?;
+        call.read_only = header.is_read_only(call.read_only, keyspace.context.slots.is_some())?;
+        self.with_interpreter(|interpreter| {
+            let script = interpreter.compiled(call.digest, header.body)?;
+            let (db, protocol, operations) =
+                (keyspace.db, keyspace.protocol, keyspace.operations());
+            interpreter.budget.start(
+                &interpreter.lua,
+                operations as usize * OPERATION_NS,
+                self.clock,
+            );
+            let reply = interpreter.run(keyspace, &script, call);
+            (keyspace.db, keyspace.protocol) = (db, protocol);
+            let counted = (keyspace.operations() - operations) as usize;
+            keyspace.charge((interpreter.budget.spent_ns() / OPERATION_NS).saturating_sub(counted));
+            if let Err(Error::MemoryError(_)) = reply.as_ref().map_err(root_cause) {
+                interpreter.budget.reach(ScriptLimit::Memory);
+            }
+            interpreter
+                .budget
+                .reached()
+                .map_or_else(|| reply.map_err(internal), |limit| Err(limit.into()))
+        })
+    }
+}
+
+#[derive(Debug)]
+struct LuaInterpreter {
+    budget: Rc<ScriptBudget>,
+    /// The tables behind the read-only `_G` and `redis` that scripts see.
+    globals: Table,
+    redis: Table,
+    xpcall: Function,
+    /// The error handler, which stores the line of an error in `failed_line` before the stack unwinds.
+    note_line: Function,
+    failed_line: Rc<Cell<Option<usize>>>,
+    /// The compiled scripts by digest, and an estimate of their total size in bytes.
+    cache: Table,
+    cached_bytes: Cell<usize>,
+    lua: Lua,
+}
+
+impl LuaInterpreter {
+    fn new() -> Result<Self> {
+        let lua = Lua::new_with(
+            StdLib::TABLE | StdLib::STRING | StdLib::MATH,
+            LuaOptions::default(),
+        )?;
+        let (budget, failed_line) = (Rc::new(ScriptBudget::default()), Rc::new(Cell::new(None)));
+        let new = |functions| library(&lua, &budget, functions);
+        let (redis, cjson) = (new(redis::FUNCTIONS)?, new(cjson::FUNCTIONS)?);
+        cjson.raw_set("null", Value::NULL)?;
+        let globals = lua
+            .load(include_str!("sandbox.lua"))
+            .set_name("=sandbox")
+            .call((
+                new(HOST_FUNCTIONS)?,
+                new(patterns::FUNCTIONS)?,
+                &redis,
+                cjson,
+                new(cmsgpack::FUNCTIONS)?,
+                new(structs::FUNCTIONS)?,
+                new(bit::FUNCTIONS)?,
+            ))?;
+        let noted_line = Rc::clone(&failed_line);
+        let note_line = lua.create_function(move |lua, error: Value| {
+            noted_line.set(script_line(lua));
+            Ok(error)
+        })?;
+        let (xpcall, cache) = (lua.globals().raw_get("xpcall")?, lua.create_table()?);
+        Ok(Self {
+            budget,
+            globals,
+            redis,
+            xpcall,
+            note_line,
+            failed_line,
+            cache,
+            cached_bytes: Cell::new(0),
+            lua,
+        })
+    }
+
+    fn compiled(&self, digest: &[u8], source: &[u8]) -> Fallible<Function> {
+        let digest = self.lua.create_string(digest).map_err(internal)?;
+        if let Some(script) = self.cache.raw_get(&digest).map_err(internal)? {
+            return Ok(script);
+        }
+        if source.len() > SCRIPT_BYTES_MAX {
+            return Err(Resp::err(format_args!(
+                "a script can have at most {SCRIPT_BYTES_MAX} bytes; pass data in ARGV"
+            )));
+        }
+        // Even an empty script takes some memory. Scripts that are still in use are compiled again from their source.
+        let bytes = 512 + source.len();
+        if self.cached_bytes.replace(self.cached_bytes.get() + bytes) > COMPILED_BYTES_MAX {
+            self.cache.clear().map_err(internal)?;
+            self.cached_bytes.set(bytes);
+        }
+        let environment = self.globals.raw_get("_G").map_err(internal)?;
+        let chunk = self
+            .lua
+            .load(source)
+            .set_name(SCRIPT_NAME)
+            .set_mode(ChunkMode::Text)
+            .set_environment(environment);
+        // Lua 5.1's parser doesn't protect the chunk's name from the garbage collector (CVE-2025-49844).
+        self.lua.gc_stop();
+        let script = chunk.into_function();
+        self.lua.gc_restart();
+        let script = script.map_err(|error| match error {
+            Error::SyntaxError { message, .. } => Resp::err(format_args!(
+                "Error compiling script (new function): {message}"
+            )),
+            other => internal(other),
+        })?;
+        self.cache.raw_set(digest, &script).map_err(internal)?;
+        Ok(script)
+    }
+
+    /// Runs a script with its limits in force.
+    fn run(
+        &self,
+        keyspace: &mut Keyspace<'_>,
+        script: &Function,
+        call: ScriptCall<'_>,
+    ) -> Result<Resp> {
+        let (lua, budget) = (&self.lua, Rc::clone(&self.budget));
+        lua.set_app_data(keyspace.rng().fork());
+        lua.set_memory_limit(lua.used_memory() + SCRIPT_MEMORY_BYTES_MAX)?;
+        // Coroutines inherit a global hook.
+        lua.set_global_hook(
+            HookTriggers::new().every_nth_instruction(INSTRUCTIONS_PER_CHECK),
+            move |lua, _| budget.count_instructions(lua).map(|()| VmState::Continue),
+        )?;
+        let reply = self.call(keyspace, script, call);
+        lua.remove_global_hook();
+        lua.set_memory_limit(0)?;
+        reply
+    }
+
+    fn call(
+        &self,
+        keyspace: &mut Keyspace<'_>,
+        script: &Function,
+        call: ScriptCall<'_>,
+    ) -> Result<Resp> {
+        let (lua, budget) = (&self.lua, &*self.budget);
+        budget.spend(4 * OPERATION_NS + VALUE_NS * (call.keys.len() + call.arguments.len()))?;
+        let mut converter = ReplyConverter {
+            lua,
+            budget,
+            protocol: Protocol::Resp2,
+        };
+        for (name, words) in [("KEYS", call.keys), ("ARGV", call.arguments)] {
+            let string = |word: &Bytes| lua.create_string(word).map(Value::String);
+            self.globals
+                .raw_set(name, converter.sequence(words, string)?)?;
+        }
+        keyspace.protocol = Protocol::Resp2;
+        self.failed_line.set(None);
+        // These functions never call back into Lua, so the keyspace is borrowed by one of them at a time.
+        let keyspace = &RefCell::new(keyspace);
+        let (is_ok, result): (bool, Value) = lua.scope(|scope| {
+            for (name, raises) in [("call", true), ("pcall", false)] {
+                let run = move |lua: &Lua, arguments: MultiValue| {
+                    redis::call(
+                        (lua, budget),
+                        &mut keyspace.borrow_mut(),
+                        &arguments,
+                        call.read_only,
+                        raises,
+                    )
+                };
+                self.redis.raw_set(name, scope.create_function(run)?)?;
+            }
+            let set_protocol = |lua: &Lua, arguments: MultiValue| {
+                keyspace.borrow_mut().protocol = redis::protocol(lua, &arguments)?;
+                Ok(())
+            };
+            self.redis
+                .raw_set("setresp", scope.create_function(set_protocol)?)?;
+            self.xpcall.call((script, &self.note_line))
+        })?;
+        converter.protocol = keyspace.borrow().protocol;
+        match is_ok {
+            true => converter.to_reply(&result, 0, &mut 0),
+            false => self.error_reply(result, call.digest),
+        }
+    }
+
+    fn error_reply(&self, error: Value, digest: &[u8]) -> Result<Resp> {
+        let line = self.failed_line.get();
+        let position = line.map_or_else(String::new, |line| format!("user_script:{line}: "));
+        let mut text = match caught(&self.lua, &self.budget, error)? {
+            Value::Table(table) => {
+                line_field(&table, "err")?.unwrap_or_else(|| "ERR unknown error".to_owned())
+            }
+            Value::String(text) => {
+                let text = text.to_string_lossy();
+                match text
+                    .strip_prefix(SANDBOX_POSITION)
+                    .and_then(|rest| rest.split_once(": "))
+                {
+                    Some((_, message)) => format!("ERR {position}{message}"),
+                    None => format!("ERR {text}"),
+                }
+            }
+            other => format!("ERR {}", other.to_string()?),
+        };
+        text += &format!(" script: {}", String::from_utf8_lossy(digest));
+        text += &line.map_or_else(String::new, |line| format!(", on {SCRIPT_NAME}:{line}."));
+        Ok(Resp::Error(text))
+    }
+}
+
+/// Converts an error that was caught to the value that a script would see in Redis. Fails if the script has reached a
+/// limit, so that no script can catch that.
+fn caught(lua: &Lua, budget: &ScriptBudget, error: Value) -> Result<Value> {
+    let is_out_of_memory = match &error {
+        Value::String(text) => *text == "not enough memory",
+        Value::Error(error) => matches!(root_cause(error), Error::MemoryError(_)),
+        _ => false,
+    };
+    if is_out_of_memory {
+        budget.reach(ScriptLimit::Memory);
+    }
+    budget.spend(4 * OPERATION_NS)?;
+    let Value::Error(error) = &error else {
+        return Ok(error);
+    };
+    match (root_cause(error), root_cause(error).downcast_ref()) {
+        (_, Some(RaisedReply(text))) => tagged(lua, "err", &**text),
+        (Error::RuntimeError(text), _) => lua.create_string(text).map(Value::String),
+        (other, _) => lua
+            .create_string(with_position(lua, &other.to_string()))
+            .map(Value::String),
+    }
+}
+
+fn root_cause(mut error: &Error) -> &Error {
+    while let Error::CallbackError { cause, .. } = error {
+        error = cause;
+    }
+    error
+}
+
+fn seed_random(call: &LibraryCall<'_>) -> Result<MultiValue> {
+    call.lua
+        .set_app_data(Rng::from_seed(call.number(0)?.to_bits()));
+    call.returns(())
+}
+
+fn internal(error: Error) -> Resp {
+    Resp::err(format_args!(
+        "the script could not run, so nothing was changed: {}",
+        root_cause(&error)
+    ))
+}
