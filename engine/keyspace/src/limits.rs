@@ -14,8 +14,14 @@ pub const REPLY_BYTES_MAX: usize = 64 << 20;
 pub const REQUEST_BYTES_MAX: usize = 16 << 20;
 /// The maximum number of arguments in a request, including the command name.
 pub const REQUEST_WORDS_MAX: usize = 1 << 18;
-/// The maximum number of members that `SRANDMEMBER` returns for a negative count, which allows repeats.
+/// The maximum number of random picks that a command such as `SRANDMEMBER` returns for a negative count, which allows
+/// repeats.
 pub const DRAWS_MAX: u64 = 1 << 16;
+/// The maximum number of members that a union, an intersection or a difference reads or looks up. A long member counts
+/// several times.
+pub const COMBINE_STEPS_MAX: usize = 1 << 22;
+/// The size of the examined elements, in bytes, at which a page of `HSCAN`, `SSCAN` or `ZSCAN` ends, whatever its `COUNT`.
+pub const SCAN_PAGE_BYTES_MAX: usize = 8 << 20;
 /// The number of databases that `SELECT` can choose from.
 pub const DATABASES: usize = 16;
 /// The maximum number of Raft groups in a cluster.

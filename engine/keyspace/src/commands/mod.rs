@@ -4,6 +4,7 @@
 //! Each file starts with its part of the command table, which drives dispatch, routing and `COMMAND`.
 
 mod bitmaps;
+mod collections;
 mod contents;
 mod databases;
 mod dump;
@@ -12,6 +13,7 @@ mod generic;
 mod hashes;
 mod lcs;
 mod lists;
+mod lua;
 mod scripting;
 mod sets;
 mod sort;
@@ -24,7 +26,8 @@ use bytes::Bytes;
 use kvorum::ring::slot;
 use smallvec::SmallVec;
 
-pub(crate) use self::scripting::LuaScripts;
+pub(crate) use self::lua::LuaScripts;
+pub use self::lua::ScriptClock;
 use crate::data::{Fallible, Keyspace, ValueType};
 use crate::resp::{Resp, whole_number, words};
 

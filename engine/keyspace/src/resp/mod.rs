@@ -5,8 +5,10 @@ pub mod decimal;
 pub mod pattern;
 mod reply;
 mod request;
+pub mod scores;
 pub mod words;
 
+pub(crate) use reply::double;
 pub use reply::{Protocol, Resp};
 pub use request::RequestParser;
 

@@ -27,8 +27,6 @@ pub enum Resp {
     Error(String),
     /// A signed 64-bit integer.
     Integer(i64),
-    /// A boolean, which only a script can return. RESP2 encodes it as 1 or 0.
-    Boolean(bool),
     /// A bulk string, which can hold arbitrary bytes.
     Bulk(Bytes),
     /// A floating-point number, such as a sorted set score.
@@ -107,8 +105,6 @@ impl Resp {
             // An error may quote client input, so remove line breaks that would corrupt the reply.
             (Self::Error(text), _) => line(b'-', &text.replace(['\r', '\n'], " "), out),
             (Self::Integer(value), _) => number(b':', *value, out),
-            (Self::Boolean(holds), Protocol::Resp2) => number(b':', i64::from(*holds), out),
-            (Self::Boolean(holds), Protocol::Resp3) => line(b'#', if *holds { "t" } else { "f" }, out),
             (Self::Bulk(bytes), _) => bulk(bytes, out),
             (Self::Double(value), Protocol::Resp2) => bulk(double(*value).as_bytes(), out),
             (Self::Double(value), Protocol::Resp3) => line(b',', &double(*value), out),
@@ -150,7 +146,7 @@ fn bulk(bytes: &[u8], out: &mut Vec<u8>) {
 }
 
 /// Formats a number with the fewest digits that parse back to the same value.
-fn double(value: f64) -> String {
+pub(crate) fn double(value: f64) -> String {
     match value == 0.0 || (1e-5..1e17).contains(&value.abs()) {
         true => value.to_string(),
         false => format!("{value:e}"),

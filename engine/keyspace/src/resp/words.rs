@@ -57,6 +57,14 @@ pub fn count(word: &[u8]) -> Result<usize, Resp> {
     count.ok_or_else(|| Resp::err("value is out of range, must be positive"))
 }
 
+/// Parses an integer that must be at least `least`. `why` is the error message for any other argument.
+pub fn at_least(word: &[u8], least: u64, why: &str) -> Result<u64, Resp> {
+    let number = whole_number(word).and_then(|number| u64::try_from(number).ok());
+    number
+        .filter(|number| *number >= least)
+        .ok_or_else(|| Resp::err(why))
+}
+
 /// Parses a floating-point number. NaN is rejected.
 pub fn float(word: &[u8]) -> Result<f64, Resp> {
     let number = str::from_utf8(word)

@@ -1,0 +1,587 @@
+//! The order-statistic index of a sorted set: a B+ tree in which each inner node knows how many entries each child has.
+//!
+//! | Element | Value |
+//! |---|---|
+//! | `i` id:8 | a node: the number of children and their ids as varints, then entries |
+//! | `c` id:8 | an inner node's counts, one varint per child |
+//! | `u` score:8 key | the text of a long separator |
+//!
+//! ```text
+//! entry = score:8  length:1  key
+//! ```
+//!
+//! A leaf has no children, and its entries are the members in order. The entries of an inner node are separators: entry
+//! `n` is greater than everything in child `n`, and at most the first entry of child `n + 1`. The record's body holds the
+//! id of the root and the next unused id.
+//!
+//! Finding a member's rank, or the member at a rank, takes two point reads per level, and a million members need four
+//! levels. An insertion changes a count on every level, so the counts are stored apart from the much larger separators.
+//! It then rewrites one leaf and a few dozen bytes per level. A command keeps the nodes that it has read, and writes each
+//! changed node once.
+
+use core::cmp::Ordering;
+use core::ops::Range;
+
+use bytes::{Buf as _, Bytes};
+use kvorum::base::codec::{Reader, put_varint};
+use smallvec::SmallVec;
+
+use super::{damaged, names, numbered, required};
+use crate::data::{DataKey, Fallible, KeyRecord, Keyspace};
+
+const NODE: u8 = b'i';
+const COUNTS: u8 = b'c';
+const SEPARATOR_TEXT: u8 = b'u';
+/// The maximum number of members in a leaf.
+const LEAF_ENTRIES_MAX: usize = 32;
+/// The maximum number of children of an inner node.
+const CHILDREN_MAX: usize = 64;
+/// The size of an entry without its key, in bytes.
+const ENTRY_HEAD_BYTES: usize = 9;
+
+/// A score as an integer with the same order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct OrderedScore(pub(super) u64);
+
+impl OrderedScore {
+    const SIGN: u64 = 1 << 63;
+
+    pub(super) fn new(score: f64) -> Self {
+        // Adding 0.0 turns -0.0 into 0.0.
+        let bits = (score + 0.0).to_bits();
+        Self(if bits & Self::SIGN == 0 {
+            bits | Self::SIGN
+        } else {
+            !bits
+        })
+    }
+
+    pub(super) fn get(self) -> f64 {
+        f64::from_bits(if self.0 & Self::SIGN == 0 {
+            !self.0
+        } else {
+            self.0 & !Self::SIGN
+        })
+    }
+}
+
+/// A score and the key of a member.
+pub(super) type IndexEntry = (OrderedScore, Bytes);
+
+/// The entries of a node in their stored form, so that a search doesn't have to decode them.
+#[derive(Debug, Default)]
+struct PackedEntries {
+    bytes: Bytes,
+    /// The offset at which each entry ends.
+    ends: SmallVec<[u32; CHILDREN_MAX]>,
+}
+
+impl PackedEntries {
+    fn parse(bytes: Bytes) -> Fallible<Self> {
+        let (mut ends, mut end) = (SmallVec::new(), 0);
+        while let Some(length) = bytes.get(end + ENTRY_HEAD_BYTES - 1) {
+            end += ENTRY_HEAD_BYTES + usize::from(*length);
+            ends.push(end as u32);
+        }
+        if end == bytes.len() {
+            Ok(Self { bytes, ends })
+        } else {
+            Err(damaged())
+        }
+    }
+
+    fn pack(score: OrderedScore, key: &[u8]) -> Bytes {
+        [&score.0.to_be_bytes()[..], &[key.len() as u8], key]
+            .concat()
+            .into()
+    }
+
+    fn len(&self) -> usize {
+        self.ends.len()
+    }
+
+    fn packed(&self, entries: Range<usize>) -> &[u8] {
+        let start = |entry: usize| {
+            entry
+                .checked_sub(1)
+                .map_or(0, |before| self.ends[before] as usize)
+        };
+        &self.bytes[start(entries.start)..start(entries.end)]
+    }
+
+    fn get(&self, at: usize) -> (OrderedScore, &[u8]) {
+        let mut entry = self.packed(at..at + 1);
+        (OrderedScore(entry.get_u64()), &entry[1..])
+    }
+
+    fn owned(&self, at: usize) -> IndexEntry {
+        let (score, key) = self.get(at);
+        (score, self.bytes.slice_ref(key))
+    }
+
+    /// Replaces a range of entries with other packed entries.
+    fn splice(&mut self, entries: Range<usize>, with: &[u8]) -> Fallible<()> {
+        let parts = [
+            self.packed(0..entries.start),
+            with,
+            self.packed(entries.end..self.len()),
+        ];
+        *self = Self::parse(parts.concat().into())?;
+        Ok(())
+    }
+}
+
+/// The elements of the sorted set that an index belongs to.
+pub(super) struct IndexStorage<'a, 'k> {
+    pub(super) keyspace: &'a mut Keyspace<'k>,
+    pub(super) of: &'a KeyRecord,
+}
+
+fn separator_key(score: OrderedScore, key: &[u8]) -> DataKey {
+    let mut element = numbered(SEPARATOR_TEXT, score.0);
+    element.extend_from_slice(key);
+    element
+}
+
+#[derive(Debug, Default)]
+struct IndexNode {
+    entries: PackedEntries,
+    children: Vec<IndexChild>,
+    /// Whether the entries or the ids of the children differ from the stored ones.
+    is_changed: bool,
+    stored_counts: Bytes,
+}
+
+/// A reference to a node, which is read when it is first needed.
+#[derive(Debug)]
+struct IndexChild {
+    id: u64,
+    /// The number of members under the node.
+    count: u64,
+    node: Option<Box<IndexNode>>,
+}
+
+impl IndexChild {
+    fn new(id: u64, entries: PackedEntries, children: Vec<Self>) -> Self {
+        let node = IndexNode {
+            entries,
+            children,
+            is_changed: true,
+            stored_counts: Bytes::new(),
+        };
+        Self {
+            id,
+            count: node.count(),
+            node: Some(Box::new(node)),
+        }
+    }
+
+    fn load(&mut self, storage: &mut IndexStorage<'_, '_>) -> Fallible<&mut IndexNode> {
+        let node = match self.node.take() {
+            Some(node) => node,
+            None => Box::new(self.read(storage)?),
+        };
+        Ok(self.node.insert(node))
+    }
+
+    fn read(&self, storage: &mut IndexStorage<'_, '_>) -> Fallible<IndexNode> {
+        let stored = required(storage.keyspace, storage.of, &numbered(NODE, self.id))?;
+        let (mut reader, mut node) = (Reader::new(&stored), IndexNode::default());
+        let children = reader.varint()?;
+        if children > 0 {
+            node.stored_counts =
+                required(storage.keyspace, storage.of, &numbered(COUNTS, self.id))?;
+            node.children.reserve(CHILDREN_MAX.min(children as usize));
+            let mut counts = Reader::new(&node.stored_counts);
+            for _ in 0..children {
+                node.children.push(Self {
+                    id: reader.varint()?,
+                    count: counts.varint()?,
+                    node: None,
+                });
+            }
+        }
+        node.entries = PackedEntries::parse(stored.slice_ref(reader.rest()))?;
+        let is_valid = node.count() == self.count
+            && (node.is_leaf() || node.entries.len() + 1 == node.children.len());
+        if is_valid { Ok(node) } else { Err(damaged()) }
+    }
+
+    /// Writes the changed nodes of this subtree.
+    fn write(&self, storage: &mut IndexStorage<'_, '_>) -> Fallible<()> {
+        let Some(node) = &self.node else {
+            return Ok(());
+        };
+        if node.is_changed {
+            let mut stored =
+                Vec::with_capacity(1 + 3 * node.children.len() + node.entries.bytes.len());
+            put_varint(&mut stored, node.children.len() as u64);
+            node.children
+                .iter()
+                .for_each(|child| put_varint(&mut stored, child.id));
+            stored.extend_from_slice(&node.entries.bytes);
+            storage
+                .keyspace
+                .put_element(storage.of, &numbered(NODE, self.id), stored.into())?;
+        }
+        let mut counts = Vec::with_capacity(2 * node.children.len());
+        node.children
+            .iter()
+            .for_each(|child| put_varint(&mut counts, child.count));
+        if counts != node.stored_counts {
+            storage
+                .keyspace
+                .put_element(storage.of, &numbered(COUNTS, self.id), counts.into())?;
+        }
+        node.children
+            .iter()
+            .try_for_each(|child| child.write(storage))
+    }
+
+    /// Deletes the node from the store, and returns its contents.
+    fn delete(mut self, storage: &mut IndexStorage<'_, '_>) -> Fallible<IndexNode> {
+        let node = core::mem::take(self.load(storage)?);
+        storage
+            .keyspace
+            .delete_element(storage.of, &numbered(NODE, self.id))?;
+        if !node.is_leaf() {
+            storage
+                .keyspace
+                .delete_element(storage.of, &numbered(COUNTS, self.id))?;
+        }
+        Ok(node)
+    }
+
+    fn insert(
+        &mut self,
+        storage: &mut IndexStorage<'_, '_>,
+        next_id: &mut u64,
+        new: IndexTarget<'_>,
+        key: &[u8],
+    ) -> Fallible<()> {
+        let node = self.load(storage)?;
+        let at = node.search(storage, new)?;
+        if node.is_leaf() {
+            node.splice(at..at, &PackedEntries::pack(new.0, key))?;
+        } else {
+            node.children[at].insert(storage, next_id, new, key)?;
+            node.split_if_overfull(storage, next_id, at)?;
+        }
+        self.count += 1;
+        Ok(())
+    }
+
+    fn remove(
+        &mut self,
+        storage: &mut IndexStorage<'_, '_>,
+        next_id: &mut u64,
+        rank: u64,
+    ) -> Fallible<IndexEntry> {
+        let node = self.load(storage)?;
+        let removed = if node.is_leaf() {
+            let at = rank as usize;
+            let removed = node.entries.owned(at);
+            node.splice(at..at + 1, &[])?;
+            removed
+        } else {
+            let (at, rank) = node.child_with(rank);
+            let removed = node.children[at].remove(storage, next_id, rank)?;
+            node.merge_if_underfull(storage, next_id, at)?;
+            removed
+        };
+        self.count -= 1;
+        Ok(removed)
+    }
+}
+
+/// A score and a whole member to search for.
+type IndexTarget<'a> = (OrderedScore, &'a [u8]);
+
+impl IndexNode {
+    fn is_leaf(&self) -> bool {
+        self.children.is_empty()
+    }
+
+    fn count(&self) -> u64 {
+        if self.is_leaf() {
+            self.entries.len() as u64
+        } else {
+            self.children.iter().map(|child| child.count).sum()
+        }
+    }
+
+    /// Returns the number of members or children, and its maximum.
+    fn fill(&self) -> (usize, usize) {
+        if self.is_leaf() {
+            (self.entries.len(), LEAF_ENTRIES_MAX)
+        } else {
+            (self.children.len(), CHILDREN_MAX)
+        }
+    }
+
+    fn splice(&mut self, entries: Range<usize>, with: &[u8]) -> Fallible<()> {
+        self.is_changed = true;
+        self.entries.splice(entries, with)
+    }
+
+    /// Returns the child that has the member with a rank, and the member's rank within that child.
+    fn child_with(&self, mut rank: u64) -> (usize, u64) {
+        let mut at = 0;
+        while rank >= self.children[at].count {
+            rank -= self.children[at].count;
+            at += 1;
+        }
+        (at, rank)
+    }
+
+    /// Returns the whole text of a member or a separator.
+    fn text(&self, storage: &mut IndexStorage<'_, '_>, at: usize) -> Fallible<Bytes> {
+        let (score, key) = self.entries.owned(at);
+        match !self.is_leaf() && names::is_long(&key) {
+            true => required(storage.keyspace, storage.of, &separator_key(score, &key)),
+            false => names::load(storage.keyspace, storage.of, key),
+        }
+    }
+
+    fn compare(
+        &self,
+        storage: &mut IndexStorage<'_, '_>,
+        at: usize,
+        (score, member): IndexTarget<'_>,
+    ) -> Fallible<Ordering> {
+        let (own_score, key) = self.entries.get(at);
+        if !names::is_long(key) {
+            return Ok((own_score, key).cmp(&(score, member)));
+        }
+        let prefix = &member[..member.len().min(names::PREFIX_BYTES)];
+        match (own_score, &key[..names::PREFIX_BYTES]).cmp(&(score, prefix)) {
+            Ordering::Equal => Ok(self.text(storage, at)?[..].cmp(member)),
+            order => Ok(order),
+        }
+    }
+
+    /// Returns the number of members before the target in a leaf, or the child that the target belongs in.
+    fn search(
+        &self,
+        storage: &mut IndexStorage<'_, '_>,
+        target: IndexTarget<'_>,
+    ) -> Fallible<usize> {
+        let (mut low, mut high) = (0, self.entries.len());
+        while low < high {
+            let middle = low.midpoint(high);
+            match self.compare(storage, middle, target)? {
+                Ordering::Less => low = middle + 1,
+                Ordering::Equal => return Ok(middle + usize::from(!self.is_leaf())),
+                Ordering::Greater => high = middle,
+            }
+        }
+        Ok(low)
+    }
+
+    /// Creates the shortest separator between a leaf's entry `at` and the entry before it.
+    fn new_separator(&self, storage: &mut IndexStorage<'_, '_>, at: usize) -> Fallible<Bytes> {
+        let (score, _) = self.entries.get(at);
+        if self.entries.get(at - 1).0 != score {
+            return Ok(PackedEntries::pack(score, b""));
+        }
+        let (before, after) = (self.text(storage, at - 1)?, self.text(storage, at)?);
+        let shared = before
+            .iter()
+            .zip(&after)
+            .take_while(|(one, other)| one == other)
+            .count();
+        let text = after.get(..=shared).ok_or_else(damaged)?;
+        let key = names::key_of(text);
+        if names::is_long(&key) {
+            // A separator can outlive the member that it came from, so it has its own copy of the text.
+            storage.keyspace.put_element(
+                storage.of,
+                &separator_key(score, &key),
+                after.slice_ref(text),
+            )?;
+        }
+        Ok(PackedEntries::pack(score, &key))
+    }
+
+    /// Splits child `at` in half if it is too large.
+    fn split_if_overfull(
+        &mut self,
+        storage: &mut IndexStorage<'_, '_>,
+        next_id: &mut u64,
+        at: usize,
+    ) -> Fallible<()> {
+        let left = self.children[at].load(storage)?;
+        let (size, most) = left.fill();
+        if size <= most {
+            return Ok(());
+        }
+        let (half, end) = (size / 2, left.entries.len());
+        let entries = PackedEntries::parse(Bytes::copy_from_slice(left.entries.packed(half..end)))?;
+        let (separator, kept, children) = match left.is_leaf() {
+            true => (left.new_separator(storage, half)?, half, Vec::new()),
+            // The separator between the halves moves up.
+            false => (
+                Bytes::copy_from_slice(left.entries.packed(half - 1..half)),
+                half - 1,
+                left.children.split_off(half),
+            ),
+        };
+        left.splice(kept..end, &[])?;
+        let right = IndexChild::new(*next_id, entries, children);
+        *next_id += 1;
+        self.children[at].count -= right.count;
+        self.children.insert(at + 1, right);
+        self.splice(at..at, &separator)
+    }
+
+    /// Merges child `at` with a neighbor if it is less than a quarter full. If the result is too large, it is split evenly.
+    fn merge_if_underfull(
+        &mut self,
+        storage: &mut IndexStorage<'_, '_>,
+        next_id: &mut u64,
+        at: usize,
+    ) -> Fallible<()> {
+        let (size, most) = self.children[at].load(storage)?.fill();
+        if size >= most / 4 {
+            return Ok(());
+        }
+        let at = at.saturating_sub(1);
+        let right = self.children.remove(at + 1).delete(storage)?;
+        let moved = right.count();
+        let separator = match (right.is_leaf(), self.entries.get(at)) {
+            // The separator between inner nodes moves down.
+            (false, _) => self.entries.packed(at..at + 1),
+            (true, (score, key)) => {
+                if names::is_long(key) {
+                    storage
+                        .keyspace
+                        .delete_element(storage.of, &separator_key(score, key))?;
+                }
+                &[]
+            }
+        };
+        let left = self.children[at].load(storage)?;
+        let end = left.entries.len();
+        left.splice(end..end, &[separator, &right.entries.bytes].concat())?;
+        left.children.extend(right.children);
+        self.children[at].count += moved;
+        self.splice(at..at + 1, &[])?;
+        self.split_if_overfull(storage, next_id, at)
+    }
+}
+
+/// The members of a sorted set, ordered by score and then by their bytes.
+#[derive(Debug)]
+pub(super) struct RankIndex {
+    root: IndexChild,
+    next_id: u64,
+}
+
+impl RankIndex {
+    pub(super) fn empty() -> Self {
+        Self {
+            root: IndexChild::new(0, PackedEntries::default(), Vec::new()),
+            next_id: 1,
+        }
+    }
+
+    pub(super) fn open(record: &KeyRecord) -> Fallible<Self> {
+        let mut body = Reader::new(&record.body);
+        Ok(Self {
+            root: IndexChild {
+                id: body.varint()?,
+                count: record.len,
+                node: None,
+            },
+            next_id: body.varint()?,
+        })
+    }
+
+    /// Writes the changed nodes, and returns the new body of the record.
+    pub(super) fn write(self, storage: &mut IndexStorage<'_, '_>) -> Fallible<Bytes> {
+        self.root.write(storage)?;
+        let mut body = Vec::new();
+        put_varint(&mut body, self.root.id);
+        put_varint(&mut body, self.next_id);
+        Ok(body.into())
+    }
+
+    pub(super) fn len(&self) -> u64 {
+        self.root.count
+    }
+
+    /// Returns the number of members that come before the target.
+    pub(super) fn rank(
+        &mut self,
+        storage: &mut IndexStorage<'_, '_>,
+        target: IndexTarget<'_>,
+    ) -> Fallible<u64> {
+        let (mut node, mut rank) = (self.root.load(storage)?, 0);
+        loop {
+            let at = node.search(storage, target)?;
+            if node.is_leaf() {
+                return Ok(rank + at as u64);
+            }
+            rank += node.children[..at]
+                .iter()
+                .map(|child| child.count)
+                .sum::<u64>();
+            node = node.children[at].load(storage)?;
+        }
+    }
+
+    /// Returns the entry with a rank, which must be less than the length.
+    pub(super) fn get(
+        &mut self,
+        storage: &mut IndexStorage<'_, '_>,
+        mut rank: u64,
+    ) -> Fallible<IndexEntry> {
+        let mut node = self.root.load(storage)?;
+        while !node.is_leaf() {
+            let at;
+            (at, rank) = node.child_with(rank);
+            node = node.children[at].load(storage)?;
+        }
+        Ok(node.entries.owned(rank as usize))
+    }
+
+    /// Adds a member that isn't in the index. `key` is the member's key.
+    pub(super) fn insert(
+        &mut self,
+        storage: &mut IndexStorage<'_, '_>,
+        new: IndexTarget<'_>,
+        key: &[u8],
+    ) -> Fallible<()> {
+        self.root.insert(storage, &mut self.next_id, new, key)?;
+        let (size, most) = self.root.load(storage)?.fill();
+        if size > most {
+            let old_root = IndexChild {
+                node: self.root.node.take(),
+                ..self.root
+            };
+            self.root = IndexChild::new(self.next_id, PackedEntries::default(), vec![old_root]);
+            self.next_id += 1;
+            self.root
+                .load(storage)?
+                .split_if_overfull(storage, &mut self.next_id, 0)?;
+        }
+        Ok(())
+    }
+
+    /// Removes the entry with a rank, which must be less than the length.
+    pub(super) fn remove(
+        &mut self,
+        storage: &mut IndexStorage<'_, '_>,
+        rank: u64,
+    ) -> Fallible<IndexEntry> {
+        let removed = self.root.remove(storage, &mut self.next_id, rank)?;
+        if let [only] = &mut self.root.load(storage)?.children[..] {
+            let only = IndexChild {
+                node: only.node.take(),
+                ..*only
+            };
+            core::mem::replace(&mut self.root, only).delete(storage)?;
+        }
+        Ok(removed)
+    }
+}

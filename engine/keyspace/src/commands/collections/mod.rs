@@ -1,0 +1,131 @@
+//! The data structures and helpers that hashes, lists, sets and sorted sets share.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | [`names`] | turns a member or field of any length into a short key |
+//! | [`run`] | reads elements that are stored at consecutive positions |
+//! | [`table`] | the layout of hashes and sets |
+//! | [`sorted`], [`index`] | the layout of sorted sets, and their order-statistic tree |
+//! | [`algebra`] | unions, intersections and differences |
+//! | [`picks`], [`pops`] | the commands that pick at random, and those that pop from one of several keys |
+//!
+//! Deleted elements stay in the LSM tree as tombstones until a compaction, and a scan has to step over them. These
+//! layouts therefore know the key of every element that they need. Only `ZSCAN` searches a range that can have gaps.
+
+pub(super) mod algebra;
+mod index;
+mod names;
+pub(super) mod picks;
+pub(super) mod pops;
+pub(super) mod run;
+pub(super) mod sorted;
+pub(super) mod table;
+
+use bytes::Bytes;
+use kvorum::Error;
+
+use crate::data::{DataKey, Fallible, KeyRecord, Keyspace};
+use crate::limits::{REPLY_BYTES_MAX, SCAN_PAGE_BYTES_MAX};
+use crate::resp::pattern::ScanWords;
+use crate::resp::{Resp, words};
+
+/// The length up to which a scan returns a collection in one page, as Redis does with its compact encodings.
+const ONE_PAGE_LEN_MAX: u64 = 128;
+
+/// The size of a reply that is being built.
+#[derive(Debug, Default)]
+pub(super) struct ReplySize(usize);
+
+impl ReplySize {
+    /// Counts a string and returns it, or fails if the reply has become too large.
+    pub(super) fn count(&mut self, string: Bytes) -> Fallible<Bytes> {
+        self.0 += size_of::<Resp>() + string.len();
+        if self.0 > REPLY_BYTES_MAX {
+            Err(Resp::too_long())
+        } else {
+            Ok(string)
+        }
+    }
+
+    /// Like [`count`](Self::count), but returns a bulk string.
+    pub(super) fn bulk(&mut self, string: Bytes) -> Fallible<Resp> {
+        self.count(string).map(Resp::Bulk)
+    }
+}
+
+/// One page of `HSCAN`, `SSCAN` or `ZSCAN`.
+#[derive(Debug)]
+pub(super) struct CollectionPage {
+    options: ScanWords,
+    items: Vec<Resp>,
+    examined_bytes: usize,
+}
+
+impl CollectionPage {
+    /// Runs a scan command. `fill` adds the elements and returns the next cursor.
+    pub(super) fn reply<C>(
+        keyspace: &mut Keyspace<'_>,
+        words: &[Bytes],
+        open: impl FnOnce(&mut Keyspace<'_>, &Bytes) -> Fallible<Option<C>>,
+        fill: impl FnOnce(&mut C, &mut Keyspace<'_>, &mut Self) -> Fallible<u64>,
+    ) -> Fallible<Resp> {
+        // Redis checks the cursor first, and the options only if the key exists.
+        let mut page = Self {
+            options: ScanWords::read(&words[2..3])?,
+            items: Vec::new(),
+            examined_bytes: 0,
+        };
+        let mut next = 0;
+        if let Some(mut collection) = open(keyspace, &words[1])? {
+            page.options = ScanWords::read(&words[2..])?;
+            if page.options.of_type.is_some() {
+                return Err(words::syntax());
+            }
+            next = fill(&mut collection, keyspace, &mut page)?;
+        }
+        Ok(Resp::array([Resp::text(next), Resp::Array(page.items)]))
+    }
+
+    fn add(&mut self, name: Bytes, value: Option<Bytes>) {
+        self.examined_bytes +=
+            size_of::<Resp>() + name.len() + value.as_ref().map_or(0, Bytes::len);
+        if self.options.wants(&name) {
+            self.items
+                .extend([name].into_iter().chain(value).map(Resp::Bulk));
+        }
+    }
+
+    fn is_full(&self) -> bool {
+        self.examined_bytes >= SCAN_PAGE_BYTES_MAX
+    }
+}
+
+/// Returns whether it is cheaper to copy the elements that remain to a new collection than to delete the others. The old
+/// collection is then dropped with one range tombstone.
+pub(super) fn is_cheaper_to_rebuild(kept: u64, removed: u64) -> bool {
+    removed > 1024 && kept < removed / 8
+}
+
+/// Returns an element key that starts with a tag.
+fn tagged(tag: u8, rest: &[u8]) -> DataKey {
+    let mut key = DataKey::from_slice(&[tag]);
+    key.extend_from_slice(rest);
+    key
+}
+
+/// Returns an element key that consists of a tag and a number. These keys are ordered by their numbers.
+pub(super) fn numbered(tag: u8, number: u64) -> DataKey {
+    tagged(tag, &number.to_be_bytes())
+}
+
+/// Reads an element that the layout guarantees to exist.
+pub(super) fn required(keyspace: &mut Keyspace<'_>, of: &KeyRecord, key: &[u8]) -> Fallible<Bytes> {
+    keyspace.element(of, key)?.ok_or_else(damaged)
+}
+
+fn damaged() -> Resp {
+    Error::corruption(
+        "an element of this collection is missing or damaged; delete the key or restore a backup",
+    )
+    .into()
+}

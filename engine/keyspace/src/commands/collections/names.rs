@@ -1,0 +1,65 @@
+//! Turns a member or field of any length into a short key.
+//!
+//! ```text
+//! key = name                                  if the name has at most 64 bytes
+//!     | first 64 bytes  SHA-1:20  XXH3:8      otherwise
+//! ```
+//!
+//! The length of a key tells the two forms apart. A long name is stored once, in the element `t` key. SHA-1 has published
+//! collisions, and the second hash keeps those apart.
+
+use bytes::Bytes;
+use kvorum::base::hash::hash64;
+
+use super::{required, tagged};
+use crate::data::{DataKey, Fallible, KeyRecord, Keyspace};
+
+/// The number of bytes of a name that its key contains.
+pub(super) const PREFIX_BYTES: usize = 64;
+const TEXT: u8 = b't';
+
+pub(super) fn key_of(name: &[u8]) -> DataKey {
+    let mut key = DataKey::from_slice(&name[..name.len().min(PREFIX_BYTES)]);
+    if is_long(name) {
+        key.extend_from_slice(&sha1_smol::Sha1::from(name).digest().bytes());
+        key.extend_from_slice(&hash64(name).to_be_bytes());
+    }
+    key
+}
+
+/// Returns whether a name needs a digest, or whether a key has one.
+pub(super) fn is_long(name_or_key: &[u8]) -> bool {
+    name_or_key.len() > PREFIX_BYTES
+}
+
+/// Returns the name that a key stands for.
+pub(super) fn load(keyspace: &mut Keyspace<'_>, of: &KeyRecord, key: Bytes) -> Fallible<Bytes> {
+    if is_long(&key) {
+        required(keyspace, of, &tagged(TEXT, &key))
+    } else {
+        Ok(key)
+    }
+}
+
+/// Stores a name if its key doesn't contain all of it.
+pub(super) fn store(
+    keyspace: &mut Keyspace<'_>,
+    of: &KeyRecord,
+    key: &[u8],
+    name: &Bytes,
+) -> Fallible<()> {
+    if is_long(key) {
+        keyspace.put_element(of, &tagged(TEXT, key), name.clone())
+    } else {
+        Ok(())
+    }
+}
+
+/// Deletes what [`store`] has stored.
+pub(super) fn delete(keyspace: &mut Keyspace<'_>, of: &KeyRecord, key: &[u8]) -> Fallible<()> {
+    if is_long(key) {
+        keyspace.delete_element(of, &tagged(TEXT, key))
+    } else {
+        Ok(())
+    }
+}

@@ -1,0 +1,362 @@
+//! The layout of sorted sets.
+//!
+//! | Element | Value |
+//! |---|---|
+//! | `m` hash:6 key | the member's score |
+//! | `t` key | a long member (see [`names`]) |
+//! | `i`, `c`, `u` | the members in order (see [`index`](super::index)) |
+//!
+//! The hash is the cursor of `ZSCAN`. It doesn't depend on the score, so a scan can't miss a member whose score changes.
+//! Every other range, whether of scores or of names, is first converted to a range of ranks.
+
+use core::ops::{Bound, Range};
+
+use bytes::{Buf as _, Bytes};
+
+use super::index::{IndexStorage, OrderedScore, RankIndex};
+use super::{CollectionPage, ONE_PAGE_LEN_MAX, damaged, is_cheaper_to_rebuild, names, tagged};
+use crate::data::{
+    CURSOR_BYTES, DataKey, Fallible, KeyRecord, Keyspace, ScanOrder, ValueType, cursor_of,
+};
+use crate::limits::SCAN_PAGE_BYTES_MAX;
+use crate::resp::scores::{MemberRange, NameEdge};
+use crate::resp::{Resp, double, words};
+
+const MEMBER: u8 = b'm';
+
+/// A member and its score.
+pub(in crate::commands) type ScoredMember = (Bytes, f64);
+
+/// A sorted set. Changes are complete only after [`save`](Self::save).
+#[derive(Debug)]
+pub(in crate::commands) struct StoredSortedSet {
+    record: KeyRecord,
+    index: RankIndex,
+}
+
+fn cursor_key(cursor: u64) -> DataKey {
+    tagged(MEMBER, &cursor.to_be_bytes()[8 - CURSOR_BYTES..])
+}
+
+fn member_key(key: &[u8]) -> DataKey {
+    let mut element = cursor_key(cursor_of(key));
+    element.extend_from_slice(key);
+    element
+}
+
+fn stored_score(stored: &[u8]) -> Fallible<OrderedScore> {
+    Ok(OrderedScore(u64::from_be_bytes(
+        stored.try_into().map_err(|_| damaged())?,
+    )))
+}
+
+impl StoredSortedSet {
+    pub(in crate::commands) fn open(
+        keyspace: &mut Keyspace<'_>,
+        key: &Bytes,
+    ) -> Fallible<Option<Self>> {
+        keyspace
+            .get_as(key, ValueType::SortedSet)?
+            .map(Self::of)
+            .transpose()
+    }
+
+    pub(super) fn of(record: KeyRecord) -> Fallible<Self> {
+        Ok(Self {
+            index: RankIndex::open(&record)?,
+            record,
+        })
+    }
+
+    pub(in crate::commands) fn create(keyspace: &mut Keyspace<'_>) -> Self {
+        Self {
+            record: keyspace.create(ValueType::SortedSet),
+            index: RankIndex::empty(),
+        }
+    }
+
+    pub(in crate::commands) fn save(
+        mut self,
+        keyspace: &mut Keyspace<'_>,
+        key: &Bytes,
+    ) -> Fallible<()> {
+        self.record.len = self.len();
+        if self.record.len > 0 {
+            self.record.body = self.index.write(&mut IndexStorage {
+                keyspace,
+                of: &self.record,
+            })?;
+        }
+        keyspace.save(key, &self.record)
+    }
+
+    pub(in crate::commands) fn len(&self) -> u64 {
+        self.index.len()
+    }
+
+    pub(in crate::commands) fn score(
+        &self,
+        keyspace: &mut Keyspace<'_>,
+        member: &[u8],
+    ) -> Fallible<Option<f64>> {
+        let stored = keyspace.element(&self.record, &member_key(&names::key_of(member)))?;
+        stored
+            .map(|stored| stored_score(&stored).map(OrderedScore::get))
+            .transpose()
+    }
+
+    /// Sets a member's score. `old` must be its present score, or `None` if the member is new.
+    pub(in crate::commands) fn set(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        member: &Bytes,
+        old: Option<f64>,
+        new: f64,
+    ) -> Fallible<()> {
+        let (key, new) = (names::key_of(member), OrderedScore::new(new));
+        keyspace.put_element(
+            &self.record,
+            &member_key(&key),
+            Bytes::copy_from_slice(&new.0.to_be_bytes()),
+        )?;
+        match old {
+            Some(old) => {
+                let rank = self.rank_at(keyspace, member, old)?;
+                self.index.remove(
+                    &mut IndexStorage {
+                        keyspace,
+                        of: &self.record,
+                    },
+                    rank,
+                )?;
+            }
+            None => names::store(keyspace, &self.record, &key, member)?,
+        }
+        self.index.insert(
+            &mut IndexStorage {
+                keyspace,
+                of: &self.record,
+            },
+            (new, member),
+            &key,
+        )
+    }
+
+    pub(in crate::commands) fn rank(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        member: &[u8],
+    ) -> Fallible<Option<u64>> {
+        self.score(keyspace, member)?
+            .map(|score| self.rank_at(keyspace, member, score))
+            .transpose()
+    }
+
+    /// Returns the member with a rank, which must be less than the length.
+    pub(in crate::commands) fn get(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        rank: u64,
+    ) -> Fallible<ScoredMember> {
+        // Most calls find their leaf in memory, so the store doesn't count them.
+        keyspace.charge(1);
+        let (score, key) = self.index.get(
+            &mut IndexStorage {
+                keyspace,
+                of: &self.record,
+            },
+            rank,
+        )?;
+        Ok((names::load(keyspace, &self.record, key)?, score.get()))
+    }
+
+    /// Removes the member with a rank, which must be less than the length.
+    pub(in crate::commands) fn remove(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        rank: u64,
+    ) -> Fallible<()> {
+        let (_, key) = self.index.remove(
+            &mut IndexStorage {
+                keyspace,
+                of: &self.record,
+            },
+            rank,
+        )?;
+        keyspace.delete_element(&self.record, &member_key(&key))?;
+        names::delete(keyspace, &self.record, &key)
+    }
+
+    pub(in crate::commands) fn remove_ranks(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        ranks: Range<u64>,
+    ) -> Fallible<()> {
+        let removed = ranks.end - ranks.start;
+        if removed < self.len() && !is_cheaper_to_rebuild(self.len() - removed, removed) {
+            return ranks.rev().try_for_each(|rank| self.remove(keyspace, rank));
+        }
+        let mut rest = self.copy(keyspace, (0..ranks.start).chain(ranks.end..self.len()))?;
+        rest.record.deadline_ms = self.record.deadline_ms;
+        *self = rest;
+        Ok(())
+    }
+
+    /// Returns a new sorted set with some of the members.
+    pub(in crate::commands) fn copy(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        ranks: impl Iterator<Item = u64>,
+    ) -> Fallible<Self> {
+        let mut copy = Self::create(keyspace);
+        for rank in ranks {
+            let (member, score) = self.get(keyspace, rank)?;
+            copy.set(keyspace, &member, None, score)?;
+        }
+        Ok(copy)
+    }
+
+    /// Returns the ranks of the members in a range.
+    pub(in crate::commands) fn ranks(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        range: &MemberRange<'_>,
+    ) -> Fallible<Range<u64>> {
+        let (start, end) = match range {
+            MemberRange::Ranks(first, last) => {
+                let places = words::places(*first, *last, self.len() as usize);
+                (places.start as u64, places.end as u64)
+            }
+            MemberRange::Scores(low, high) => {
+                let mut count = |(score, with_equal): (&f64, bool)| {
+                    let above = OrderedScore(OrderedScore::new(*score).0 + u64::from(with_equal));
+                    self.index.rank(
+                        &mut IndexStorage {
+                            keyspace,
+                            of: &self.record,
+                        },
+                        (above, b""),
+                    )
+                };
+                (
+                    count(edge(low, false, &f64::NEG_INFINITY))?,
+                    count(edge(high, true, &f64::INFINITY))?,
+                )
+            }
+            MemberRange::Names(low, high) => (
+                self.count_names(keyspace, edge(low, false, &NameEdge::BeforeAll))?,
+                self.count_names(keyspace, edge(high, true, &NameEdge::AfterAll))?,
+            ),
+        };
+        Ok(start..end.max(start))
+    }
+
+    /// Fills a page of a scan, and returns the next cursor.
+    pub(in crate::commands) fn scan(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        page: &mut CollectionPage,
+    ) -> Fallible<u64> {
+        let add =
+            |page: &mut CollectionPage, member, score| page.add(member, Some(double(score).into()));
+        let (cursor, count) = (page.options.cursor, page.options.count);
+        if cursor == 0 && self.len() <= ONE_PAGE_LEN_MAX {
+            for rank in 0..self.len() {
+                let (member, score) = self.get(keyspace, rank)?;
+                add(page, member, score);
+                if page.is_full() {
+                    break;
+                }
+            }
+            if !page.is_full() {
+                return Ok(0);
+            }
+            // The members are too large for one page, and a cursor can continue only in the order of their hashes.
+            (page.items, page.examined_bytes) = (Vec::new(), 0);
+        }
+        if cursor >> (8 * CURSOR_BYTES) != 0 {
+            return Ok(0);
+        }
+        let count = count.min(SCAN_PAGE_BYTES_MAX / size_of::<Resp>());
+        let (mut found, mut next) = (Vec::<(u64, Bytes, _)>::new(), 0);
+        keyspace.scan_elements(
+            &self.record,
+            (&cursor_key(cursor), Some(&[MEMBER + 1])),
+            ScanOrder::Ascending,
+            &mut |key, score| {
+                let mut key = &key[1..];
+                let hash = key.get_uint(CURSOR_BYTES);
+                // Members with the same hash stay on one page, because a cursor can't point between them.
+                if found.len() >= count && found.last().is_some_and(|(last, ..)| *last != hash) {
+                    next = hash;
+                    return false;
+                }
+                found.push((hash, Bytes::copy_from_slice(key), stored_score(score)));
+                true
+            },
+        )?;
+        let mut last = cursor;
+        for (hash, key, score) in found {
+            if page.is_full() && hash != last {
+                return Ok(hash);
+            }
+            last = hash;
+            add(
+                page,
+                names::load(keyspace, &self.record, key)?,
+                score?.get(),
+            );
+        }
+        Ok(next)
+    }
+
+    /// Returns the rank of a member that has the given score.
+    fn rank_at(&mut self, keyspace: &mut Keyspace<'_>, member: &[u8], score: f64) -> Fallible<u64> {
+        let rank = self.index.rank(
+            &mut IndexStorage {
+                keyspace,
+                of: &self.record,
+            },
+            (OrderedScore::new(score), member),
+        )?;
+        if rank < self.len() {
+            Ok(rank)
+        } else {
+            Err(damaged())
+        }
+    }
+
+    /// Counts the members before a name with a binary search. As in Redis, this assumes that the ranks are in the order of
+    /// the names, which is true if all scores are equal.
+    fn count_names(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        (name, with_equal): (&NameEdge<'_>, bool),
+    ) -> Fallible<u64> {
+        let name = match name {
+            NameEdge::BeforeAll => return Ok(0),
+            NameEdge::At(name) => *name,
+            NameEdge::AfterAll => return Ok(self.len()),
+        };
+        let (mut low, mut high) = (0, self.len());
+        while low < high {
+            let middle = low.midpoint(high);
+            let (member, _) = self.get(keyspace, middle)?;
+            if member[..] < *name || with_equal && member == name {
+                low = middle + 1
+            } else {
+                high = middle
+            }
+        }
+        Ok(low)
+    }
+}
+
+/// Returns a bound's value, and whether the members that equal it come before the bound.
+fn edge<'a, T>(bound: &'a Bound<T>, is_upper: bool, extreme: &'a T) -> (&'a T, bool) {
+    match bound {
+        Bound::Included(value) => (value, is_upper),
+        Bound::Excluded(value) => (value, !is_upper),
+        Bound::Unbounded => (extreme, is_upper),
+    }
+}

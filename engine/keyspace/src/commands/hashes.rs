@@ -1,0 +1,152 @@
+//! The hash commands. A hash is stored as a [`NameTable`].
+
+use bytes::Bytes;
+
+use super::collections::picks::RandomPicks;
+use super::collections::table::{NameTable, TableKey};
+use super::collections::{CollectionPage, ReplySize};
+use super::{KeyspaceCommand, reads, writes};
+use crate::data::ValueType::Hash;
+use crate::data::{Fallible, Keyspace};
+use crate::resp::{Resp, decimal, words};
+
+#[rustfmt::skip]
+pub(super) const COMMANDS: &[KeyspaceCommand] = &[
+    writes("hset", -4, "Sets fields of a hash.", set),
+    writes("hmset", -4, "Sets fields of a hash, and replies with OK.", |keyspace, words| set(keyspace, words).map(|_| Resp::OK)),
+    writes("hsetnx", 4, "Sets a field if it doesn't exist.", |keyspace, words| match field(keyspace, words)? {
+        Some(_) => Ok(false.into()),
+        None => set(keyspace, words),
+    }),
+    reads("hget", 3, "Returns a field's value.", |keyspace, words| Ok(field(keyspace, words)?.map(Resp::Bulk).into())),
+    reads("hmget", -3, "Returns the values of several fields.", get_some),
+    reads("hgetall", 2, "Returns all fields and their values.", |keyspace, words| {
+        Ok(Resp::Map(list(keyspace, &words[1], |hash, keyspace, key, size| {
+            Ok([size.bulk(hash.name(keyspace, key)?)?, size.bulk(hash.value(keyspace, key)?)?])
+        })?))
+    }),
+    reads("hkeys", 2, "Returns all fields.", |keyspace, words| {
+        list(keyspace, &words[1], |hash, keyspace, key, size| size.bulk(hash.name(keyspace, key)?)).map(Resp::Array)
+    }),
+    reads("hvals", 2, "Returns all values.", |keyspace, words| {
+        list(keyspace, &words[1], |hash, keyspace, key, size| size.bulk(hash.value(keyspace, key)?)).map(Resp::Array)
+    }),
+    writes("hdel", -3, "Removes fields.", |keyspace, words| Ok(NameTable::remove_all(keyspace, words, Hash)?.into())),
+    reads("hexists", 3, "Checks whether a field exists.", |keyspace, words| match open(keyspace, &words[1])? {
+        Some(hash) => Ok(hash.contains(keyspace, &words[2])?.into()),
+        None => Ok(false.into()),
+    }),
+    reads("hlen", 2, "Counts the fields.", |keyspace, words| {
+        Ok(Resp::Integer(open(keyspace, &words[1])?.map_or(0, |hash| hash.len() as i64)))
+    }),
+    reads("hstrlen", 3, "Returns the length of a field's value.", |keyspace, words| {
+        Ok(field(keyspace, words)?.map_or(0, |value| value.len()).into())
+    }),
+    writes("hincrby", 4, "Adds an integer to a field.", add_integer),
+    writes("hincrbyfloat", 4, "Adds a floating-point number to a field.", add_float),
+    reads("hrandfield", -2, "Returns random fields.", pick),
+    reads("hscan", -3, "Returns a page of fields and their values.", |keyspace, words| {
+        CollectionPage::reply(keyspace, words, open, NameTable::scan)
+    }),
+];
+
+fn open(keyspace: &mut Keyspace<'_>, key: &Bytes) -> Fallible<Option<NameTable>> {
+    NameTable::open(keyspace, key, Hash)
+}
+
+/// Returns the value of the field `words[2]`.
+fn field(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Option<Bytes>> {
+    open(keyspace, &words[1])?.map_or(Ok(None), |hash| hash.get(keyspace, &words[2]))
+}
+
+fn set(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let pairs = words::pairs(words, 2)?;
+    let (mut hash, mut added) = (NameTable::open_or_create(keyspace, &words[1], Hash)?, 0);
+    for [field, value] in pairs {
+        added += usize::from(hash.insert(keyspace, field, value)?);
+    }
+    hash.save(keyspace, &words[1])?;
+    Ok(added.into())
+}
+
+fn get_some(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let (hash, mut size) = (open(keyspace, &words[1])?, ReplySize::default());
+    let value = |field: &Bytes| {
+        let value = hash
+            .as_ref()
+            .map_or(Ok(None), |hash| hash.get(keyspace, field))?;
+        value.map_or(Ok(Resp::Nil), |value| size.bulk(value))
+    };
+    words[2..]
+        .iter()
+        .map(value)
+        .collect::<Fallible<_>>()
+        .map(Resp::Array)
+}
+
+/// Returns what `read` makes of each field.
+fn list<T>(
+    keyspace: &mut Keyspace<'_>,
+    key: &Bytes,
+    read: fn(&NameTable, &mut Keyspace<'_>, &TableKey, &mut ReplySize) -> Fallible<T>,
+) -> Fallible<Vec<T>> {
+    let (mut items, mut size) = (Vec::new(), ReplySize::default());
+    if let Some(hash) = open(keyspace, key)? {
+        let mut cursor = hash.cursor();
+        while let Some(key) = hash.next(keyspace, &mut cursor)? {
+            items.push(read(&hash, keyspace, &key, &mut size)?);
+        }
+    }
+    Ok(items)
+}
+
+/// Replaces the value of the field `words[2]`, which counts as 0 if it doesn't exist.
+fn update(
+    keyspace: &mut Keyspace<'_>,
+    words: &[Bytes],
+    next: impl FnOnce(&[u8]) -> Fallible<Bytes>,
+) -> Fallible<Bytes> {
+    let mut hash = NameTable::open_or_create(keyspace, &words[1], Hash)?;
+    let value = next(hash.get(keyspace, &words[2])?.as_deref().unwrap_or(b"0"))?;
+    hash.insert(keyspace, &words[2], &value)?;
+    hash.save(keyspace, &words[1])?;
+    Ok(value)
+}
+
+fn add_integer(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let mut sum = words::integer(&words[3])?;
+    update(keyspace, words, |old| {
+        sum = words::sum(
+            words::integer(old).map_err(|_| Resp::err("hash value is not an integer"))?,
+            sum,
+        )?;
+        Ok(sum.to_string().into())
+    })?;
+    Ok(Resp::Integer(sum))
+}
+
+fn add_float(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    if words::float(&words[3])?.is_infinite() {
+        return Err(Resp::err("value is NaN or Infinity"));
+    }
+    let sum = update(keyspace, words, |old| {
+        words::float(old).map_err(|_| Resp::err("hash value is not a float"))?;
+        decimal::add_floats(old, &words[3])
+    });
+    sum.map(Resp::Bulk)
+}
+
+fn pick(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let picks = RandomPicks::read(words, Some("withvalues"))?;
+    let Some(hash) = open(keyspace, &words[1])? else {
+        return Ok(picks.nothing());
+    };
+    picks.reply(keyspace, hash.len(), |keyspace, slot, size| {
+        let key = hash.key_at(keyspace, slot)?;
+        let value = picks
+            .with_values
+            .then(|| size.bulk(hash.value(keyspace, &key)?))
+            .transpose()?;
+        Ok((size.bulk(hash.name(keyspace, &key)?)?, value))
+    })
+}

@@ -1,0 +1,406 @@
+//! The sorted set commands. A sorted set is stored as a [`StoredSortedSet`].
+
+use core::ops::Range;
+
+use bytes::Bytes;
+
+use super::collections::algebra::SetOperator::{Difference, Intersection, Union};
+use super::collections::algebra::{ScoreAggregate, SetCombination, SetOperator};
+use super::collections::picks::RandomPicks;
+use super::collections::pops::MultiPop;
+use super::collections::sorted::{ScoredMember, StoredSortedSet};
+use super::collections::{CollectionPage, ReplySize};
+use super::{KeyspaceCommand, reads, writes};
+use crate::data::ScanOrder::{Ascending, Descending};
+use crate::data::ValueType::SortedSet;
+use crate::data::{Fallible, Keyspace, ScanOrder};
+use crate::resp::scores::RangeBy::{Name, Rank, Score};
+use crate::resp::scores::{MemberRange, RangeBy, RangeQuery, ScoreOptions};
+use crate::resp::{Resp, words};
+
+const ENDS: [&str; 2] = ["min", "max"];
+
+#[rustfmt::skip]
+pub(super) const COMMANDS: &[KeyspaceCommand] = &[
+    writes("zadd", -4, "Adds members to a sorted set, or updates their scores.", |keyspace, words| add(keyspace, words, ScoreOptions::default())),
+    writes("zincrby", 4, "Adds to a member's score.", |keyspace, words| add(keyspace, words, ScoreOptions::incrementing())),
+    writes("zrem", -3, "Removes members.", remove),
+    reads("zcard", 2, "Counts the members.", |keyspace, words| {
+        Ok(Resp::Integer(StoredSortedSet::open(keyspace, &words[1])?.map_or(0, |set| set.len() as i64)))
+    }),
+    reads("zscore", 3, "Returns a member's score.", |keyspace, words| Ok(scores(keyspace, words)?.pop().into())),
+    reads("zmscore", -3, "Returns the scores of several members.", |keyspace, words| scores(keyspace, words).map(Resp::Array)),
+    reads("zrank", 3, "Returns a member's rank, lowest score first.", |keyspace, words| rank(keyspace, words, Ascending)),
+    reads("zrevrank", 3, "Returns a member's rank, highest score first.", |keyspace, words| rank(keyspace, words, Descending)),
+    reads("zrandmember", -2, "Returns random members.", pick),
+    reads("zscan", -3, "Returns a page of members and their scores.", |keyspace, words| {
+        CollectionPage::reply(keyspace, words, StoredSortedSet::open, StoredSortedSet::scan)
+    }),
+
+    reads("zrange", -4, "Returns the members in a range of ranks, scores or names.", |keyspace, words| range(keyspace, words, None)),
+    reads("zrevrange", -4, "Returns the members in a range of ranks, in reverse.", |keyspace, words| range(keyspace, words, Some((Rank, true)))),
+    reads("zrangebyscore", -4, "Returns the members in a range of scores.", |keyspace, words| range(keyspace, words, Some((Score, false)))),
+    reads("zrevrangebyscore", -4, "Returns the members in a range of scores, in reverse.", |keyspace, words| range(keyspace, words, Some((Score, true)))),
+    reads("zrangebylex", -4, "Returns the members in a range of names.", |keyspace, words| range(keyspace, words, Some((Name, false)))),
+    reads("zrevrangebylex", -4, "Returns the members in a range of names, in reverse.", |keyspace, words| range(keyspace, words, Some((Name, true)))),
+    writes("zrangestore", -5, "Stores the members in a range of ranks, scores or names.", store_range).with_keys(1, 2, 1),
+    reads("zcount", 4, "Counts the members in a range of scores.", |keyspace, words| count_range(keyspace, words, Score)),
+    reads("zlexcount", 4, "Counts the members in a range of names.", |keyspace, words| count_range(keyspace, words, Name)),
+    writes("zremrangebyrank", 4, "Removes the members in a range of ranks.", |keyspace, words| remove_range(keyspace, words, Rank)),
+    writes("zremrangebyscore", 4, "Removes the members in a range of scores.", |keyspace, words| remove_range(keyspace, words, Score)),
+    writes("zremrangebylex", 4, "Removes the members in a range of names.", |keyspace, words| remove_range(keyspace, words, Name)),
+
+    writes("zpopmin", -2, "Removes and returns the members with the lowest scores.", |keyspace, words| pop_command(keyspace, words, Ascending)),
+    writes("zpopmax", -2, "Removes and returns the members with the highest scores.", |keyspace, words| pop_command(keyspace, words, Descending)),
+    writes("zmpop", -4, "Pops members from the first sorted set that exists.", |keyspace, words| {
+        MultiPop::read(words, false, ENDS)?.run(keyspace, pop, nested)
+    }).with_counted_keys(1, false),
+    writes("bzpopmin", -3, "Pops the member with the lowest score, or waits for one.", |keyspace, words| {
+        MultiPop::of_one(words, Ascending).run(keyspace, pop, Vec::into_flattened)
+    }).with_keys(1, -2, 1).waiting_for(SortedSet),
+    writes("bzpopmax", -3, "Pops the member with the highest score, or waits for one.", |keyspace, words| {
+        MultiPop::of_one(words, Descending).run(keyspace, pop, Vec::into_flattened)
+    }).with_keys(1, -2, 1).waiting_for(SortedSet),
+    writes("bzmpop", -5, "Pops members from the first sorted set that exists, or waits for one.", |keyspace, words| {
+        MultiPop::read(words, true, ENDS)?.run(keyspace, pop, nested)
+    }).with_counted_keys(2, false).waiting_for(SortedSet),
+
+    reads("zunion", -3, "Returns the union of sorted sets.", |keyspace, words| {
+        combine(keyspace, words, Union, CombinedInto::Reply)
+    }).with_counted_keys(1, false),
+    reads("zinter", -3, "Returns the intersection of sorted sets.", |keyspace, words| {
+        combine(keyspace, words, Intersection, CombinedInto::Reply)
+    }).with_counted_keys(1, false),
+    reads("zdiff", -3, "Returns the members that are only in the first sorted set.", |keyspace, words| {
+        combine(keyspace, words, Difference, CombinedInto::Reply)
+    }).with_counted_keys(1, false),
+    writes("zunionstore", -4, "Stores the union of sorted sets.", |keyspace, words| {
+        combine(keyspace, words, Union, CombinedInto::Key)
+    }).with_counted_keys(2, true),
+    writes("zinterstore", -4, "Stores the intersection of sorted sets.", |keyspace, words| {
+        combine(keyspace, words, Intersection, CombinedInto::Key)
+    }).with_counted_keys(2, true),
+    writes("zdiffstore", -4, "Stores the members that are only in the first sorted set.", |keyspace, words| {
+        combine(keyspace, words, Difference, CombinedInto::Key)
+    }).with_counted_keys(2, true),
+    reads("zintercard", -3, "Counts the intersection of sorted sets.", |keyspace, words| {
+        combine(keyspace, words, Intersection, CombinedInto::Count)
+    }).with_counted_keys(1, false),
+];
+
+fn add(keyspace: &mut Keyspace<'_>, words: &[Bytes], mut options: ScoreOptions) -> Fallible<Resp> {
+    let given = options.read(&words[2..])?;
+    let mut set = StoredSortedSet::open(keyspace, &words[1])?
+        .unwrap_or_else(|| StoredSortedSet::create(keyspace));
+    let (mut added, mut changed, mut last) = (0, 0, None);
+    for (score, member) in given {
+        let old = set.score(keyspace, member)?;
+        last = options.next(old, score)?;
+        if let Some(new) = last.filter(|new| old != Some(*new)) {
+            set.set(keyspace, member, old, new)?;
+            added += usize::from(old.is_none());
+            changed += 1;
+        }
+    }
+    if changed > 0 {
+        set.save(keyspace, &words[1])?;
+    }
+    Ok(match options {
+        ScoreOptions { incr: true, .. } => last.map(Resp::Double).into(),
+        ScoreOptions { ch: true, .. } => Resp::Integer(changed),
+        _ => added.into(),
+    })
+}
+
+fn remove(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let mut removed = 0;
+    if let Some(mut set) = StoredSortedSet::open(keyspace, &words[1])? {
+        for member in &words[2..] {
+            if let Some(rank) = set.rank(keyspace, member)? {
+                set.remove(keyspace, rank)?;
+                removed += 1;
+            }
+        }
+        if removed > 0 {
+            set.save(keyspace, &words[1])?;
+        }
+    }
+    Ok(Resp::Integer(removed))
+}
+
+fn scores(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Vec<Resp>> {
+    let set = StoredSortedSet::open(keyspace, &words[1])?;
+    let score = |member: &Bytes| {
+        Ok(set
+            .as_ref()
+            .map_or(Ok(None), |set| set.score(keyspace, member))?
+            .map(Resp::Double)
+            .into())
+    };
+    words[2..].iter().map(score).collect()
+}
+
+fn rank(keyspace: &mut Keyspace<'_>, words: &[Bytes], order: ScanOrder) -> Fallible<Resp> {
+    if let Some(mut set) = StoredSortedSet::open(keyspace, &words[1])?
+        && let Some(rank) = set.rank(keyspace, &words[2])?
+    {
+        return Ok(Resp::Integer(if order == Ascending {
+            rank
+        } else {
+            set.len() - 1 - rank
+        } as i64));
+    }
+    Ok(Resp::Nil)
+}
+
+fn pick(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let picks = RandomPicks::read(words, Some("withscores"))?;
+    let Some(mut set) = StoredSortedSet::open(keyspace, &words[1])? else {
+        return Ok(picks.nothing());
+    };
+    picks.reply(keyspace, set.len(), |keyspace, rank, size| {
+        let (member, score) = set.get(keyspace, rank)?;
+        Ok((
+            size.bulk(member)?,
+            picks.with_values.then_some(Resp::Double(score)),
+        ))
+    })
+}
+
+/// Returns the part of `ranks` that remains after skipping some from one end and then taking at most `most`.
+fn window(ranks: Range<u64>, order: ScanOrder, skipped: u64, most: u64) -> Range<u64> {
+    let len = ranks.end - ranks.start;
+    let skipped = skipped.min(len);
+    let taken = most.min(len - skipped);
+    let start = if order == Ascending {
+        ranks.start + skipped
+    } else {
+        ranks.end - skipped - taken
+    };
+    start..start + taken
+}
+
+fn read(
+    keyspace: &mut Keyspace<'_>,
+    set: &mut StoredSortedSet,
+    ranks: Range<u64>,
+    order: ScanOrder,
+) -> Fallible<Vec<ScoredMember>> {
+    let (mut members, mut size) = (Vec::new(), ReplySize::default());
+    for rank in ranks {
+        let (member, score) = set.get(keyspace, rank)?;
+        members.push((size.count(member)?, score));
+    }
+    if order == Descending {
+        members.reverse();
+    }
+    Ok(members)
+}
+
+fn pair((member, score): ScoredMember) -> [Resp; 2] {
+    [Resp::Bulk(member), Resp::Double(score)]
+}
+
+fn listed(members: Vec<ScoredMember>, with_scores: bool) -> Resp {
+    match with_scores {
+        true => Resp::Pairs(members.into_iter().map(pair).collect()),
+        false => Resp::array(members.into_iter().map(|(member, _)| Resp::Bulk(member))),
+    }
+}
+
+/// Returns the ranks that a query selects, and the order of its reply.
+fn select(
+    keyspace: &mut Keyspace<'_>,
+    set: &mut StoredSortedSet,
+    query: &RangeQuery<'_>,
+) -> Fallible<(Range<u64>, ScanOrder)> {
+    let order = if query.is_reversed {
+        Descending
+    } else {
+        Ascending
+    };
+    Ok((
+        window(
+            set.ranks(keyspace, &query.range)?,
+            order,
+            query.skipped as u64,
+            query.most as u64,
+        ),
+        order,
+    ))
+}
+
+fn range(
+    keyspace: &mut Keyspace<'_>,
+    words: &[Bytes],
+    named: Option<(RangeBy, bool)>,
+) -> Fallible<Resp> {
+    let query = RangeQuery::read(&words[2..], named, false)?;
+    let Some(mut set) = StoredSortedSet::open(keyspace, &words[1])? else {
+        return Ok(Resp::Array(Vec::new()));
+    };
+    let (ranks, order) = select(keyspace, &mut set, &query)?;
+    Ok(listed(
+        read(keyspace, &mut set, ranks, order)?,
+        query.with_scores,
+    ))
+}
+
+/// Replaces a key with a sorted set, and replies with its length.
+fn store(keyspace: &mut Keyspace<'_>, key: &Bytes, set: StoredSortedSet) -> Fallible<Resp> {
+    let len = set.len();
+    set.save(keyspace, key)?;
+    Ok(Resp::Integer(len as i64))
+}
+
+fn store_range(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let query = RangeQuery::read(&words[3..], None, true)?;
+    let mut source = StoredSortedSet::open(keyspace, &words[2])?
+        .unwrap_or_else(|| StoredSortedSet::create(keyspace));
+    let (ranks, _) = select(keyspace, &mut source, &query)?;
+    let copy = source.copy(keyspace, ranks)?;
+    store(keyspace, &words[1], copy)
+}
+
+/// Opens the sorted set `words[1]`, and finds the ranks between the bounds `words[2]` and `words[3]`.
+fn open_range(
+    keyspace: &mut Keyspace<'_>,
+    words: &[Bytes],
+    by: RangeBy,
+) -> Fallible<Option<(Range<u64>, StoredSortedSet)>> {
+    let range = MemberRange::read(by, &words[2], &words[3])?;
+    StoredSortedSet::open(keyspace, &words[1])?
+        .map(|mut set| Ok((set.ranks(keyspace, &range)?, set)))
+        .transpose()
+}
+
+fn count_range(keyspace: &mut Keyspace<'_>, words: &[Bytes], by: RangeBy) -> Fallible<Resp> {
+    Ok(Resp::Integer(
+        open_range(keyspace, words, by)?.map_or(0, |(ranks, _)| ranks.end - ranks.start) as i64,
+    ))
+}
+
+fn remove_range(keyspace: &mut Keyspace<'_>, words: &[Bytes], by: RangeBy) -> Fallible<Resp> {
+    let Some((ranks, mut set)) =
+        open_range(keyspace, words, by)?.filter(|(ranks, _)| !ranks.is_empty())
+    else {
+        return Ok(Resp::Integer(0));
+    };
+    set.remove_ranks(keyspace, ranks.clone())?;
+    set.save(keyspace, &words[1])?;
+    Ok(Resp::Integer((ranks.end - ranks.start) as i64))
+}
+
+fn pop(
+    keyspace: &mut Keyspace<'_>,
+    key: &Bytes,
+    order: ScanOrder,
+    count: u64,
+) -> Fallible<Option<Vec<[Resp; 2]>>> {
+    let Some(mut set) = StoredSortedSet::open(keyspace, key)? else {
+        return Ok(None);
+    };
+    let ranks = window(0..set.len(), order, 0, count);
+    let popped = read(keyspace, &mut set, ranks.clone(), order)?;
+    if count > 0 {
+        set.remove_ranks(keyspace, ranks)?;
+        set.save(keyspace, key)?;
+    }
+    Ok(Some(popped.into_iter().map(pair).collect()))
+}
+
+/// Formats the members that `ZMPOP` returns, which are pairs even in RESP2.
+fn nested(popped: Vec<[Resp; 2]>) -> Vec<Resp> {
+    vec![Resp::array(popped.into_iter().map(Resp::array))]
+}
+
+fn pop_command(keyspace: &mut Keyspace<'_>, words: &[Bytes], order: ScanOrder) -> Fallible<Resp> {
+    let count = words::optional(words, 2)?
+        .map(|count| words::count(count))
+        .transpose()?;
+    let popped = pop(keyspace, &words[1], order, count.unwrap_or(1) as u64)?.unwrap_or_default();
+    Ok(if count.is_some() {
+        Resp::Pairs(popped)
+    } else {
+        Resp::Array(popped.into_flattened())
+    })
+}
+
+/// What a command does with a union, an intersection or a difference.
+#[derive(Clone, Copy, PartialEq)]
+enum CombinedInto {
+    Reply,
+    Key,
+    Count,
+}
+
+fn combine(
+    keyspace: &mut Keyspace<'_>,
+    words: &[Bytes],
+    operator: SetOperator,
+    into: CombinedInto,
+) -> Fallible<Resp> {
+    let count_at = 1 + usize::from(into == CombinedInto::Key);
+    let count = words::integer(&words[count_at])?;
+    if count < 1 {
+        return Err(Resp::err(format_args!(
+            "at least 1 input key is needed for '{}' command",
+            words::option(&words[0])
+        )));
+    }
+    let (keys, mut options) = words[count_at + 1..]
+        .split_at_checked(count as usize)
+        .ok_or_else(words::syntax)?;
+    let mut combination = SetCombination::open(keyspace, operator, keys, SortedSet)?;
+    let combines_scores = operator != Difference && into != CombinedInto::Count;
+    let (mut with_scores, mut limit) = (false, 0);
+    while let [option, rest @ ..] = options {
+        options = match (&words::keyword(option)[..], rest) {
+            (b"weights", _) if combines_scores && rest.len() >= keys.len() => {
+                for (weight, word) in combination.weights().zip(rest) {
+                    *weight =
+                        words::float(word).map_err(|_| Resp::err("weight value is not a float"))?;
+                }
+                &rest[keys.len()..]
+            }
+            (b"aggregate", [name, rest @ ..]) if combines_scores => {
+                combination.aggregate = match &words::keyword(name)[..] {
+                    b"sum" => ScoreAggregate::Sum,
+                    b"min" => ScoreAggregate::Min,
+                    b"max" => ScoreAggregate::Max,
+                    _ => return Err(words::syntax()),
+                };
+                rest
+            }
+            (b"withscores", _) if into == CombinedInto::Reply => {
+                with_scores = true;
+                rest
+            }
+            (b"limit", [value, rest @ ..]) if into == CombinedInto::Count => {
+                limit = words::at_least(value, 0, "LIMIT can't be negative")?;
+                rest
+            }
+            _ => return Err(words::syntax()),
+        };
+    }
+    match into {
+        CombinedInto::Count => combination.count(keyspace, limit),
+        CombinedInto::Key => {
+            let mut result = StoredSortedSet::create(keyspace);
+            combination.each(keyspace, &mut |keyspace, (member, score)| {
+                result.set(keyspace, &member, None, score).map(|()| true)
+            })?;
+            store(keyspace, &words[1], result)
+        }
+        CombinedInto::Reply => {
+            let mut members = combination.members(keyspace)?;
+            // Adding 0.0 turns -0.0 into 0.0, so that the two are ordered as equal.
+            members.sort_unstable_by(|one, other| {
+                (one.1 + 0.0)
+                    .total_cmp(&(other.1 + 0.0))
+                    .then_with(|| one.0.cmp(&other.0))
+            });
+            Ok(listed(members, with_scores))
+        }
+    }
+}
