@@ -9,7 +9,7 @@ use super::budget::{ScriptBudget, ScriptLimit, VALUE_NS};
 /// The name of a script in error messages.
 pub(super) const SCRIPT_NAME: &str = "@user_script";
 /// The maximum nesting of the tables that are encoded, decoded or returned. Each level takes some of the thread's stack.
-pub(super) const NESTING_MAX: usize = 1000;
+pub(super) const NESTING_MAX: usize = 128;
 /// The maximum number of values that a function returns. Lua's stack has room for 8,000.
 pub(super) const RESULTS_MAX: usize = 7000;
 

@@ -37,7 +37,6 @@ impl ReplyConverter<'_> {
             (Resp::Status(text), _) => tagged(lua, "ok", &**text),
             (Resp::Error(text), _) => tagged(lua, "err", &**text),
             (Resp::Integer(number), _) => Ok(Value::Number(*number as f64)),
-            (Resp::Boolean(holds), _) => Ok(Value::Boolean(*holds)),
             (Resp::Bulk(bytes), _) => lua.create_string(bytes).map(Value::String),
             (Resp::Double(number), Protocol::Resp2) => format_number(*number, 17).into_lua(lua),
             (Resp::Double(number), Protocol::Resp3) => tagged(lua, "double", *number),
@@ -93,7 +92,7 @@ impl ReplyConverter<'_> {
                 i64::MIN
             }),
             (Value::String(text), _) => Resp::Bulk(Bytes::copy_from_slice(&text.as_bytes())),
-            (Value::Boolean(holds), _) if self.protocol == Protocol::Resp3 => Resp::Boolean(*holds),
+            (Value::Boolean(holds), _) if self.protocol == Protocol::Resp3 => Resp::from(*holds),
             (Value::Boolean(true), _) => Resp::Integer(1),
             (Value::Table(_), _) if depth == NESTING_MAX => Resp::err("reached lua stack limit"),
             (Value::Table(table), _) => match Self::tagged_scalar(table)? {

@@ -1,0 +1,8 @@
+//! The tests of the replicated keyspace, in one binary.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+mod cluster;
+mod faults;
+mod scripts;
+mod sessions;
+mod strings;

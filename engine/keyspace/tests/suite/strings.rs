@@ -1,0 +1,106 @@
+//! What the comparison with a real Redis can't check: deadlines that pass, our own formats and limits, and paging.
+
+use std::collections::BTreeSet;
+
+use kvorum::base::hash::hash64;
+use kvorum_keyspace::resp::Resp;
+
+use crate::cluster::{Sim, shown};
+
+fn say(sim: &mut Sim, commands: &str) -> String {
+    let client = sim.connect(1);
+    sim.say(client, commands)
+}
+
+#[test]
+fn a_deadline_follows_its_value() {
+    let mut sim = Sim::single();
+    say(
+        &mut sim,
+        "SET a 1 PX 500;INCR a;APPEND a 0;SETBIT a 0 0;COPY a b;RENAME a c;COPY b d;MOVE d 1;COPY b e;PERSIST e",
+    );
+    assert_eq!(
+        say(&mut sim, "MGET b c e;SELECT 1;GET d"),
+        "[20 20 20]; OK; 20"
+    );
+    sim.run_ms(600);
+    assert_eq!(
+        say(&mut sim, "KEYS *;RANDOMKEY;SELECT 1;RANDOMKEY"),
+        "[e]; e; OK; nil"
+    );
+}
+
+#[test]
+fn decimal_fractions_add_up_exactly() {
+    let replies = say(
+        &mut Sim::single(),
+        "INCRBYFLOAT a 0.1;INCRBYFLOAT a 0.2;INCRBYFLOAT a 1e3;INCRBYFLOAT a -1000.3",
+    );
+    assert_eq!(replies, "0.1; 0.3; 1000.3; 0");
+}
+
+#[test]
+fn a_scan_returns_every_key_that_stays_while_others_change() {
+    let (mut sim, mut cursor, mut seen) = (Sim::single(), "0".to_owned(), BTreeSet::new());
+    sim.ask(&[
+        "EVAL",
+        "for i = 1, 3000 do redis.call('mset', 'stays' .. i, 1, 'goes' .. i, 1) end",
+        "0",
+    ]);
+    for page in 0.. {
+        let count = ["7", "1500"][usize::from(page == 3)];
+        let Resp::Array(reply) = sim.ask(&["SCAN", &cursor, "MATCH", "stays*", "COUNT", count])
+        else {
+            panic!("no page")
+        };
+        let Resp::Array(keys) = &reply[1] else {
+            panic!("no keys")
+        };
+        assert!(keys.iter().all(|key| seen.insert(shown(key))));
+        sim.ask(&["RENAME", &format!("goes{page}"), &format!("new{page}")]);
+        cursor = shown(&reply[0]);
+        if cursor == "0" {
+            break;
+        }
+    }
+    assert_eq!(seen.len(), 3000);
+    assert!(matches!(sim.ask(&["KEYS", "stays*"]), Resp::Array(keys) if keys.len() == 3000));
+}
+
+#[test]
+fn restore_reads_the_first_format_and_rejects_damage() {
+    let mut sim = Sim::single();
+    let sealed = |payload: &[u8]| [payload, &hash64(payload).to_be_bytes()].concat();
+    let mut restore =
+        |payload: &[u8]| shown(&sim.ask(&[&b"RESTORE"[..], b"z", b"0", payload, b"REPLACE"]));
+    let payload = sealed(b"\x01\x04\x051.5e0\x01a\x04-inf\x01b");
+    assert_eq!(restore(&payload), "OK");
+    for place in 0..payload.len() {
+        let mut damaged = payload.clone();
+        damaged[place] ^= 1;
+        assert_eq!(
+            [restore(&damaged), restore(&payload[..place])],
+            ["-ERR", "-ERR"]
+        );
+    }
+    for invalid in [
+        &b"\x02\x00\x01a"[..],
+        b"\x01\x09\x01a",
+        b"\x01\x02",
+        b"\x01\x00\x01a\x02nx",
+        b"\x01\x04\x02nx\x011",
+        b"\x01\x03\x09a",
+    ] {
+        assert_eq!(restore(&sealed(invalid)), "-ERR");
+    }
+    assert_eq!(say(&mut sim, "ZRANGE z 0 -1 WITHSCORES"), "[b -inf a 1.5]");
+}
+
+#[test]
+fn a_command_that_exceeds_a_limit_changes_nothing() {
+    let commands = "SETRANGE a 16777216 x;SETBIT a 134217728 1;BITFIELD a SET u8 4294967295 1;EXISTS a;SETRANGE a 9999 x;LCS a a";
+    assert_eq!(
+        say(&mut Sim::single(), commands),
+        "-ERR; -ERR; -ERR; 0; 10000; -ERR"
+    );
+}
