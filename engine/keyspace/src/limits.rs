@@ -66,3 +66,6 @@ pub const SCRIPT_ELAPSED_MS_MAX: u64 = 500;
 pub const SCRIPT_MEMORY_BYTES_MAX: usize = 64 << 20;
 /// The total size of the scripts that a node keeps in compiled form, in bytes of source code.
 pub const COMPILED_BYTES_MAX: usize = 2 << 20;
+/// The number of operations on stored keys, or a script's equivalent work, at which the leader returns the rest of a
+/// pipeline to its connection. Heartbeats can then go out between slow commands.
+pub const WORK_OPERATIONS_MAX: u64 = 50_000;

@@ -1,0 +1,284 @@
+//! Reads and writes the records of keys, and keeps the counts and the index of deadlines up to date.
+
+use bytes::{Buf as _, Bytes};
+use kvorum::base::hash::hash64;
+
+use super::header::DatabaseHeader;
+use super::{DataKey, Fallible, KeyCounts, KeyRecord, Keyspace, ScanOrder, ValueType, prefix_end};
+use crate::limits::{DATABASES, KEY_BYTES_MAX, STRING_BYTES_MAX};
+use crate::resp::Resp;
+
+/// The size of a scan cursor, in bytes. A number of this size is exact in JavaScript and Lua.
+pub const CURSOR_BYTES: usize = 6;
+const RECORDS: u8 = b'k';
+const DEADLINES: u8 = b'x';
+
+/// Returns the hash by which a key is ordered. A scan cursor is the hash at which the scan continues.
+#[must_use]
+pub fn cursor_of(name: &[u8]) -> u64 {
+    hash64(name) >> (64 - 8 * CURSOR_BYTES)
+}
+
+impl Keyspace<'_> {
+    /// Returns a key's record. If the key has expired, this deletes it, so that it can't come back on another leader.
+    pub fn get(&mut self, key: &Bytes) -> Fallible<Option<KeyRecord>> {
+        match self.stored(&self.record_key(key))? {
+            Some(record) if self.has_expired(&record) => {
+                self.expired.push((self.db, key.clone()));
+                self.replace(key, None, true)?;
+                Ok(None)
+            }
+            record => Ok(record),
+        }
+    }
+
+    /// Like [`get`](Self::get), but fails with `WRONGTYPE` if the key has another type.
+    pub fn get_as(&mut self, key: &Bytes, kind: ValueType) -> Fallible<Option<KeyRecord>> {
+        match self.get(key)? {
+            Some(record) if record.kind != kind => Err(Resp::Error(
+                "WRONGTYPE Operation against a key holding the wrong kind of value".to_owned(),
+            )),
+            record => Ok(record),
+        }
+    }
+
+    /// Returns the record of a new, empty collection. Add elements to it, set its length, and then save it.
+    pub fn create(&mut self, kind: ValueType) -> KeyRecord {
+        KeyRecord {
+            kind,
+            deadline_ms: None,
+            len: 0,
+            body: Bytes::new(),
+            id: self.new_id(),
+        }
+    }
+
+    /// Stores a record, and deletes the elements of any other collection that the key held. Saving a collection of length
+    /// 0 deletes the key. Every change to a collection must end with this call, which notifies `WATCH` and blocked clients.
+    pub fn save(&mut self, key: &Bytes, record: &KeyRecord) -> Fallible<()> {
+        if key.len() > KEY_BYTES_MAX {
+            return Err(Resp::err(format_args!(
+                "the key is too large: it can have at most {KEY_BYTES_MAX} bytes"
+            )));
+        }
+        if record.body.len() > STRING_BYTES_MAX {
+            return Err(Resp::err(format_args!(
+                "string exceeds maximum allowed size ({STRING_BYTES_MAX} bytes)"
+            )));
+        }
+        let is_empty = record.is_collection() && record.len == 0;
+        self.replace(key, Some(record).filter(|_| !is_empty), true)
+    }
+
+    /// Deletes a key with its elements, and returns whether it existed.
+    pub fn remove(&mut self, key: &Bytes) -> Fallible<bool> {
+        let exists = self.get(key)?.is_some();
+        if exists {
+            self.replace(key, None, true)?;
+        }
+        Ok(exists)
+    }
+
+    /// Deletes a key but keeps its elements. The caller must save the record under another key in the same database.
+    pub fn detach(&mut self, key: &Bytes) -> Fallible<()> {
+        self.replace(key, None, false)
+    }
+
+    /// Returns the number of keys in the selected database.
+    pub fn counts(&mut self) -> KeyCounts {
+        self.read_uncommitted |= !self.data.overlay.is_empty();
+        self.database().counts
+    }
+
+    /// Deletes all keys of a database. The time this takes doesn't depend on their number.
+    pub fn flush(&mut self, db: usize) {
+        self.read_uncommitted = true;
+        if self.data.header.databases[db].counts.keys > 0 {
+            let id = self.new_id();
+            let old = core::mem::replace(
+                self.database_mut(db),
+                DatabaseHeader {
+                    id,
+                    ..DatabaseHeader::default()
+                },
+            );
+            self.data.overlay.drop_prefix(old.prefix());
+            self.data.replaced.push(db);
+        }
+    }
+
+    /// Exchanges the contents of two databases.
+    pub fn swap(&mut self, one: usize, other: usize) -> Fallible<()> {
+        let first = self.data.header.databases[one];
+        let second = core::mem::replace(self.database_mut(other), first);
+        *self.database_mut(one) = second;
+        self.data.replaced.extend([one, other]);
+        // Only the header changes, so it is written now to give the batch something to commit.
+        self.write(
+            DataKey::from_slice(super::HEADER_KEY),
+            Some(self.data.header.encode()),
+        )
+    }
+
+    /// Examines about `count` keys, starting at `cursor`. Returns the cursor of the next page, which is 0 after the last
+    /// page, and the keys that haven't expired.
+    pub fn scan_keys(
+        &mut self,
+        cursor: u64,
+        count: usize,
+    ) -> Fallible<(u64, Vec<(Bytes, ValueType)>)> {
+        if cursor >> (8 * CURSOR_BYTES) != 0 {
+            return Ok((0, Vec::new()));
+        }
+        let prefix = self.section(RECORDS);
+        let mut from = prefix.clone();
+        from.extend_from_slice(&cursor.to_be_bytes()[8 - CURSOR_BYTES..]);
+        let (mut found, mut last, mut next) = (Vec::new(), cursor, 0);
+        self.scan(
+            (&from, &prefix_end(&prefix)),
+            ScanOrder::Ascending,
+            &mut |key, value| {
+                let mut name = &key[prefix.len()..];
+                let hash = name.get_uint(CURSOR_BYTES);
+                // Keys with the same hash stay on one page, because a cursor can't point between them.
+                if found.len() >= count && hash != last {
+                    next = hash;
+                    return false;
+                }
+                last = hash;
+                found.push((Bytes::copy_from_slice(name), KeyRecord::decode_head(value)));
+                true
+            },
+        )?;
+        let mut keys = Vec::with_capacity(found.len());
+        for (key, record) in found {
+            let (record, _) = record?;
+            if !self.has_expired(&record) || self.get(&key)?.is_some() {
+                keys.push((key, record.kind));
+            }
+        }
+        Ok((next, keys))
+    }
+
+    /// Deletes up to `budget` expired keys, and returns whether more may be left. It stops early once the open batch has
+    /// `batch_bytes` bytes.
+    pub(crate) fn delete_expired(
+        &mut self,
+        mut budget: usize,
+        batch_bytes: usize,
+    ) -> Fallible<bool> {
+        let now_ms = self.context.now_ms;
+        for db in 0..DATABASES {
+            self.db = db;
+            let DatabaseHeader {
+                counts,
+                earliest_ms,
+                ..
+            } = *self.database();
+            if counts.expiring == 0 || earliest_ms >= now_ms {
+                continue;
+            }
+            let (from, to) = (
+                self.deadline_key(earliest_ms, b""),
+                self.deadline_key(now_ms, b""),
+            );
+            let (mut due, mut reached_ms) = (Vec::new(), now_ms);
+            self.scan((&from, &to), ScanOrder::Ascending, &mut |key, _| {
+                let mut name = &key[from.len() - 8..];
+                let deadline_ms = name.get_u64();
+                if due.len() == budget {
+                    reached_ms = deadline_ms;
+                    return false;
+                }
+                due.push((deadline_ms, Bytes::copy_from_slice(name)));
+                true
+            })?;
+            budget -= due.len();
+            for (deadline_ms, key) in due {
+                if self.data.overlay.open_bytes() >= batch_bytes {
+                    reached_ms = deadline_ms;
+                    break;
+                }
+                self.replace(&key, None, true)?;
+            }
+            self.data.header.databases[db].earliest_ms = reached_ms;
+            if reached_ms < now_ms {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    fn has_expired(&self, record: &KeyRecord) -> bool {
+        record
+            .deadline_ms
+            .is_some_and(|deadline| deadline < self.context.now_ms)
+    }
+
+    fn stored(&mut self, key: &DataKey) -> Fallible<Option<KeyRecord>> {
+        Ok(self.read(key)?.map(KeyRecord::decode).transpose()?)
+    }
+
+    fn replace(
+        &mut self,
+        key: &Bytes,
+        new: Option<&KeyRecord>,
+        drops_elements: bool,
+    ) -> Fallible<()> {
+        let record_key = self.record_key(key);
+        let old = self.stored(&record_key)?;
+        if old.is_none() && new.is_none() {
+            return Ok(());
+        }
+        if let Some(old) = &old
+            && drops_elements
+            && old.is_collection()
+            && new.is_none_or(|new| new.id != old.id)
+        {
+            self.drop_elements(old)?;
+        }
+        let deadlines = (
+            old.as_ref().and_then(|old| old.deadline_ms),
+            new.and_then(|new| new.deadline_ms),
+        );
+        if old.is_some() != new.is_some() || deadlines.0 != deadlines.1 {
+            let database = self.database_mut(self.db);
+            let KeyCounts { keys, expiring } = &mut database.counts;
+            *keys = *keys + u64::from(new.is_some()) - u64::from(old.is_some());
+            *expiring =
+                *expiring + u64::from(deadlines.1.is_some()) - u64::from(deadlines.0.is_some());
+            database.earliest_ms = database.earliest_ms.min(deadlines.1.unwrap_or(u64::MAX));
+            if let Some(deadline) = deadlines.0 {
+                self.write(self.deadline_key(deadline, key), None)?;
+            }
+            if let Some(deadline) = deadlines.1 {
+                self.write(self.deadline_key(deadline, key), Some(Bytes::new()))?;
+            }
+        }
+        if self.data.tracks_keys {
+            self.data.touched.push((self.db, key.clone()));
+        }
+        self.write(record_key, new.map(KeyRecord::encode))
+    }
+
+    pub(super) fn section(&self, tag: u8) -> DataKey {
+        let mut key = self.database().prefix();
+        key.push(tag);
+        key
+    }
+
+    fn record_key(&self, name: &[u8]) -> DataKey {
+        let mut key = self.section(RECORDS);
+        key.extend_from_slice(&cursor_of(name).to_be_bytes()[8 - CURSOR_BYTES..]);
+        // A longer key can't be saved, so one extra byte is enough to make the lookup miss.
+        key.extend_from_slice(&name[..name.len().min(KEY_BYTES_MAX + 1)]);
+        key
+    }
+
+    fn deadline_key(&self, deadline_ms: u64, name: &[u8]) -> DataKey {
+        let mut key = self.section(DEADLINES);
+        key.extend_from_slice(&deadline_ms.to_be_bytes());
+        key.extend_from_slice(name);
+        key
+    }
+}

@@ -1,0 +1,387 @@
+//! How Redis keys are stored in an ordered key-value store.
+//!
+//! | Stored key | Value |
+//! |---|---|
+//! | `h` | the header: each database's id and number of keys |
+//! | `s` digest | a Lua script |
+//! | `d` database `k` hash key | a [`KeyRecord`]: a string, or a collection's type, id and length |
+//! | `d` database `x` deadline key | nothing; this index finds expired keys without a scan |
+//! | `d` database `e` id element | one element of a collection |
+//!
+//! Each element of a collection has its own key, so a write costs the same in a large collection as in a small one.
+//! Apache Kvrocks uses the same idea. Keys are ordered by a hash, which lets a `SCAN` cursor be a plain number that stays
+//! valid on every node.
+
+mod changes;
+mod elements;
+mod header;
+mod keys;
+mod overlay;
+mod record;
+mod region;
+
+use core::ops::Range;
+
+use bytes::Bytes;
+use kvorum::base::rng::Rng;
+
+pub(crate) use self::changes::decode_changes;
+pub use self::header::KeyCounts;
+pub(crate) use self::header::ShardHeader;
+use self::header::{DatabaseHeader, HEADER_KEY};
+pub use self::keys::{CURSOR_BYTES, cursor_of};
+pub use self::overlay::ScanOrder;
+use self::overlay::{ChangeOverlay, OverlayMark};
+pub use self::record::{KeyRecord, ValueType};
+pub(crate) use self::region::{DataKey, StoreRegion, prefix_end};
+use crate::limits::WRITE_BYTES_MAX;
+use crate::resp::{Protocol, Resp};
+
+/// The result of an operation on the data. The error is the reply for the client.
+pub type Fallible<T> = Result<T, Resp>;
+
+/// A leader's view of the data: everything that differs from its store. It lasts for one term.
+#[derive(Debug)]
+pub(crate) struct LeaderData {
+    pub(crate) overlay: ChangeOverlay,
+    header: ShardHeader,
+    header_changed: bool,
+    /// The databases that the current command has changed, each with its previous state.
+    header_undo: Vec<(usize, DatabaseHeader)>,
+    rng: Rng,
+    /// Whether to fill `touched`. It is set only while a client watches a key or waits for one.
+    pub(crate) tracks_keys: bool,
+    /// The keys that were written, each with its database.
+    pub(crate) touched: Vec<(usize, Bytes)>,
+    /// The databases that were flushed or swapped.
+    pub(crate) replaced: Vec<usize>,
+}
+
+impl LeaderData {
+    pub(crate) fn new(header: ShardHeader, seed: u64) -> Self {
+        Self {
+            overlay: ChangeOverlay::default(),
+            header,
+            header_changed: false,
+            header_undo: Vec::new(),
+            rng: Rng::from_seed(seed),
+            tracks_keys: false,
+            touched: Vec::new(),
+            replaced: Vec::new(),
+        }
+    }
+
+    /// Encodes the open batch as a log entry. The header is added here, so that a batch contains it only once.
+    pub(crate) fn encode_batch(&mut self) -> Bytes {
+        if core::mem::take(&mut self.header_changed) {
+            self.overlay
+                .write(DataKey::from_slice(HEADER_KEY), Some(self.header.encode()));
+        }
+        self.overlay.open().encode()
+    }
+}
+
+/// What commands need from the node that runs them.
+#[derive(Clone, Copy)]
+pub struct CommandContext<'a> {
+    /// The leader's wall clock, in milliseconds of Unix time. It doesn't advance during a command.
+    pub now_ms: u64,
+    /// The hash slots of this shard, or `None` if the keyspace has only one shard.
+    pub slots: Option<&'a Range<usize>>,
+    /// Returns the number of subscriptions in the whole cluster that match a channel.
+    pub subscribers: &'a dyn Fn(&[u8]) -> usize,
+    /// The node's script interpreter.
+    pub scripts: &'a dyn RunsScripts,
+}
+
+impl core::fmt::Debug for CommandContext<'_> {
+    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+        f.debug_struct("CommandContext")
+            .field("now_ms", &self.now_ms)
+            .finish_non_exhaustive()
+    }
+}
+
+/// A script that a client has asked to run.
+#[derive(Clone, Copy, Debug)]
+pub struct ScriptCall<'a> {
+    /// The SHA-1 digest of the source, in lowercase hexadecimal.
+    pub digest: &'a [u8],
+    /// The script's source code.
+    pub source: &'a [u8],
+    /// The script's `KEYS`.
+    pub keys: &'a [Bytes],
+    /// The script's `ARGV`.
+    pub arguments: &'a [Bytes],
+    /// Whether the script must not write.
+    pub read_only: bool,
+}
+
+/// A script interpreter.
+pub trait RunsScripts {
+    /// Checks that a script compiles.
+    fn compile(&self, digest: &[u8], source: &[u8]) -> Fallible<()>;
+
+    /// Runs a script. As with a command, `Err` undoes its changes and `Ok` keeps them.
+    fn run(&self, keyspace: &mut Keyspace<'_>, call: ScriptCall<'_>) -> Fallible<Resp>;
+}
+
+/// A command's request to wait until one of some keys is written.
+#[derive(Debug)]
+pub(crate) struct KeyWait {
+    pub(crate) keys: Vec<Bytes>,
+    pub(crate) timeout_ms: Option<u64>,
+}
+
+/// A state of the data that [`Keyspace::roll_back`] can return to.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Savepoint {
+    overlay: OverlayMark,
+    header_undo: usize,
+    touched: usize,
+    replaced: usize,
+}
+
+/// One shard's data as a command sees it on the leader, including the changes that aren't committed yet.
+#[derive(Debug)]
+pub struct Keyspace<'a> {
+    /// The time and the services of the node.
+    pub context: CommandContext<'a>,
+    /// The client's protocol version. The shape of a few replies depends on it.
+    pub protocol: Protocol,
+    /// The selected database, which is less than [`DATABASES`](crate::limits::DATABASES).
+    pub db: usize,
+    pub(crate) data: &'a mut LeaderData,
+    region: StoreRegion<'a>,
+    /// The last key that was read from the store. Most commands read a key and then write it, which reads it again.
+    last_read: Option<(DataKey, Option<Bytes>)>,
+    /// The size of the open batch at which the current command has written too much, in bytes.
+    write_limit: usize,
+    is_over_limit: bool,
+    /// The keys that the current command has found expired, each with its database.
+    expired: Vec<(usize, Bytes)>,
+    operations: u64,
+    /// Whether a command has read something that may not be committed yet.
+    pub(crate) read_uncommitted: bool,
+    pub(crate) wait: Option<KeyWait>,
+}
+
+impl<'a> Keyspace<'a> {
+    pub(crate) fn new(
+        data: &'a mut LeaderData,
+        region: StoreRegion<'a>,
+        context: CommandContext<'a>,
+    ) -> Self {
+        Self {
+            context,
+            protocol: Protocol::Resp2,
+            db: 0,
+            data,
+            region,
+            last_read: None,
+            write_limit: usize::MAX,
+            is_over_limit: false,
+            expired: Vec::new(),
+            operations: 0,
+            read_uncommitted: false,
+            wait: None,
+        }
+    }
+
+    /// Returns the leader's random number generator.
+    pub fn rng(&mut self) -> &mut Rng {
+        &mut self.data.rng
+    }
+
+    /// Returns the number of stored keys that were read or written so far. A script's budget is charged by this count.
+    #[must_use]
+    pub fn operations(&self) -> u64 {
+        self.operations
+    }
+
+    /// Counts other work that takes about as long as reading `operations` stored keys.
+    pub fn charge(&mut self, operations: usize) {
+        self.operations += operations as u64;
+    }
+
+    /// Asks the leader to run the current command again when one of `keys` is written. The client receives the command's
+    /// present reply only after the timeout. As in Redis, this has no effect in a transaction or a script.
+    pub fn block(&mut self, keys: &[Bytes], timeout_ms: Option<u64>) {
+        self.wait = Some(KeyWait {
+            keys: keys.to_vec(),
+            timeout_ms,
+        });
+    }
+
+    /// Adds a message to the log, so that every node delivers it once the command is committed. Returns the number of
+    /// subscribers.
+    pub fn publish(&mut self, channel: &Bytes, message: &Bytes) -> Fallible<usize> {
+        self.data.overlay.publish(channel.clone(), message.clone());
+        self.check_write_limit()?;
+        Ok((self.context.subscribers)(channel))
+    }
+
+    /// Returns the source of a stored script. Scripts are replicated, so `EVALSHA` keeps working after a failover.
+    pub fn script(&mut self, digest: &[u8]) -> Fallible<Option<Bytes>> {
+        self.read(&script_key(digest))
+    }
+
+    /// Stores a script, unless it is stored already.
+    pub fn save_script(&mut self, digest: &[u8], source: &Bytes) -> Fallible<()> {
+        match self.script(digest)? {
+            Some(_) => Ok(()),
+            None => self.write(script_key(digest), Some(source.clone())),
+        }
+    }
+
+    /// Deletes all stored scripts.
+    pub fn flush_scripts(&mut self) -> Fallible<()> {
+        self.delete_each(&script_key(b""))
+    }
+
+    /// Runs a client's command or transaction, and undoes all of it if it fails or writes too much.
+    pub(crate) fn atomically(&mut self, run: impl FnOnce(&mut Self) -> Fallible<Resp>) -> Resp {
+        self.data.overlay.forget_undo();
+        self.data.header_undo.clear();
+        self.write_limit = self.data.overlay.open_bytes() + WRITE_BYTES_MAX;
+        let (start, db) = (self.savepoint(), self.db);
+        let mut reply = run(self);
+        if core::mem::take(&mut self.is_over_limit) {
+            reply = Err(too_much_written());
+        }
+        self.write_limit = usize::MAX;
+        let reply = reply.unwrap_or_else(|error| {
+            self.roll_back(start);
+            (self.db, self.wait) = (db, None);
+            error
+        });
+        // A rollback restores expired keys, but the client may have learned that they are gone. They are deleted again,
+        // so that a leader with a slower clock can't show them.
+        let db = self.db;
+        for (expired_db, key) in core::mem::take(&mut self.expired) {
+            self.db = expired_db;
+            // The key was readable a moment ago, and the background sweep deletes it if it no longer is.
+            let _ = self.get(&key);
+        }
+        self.db = db;
+        self.expired.clear();
+        reply
+    }
+
+    pub(crate) fn savepoint(&self) -> Savepoint {
+        Savepoint {
+            overlay: self.data.overlay.mark(),
+            header_undo: self.data.header_undo.len(),
+            touched: self.data.touched.len(),
+            replaced: self.data.replaced.len(),
+        }
+    }
+
+    pub(crate) fn roll_back(&mut self, to: Savepoint) {
+        let data = &mut *self.data;
+        data.overlay.roll_back(to.overlay);
+        for (db, previous) in data.header_undo.drain(to.header_undo..).rev() {
+            data.header.databases[db] = previous;
+        }
+        data.touched.truncate(to.touched);
+        data.replaced.truncate(to.replaced);
+    }
+
+    fn database(&self) -> &DatabaseHeader {
+        &self.data.header.databases[self.db]
+    }
+
+    fn database_mut(&mut self, db: usize) -> &mut DatabaseHeader {
+        self.data.header_changed = true;
+        self.data
+            .header_undo
+            .push((db, self.data.header.databases[db]));
+        &mut self.data.header.databases[db]
+    }
+
+    fn new_id(&mut self) -> u64 {
+        self.data.header_changed = true;
+        self.data.header.new_id()
+    }
+
+    fn read(&mut self, key: &DataKey) -> Fallible<Option<Bytes>> {
+        self.operations += 1;
+        if let Some(changed) = self.data.overlay.get(key) {
+            self.read_uncommitted = true;
+            self.operations += size_cost(changed.as_deref());
+            return Ok(changed.clone());
+        }
+        if let Some((last, value)) = &self.last_read
+            && last == key
+        {
+            self.operations += size_cost(value.as_deref());
+            return Ok(value.clone());
+        }
+        let value = self.region.get(key)?;
+        self.operations += size_cost(value.as_deref());
+        self.last_read = Some((DataKey::from_slice(key), value.clone()));
+        Ok(value)
+    }
+
+    fn write(&mut self, key: DataKey, value: Option<Bytes>) -> Fallible<()> {
+        self.operations += 1 + size_cost(value.as_deref());
+        self.data.overlay.write(key, value);
+        self.check_write_limit()
+    }
+
+    fn check_write_limit(&mut self) -> Fallible<()> {
+        self.is_over_limit |= self.data.overlay.open_bytes() > self.write_limit;
+        match self.is_over_limit {
+            true => Err(too_much_written()),
+            false => Ok(()),
+        }
+    }
+
+    fn scan(
+        &mut self,
+        range: (&[u8], &[u8]),
+        order: ScanOrder,
+        visit: &mut dyn FnMut(&[u8], &[u8]) -> bool,
+    ) -> Fallible<()> {
+        self.read_uncommitted |= !self.data.overlay.is_empty();
+        self.operations += 1;
+        let mut counted = |key: &[u8], value: &[u8]| {
+            self.operations += 1 + size_cost(Some(key)) + size_cost(Some(value));
+            visit(key, value)
+        };
+        Ok(self
+            .data
+            .overlay
+            .scan(self.region, range, order, &mut counted)?)
+    }
+
+    /// Deletes the keys with a prefix one by one.
+    fn delete_each(&mut self, prefix: &[u8]) -> Fallible<()> {
+        let mut keys = Vec::new();
+        self.scan(
+            (prefix, &prefix_end(prefix)),
+            ScanOrder::Ascending,
+            &mut |key, _| {
+                keys.push(DataKey::from_slice(key));
+                true
+            },
+        )?;
+        keys.into_iter().try_for_each(|key| self.write(key, None))
+    }
+}
+
+/// Returns the number of extra operations that a large value counts as.
+fn size_cost(value: Option<&[u8]>) -> u64 {
+    value.map_or(0, |value| value.len() as u64 >> 10)
+}
+
+fn script_key(digest: &[u8]) -> DataKey {
+    b"s".iter().chain(digest).copied().collect()
+}
+
+fn too_much_written() -> Resp {
+    Resp::err(format_args!(
+        "a command, transaction or script can write at most {WRITE_BYTES_MAX} bytes, so nothing was changed; \
+         split it into smaller ones"
+    ))
+}

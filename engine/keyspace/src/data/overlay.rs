@@ -1,0 +1,183 @@
+//! The changes that a leader has made and not yet applied to its store. Reads see them on top of the stored data.
+
+use core::cmp::Ordering;
+use core::ops::Bound;
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+use kvorum::Result;
+use smallvec::SmallVec;
+
+use super::changes::{CHANGE_OVERHEAD_BYTES, ChangeBatch};
+use super::region::{DataKey, StoreRegion};
+use crate::limits::BATCHES_IN_FLIGHT_MAX;
+
+/// The direction of a scan.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ScanOrder {
+    /// From the lowest key to the highest.
+    Ascending,
+    /// From the highest key to the lowest.
+    Descending,
+}
+
+impl ScanOrder {
+    fn compare(self, one: &[u8], other: &[u8]) -> Ordering {
+        match self {
+            Self::Ascending => one.cmp(other),
+            Self::Descending => other.cmp(one),
+        }
+    }
+
+    fn next<I: DoubleEndedIterator>(self, items: &mut I) -> Option<I::Item> {
+        match self {
+            Self::Ascending => items.next(),
+            Self::Descending => items.next_back(),
+        }
+    }
+}
+
+/// A state of the open batch that [`ChangeOverlay::roll_back`] can return to.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct OverlayMark {
+    undo: usize,
+    dropped: usize,
+    messages: usize,
+    bytes: usize,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct ChangeOverlay {
+    /// The batch that receives new changes.
+    open: ChangeBatch,
+    /// The batches that are in the Raft log and not yet applied, oldest first.
+    sealed: VecDeque<ChangeBatch>,
+    /// The keys that the current command has written, each with its previous state in the open batch.
+    undo: Vec<(DataKey, Option<Option<Bytes>>)>,
+}
+
+impl ChangeOverlay {
+    /// Returns an upper bound on the size of the open batch, in bytes. It is 0 only if the batch is empty.
+    pub(crate) fn open_bytes(&self) -> usize {
+        self.open.bytes
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.open.bytes == 0 && self.sealed.is_empty()
+    }
+
+    pub(crate) fn open(&self) -> &ChangeBatch {
+        &self.open
+    }
+
+    /// Starts a new batch, after the open one was proposed.
+    pub(crate) fn seal(&mut self) {
+        self.forget_undo();
+        self.sealed.push_back(core::mem::take(&mut self.open));
+    }
+
+    /// Drops the oldest batch, after it was applied to the store.
+    pub(crate) fn drop_oldest(&mut self) {
+        self.sealed.pop_front();
+    }
+
+    fn newest_first(&self) -> impl Iterator<Item = &ChangeBatch> {
+        [&self.open].into_iter().chain(self.sealed.iter().rev())
+    }
+
+    /// Returns `None` if no batch has changed the key, and `Some(None)` if the key was deleted.
+    pub(super) fn get(&self, key: &[u8]) -> Option<&Option<Bytes>> {
+        self.newest_first().find_map(|batch| batch.writes.get(key))
+    }
+
+    pub(super) fn write(&mut self, key: DataKey, value: Option<Bytes>) {
+        self.open.bytes += CHANGE_OVERHEAD_BYTES + key.len() + value.as_ref().map_or(0, Bytes::len);
+        let previous = self.open.writes.insert(DataKey::from_slice(&key), value);
+        self.undo.push((key, previous));
+    }
+
+    pub(super) fn drop_prefix(&mut self, prefix: DataKey) {
+        self.open.bytes += CHANGE_OVERHEAD_BYTES + prefix.len();
+        self.open.dropped.push(prefix);
+    }
+
+    pub(super) fn publish(&mut self, channel: Bytes, message: Bytes) {
+        self.open.bytes += 2 * CHANGE_OVERHEAD_BYTES + channel.len() + message.len();
+        self.open.messages.push([channel, message]);
+    }
+
+    pub(super) fn mark(&self) -> OverlayMark {
+        OverlayMark {
+            undo: self.undo.len(),
+            dropped: self.open.dropped.len(),
+            messages: self.open.messages.len(),
+            bytes: self.open.bytes,
+        }
+    }
+
+    pub(super) fn roll_back(&mut self, mark: OverlayMark) {
+        for (key, previous) in self.undo.drain(mark.undo..).rev() {
+            match previous {
+                Some(value) => self.open.writes.insert(key, value),
+                None => self.open.writes.remove(&key),
+            };
+        }
+        self.open.dropped.truncate(mark.dropped);
+        self.open.messages.truncate(mark.messages);
+        self.open.bytes = mark.bytes;
+    }
+
+    /// Invalidates all marks.
+    pub(super) fn forget_undo(&mut self) {
+        self.undo.clear();
+    }
+
+    /// Merges the overlay with the store, and calls `visit` for each key in `from..to` until it returns `false`.
+    pub(super) fn scan(
+        &self,
+        region: StoreRegion<'_>,
+        (from, to): (&[u8], &[u8]),
+        order: ScanOrder,
+        visit: &mut dyn FnMut(&[u8], &[u8]) -> bool,
+    ) -> Result<()> {
+        if from >= to {
+            return Ok(());
+        }
+        let bounds = (Bound::Included(from), Bound::Excluded(to));
+        let mut batches: SmallVec<[_; BATCHES_IN_FLIGHT_MAX + 1]> = self
+            .newest_first()
+            .map(|batch| batch.writes.range::<[u8], _>(bounds))
+            .map(|mut rest| (order.next(&mut rest), rest))
+            .collect();
+        let mut store = region.range(from, to)?;
+        loop {
+            let stored = match order {
+                ScanOrder::Ascending => store.next()?,
+                ScanOrder::Descending => store.prev()?,
+            };
+            let stored = stored.map(|(key, value)| (&key[region.prefix.len()..], value));
+            let mut is_replaced = false;
+            // Among equal keys, `min_by` returns the first, which comes from the newest batch.
+            while let Some((key, value)) = batches
+                .iter()
+                .filter_map(|(head, _)| *head)
+                .min_by(|a, b| order.compare(a.0, b.0))
+                && stored.is_none_or(|(stored, _)| order.compare(key, stored).is_le())
+            {
+                for (head, rest) in &mut batches {
+                    if head.is_some_and(|(other, _)| other == key) {
+                        *head = order.next(rest);
+                    }
+                }
+                is_replaced |= stored.is_some_and(|(stored, _)| stored == &key[..]);
+                if value.as_ref().is_some_and(|value| !visit(key, value)) {
+                    return Ok(());
+                }
+            }
+            match stored {
+                Some((key, value)) if is_replaced || visit(key, value) => {}
+                _ => return Ok(()),
+            }
+        }
+    }
+}

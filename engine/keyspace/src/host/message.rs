@@ -1,0 +1,301 @@
+//! The messages between nodes, and their wire format.
+
+use core::time::Duration;
+
+use bytes::Bytes;
+use kvorum::base::codec::{Reader, put_slice, put_varint};
+use kvorum::replication::GroupMessage;
+use kvorum::{Error, Result};
+
+use super::subscriptions::SubscriptionKey;
+use crate::commands::KeyspaceCall;
+use crate::limits::{DATABASES, SHARDS_MAX, WORK_STEPS_MAX};
+use crate::resp::Protocol;
+use crate::shard::{
+    ClientWork, QueuedCommand, ShardMark, WatchedKey, WorkDone, WorkResult, WorkStep,
+};
+
+/// The version of this wire format. It shares a handshake with the other tables' format, so it is far above their versions.
+pub const HOST_WIRE_VERSION: u32 = 1001;
+
+/// A message between two nodes. The network may lose or delay messages, but like TCP it must not duplicate them.
+#[derive(Debug)]
+pub enum HostMessage {
+    /// Sent on every tick, to show that the sender is reachable.
+    Alive {
+        /// The generation of the sender's replicas.
+        generation: u64,
+        /// Whether any node has served a client that uses the Redis Cluster protocol.
+        cluster_clients: bool,
+    },
+    /// A message of one Raft group.
+    Raft {
+        /// The group's shard.
+        shard: usize,
+        /// The generations of the sender's and the recipient's replicas.
+        generations: [u64; 2],
+        /// Raft's message.
+        message: GroupMessage,
+    },
+    /// A client's work, for the leader.
+    Forward {
+        /// The number that the result must carry.
+        ticket: u64,
+        /// The shard that the work is for.
+        shard: usize,
+        /// How long the first step has already waited for a key.
+        waited: Duration,
+        /// The work.
+        work: ClientWork,
+    },
+    /// What happened to the forwarded work with this ticket.
+    Result(u64, WorkResult),
+    /// Ends the wait of the blocked work with this ticket, because its client is gone.
+    Cancel(u64),
+    /// The number of the sender's clients that are subscribed to some channels and patterns.
+    Subscriptions {
+        /// Whether the list replaces everything that the sender has reported before.
+        complete: bool,
+        /// The new counts.
+        counts: Vec<(SubscriptionKey, u64)>,
+    },
+}
+
+impl HostMessage {
+    /// Appends the message to `out`.
+    pub fn encode(&self, out: &mut Vec<u8>) {
+        match self {
+            Self::Alive {
+                generation,
+                cluster_clients,
+            } => {
+                put_numbers(out, &[0, *generation, u64::from(*cluster_clients)]);
+            }
+            Self::Raft {
+                shard,
+                generations: [from, to],
+                message,
+            } => {
+                put_numbers(out, &[1, *shard as u64, *from, *to]);
+                message.encode(out);
+            }
+            Self::Forward {
+                ticket,
+                shard,
+                waited,
+                work,
+            } => {
+                put_numbers(
+                    out,
+                    &[
+                        2,
+                        *ticket,
+                        *shard as u64,
+                        waited.as_millis() as u64,
+                        work.db as u64,
+                    ],
+                );
+                put_numbers(
+                    out,
+                    &[
+                        u64::from(work.protocol == Protocol::Resp3),
+                        work.steps.len() as u64,
+                    ],
+                );
+                work.steps.iter().for_each(|step| put_step(out, step));
+            }
+            Self::Result(ticket, WorkResult::Done(done)) => {
+                put_numbers(out, &[3, *ticket, done.steps as u64, done.db as u64]);
+                put_mark(out, done.mark);
+                put_slice(out, &done.replies);
+            }
+            Self::Result(ticket, WorkResult::Blocked) => put_numbers(out, &[4, *ticket]),
+            Self::Result(ticket, WorkResult::Retry) => put_numbers(out, &[5, *ticket]),
+            Self::Result(ticket, WorkResult::Unknown) => put_numbers(out, &[6, *ticket]),
+            Self::Cancel(ticket) => put_numbers(out, &[7, *ticket]),
+            Self::Subscriptions { complete, counts } => {
+                put_numbers(out, &[8, u64::from(*complete), counts.len() as u64]);
+                for (key, count) in counts {
+                    put_numbers(out, &[u64::from(key.is_pattern), *count]);
+                    put_slice(out, &key.name);
+                }
+            }
+        }
+    }
+
+    /// Decodes a whole message.
+    ///
+    /// # Errors
+    /// Returns [`Error::Corruption`] if the input is truncated or malformed.
+    pub fn decode(input: &Bytes) -> Result<Self> {
+        let mut fields = MessageFields {
+            input,
+            reader: Reader::new(input),
+        };
+        let message = fields.message()?;
+        fields.reader.end().map(|()| message)
+    }
+}
+
+fn put_numbers(out: &mut Vec<u8>, numbers: &[u64]) {
+    numbers.iter().for_each(|number| put_varint(out, *number));
+}
+
+fn put_mark(out: &mut Vec<u8>, mark: ShardMark) {
+    put_numbers(out, &[mark.term, mark.step, mark.index]);
+}
+
+fn put_tagged(out: &mut Vec<u8>, tag: u64, strings: &[Bytes]) {
+    put_numbers(out, &[tag, strings.len() as u64]);
+    strings.iter().for_each(|string| put_slice(out, string));
+}
+
+fn put_step(out: &mut Vec<u8>, step: &WorkStep) {
+    match step {
+        WorkStep::Command(call) => put_tagged(out, 0, call.words()),
+        WorkStep::Watch(keys) => put_tagged(out, 1, keys),
+        WorkStep::Transaction(queued, watched) => {
+            put_numbers(out, &[2, queued.len() as u64]);
+            for command in queued {
+                match command {
+                    QueuedCommand::Call(call) => put_tagged(out, 0, call.words()),
+                    QueuedCommand::Answered(reply) => {
+                        put_varint(out, 1);
+                        put_slice(out, reply);
+                    }
+                }
+            }
+            put_varint(out, watched.len() as u64);
+            for WatchedKey { db, key, since } in watched {
+                put_varint(out, *db as u64);
+                put_slice(out, key);
+                put_mark(out, *since);
+            }
+        }
+    }
+}
+
+/// Reads the fields of a message. Strings share the memory of the input.
+struct MessageFields<'a> {
+    input: &'a Bytes,
+    reader: Reader<'a>,
+}
+
+impl MessageFields<'_> {
+    fn number(&mut self) -> Result<u64> {
+        self.reader.varint()
+    }
+
+    fn below(&mut self, bound: usize) -> Result<usize> {
+        match self.number()? {
+            number if number < bound as u64 => Ok(number as usize),
+            number => Err(Error::corruption(format!(
+                "a message has {number} in a field that must be below {bound}"
+            ))),
+        }
+    }
+
+    fn flag(&mut self) -> Result<bool> {
+        Ok(self.below(2)? == 1)
+    }
+
+    fn string(&mut self) -> Result<Bytes> {
+        Ok(self.input.slice_ref(self.reader.slice(self.input.len())?))
+    }
+
+    fn list<T>(&mut self, item: fn(&mut Self) -> Result<T>) -> Result<Vec<T>> {
+        // Every item has at least one byte.
+        (0..self.below(self.input.len())?)
+            .map(|_| item(self))
+            .collect()
+    }
+
+    fn mark(&mut self) -> Result<ShardMark> {
+        Ok(ShardMark {
+            term: self.number()?,
+            step: self.number()?,
+            index: self.number()?,
+        })
+    }
+
+    fn call(&mut self) -> Result<KeyspaceCall> {
+        KeyspaceCall::new(self.list(Self::string)?).map_err(|_| {
+            Error::corruption("a peer forwarded a command that this release doesn't know")
+        })
+    }
+
+    fn step(&mut self) -> Result<WorkStep> {
+        Ok(match self.below(3)? {
+            0 => WorkStep::Command(self.call()?),
+            1 => WorkStep::Watch(self.list(Self::string)?),
+            _ => WorkStep::Transaction(
+                self.list(|it| match it.flag()? {
+                    false => it.call().map(QueuedCommand::Call),
+                    true => it.string().map(QueuedCommand::Answered),
+                })?,
+                self.list(|it| {
+                    Ok(WatchedKey {
+                        db: it.below(DATABASES)?,
+                        key: it.string()?,
+                        since: it.mark()?,
+                    })
+                })?,
+            ),
+        })
+    }
+
+    fn message(&mut self) -> Result<HostMessage> {
+        Ok(match self.below(9)? {
+            0 => HostMessage::Alive {
+                generation: self.number()?,
+                cluster_clients: self.flag()?,
+            },
+            1 => HostMessage::Raft {
+                shard: self.below(SHARDS_MAX)?,
+                generations: [self.number()?, self.number()?],
+                message: GroupMessage::decode(&mut self.reader)?,
+            },
+            2 => HostMessage::Forward {
+                ticket: self.number()?,
+                shard: self.below(SHARDS_MAX)?,
+                waited: Duration::from_millis(self.number()?),
+                work: ClientWork {
+                    db: self.below(DATABASES)?,
+                    protocol: if self.flag()? {
+                        Protocol::Resp3
+                    } else {
+                        Protocol::Resp2
+                    },
+                    steps: self.list(Self::step)?,
+                },
+            },
+            3 => HostMessage::Result(
+                self.number()?,
+                WorkResult::Done(WorkDone {
+                    steps: self.below(WORK_STEPS_MAX + 1)?,
+                    db: self.below(DATABASES)?,
+                    mark: self.mark()?,
+                    replies: self.reader.slice(self.input.len())?.to_vec(),
+                }),
+            ),
+            4 => HostMessage::Result(self.number()?, WorkResult::Blocked),
+            5 => HostMessage::Result(self.number()?, WorkResult::Retry),
+            6 => HostMessage::Result(self.number()?, WorkResult::Unknown),
+            7 => HostMessage::Cancel(self.number()?),
+            _ => HostMessage::Subscriptions {
+                complete: self.flag()?,
+                counts: self.list(|it| {
+                    let (is_pattern, count) = (it.flag()?, it.number()?);
+                    // The copy keeps the table of subscriptions from holding on to the whole input buffer.
+                    Ok((
+                        SubscriptionKey {
+                            is_pattern,
+                            name: Bytes::copy_from_slice(&it.string()?),
+                        },
+                        count,
+                    ))
+                })?,
+            },
+        })
+    }
+}

@@ -1,0 +1,659 @@
+//! One node of the cluster. It hosts a replica of every shard, and takes its clients' work to the leaders.
+//!
+//! The node's *driver*, which is the live server or a simulation, runs this loop:
+//!
+//! 1. Wait for input, but no longer than [`ShardHost::wake_at`]. Then call [`ShardHost::set_time`].
+//! 2. Pass in whatever has happened, with [`ShardHost::submit`], [`ShardHost::receive`] and [`ShardHost::synced`].
+//! 3. Call [`ShardHost::poll`]. Everything since the last call shares one log entry and one fsync.
+//! 4. Empty the [`HostOutput`].
+
+mod message;
+mod requests;
+mod subscriptions;
+
+use core::time::Duration;
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use bytes::Bytes;
+use kvorum::base::rng::Rng;
+use kvorum::base::time::{Mono, Pretty};
+use kvorum::replication::{GroupOptions, ReplicaId};
+use kvorum::storage::Store;
+use kvorum::{Error, NodeId, Result};
+
+pub use self::message::{HOST_WIRE_VERSION, HostMessage};
+pub use self::requests::WorkAnswer;
+use self::requests::{ClientRequest, SentTo};
+pub use self::subscriptions::{ClusterSubscriptions, SubscriptionKey};
+use crate::commands::{LuaScripts, ScriptClock};
+use crate::data::CommandContext;
+use crate::shard::{
+    ClientWork, ReplicaSettings, ShardOutput, ShardReplica, WantedMembers, WorkOrigin, WorkResult,
+};
+
+/// The number of ticks between two reports of all subscriptions. The reports repair the effect of lost messages.
+const SUBSCRIPTION_REPORT_TICKS: u64 = 20;
+/// The number of silent heartbeat intervals after which a node holds new work instead of forwarding it to the leader. If
+/// the leader is dead, the work can then go to its successor instead of ending with an unknown outcome.
+const SILENT_TICKS_MAX: u32 = 4;
+
+/// The settings of a node.
+#[derive(Clone, Copy, Debug)]
+pub struct HostOptions {
+    /// The node and the generation of its replicas. A founding member has generation 0. A node that has lost any part of
+    /// its store must start with an empty store and a generation higher than all its earlier ones.
+    pub id: ReplicaId,
+    /// The number of shards, from 1 to [`SHARDS_MAX`](crate::limits::SHARDS_MAX). It never changes.
+    pub shards: usize,
+    /// The interval between heartbeats.
+    pub heartbeat: Duration,
+    /// The minimum time without a leader before a replica starts an election.
+    pub election: Duration,
+    /// How long a request can wait for a leader and its answer.
+    pub timeout: Duration,
+    /// Whether a log entry counts as stored only after an fsync. Otherwise the driver should fsync once per second.
+    pub fsyncs_entries: bool,
+    /// How much of the log to keep for slow followers, as a percentage of the limits. Tests lower it to force snapshots.
+    pub kept_log_percent: usize,
+    /// A random number that differs each time the node starts.
+    pub seed: u64,
+}
+
+/// The work that a node hands to its driver.
+#[derive(Debug, Default)]
+pub struct HostOutput {
+    /// The answers for clients.
+    pub answers: Vec<WorkAnswer>,
+    /// The messages for other nodes.
+    pub messages: Vec<(NodeId, HostMessage)>,
+    /// The published messages that this node has applied, each with its channel.
+    pub published: Vec<[Bytes; 2]>,
+    /// Whether the driver must call [`Store::sync`], on any thread, and then [`ShardHost::synced`]. The node asks for one
+    /// fsync at a time. If it fails, the driver must stop the node.
+    pub wants_sync: bool,
+}
+
+/// The time and the services that commands use.
+#[derive(Debug, Default)]
+struct HostServices {
+    now: Mono,
+    wall_ms: u64,
+    subscriptions: ClusterSubscriptions,
+    scripts: LuaScripts,
+}
+
+impl HostServices {
+    fn with<T>(&self, run: impl FnOnce((Mono, CommandContext<'_>)) -> T) -> T {
+        let subscribers = &|channel: &[u8]| self.subscriptions.receivers(channel);
+        run((
+            self.now,
+            CommandContext {
+                now_ms: self.wall_ms,
+                slots: None,
+                subscribers,
+                scripts: &self.scripts,
+            },
+        ))
+    }
+}
+
+/// One node of the cluster.
+#[derive(Debug)]
+pub struct ShardHost {
+    /// The pending work for the driver.
+    pub output: HostOutput,
+    /// Whether any node has served a client that uses the Redis Cluster protocol. Once set, it spreads to the other nodes.
+    pub cluster_clients: bool,
+    options: HostOptions,
+    services: HostServices,
+    replicas: Vec<ShardReplica>,
+    from_replicas: ShardOutput,
+    members: WantedMembers,
+    heard_at: BTreeMap<NodeId, Mono>,
+    started_at: Mono,
+    next_tick: Mono,
+    ticks: u64,
+    /// The number of log writes that the fsync in progress covers.
+    syncing: Option<u64>,
+    synced: u64,
+    sync_problem: Option<Error>,
+
+    /// The requests that a leader has, by ticket. Each client has at most one request, which bounds these collections.
+    sent: BTreeMap<u64, (ClientRequest, SentTo)>,
+    /// The requests that wait for a leader, each with the earliest time for its next attempt.
+    waiting: VecDeque<(ClientRequest, Mono)>,
+    next_ticket: u64,
+}
+
+impl ShardHost {
+    /// Supplies a real clock, which stops a script that takes much longer than its counted work suggests. Without one, the
+    /// node stays deterministic.
+    pub fn set_script_clock(&mut self, clock: ScriptClock) {
+        self.services.scripts.clock = Some(clock);
+    }
+
+    /// Loads the replicas from the store. See [`create_shards`](crate::shard::create_shards) for a new cluster.
+    ///
+    /// # Errors
+    /// Fails if the store can't be read or fsynced.
+    pub fn open(store: &Arc<Store>, options: HostOptions, now: Mono) -> Result<Self> {
+        // After a process crash, the store may hold writes that were never fsynced. Raft assumes that all of it is durable.
+        store.sync()?;
+        let mut rng = Rng::from_seed(options.seed);
+        let mut open = |shard| {
+            let raft = GroupOptions {
+                heartbeat: options.heartbeat,
+                election: options.election,
+                pre_vote: true,
+                check_quorum: true,
+                lease_reads: false,
+                min_replicas: 0,
+                seed: rng.next_u64(),
+                mutant: None,
+            };
+            let HostOptions {
+                id,
+                shards,
+                fsyncs_entries,
+                kept_log_percent,
+                ..
+            } = options;
+            let settings = ReplicaSettings {
+                id,
+                shards,
+                raft,
+                fsyncs_entries,
+                kept_log_percent,
+            };
+            ShardReplica::open(Arc::clone(store), shard, settings, now)
+        };
+        Ok(Self {
+            output: HostOutput::default(),
+            cluster_clients: false,
+            options,
+            services: HostServices {
+                now,
+                ..HostServices::default()
+            },
+            replicas: (0..options.shards).map(&mut open).collect::<Result<_>>()?,
+            from_replicas: ShardOutput::default(),
+            members: WantedMembers::default(),
+            heard_at: BTreeMap::new(),
+            started_at: now,
+            next_tick: now,
+            ticks: 0,
+            syncing: None,
+            synced: 0,
+            sync_problem: None,
+            sent: BTreeMap::new(),
+            waiting: VecDeque::new(),
+            // A random start keeps the results for this node's previous process from matching new tickets.
+            next_ticket: rng.next_u64() >> 8,
+        })
+    }
+
+    /// Returns the node's settings.
+    #[must_use]
+    pub fn options(&self) -> &HostOptions {
+        &self.options
+    }
+
+    /// Returns this node's replica of each shard.
+    #[must_use]
+    pub fn replicas(&self) -> &[ShardReplica] {
+        &self.replicas
+    }
+
+    /// Returns the subscriptions of all reachable nodes.
+    #[must_use]
+    pub fn subscriptions(&self) -> &ClusterSubscriptions {
+        &self.services.subscriptions
+    }
+
+    /// Returns the monotonic time of the last [`set_time`](Self::set_time).
+    #[must_use]
+    pub fn now(&self) -> Mono {
+        self.services.now
+    }
+
+    /// Sets the monotonic clock, and the wall clock in milliseconds of Unix time.
+    pub fn set_time(&mut self, now: Mono, wall_ms: u64) {
+        (self.services.now, self.services.wall_ms) = (now, wall_ms);
+    }
+
+    /// Sets the nodes that should be the voters of every shard. The leaders add and remove members until they are.
+    pub fn set_members(&mut self, nodes: impl IntoIterator<Item = NodeId>) {
+        self.members.nodes = nodes.into_iter().collect();
+    }
+
+    /// Records how many of this node's clients are subscribed to a channel or a pattern.
+    pub fn set_subscribers(&mut self, key: SubscriptionKey, count: u64) {
+        self.broadcast(|| HostMessage::Subscriptions {
+            complete: false,
+            counts: vec![(key.clone(), count)],
+        });
+        self.services
+            .subscriptions
+            .set(self.options.id.node, key, count);
+    }
+
+    /// Returns whether this node has heard from `node` within the election timeout.
+    #[must_use]
+    pub fn is_reachable(&self, node: NodeId) -> bool {
+        self.has_heard(node, self.options.election)
+    }
+
+    fn has_heard(&self, node: NodeId, within: Duration) -> bool {
+        node == self.options.id.node
+            || self
+                .heard_at
+                .get(&node)
+                .is_some_and(|at| self.now().since(*at) < within)
+    }
+
+    /// Returns the leader of a shard, if this node knows one and can reach it.
+    #[must_use]
+    pub fn leader(&self, shard: usize) -> Option<NodeId> {
+        let leader = self.replicas[shard].status().leader?.node;
+        self.is_reachable(leader).then_some(leader)
+    }
+
+    /// Returns whether this node can reach neither a leader of the shard nor a majority of its voters. Waiting is then
+    /// pointless, so work for the shard fails at once.
+    #[must_use]
+    pub fn is_isolated(&self, shard: usize) -> bool {
+        let voters = &self.replicas[shard].members().voters;
+        self.leader(shard).is_none()
+            && self.now().since(self.started_at) >= self.options.timeout
+            && !voters.is_empty()
+            && 2 * voters
+                .iter()
+                .filter(|id| self.is_reachable(id.node))
+                .count()
+                <= voters.len()
+    }
+
+    /// Returns the time by which the driver must call [`poll`](Self::poll) again.
+    #[must_use]
+    pub fn wake_at(&self) -> Mono {
+        let is_due = |(request, at): &(ClientRequest, Mono)| {
+            *at <= self.now() && self.target(request.shard).is_some()
+        };
+        match self.replicas.iter().any(ShardReplica::has_background_work)
+            || self.waiting.iter().any(is_due)
+        {
+            true => self.now(),
+            false => self.next_tick,
+        }
+    }
+
+    /// Starts a client's work, which must have at least one step. Exactly one [`WorkAnswer`] follows, unless the work is
+    /// canceled. The client must not submit more work before that, which keeps its commands in order.
+    pub fn submit(&mut self, client: u64, shard: usize, work: ClientWork) {
+        let deadline = self.now().after(self.options.timeout);
+        self.send(ClientRequest {
+            client,
+            shard,
+            work,
+            deadline,
+            blocked_since: None,
+        });
+    }
+
+    /// Forgets the work of a client that has disconnected. If it waits for a key, it stops waiting.
+    pub fn cancel(&mut self, client: u64) {
+        self.waiting.retain(|(request, _)| request.client != client);
+        let found = self
+            .sent
+            .iter()
+            .find(|(_, (request, _))| request.client == client);
+        if let Some((&ticket, &(_, to))) = found {
+            self.sent.remove(&ticket);
+            self.send_cancel(to.node, ticket);
+        }
+    }
+
+    /// Handles a message from another node.
+    pub fn receive(&mut self, from: NodeId, message: HostMessage) {
+        let now = self.now();
+        self.heard_at.insert(from, now);
+        let results = &mut self.from_replicas.results;
+        match message {
+            HostMessage::Alive {
+                generation,
+                cluster_clients,
+            } => {
+                let known = self.members.generations.entry(from).or_default();
+                *known = generation.max(*known);
+                self.cluster_clients |= cluster_clients;
+            }
+            HostMessage::Raft {
+                shard,
+                generations: [generation, to],
+                message,
+            } => {
+                // A message for a replica that this node has lost must not reach its successor.
+                if let Some(replica) = self
+                    .replicas
+                    .get_mut(shard)
+                    .filter(|_| to == self.options.id.generation)
+                {
+                    replica.step(
+                        now,
+                        ReplicaId {
+                            node: from,
+                            generation,
+                        },
+                        message,
+                        results,
+                    );
+                }
+            }
+            HostMessage::Forward {
+                ticket,
+                shard,
+                waited,
+                work,
+            } => {
+                if let Some(replica) = self.replicas.get_mut(shard) {
+                    let origin = WorkOrigin { node: from, ticket };
+                    self.services
+                        .with(|context| replica.run(context, origin, &work, waited, results));
+                }
+            }
+            HostMessage::Result(ticket, result) => self.on_result(from, ticket, result),
+            HostMessage::Cancel(ticket) => {
+                self.replicas
+                    .iter_mut()
+                    .for_each(|replica| replica.cancel(WorkOrigin { node: from, ticket }));
+            }
+            HostMessage::Subscriptions { complete, counts } => {
+                let subscriptions = &mut self.services.subscriptions;
+                subscriptions.retain(|node| !complete || node != from);
+                counts
+                    .into_iter()
+                    .for_each(|(key, count)| subscriptions.set(from, key, count));
+            }
+        }
+    }
+
+    /// Reports that the fsync that [`HostOutput::wants_sync`] asked for has finished.
+    pub fn synced(&mut self) {
+        self.sync_problem = None;
+        self.synced = self.syncing.take().unwrap_or(self.synced);
+        for replica in &mut self.replicas {
+            replica.synced(
+                self.services.now,
+                self.synced,
+                &mut self.from_replicas.results,
+            );
+        }
+    }
+
+    /// Reports that the fsync couldn't start because the disk is full. The driver tries again later, and until then the
+    /// errors for clients give this reason.
+    pub fn sync_is_delayed(&mut self, why: Error) {
+        self.sync_problem = Some(why);
+    }
+
+    /// Handles timeouts, proposes and applies log entries, and fills the [`HostOutput`].
+    ///
+    /// # Errors
+    /// Fails if the store does, for any reason other than a full disk. The driver must then stop the node.
+    pub fn poll(&mut self) -> Result<()> {
+        let (now, here) = (self.now(), self.options.id);
+        if now >= self.next_tick {
+            self.next_tick = now.after(self.options.heartbeat);
+            self.tick();
+        }
+        for _ in 0..self.waiting.len() {
+            match self.waiting.pop_front() {
+                Some((request, at)) if at <= now => self.send(request),
+                later => self.waiting.extend(later),
+            }
+        }
+        for (shard, replica) in self.replicas.iter_mut().enumerate() {
+            self.services
+                .with(|context| replica.drive(context, &mut self.from_replicas))?;
+            for (to, message) in self.from_replicas.messages.drain(..) {
+                let generations = [here.generation, to.generation];
+                self.output.messages.push((
+                    to.node,
+                    HostMessage::Raft {
+                        shard,
+                        generations,
+                        message,
+                    },
+                ));
+            }
+        }
+        let mut results = core::mem::take(&mut self.from_replicas.results);
+        for (WorkOrigin { node, ticket }, result) in results.drain(..) {
+            match node == here.node {
+                true => self.on_result(node, ticket, result),
+                false => self
+                    .output
+                    .messages
+                    .push((node, HostMessage::Result(ticket, result))),
+            }
+        }
+        self.from_replicas.results = results;
+        self.output
+            .published
+            .append(&mut self.from_replicas.published);
+        if self.syncing.is_none() && self.from_replicas.writes > self.synced {
+            self.syncing = Some(self.from_replicas.writes);
+            self.output.wants_sync = true;
+        }
+        Ok(())
+    }
+
+    fn tick(&mut self) {
+        self.ticks += 1;
+        let HostOptions {
+            id,
+            heartbeat,
+            election,
+            timeout,
+            ..
+        } = self.options;
+        let (now, cluster_clients) = (self.now(), self.cluster_clients);
+        self.broadcast(|| HostMessage::Alive {
+            generation: id.generation,
+            cluster_clients,
+        });
+        if self.ticks.is_multiple_of(SUBSCRIPTION_REPORT_TICKS) {
+            let counts = self.services.subscriptions.of(id.node);
+            self.broadcast(|| HostMessage::Subscriptions {
+                complete: true,
+                counts: counts.clone(),
+            });
+        }
+        self.heard_at.retain(|_, at| now.since(*at) < election);
+        let is_reachable = |node| node == id.node || self.heard_at.contains_key(&node);
+        self.services.subscriptions.retain(is_reachable);
+        // Blocked requests get a reminder several times within their timeout, and each one extends it.
+        let reminds = self
+            .ticks
+            .is_multiple_of((timeout.div_duration_f64(heartbeat) as u64 / 4).max(1));
+        for replica in &mut self.replicas {
+            let results = &mut self.from_replicas.results;
+            self.services.with(|context| {
+                replica.tick(context, &self.members, &is_reachable, reminds, results)
+            });
+        }
+        self.give_up_on_sent();
+    }
+
+    /// Sends a message to the nodes that should be members, to those that still are, and to those that are in touch. A new
+    /// node knows a leader that is about to be removed only in the last way.
+    fn broadcast(&mut self, message: impl Fn() -> HostMessage) {
+        let mut nodes = self.members.nodes.clone();
+        nodes.extend(
+            self.replicas
+                .iter()
+                .flat_map(|replica| replica.members().members())
+                .map(|id| id.node),
+        );
+        nodes.extend(self.heard_at.keys());
+        nodes.remove(&self.options.id.node);
+        self.output
+            .messages
+            .extend(nodes.into_iter().map(|node| (node, message())));
+    }
+
+    /// Returns the node that can take work for a shard right now.
+    fn target(&self, shard: usize) -> Option<SentTo> {
+        let replica = &self.replicas[shard];
+        let status = replica.status();
+        let node = status.leader?.node;
+        let is_ready = match node == self.options.id.node {
+            true => replica.accepts_work(),
+            false => self.has_heard(node, self.options.heartbeat * SILENT_TICKS_MAX),
+        };
+        is_ready.then_some(SentTo {
+            node,
+            term: status.hard.term,
+        })
+    }
+
+    fn send(&mut self, request: ClientRequest) {
+        let (now, shard) = (self.now(), request.shard);
+        let Some(to) = self.target(shard) else {
+            return self.wait(request, now);
+        };
+        let (ticket, waited) = (self.next_ticket, request.waited(now));
+        self.next_ticket += 1;
+        if to.node == self.options.id.node {
+            let (replica, results) = (&mut self.replicas[shard], &mut self.from_replicas.results);
+            let origin = WorkOrigin {
+                node: to.node,
+                ticket,
+            };
+            self.services
+                .with(|context| replica.run(context, origin, &request.work, waited, results));
+        } else {
+            let work = request.work.clone();
+            self.output.messages.push((
+                to.node,
+                HostMessage::Forward {
+                    ticket,
+                    shard,
+                    waited,
+                    work,
+                },
+            ));
+        }
+        self.sent.insert(ticket, (request, to));
+    }
+
+    /// Queues a request that has had no effect for another attempt, unless waiting is pointless.
+    fn wait(&mut self, request: ClientRequest, until: Mono) {
+        let shard = request.shard;
+        if self.now() < request.deadline
+            && !self.is_isolated(shard)
+            && !self.replicas[shard].is_stalled()
+        {
+            return self.waiting.push_back((request, until));
+        }
+        self.output
+            .answers
+            .push(request.fail(&self.why_unavailable(shard), false));
+    }
+
+    fn why_unavailable(&self, shard: usize) -> String {
+        let (here, timeout, replica) = (
+            self.options.id.node,
+            Pretty(self.options.timeout),
+            &self.replicas[shard],
+        );
+        match (
+            replica
+                .problem()
+                .filter(|_| replica.is_stalled())
+                .or(self.sync_problem.as_ref()),
+            self.leader(shard),
+        ) {
+            (Some(full), _) => format!("{here} can't write its log ({full})"),
+            (None, Some(leader)) => {
+                format!("the leader {leader} didn't finish the request within {timeout}")
+            }
+            (None, None) if self.is_isolated(shard) => {
+                format!("{here} can't reach a majority of the nodes")
+            }
+            (None, None) => format!("no leader was elected within {timeout}"),
+        }
+    }
+
+    fn send_cancel(&mut self, leader: NodeId, ticket: u64) {
+        match leader == self.options.id.node {
+            true => self.replicas.iter_mut().for_each(|replica| {
+                replica.cancel(WorkOrigin {
+                    node: leader,
+                    ticket,
+                })
+            }),
+            false => self
+                .output
+                .messages
+                .push((leader, HostMessage::Cancel(ticket))),
+        }
+    }
+
+    fn on_result(&mut self, from: NodeId, ticket: u64, result: WorkResult) {
+        let now = self.now();
+        let Some((mut request, to)) = self.sent.remove(&ticket) else {
+            if matches!(result, WorkResult::Blocked) {
+                self.send_cancel(from, ticket);
+            }
+            return;
+        };
+        match result {
+            WorkResult::Done(done) => self.output.answers.push(request.finish(done)),
+            WorkResult::Blocked => {
+                request.blocked_since.get_or_insert(now);
+                request.deadline = now.after(self.options.timeout);
+                self.sent.insert(ticket, (request, to));
+            }
+            WorkResult::Retry => self.wait(request, now.after(self.options.heartbeat / 2)),
+            WorkResult::Unknown => {
+                let why = format!(
+                    "{from} stopped being the leader before a majority had confirmed the write"
+                );
+                self.output.answers.push(request.fail(&why, true));
+            }
+        }
+    }
+
+    /// Ends the requests that have timed out, and those whose leader is gone.
+    fn give_up_on_sent(&mut self) {
+        let now = self.now();
+        let is_gone = |request: &ClientRequest, to: &SentTo| {
+            let replica = &self.replicas[request.shard];
+            // A deposed leader that is still reachable reports each outcome itself.
+            replica.is_stalled()
+                || replica.status().hard.term > to.term && !self.is_reachable(to.node)
+        };
+        let ended = self
+            .sent
+            .iter()
+            .filter(|(_, (request, to))| now >= request.deadline || is_gone(request, to));
+        for ticket in ended.map(|(ticket, _)| *ticket).collect::<Vec<_>>() {
+            let (request, to) = self
+                .sent
+                .remove(&ticket)
+                .expect("the ticket was just listed");
+            self.send_cancel(to.node, ticket);
+            if !request.work.writes() {
+                self.wait(request, now);
+                continue;
+            }
+            let why = match self.is_reachable(to.node) {
+                true => self.why_unavailable(request.shard),
+                false => format!("the leader {} became unreachable", to.node),
+            };
+            self.output.answers.push(request.fail(&why, true));
+        }
+    }
+}

@@ -1,0 +1,300 @@
+//! The state of one client's connection, and the commands that only change that state.
+
+use std::collections::BTreeSet;
+
+use bytes::{Bytes, BytesMut};
+
+use super::routing::ShardTour;
+use super::table::unknown_subcommand;
+use super::{REDIS_VERSION, SessionRequest};
+use crate::data::Fallible;
+use crate::host::{ShardHost, SubscriptionKey};
+use crate::limits::{INPUT_AHEAD_BYTES_MAX, REPLY_BYTES_MAX};
+use crate::resp::words::{integer, option, shown, syntax};
+use crate::resp::{Protocol, RequestParser, Resp};
+use crate::shard::{WatchedKey, WorkStep};
+
+/// The capacity that an empty output buffer keeps, in bytes.
+const KEPT_BYTES: usize = 256 << 10;
+
+/// What a session waits for. It takes no further commands in the meantime, which keeps them in order.
+#[derive(Debug, Default)]
+pub(super) enum Awaited {
+    #[default]
+    Nothing,
+    /// The replies to its pipelined commands.
+    Replies,
+    /// The mark for the keys of a `WATCH`.
+    Watch(Vec<Bytes>),
+    /// One shard's part of a reply.
+    Tour(Box<ShardTour>),
+    /// The log index of the next shard, which this node must apply before it runs a `BACKUP` command.
+    Marks(Vec<Bytes>, Vec<u64>),
+    /// This node's replicas, which must reach these log indexes by a deadline.
+    Applied(Vec<Bytes>, Vec<u64>, kvorum::base::time::Mono),
+}
+
+/// The commands between `MULTI` and `EXEC`.
+#[derive(Debug, Default)]
+pub(super) struct OpenTransaction {
+    pub(super) queued: Vec<SessionRequest>,
+    pub(super) bytes: usize,
+    /// Whether a command was rejected, which makes `EXEC` fail.
+    pub(super) has_error: bool,
+}
+
+/// One client's connection. The driver appends to [`input`](Self::input) and sends [`unsent`](Self::unsent).
+#[derive(Debug, Default)]
+pub struct ClientSession {
+    /// The bytes that the client has sent and the session hasn't parsed yet.
+    pub input: BytesMut,
+    /// Whether the client has closed its side of the connection. The session still runs the commands that it has.
+    pub input_ended: bool,
+    /// The path that the client asked for, if it speaks HTTP. The driver takes it and calls [`send`](Self::send).
+    pub http_path: Option<Bytes>,
+    pub(super) output: Vec<u8>,
+    sent: usize,
+    pub(super) is_closing: bool,
+
+    pub(super) id: u64,
+    pub(super) address: String,
+    name: Option<Bytes>,
+    pub(super) is_authenticated: bool,
+    pub(super) has_spoken: bool,
+    pub(super) protocol: Protocol,
+    pub(super) db: usize,
+    pub(super) transaction: Option<OpenTransaction>,
+    pub(super) watched: Vec<WatchedKey>,
+    pub(super) subscriptions: BTreeSet<SubscriptionKey>,
+
+    pub(super) parser: RequestParser,
+    /// A parsed request that must wait for the replies to `steps`.
+    pub(super) held: Option<SessionRequest>,
+    /// The commands to submit next, and their shard.
+    pub(super) steps: Vec<WorkStep>,
+    pub(super) shard: usize,
+    pub(super) awaited: Awaited,
+    /// Whether the submitted work includes a command that can block.
+    pub(super) may_block: bool,
+}
+
+impl ClientSession {
+    /// Returns the replies that the driver hasn't sent yet.
+    #[must_use]
+    pub fn unsent(&self) -> &[u8] {
+        &self.output[self.sent..]
+    }
+
+    /// Records that the driver has sent the first `bytes` bytes of [`unsent`](Self::unsent).
+    pub fn mark_sent(&mut self, bytes: usize) {
+        self.sent += bytes;
+        // The buffer is compacted only once more than half of it is sent, which amortizes the cost of copying.
+        if self.sent > self.unsent().len() {
+            self.output.drain(..core::mem::take(&mut self.sent));
+            self.output.shrink_to(KEPT_BYTES.max(2 * self.output.len()));
+        }
+    }
+
+    /// Queues bytes for the client.
+    pub fn send(&mut self, bytes: &[u8]) {
+        self.output.extend_from_slice(bytes);
+    }
+
+    /// Returns whether the driver should keep reading. Otherwise the client's commands wait in the socket's buffer.
+    #[must_use]
+    pub fn wants_input(&self) -> bool {
+        !self.input_ended
+            && !self.is_closing
+            && (self.can_advance() || self.input.len() < INPUT_AHEAD_BYTES_MAX)
+    }
+
+    /// Returns whether the session waits for the client, in the middle of a request or with unread replies.
+    #[must_use]
+    pub fn waits_for_client(&self) -> bool {
+        !self.unsent().is_empty()
+            || self.can_advance() && (self.parser.is_within_request() || !self.input.is_empty())
+    }
+
+    /// Returns whether the driver should close the connection once it has sent all replies.
+    #[must_use]
+    pub fn is_finished(&self) -> bool {
+        // A blocked command must end with its client, or it would pop an element that nobody receives.
+        self.is_closing || self.input_ended && (self.may_block || self.can_advance())
+    }
+
+    /// Returns whether the session has stopped taking commands, because the client has left too many replies unread.
+    #[must_use]
+    pub fn is_output_full(&self) -> bool {
+        self.unsent().len() >= REPLY_BYTES_MAX
+    }
+
+    /// Sends an error and ends the session.
+    pub fn close_with(&mut self, why: &str) {
+        self.reply(&Resp::err(format_args!("Protocol error: {why}")));
+        self.is_closing = true;
+    }
+
+    pub(super) fn can_advance(&self) -> bool {
+        matches!(self.awaited, Awaited::Nothing) && !self.is_closing && !self.is_output_full()
+    }
+
+    pub(super) fn reply(&mut self, reply: &Resp) {
+        reply.encode(self.protocol, &mut self.output);
+    }
+
+    /// Returns whether the client can send only the commands that RESP2 allows during a subscription.
+    pub(super) fn is_listening(&self) -> bool {
+        self.protocol == Protocol::Resp2 && !self.subscriptions.is_empty()
+    }
+
+    pub(super) fn reset(&mut self, password: Option<&Bytes>) {
+        (self.transaction, self.name, self.db, self.protocol) = (None, None, 0, Protocol::Resp2);
+        self.watched.clear();
+        self.is_authenticated = password.is_none();
+    }
+
+    pub(super) fn authenticate(
+        &mut self,
+        password: Option<&Bytes>,
+        words: &[Bytes],
+    ) -> Fallible<Resp> {
+        let (user, given) = match (words, password) {
+            ([_], None) => {
+                return Err(Resp::err(
+                    "AUTH <password> called without any password configured for the default user. \
+                     Are you sure your configuration is correct?",
+                ));
+            }
+            ([given], _) => (&b"default"[..], given),
+            ([user, given], _) => (&user[..], given),
+            _ => return Err(syntax()),
+        };
+        // Comparing digests keeps the time of the comparison from revealing a prefix of the password.
+        let digest = |text: &Bytes| sha1_smol::Sha1::from(text).digest();
+        if user != b"default" || password.is_some_and(|password| digest(password) != digest(given))
+        {
+            return Err(Resp::Error(
+                "WRONGPASS invalid username-password pair or user is disabled.".to_owned(),
+            ));
+        }
+        self.is_authenticated = true;
+        Ok(Resp::OK)
+    }
+
+    pub(super) fn hello(
+        &mut self,
+        host: &ShardHost,
+        password: Option<&Bytes>,
+        words: &[Bytes],
+    ) -> Fallible<Resp> {
+        let protocol = match words.first().map(|word| integer(word)) {
+            None => self.protocol,
+            Some(Ok(2)) => Protocol::Resp2,
+            Some(Ok(3)) => Protocol::Resp3,
+            Some(Ok(_)) => {
+                return Err(Resp::Error(
+                    "NOPROTO unsupported protocol version".to_owned(),
+                ));
+            }
+            Some(Err(_)) => {
+                return Err(Resp::err(
+                    "Protocol version is not an integer or out of range",
+                ));
+            }
+        };
+        let (mut options, mut new_name) = (words.get(1..).unwrap_or_default(), None);
+        while let [word, rest @ ..] = options {
+            options = match (&*option(word), rest) {
+                ("auth", [_, _, after @ ..]) => {
+                    self.authenticate(password, &rest[..2]).map(|_| after)?
+                }
+                ("setname", [name, after @ ..]) => {
+                    new_name = Some(name);
+                    after
+                }
+                _ => {
+                    return Err(Resp::err(format_args!(
+                        "Syntax error in HELLO option '{}'",
+                        shown(word)
+                    )));
+                }
+            };
+        }
+        if !self.is_authenticated {
+            return Err(Resp::Error(
+                "NOAUTH Authenticate first, or use HELLO <version> AUTH default <password>"
+                    .to_owned(),
+            ));
+        }
+        new_name.map(|name| self.set_name(name)).transpose()?;
+        self.protocol = protocol;
+        Ok(Resp::fields([
+            ("server", Resp::text("kvorum")),
+            ("version", Resp::text(REDIS_VERSION)),
+            ("proto", Resp::Integer(self.version())),
+            ("id", Resp::Integer(self.id as i64)),
+            (
+                "mode",
+                Resp::text(if host.options().shards > 1 {
+                    "cluster"
+                } else {
+                    "standalone"
+                }),
+            ),
+            // Every node accepts writes.
+            ("role", Resp::text("master")),
+            ("modules", Resp::Array(Vec::new())),
+        ]))
+    }
+
+    fn version(&self) -> i64 {
+        match self.protocol {
+            Protocol::Resp2 => 2,
+            Protocol::Resp3 => 3,
+        }
+    }
+
+    fn set_name(&mut self, name: &[u8]) -> Fallible<Resp> {
+        if !name.iter().all(u8::is_ascii_graphic) {
+            return Err(Resp::err(
+                "Client names cannot contain spaces, newlines or special characters.",
+            ));
+        }
+        self.name = (!name.is_empty()).then(|| Bytes::copy_from_slice(name));
+        Ok(Resp::OK)
+    }
+
+    /// Returns this client's line of `CLIENT LIST`.
+    pub(super) fn describe(&self) -> String {
+        let Self {
+            id, address, db, ..
+        } = self;
+        let name = shown(self.name.as_deref().unwrap_or_default());
+        let patterns = self
+            .subscriptions
+            .iter()
+            .filter(|key| key.is_pattern)
+            .count();
+        let (channels, version) = (self.subscriptions.len() - patterns, self.version());
+        format!(
+            "id={id} addr={address} name={name} db={db} sub={channels} psub={patterns} resp={version}\n"
+        )
+    }
+
+    pub(super) fn client_command(
+        &mut self,
+        words: &[Bytes],
+        others: &dyn Fn() -> String,
+    ) -> Fallible<Resp> {
+        match (&*option(&words[1]), &words[2..]) {
+            ("id", []) => Ok(Resp::Integer(self.id as i64)),
+            ("getname", []) => Ok(self.name.as_ref().into()),
+            ("setname", [name]) => self.set_name(name),
+            // Client libraries report their name and version, and nothing is ever evicted.
+            ("setinfo", [_, _]) | ("no-evict", [_]) => Ok(Resp::OK),
+            ("info", []) => Ok(Resp::text(self.describe())),
+            ("list", []) => Ok(Resp::text(others() + &self.describe())),
+            _ => Err(unknown_subcommand(words)),
+        }
+    }
+}

@@ -1,0 +1,455 @@
+//! Turns one client's requests into work for the leaders, and answers the others itself.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+
+use super::client::{Awaited, ClientSession, OpenTransaction};
+use super::pubsub::describe_subscriptions;
+use super::routing::{ShardTour, common_slot, route, shard_for};
+use super::table::describe_commands;
+use super::{NodeCommands, SessionRequest, SharedSessionState};
+use crate::commands::KeyspaceCall;
+use crate::data::Fallible;
+use crate::host::{ShardHost, WorkAnswer};
+use crate::limits::{REQUEST_BYTES_MAX, WATCHED_KEYS_MAX, WORK_REQUEST_BYTES_MAX, WORK_STEPS_MAX};
+use crate::resp::Resp;
+use crate::resp::words::{integer, wrong_count};
+use crate::shard::{ClientWork, QueuedCommand, WatchedKey, WorkStep};
+
+/// The bytes that each queued argument counts for in addition to its length, so that empty ones are bounded too.
+const WORD_OVERHEAD_BYTES: usize = 8;
+
+/// One session, together with everything that its commands can use.
+pub(super) struct SessionTurn<'a> {
+    pub(super) client: &'a mut ClientSession,
+    pub(super) others: &'a BTreeMap<u64, Option<Box<ClientSession>>>,
+    pub(super) shared: &'a mut SharedSessionState,
+    pub(super) host: &'a mut ShardHost,
+    pub(super) node: &'a mut dyn NodeCommands,
+}
+
+impl SessionTurn<'_> {
+    /// Handles requests until the input runs out or the session has to wait.
+    pub(super) fn advance(&mut self) {
+        let mut bytes = 0;
+        while self.client.can_advance()
+            && self.client.steps.len() < WORK_STEPS_MAX
+            && bytes < WORK_REQUEST_BYTES_MAX
+        {
+            let before = self.client.input.len();
+            let Some(request) = self.client.held.take().or_else(|| self.parse()) else {
+                break;
+            };
+            bytes += before - self.client.input.len();
+            let Some(request) = self.pipeline(request) else {
+                continue;
+            };
+            if !self.client.steps.is_empty() {
+                self.client.held = Some(request);
+                break;
+            }
+            match self.handle(request) {
+                Ok(None) => {}
+                Ok(Some(reply)) | Err(reply) => self.client.reply(&reply),
+            }
+        }
+        if self.client.can_advance() && !self.client.steps.is_empty() {
+            self.submit(Awaited::Replies);
+        }
+    }
+
+    fn parse(&mut self) -> Option<SessionRequest> {
+        let client = &mut *self.client;
+        let words = match client.parser.parse(&mut client.input) {
+            Ok(words) => words?,
+            Err(why) => return Some(SessionRequest::Malformed(why)),
+        };
+        // An HTTP request gets an answer and ends the connection. Otherwise any web page could send commands in a body.
+        if !core::mem::replace(&mut client.has_spoken, true)
+            && let [method, path, version] = &words[..]
+            && path.starts_with(b"/")
+            && version.starts_with(b"HTTP/")
+        {
+            client.http_path = Some(if method == "GET" {
+                path.clone()
+            } else {
+                Bytes::new()
+            });
+            client.is_closing = true;
+            return None;
+        }
+        self.shared.stats.commands += 1;
+        Some(SessionRequest::of(words))
+    }
+
+    /// Adds an ordinary command to the next work, or returns a request that needs more than that.
+    fn pipeline(&mut self, request: SessionRequest) -> Option<SessionRequest> {
+        let client = &mut *self.client;
+        let is_plain =
+            client.is_authenticated && client.transaction.is_none() && !client.is_listening();
+        match request {
+            SessionRequest::Call(call)
+                if is_plain
+                    && !matches!(call.command().name, "ping" | "echo" | "select")
+                    && !ShardTour::is_needed(self.host, &call) =>
+            {
+                match route(self.host, self.node, &call) {
+                    Ok(shard) if client.steps.is_empty() || shard == client.shard => {
+                        client.shard = shard;
+                        client.steps.push(WorkStep::Command(call));
+                        None
+                    }
+                    Ok(_) => Some(SessionRequest::Call(call)),
+                    Err(reply) => Some(SessionRequest::Rejected(reply)),
+                }
+            }
+            other => Some(other),
+        }
+    }
+
+    fn submit(&mut self, awaited: Awaited) {
+        let client = &mut *self.client;
+        let blocks = |step: &WorkStep| matches!(step, WorkStep::Command(call) if call.command().waits_for.is_some());
+        (client.awaited, client.may_block) = (awaited, client.steps.iter().any(blocks));
+        let work = ClientWork {
+            db: client.db,
+            protocol: client.protocol,
+            steps: core::mem::take(&mut client.steps),
+        };
+        self.host.submit(client.id, client.shard, work);
+        self.shared.has_submitted = true;
+    }
+
+    fn submit_one(&mut self, shard: usize, step: WorkStep, awaited: Awaited) {
+        self.client.shard = shard;
+        self.client.steps.push(step);
+        self.submit(awaited);
+    }
+
+    pub(super) fn on_answer(
+        &mut self,
+        WorkAnswer {
+            replies,
+            rest,
+            mark,
+            ..
+        }: WorkAnswer,
+    ) {
+        let client = &mut *self.client;
+        (client.db, client.steps, client.may_block) = (rest.db, rest.steps, false);
+        self.shared.stats.failed += u64::from(mark.is_none());
+        match (core::mem::take(&mut client.awaited), mark) {
+            (Awaited::Tour(mut tour), _) => {
+                tour.add(replies);
+                self.continue_tour(tour);
+            }
+            (Awaited::Marks(words, mut indexes), Some(mark)) => {
+                indexes.push(mark.index);
+                self.collect_marks(words, indexes);
+            }
+            (awaited, _) => {
+                if let Awaited::Watch(keys) = awaited {
+                    // If the WATCH failed, the default mark makes the transaction abort.
+                    let (db, since) = (client.db, mark.unwrap_or_default());
+                    client
+                        .watched
+                        .extend(keys.into_iter().map(|key| WatchedKey { db, key, since }));
+                }
+                client.send(&replies);
+            }
+        }
+    }
+
+    fn continue_tour(&mut self, mut tour: Box<ShardTour>) {
+        match tour.shards.pop_front() {
+            Some(shard) => self.submit_one(
+                shard,
+                WorkStep::Command(tour.call.clone()),
+                Awaited::Tour(tour),
+            ),
+            None => tour.finish(&mut self.client.output),
+        }
+    }
+
+    fn collect_marks(&mut self, words: Vec<Bytes>, indexes: Vec<u64>) {
+        if indexes.len() < self.host.options().shards {
+            return self.submit_one(
+                indexes.len(),
+                WorkStep::Watch(Vec::new()),
+                Awaited::Marks(words, indexes),
+            );
+        }
+        self.client.awaited = Awaited::Applied(
+            words,
+            indexes,
+            self.host.now().after(self.host.options().timeout),
+        );
+        self.check_applied();
+    }
+
+    /// Runs a waiting `BACKUP` command if this node has caught up.
+    pub(super) fn check_applied(&mut self) {
+        let Awaited::Applied(words, indexes, deadline) = &self.client.awaited else {
+            return;
+        };
+        let reply = if self
+            .host
+            .replicas()
+            .iter()
+            .zip(indexes)
+            .all(|(replica, index)| replica.applied() >= *index)
+        {
+            self.node
+                .run(self.host, &self.shared.stats, self.client.id, words)
+        } else if self.host.now() >= *deadline {
+            Resp::Error("TRYAGAIN this node is still catching up with the leader".to_owned())
+        } else {
+            return self.shared.catching_up.push(self.client.id);
+        };
+        self.client.awaited = Awaited::Nothing;
+        self.client.reply(&reply);
+    }
+
+    /// Handles a request after all earlier ones have been answered. Returns `None` if the reply comes some other way.
+    fn handle(&mut self, request: SessionRequest) -> Fallible<Option<Resp>> {
+        let name = match &request {
+            SessionRequest::Call(call) => call.command().name,
+            SessionRequest::Local(command, _) => command.name,
+            SessionRequest::Rejected(reply) => {
+                self.client
+                    .transaction
+                    .iter_mut()
+                    .for_each(|open| open.has_error = true);
+                return Err(reply.clone());
+            }
+            SessionRequest::Malformed(why) => {
+                self.client.close_with(why);
+                return Ok(None);
+            }
+        };
+        if !self.client.is_authenticated && !matches!(name, "auth" | "hello" | "quit" | "reset") {
+            return Err(Resp::Error("NOAUTH Authentication required.".to_owned()));
+        }
+        if self.client.is_listening()
+            && !name.ends_with("subscribe")
+            && !matches!(name, "ping" | "quit" | "reset")
+        {
+            return Err(Resp::err(format_args!(
+                "Can't execute '{name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
+            )));
+        }
+        if self.client.transaction.is_some()
+            && !matches!(
+                name,
+                "multi" | "exec" | "discard" | "watch" | "quit" | "reset"
+            )
+        {
+            return self.queue(name, request).map(Some);
+        }
+        match request {
+            SessionRequest::Call(call) => self.run_call(call),
+            SessionRequest::Local(_, words) => self.run_local(name, words),
+            SessionRequest::Rejected(_) | SessionRequest::Malformed(_) => Ok(None),
+        }
+    }
+
+    fn run_call(&mut self, call: KeyspaceCall) -> Fallible<Option<Resp>> {
+        let words = call.words();
+        Ok(Some(match call.command().name {
+            "ping" if words.len() > 2 => return Err(wrong_count(&words[0])),
+            "ping" if self.client.is_listening() => Resp::array([
+                Resp::text("pong"),
+                Resp::Bulk(words.get(1).cloned().unwrap_or_default()),
+            ]),
+            "ping" | "echo" => words.get(1).map_or(Resp::status("PONG"), Resp::from),
+            "select" => {
+                self.client.db =
+                    crate::commands::selected_database(&words[1], self.host.options().shards > 1)?;
+                Resp::OK
+            }
+            _ => {
+                self.continue_tour(Box::new(ShardTour::new(self.host, call)?));
+                return Ok(None);
+            }
+        }))
+    }
+
+    fn run_local(&mut self, name: &'static str, mut words: Vec<Bytes>) -> Fallible<Option<Resp>> {
+        let (client, password) = (&mut *self.client, self.shared.password.as_ref());
+        let reply = match name {
+            "multi" if client.transaction.is_some() => {
+                return Err(Resp::err("MULTI calls can not be nested"));
+            }
+            "multi" => {
+                client.transaction = Some(OpenTransaction::default());
+                Resp::OK
+            }
+            "exec" => return self.execute().map(|()| None),
+            "discard" => {
+                client
+                    .transaction
+                    .take()
+                    .ok_or_else(|| Resp::err("DISCARD without MULTI"))?;
+                client.watched.clear();
+                Resp::OK
+            }
+            "watch" if client.transaction.is_some() => {
+                return Err(Resp::err("WATCH inside MULTI is not allowed"));
+            }
+            "watch" => return self.watch(words.split_off(1)).map(|()| None),
+            "subscribe" | "unsubscribe" | "psubscribe" | "punsubscribe" => {
+                return self
+                    .shared
+                    .subscribers
+                    .change(self.host, client, name, &words[1..])
+                    .map(|()| None);
+            }
+            "backup" => {
+                self.collect_marks(words, Vec::new());
+                return Ok(None);
+            }
+            "hello" => client.hello(self.host, password, &words[1..])?,
+            "auth" => client.authenticate(password, &words[1..])?,
+            "reset" => {
+                client.reset(password);
+                self.shared.subscribers.remove_all(self.host, client);
+                Resp::status("RESET")
+            }
+            "quit" => {
+                client.is_closing = true;
+                Resp::OK
+            }
+            _ => self.answer(name, &words)?,
+        };
+        Ok(Some(reply))
+    }
+
+    /// Runs one of this node's commands that are also allowed in a transaction.
+    fn answer(&mut self, name: &str, words: &[Bytes]) -> Fallible<Resp> {
+        match name {
+            "unwatch" => {
+                self.client.watched.clear();
+                Ok(Resp::OK)
+            }
+            "readonly" | "readwrite" | "asking" => Ok(Resp::OK),
+            "pubsub" => describe_subscriptions(self.host, words),
+            "command" => describe_commands(words),
+            "client" => {
+                let others = || {
+                    self.others
+                        .values()
+                        .flatten()
+                        .map(|other| other.describe())
+                        .collect()
+                };
+                self.client.client_command(words, &others)
+            }
+            "wait" => {
+                integer(&words[1])?;
+                integer(&words[2])
+                    .map_err(|_| Resp::err("timeout is not an integer or out of range"))?;
+                Ok((self.host.replicas()[0].members().voters.len() / 2).into())
+            }
+            _ => Ok(self
+                .node
+                .run(self.host, &self.shared.stats, self.client.id, words)),
+        }
+    }
+
+    fn watch(&mut self, keys: Vec<Bytes>) -> Fallible<()> {
+        let shard = shard_for(self.host, common_slot(self.host, &keys)?);
+        let all = keys
+            .iter()
+            .chain(self.client.watched.iter().map(|watched| &watched.key));
+        if all.clone().count() > WATCHED_KEYS_MAX
+            || all.map(Bytes::len).sum::<usize>() > WORK_REQUEST_BYTES_MAX
+        {
+            return Err(Resp::err(format_args!(
+                "a client can watch at most {WATCHED_KEYS_MAX} keys, with {WORK_REQUEST_BYTES_MAX} bytes in all"
+            )));
+        }
+        self.submit_one(shard, WorkStep::Watch(keys.clone()), Awaited::Watch(keys));
+        Ok(())
+    }
+
+    fn queue(&mut self, name: &str, request: SessionRequest) -> Fallible<Resp> {
+        let (words, is_allowed) = match &request {
+            SessionRequest::Call(call) => {
+                let changes_database = name == "select" && self.host.options().shards > 1;
+                (
+                    call.words(),
+                    !changes_database && !ShardTour::is_needed(self.host, call),
+                )
+            }
+            SessionRequest::Local(_, words) => (
+                &words[..],
+                !name.ends_with("subscribe") && !matches!(name, "hello" | "auth" | "backup"),
+            ),
+            SessionRequest::Rejected(_) | SessionRequest::Malformed(_) => (&[][..], false),
+        };
+        let open = self.client.transaction.get_or_insert_default();
+        open.bytes += words
+            .iter()
+            .map(|word| word.len() + WORD_OVERHEAD_BYTES)
+            .sum::<usize>();
+        let error = if !is_allowed {
+            Resp::err("Command not allowed inside a transaction")
+        } else if open.bytes > REQUEST_BYTES_MAX {
+            Resp::err(format_args!(
+                "a transaction can have at most {REQUEST_BYTES_MAX} bytes; split it into smaller ones"
+            ))
+        } else {
+            open.queued.push(request);
+            return Ok(Resp::status("QUEUED"));
+        };
+        open.has_error = true;
+        Err(error)
+    }
+
+    fn execute(&mut self) -> Fallible<()> {
+        let open = self
+            .client
+            .transaction
+            .take()
+            .ok_or_else(|| Resp::err("EXEC without MULTI"))?;
+        let watched = core::mem::take(&mut self.client.watched);
+        if open.has_error {
+            return Err(Resp::Error(
+                "EXECABORT Transaction discarded because of previous errors.".to_owned(),
+            ));
+        }
+        let (mut queued, mut answered_bytes) = (Vec::with_capacity(open.queued.len()), 0);
+        for request in open.queued {
+            match request {
+                SessionRequest::Call(call) => queued.push(QueuedCommand::Call(call)),
+                SessionRequest::Local(command, words) => {
+                    let (reply, mut encoded) = (self.answer(command.name, &words), Vec::new());
+                    reply
+                        .unwrap_or_else(|error| error)
+                        .encode(self.client.protocol, &mut encoded);
+                    answered_bytes += encoded.len();
+                    if answered_bytes > REQUEST_BYTES_MAX {
+                        return Err(Resp::too_long());
+                    }
+                    queued.push(QueuedCommand::Answered(encoded.into()));
+                }
+                SessionRequest::Rejected(_) | SessionRequest::Malformed(_) => {}
+            }
+        }
+        let keys = queued.iter().flat_map(|command| match command {
+            QueuedCommand::Call(call) => call.keys(),
+            QueuedCommand::Answered(_) => smallvec::SmallVec::new(),
+        });
+        let slot = common_slot(
+            self.host,
+            keys.chain(watched.iter().map(|watched| &watched.key)),
+        )?;
+        self.submit_one(
+            shard_for(self.host, slot),
+            WorkStep::Transaction(queued, watched),
+            Awaited::Replies,
+        );
+        Ok(())
+    }
+}

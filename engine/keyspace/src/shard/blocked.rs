@@ -1,0 +1,91 @@
+//! The commands, such as `BLPOP`, that wait on the leader for a key to be written.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bytes::Bytes;
+use kvorum::base::time::Mono;
+
+use super::WorkOrigin;
+use crate::commands::KeyspaceCall;
+use crate::resp::{Protocol, Resp};
+
+#[derive(Debug)]
+pub(super) struct BlockedCommand {
+    pub(super) origin: WorkOrigin,
+    pub(super) call: KeyspaceCall,
+    pub(super) db: usize,
+    pub(super) protocol: Protocol,
+    pub(super) keys: Vec<Bytes>,
+    pub(super) until: Option<Mono>,
+    pub(super) timeout_reply: Resp,
+}
+
+/// Each command is identified by the step in which it arrived, so the client that has waited longest is served first.
+#[derive(Debug, Default)]
+pub(super) struct BlockedTable {
+    commands: BTreeMap<u64, BlockedCommand>,
+    by_key: BTreeMap<(usize, Bytes), BTreeSet<u64>>,
+}
+
+impl BlockedTable {
+    pub(super) fn len(&self) -> usize {
+        self.commands.len()
+    }
+
+    pub(super) fn all(&self) -> impl Iterator<Item = (u64, &BlockedCommand)> {
+        self.commands.iter().map(|(step, command)| (*step, command))
+    }
+
+    pub(super) fn get(&self, step: u64) -> &BlockedCommand {
+        &self.commands[&step]
+    }
+
+    pub(super) fn insert(&mut self, step: u64, command: BlockedCommand) {
+        for key in &command.keys {
+            self.by_key
+                .entry((command.db, key.clone()))
+                .or_default()
+                .insert(step);
+        }
+        self.commands.insert(step, command);
+    }
+
+    pub(super) fn remove(&mut self, step: u64) -> BlockedCommand {
+        let command = self
+            .commands
+            .remove(&step)
+            .expect("the step came from this table");
+        for key in &command.keys {
+            let key = (command.db, key.clone());
+            if self
+                .by_key
+                .get_mut(&key)
+                .is_some_and(|steps| steps.remove(&step) && steps.is_empty())
+            {
+                self.by_key.remove(&key);
+            }
+        }
+        command
+    }
+
+    pub(super) fn remove_if(
+        &mut self,
+        is_due: impl Fn(&BlockedCommand) -> bool,
+    ) -> Vec<BlockedCommand> {
+        let due: Vec<_> = self
+            .all()
+            .filter(|(_, command)| is_due(command))
+            .map(|(step, _)| step)
+            .collect();
+        due.into_iter().map(|step| self.remove(step)).collect()
+    }
+
+    /// Returns the first command that waits for a key and arrived in step `from` or later.
+    pub(super) fn next_for(&self, key: &(usize, Bytes), from: u64) -> Option<u64> {
+        self.by_key.get(key)?.range(from..).next().copied()
+    }
+
+    pub(super) fn keys_in(&self, db: usize) -> impl Iterator<Item = (usize, Bytes)> {
+        self.by_key.keys().filter(move |(of, _)| *of == db).cloned()
+    }
+}

@@ -1,0 +1,78 @@
+//! Reads a shard's data as of one log index, for a Raft snapshot or a backup.
+//!
+//! The data is a sequence of keys and values, each preceded by its length as a varint. It is read in chunks from a
+//! snapshot of the store, so the node keeps serving in the meantime.
+
+use core::ops::Bound;
+use std::sync::Arc;
+
+use kvorum::Result;
+use kvorum::base::codec::{Reader, put_slice};
+use kvorum::replication::ENTRY_BYTES_MAX;
+use kvorum::storage::{Durability, Snapshot, Store, WriteBatch};
+
+use crate::data::{DataKey, StoreRegion, prefix_end};
+
+/// The size at which a chunk ends, in bytes. Its last value can make it larger.
+const CHUNK_BYTES: usize = 1 << 20;
+
+/// A consistent copy of one shard that is being read.
+#[derive(Debug)]
+pub struct ShardExport {
+    store: Arc<Store>,
+    snapshot: Snapshot,
+    prefix: [u8; 2],
+    /// The key at which the next chunk starts, or `None` after the last chunk.
+    next: Option<DataKey>,
+}
+
+impl ShardExport {
+    pub(super) fn new(store: Arc<Store>, prefix: [u8; 2]) -> Result<Self> {
+        Ok(Self {
+            snapshot: store.snapshot()?,
+            store,
+            prefix,
+            next: Some(DataKey::from_slice(&prefix)),
+        })
+    }
+
+    /// Appends the next chunk to `out`, and returns whether another one follows.
+    ///
+    /// # Errors
+    /// Fails if the store can't be read.
+    pub fn read_chunk(&mut self, out: &mut Vec<u8>) -> Result<bool> {
+        let Some(from) = &self.next else {
+            return Ok(false);
+        };
+        let (end, full) = (prefix_end(&self.prefix), out.len() + CHUNK_BYTES);
+        let mut range =
+            self.store
+                .range_at(&self.snapshot, Bound::Included(from), Bound::Excluded(&end))?;
+        while let Some((key, value)) = range.next()? {
+            if out.len() >= full {
+                self.next = Some(DataKey::from_slice(key));
+                return Ok(true);
+            }
+            put_slice(out, &key[self.prefix.len()..]);
+            put_slice(out, value);
+        }
+        self.next = None;
+        Ok(false)
+    }
+}
+
+/// Writes exported data to a region, without an fsync.
+pub(super) fn import_pairs(region: StoreRegion<'_>, data: &[u8]) -> Result<()> {
+    let (mut reader, mut batch) = (Reader::new(data), WriteBatch::new());
+    while !reader.rest().is_empty() {
+        batch.put(
+            region.key(reader.slice(ENTRY_BYTES_MAX)?),
+            reader.slice(ENTRY_BYTES_MAX)?,
+        );
+        if batch.record_bytes() >= CHUNK_BYTES || reader.rest().is_empty() {
+            region.store.write(&batch, Durability::Memory)?;
+            batch.clear();
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,511 @@
+//! What only a leader does: it runs commands, proposes their changes, and holds the replies.
+//!
+//! The leader doesn't wait for one command to commit before it runs the next. That is safe because no reply leaves early:
+//!
+//! - A reply that depends on a batch of changes waits until that batch is committed.
+//! - The reply to a read also waits until a majority confirms that this replica is still the leader (ReadIndex).
+
+use core::time::Duration;
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+use kvorum::base::time::Mono;
+use kvorum::replication::{Raft, Replicator as _};
+use kvorum::{NodeId, Result};
+
+use super::blocked::{BlockedCommand, BlockedTable};
+use super::watches::WatchTable;
+use super::work::{
+    ClientWork, QueuedCommand, ShardMark, WatchedKey, WorkDone, WorkResult, WorkStep,
+};
+use super::{WorkOrigin, WorkResults};
+use crate::data::{CommandContext, Fallible, Keyspace, LeaderData, ShardHeader, StoreRegion};
+use crate::limits::{
+    BATCH_BYTES_MAX, BATCHES_IN_FLIGHT_MAX, HELD_REPLY_BYTES_MAX, REPLY_BYTES_MAX,
+    WORK_REPLY_BYTES_MAX,
+};
+use crate::resp::{Protocol, Resp};
+
+/// The number of expired keys to delete at a time. A sweep also gets one key for each step since the previous sweep, so
+/// that it keeps pace with the clients.
+const SWEEP_KEYS: usize = 256;
+/// The maximum number of extra keys in one sweep, so that a sweep never delays the clients for long.
+const SWEEP_KEYS_MAX: usize = 1 << 14;
+/// The capacity to reserve for each step's reply, in bytes.
+const REPLY_BYTES_RESERVED: usize = 128;
+
+/// The replica's state that commands need.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct LeaderView<'a> {
+    pub(super) region: StoreRegion<'a>,
+    pub(super) context: CommandContext<'a>,
+    pub(super) now: Mono,
+    pub(super) applied: u64,
+}
+
+#[derive(Debug)]
+struct HeldReply {
+    origin: WorkOrigin,
+    done: WorkDone,
+    /// Whether the work changed something, so that it must not run again.
+    has_effect: bool,
+    /// The number of the batch that must be applied first, or 0.
+    batch: u64,
+    /// The number of the ReadIndex round that must be confirmed first, or 0.
+    round: u64,
+}
+
+#[derive(Debug)]
+pub(super) struct ShardLeader {
+    pub(super) term: u64,
+    pub(super) since: Mono,
+    data: LeaderData,
+    /// The number of steps that this leader has run.
+    step: u64,
+    watches: WatchTable,
+    blocked: BlockedTable,
+    /// The written keys that blocked commands wait for, and that they haven't been offered yet.
+    ready_keys: VecDeque<(usize, Bytes)>,
+
+    /// The log index of each batch that is proposed and not yet applied.
+    proposed: VecDeque<u64>,
+    /// The number of batches that have been applied. Batches are numbered from 1.
+    applied_batches: u64,
+    /// The last batch that flushed or swapped a database. Every read depends on it.
+    layout_batch: u64,
+    started_round: u64,
+    pub(super) confirmed_round: u64,
+    wants_round: bool,
+    /// The replies that depend on a batch, and separately those that don't, so that a slow disk doesn't delay the latter.
+    held: [VecDeque<HeldReply>; 2],
+    held_bytes: usize,
+
+    /// Whether expired keys may be waiting to be deleted.
+    pub(super) sweep_due: bool,
+    swept_at_step: u64,
+    /// The node that will take over once the held replies are sent, and when this leader stops waiting for that.
+    pub(super) successor: Option<(NodeId, Mono)>,
+}
+
+impl ShardLeader {
+    pub(super) fn new(term: u64, now: Mono, region: StoreRegion<'_>, seed: u64) -> Result<Self> {
+        Ok(Self {
+            term,
+            since: now,
+            data: LeaderData::new(ShardHeader::load(region)?, seed ^ term),
+            step: 0,
+            watches: WatchTable::default(),
+            blocked: BlockedTable::default(),
+            ready_keys: VecDeque::new(),
+            proposed: VecDeque::new(),
+            applied_batches: 0,
+            layout_batch: 0,
+            started_round: 0,
+            confirmed_round: 0,
+            wants_round: false,
+            held: Default::default(),
+            held_bytes: 0,
+            sweep_due: true,
+            swept_at_step: 0,
+            successor: None,
+        })
+    }
+
+    pub(super) fn has_room(&self) -> bool {
+        self.data.overlay.open_bytes() < BATCH_BYTES_MAX
+            && self.held_bytes < HELD_REPLY_BYTES_MAX
+            && self.successor.is_none()
+    }
+
+    /// Returns whether every change is applied and every reply is sent.
+    pub(super) fn is_idle(&self) -> bool {
+        self.data.overlay.is_empty() && self.held.iter().all(VecDeque::is_empty)
+    }
+
+    pub(super) fn blocked_commands(&self) -> usize {
+        self.blocked.len()
+    }
+
+    /// Returns whether the leader could do more right now, without any new input.
+    pub(super) fn has_background_work(&self) -> bool {
+        (self.sweep_due || !self.ready_keys.is_empty()) && self.has_room()
+    }
+
+    fn proposed_batches(&self) -> u64 {
+        self.applied_batches + self.proposed.len() as u64
+    }
+
+    /// Runs the first steps of `work`. `waited` is how long its first step has already been blocked on other leaders.
+    pub(super) fn run(
+        &mut self,
+        view: LeaderView<'_>,
+        origin: WorkOrigin,
+        work: &ClientWork,
+        waited: Duration,
+        results: &mut WorkResults,
+    ) {
+        let before = self.data.overlay.open_bytes();
+        let mut replies = Vec::with_capacity(REPLY_BYTES_RESERVED * work.steps.len());
+        let (mut steps, mut db, mut read_uncommitted) = (0, work.db, false);
+        let mut operations = 0;
+        for step in &work.steps {
+            self.step += 1;
+            let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context);
+            (keyspace.db, keyspace.protocol) = (db, work.protocol);
+            match step {
+                WorkStep::Command(call) => {
+                    let reply = keyspace.atomically(|keyspace| within_limit(call.run(keyspace)));
+                    match keyspace
+                        .wait
+                        .take()
+                        .filter(|_| call.command().waits_for.is_some())
+                    {
+                        None => reply.encode(work.protocol, &mut replies),
+                        // The earlier replies go out first, and then the client's node sends this step again.
+                        Some(_) if steps > 0 => break,
+                        Some(wait) => {
+                            let left = |ms| Duration::from_millis(ms).saturating_sub(waited);
+                            let blocked = BlockedCommand {
+                                origin,
+                                call: call.clone(),
+                                db,
+                                protocol: work.protocol,
+                                keys: wait.keys,
+                                until: wait.timeout_ms.map(|ms| view.now.after(left(ms))),
+                                // `BLMOVE` replies with a null string in a transaction, but with a null array here.
+                                timeout_reply: if reply == Resp::Nil {
+                                    Resp::NilArray
+                                } else {
+                                    reply
+                                },
+                            };
+                            self.note_changes(view);
+                            self.blocked.insert(self.step, blocked);
+                            self.data.tracks_keys = true;
+                            return results.push((origin, WorkResult::Blocked));
+                        }
+                    }
+                }
+                WorkStep::Watch(keys) => {
+                    let watch = |keyspace: &mut Keyspace<'_>| {
+                        for key in keys {
+                            self.watches
+                                .watch(db, key, self.step, keyspace.get(key)?.is_some());
+                        }
+                        Ok(Resp::OK)
+                    };
+                    keyspace
+                        .atomically(watch)
+                        .encode(work.protocol, &mut replies);
+                }
+                WorkStep::Transaction(queued, watched) => {
+                    match is_unchanged(&mut keyspace, &mut self.watches, self.term, watched) {
+                        true => run_transaction(&mut keyspace, queued, &mut replies),
+                        false => Resp::NilArray.encode(work.protocol, &mut replies),
+                    }
+                }
+            }
+            (db, steps) = (keyspace.db, steps + 1);
+            operations += keyspace.operations();
+            read_uncommitted |= keyspace.read_uncommitted;
+            self.note_changes(view);
+            // As in Redis, a blocked client gets a pushed element before any later command can take it.
+            if matches!(step, WorkStep::Watch(_))
+                || !self.ready_keys.is_empty()
+                || !self.has_room()
+                || replies.len() >= WORK_REPLY_BYTES_MAX
+                || operations >= crate::limits::WORK_OPERATIONS_MAX
+            {
+                break;
+            }
+        }
+        let changed = self.data.overlay.open_bytes() > before;
+        let done = WorkDone {
+            steps,
+            db,
+            replies,
+            mark: self.mark(view),
+        };
+        self.hold(
+            origin,
+            done,
+            changed && work.writes(),
+            changed || read_uncommitted,
+        );
+        self.serve_blocked(view);
+    }
+
+    fn mark(&self, view: LeaderView<'_>) -> ShardMark {
+        ShardMark {
+            term: self.term,
+            step: self.step,
+            index: view.applied,
+        }
+    }
+
+    fn hold(&mut self, origin: WorkOrigin, done: WorkDone, has_effect: bool, is_uncommitted: bool) {
+        let is_uncommitted = is_uncommitted || self.layout_batch > self.applied_batches;
+        let has_open_batch = self.data.overlay.open_bytes() > 0;
+        let batch = match is_uncommitted {
+            true => self.proposed_batches() + u64::from(has_open_batch),
+            false => 0,
+        };
+        // Committing a batch that is proposed later also proves that this replica was still the leader.
+        let needs_round = !(is_uncommitted && has_open_batch);
+        let round = if needs_round {
+            self.started_round + 1
+        } else {
+            0
+        };
+        self.wants_round |= needs_round;
+        self.held_bytes += done.replies.len();
+        self.held[usize::from(is_uncommitted)].push_back(HeldReply {
+            origin,
+            done,
+            has_effect,
+            batch,
+            round,
+        });
+    }
+
+    /// Tells the watches and the blocked commands about the keys that the last step has changed.
+    fn note_changes(&mut self, view: LeaderView<'_>) {
+        for db in core::mem::take(&mut self.data.replaced) {
+            self.layout_batch = self.proposed_batches() + 1;
+            self.ready_keys.extend(self.blocked.keys_in(db));
+            let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context);
+            keyspace.db = db;
+            for (key, state) in self.watches.in_database(db) {
+                if state.existed || keyspace.get(key) != Ok(None) {
+                    state.changed_in = self.step;
+                }
+            }
+        }
+        for key in self.data.touched.drain(..) {
+            if let Some(state) = self.watches.get(&key) {
+                state.changed_in = self.step;
+            }
+            if self.blocked.next_for(&key, 0).is_some() && self.ready_keys.back() != Some(&key) {
+                self.ready_keys.push_back(key);
+            }
+        }
+        self.data.tracks_keys = !self.watches.is_empty() || self.blocked.len() > 0;
+    }
+
+    /// Runs the blocked commands again whose keys were written.
+    fn serve_blocked(&mut self, view: LeaderView<'_>) {
+        while let Some(key) = self.ready_keys.pop_front() {
+            let mut from = 0;
+            while let Some(arrived) = self.blocked.next_for(&key, from) {
+                if !self.has_room() {
+                    return self.ready_keys.push_front(key);
+                }
+                from = arrived + 1;
+                self.step += 1;
+                let command = self.blocked.get(arrived);
+                let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context);
+                (keyspace.db, keyspace.protocol) = (command.db, command.protocol);
+                let Ok(Some(record)) = keyspace.get(&key.1) else {
+                    self.note_changes(view);
+                    break;
+                };
+                // A client that waits for a list keeps waiting if the key becomes a sorted set, and the other way around.
+                if command.call.command().waits_for != Some(record.kind) {
+                    continue;
+                }
+                let reply =
+                    keyspace.atomically(|keyspace| within_limit(command.call.run(keyspace)));
+                let is_served = keyspace.wait.is_none();
+                self.note_changes(view);
+                if is_served {
+                    let command = self.blocked.remove(arrived);
+                    self.answer_blocked(view, &command, &reply, true);
+                }
+            }
+        }
+    }
+
+    fn answer_blocked(
+        &mut self,
+        view: LeaderView<'_>,
+        command: &BlockedCommand,
+        reply: &Resp,
+        has_effect: bool,
+    ) {
+        let mut replies = Vec::new();
+        reply.encode(command.protocol, &mut replies);
+        let done = WorkDone {
+            steps: 1,
+            db: command.db,
+            replies,
+            mark: self.mark(view),
+        };
+        self.hold(command.origin, done, has_effect, true);
+    }
+
+    pub(super) fn cancel(&mut self, origin: WorkOrigin) {
+        self.blocked.remove_if(|command| command.origin == origin);
+    }
+
+    /// Ends the waits that have timed out, and those whose node is unreachable, which would lose the popped element.
+    pub(super) fn tick(
+        &mut self,
+        view: LeaderView<'_>,
+        is_reachable: &dyn Fn(NodeId) -> bool,
+        reminds: bool,
+        results: &mut WorkResults,
+    ) {
+        self.sweep_due = true;
+        for command in self
+            .blocked
+            .remove_if(|command| !is_reachable(command.origin.node))
+        {
+            results.push((command.origin, WorkResult::Retry));
+        }
+        if self.successor.is_none() {
+            for command in self
+                .blocked
+                .remove_if(|command| command.until.is_some_and(|until| until <= view.now))
+            {
+                self.answer_blocked(view, &command, &command.timeout_reply, false);
+            }
+        }
+        if reminds {
+            results.extend(
+                self.blocked
+                    .all()
+                    .map(|(_, command)| (command.origin, WorkResult::Blocked)),
+            );
+        }
+    }
+
+    /// Deletes expired keys, and serves the blocked commands that had to wait for room in a batch.
+    pub(super) fn work_in_background(&mut self, view: LeaderView<'_>) {
+        if self.sweep_due && self.has_room() {
+            let steps = (self.step - self.swept_at_step).min(SWEEP_KEYS_MAX as u64) as usize;
+            self.step += 1;
+            self.swept_at_step = self.step;
+            let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context);
+            self.sweep_due = false;
+            // If the store can't be read, the clients get that error too, and the next tick tries again.
+            keyspace.atomically(|keyspace| {
+                self.sweep_due = keyspace.delete_expired(SWEEP_KEYS + steps, BATCH_BYTES_MAX)?;
+                Ok(Resp::OK)
+            });
+            self.note_changes(view);
+        }
+        self.serve_blocked(view);
+    }
+
+    /// Proposes the open batch and starts a ReadIndex round, if they are needed. Raft may reject either one when it is
+    /// busy, and then a later call tries again.
+    pub(super) fn propose(&mut self, now: Mono, raft: &mut Raft) {
+        if self.data.overlay.open_bytes() > 0
+            && self.proposed.len() < BATCHES_IN_FLIGHT_MAX
+            && let Ok(position) = raft.propose(now, self.data.encode_batch())
+        {
+            self.data.overlay.seal();
+            self.proposed.push_back(position.index);
+        }
+        if self.wants_round && raft.read(now, self.started_round + 1).is_ok() {
+            self.started_round += 1;
+            self.wants_round = false;
+        }
+    }
+
+    /// Asks for a round of heartbeats, which tells the followers the commit index without waiting for the next tick.
+    pub(super) fn announce_commit(&mut self) {
+        self.wants_round = true;
+    }
+
+    /// Sends the replies that no longer wait for anything.
+    pub(super) fn release(&mut self, applied: u64, results: &mut WorkResults) {
+        while self
+            .proposed
+            .pop_front_if(|index| *index <= applied)
+            .is_some()
+        {
+            self.data.overlay.drop_oldest();
+            self.applied_batches += 1;
+        }
+        let (batch, round) = (self.applied_batches, self.confirmed_round);
+        for queue in &mut self.held {
+            while let Some(held) =
+                queue.pop_front_if(|held| held.batch <= batch && held.round <= round)
+            {
+                self.held_bytes -= held.done.replies.len();
+                results.push((held.origin, WorkResult::Done(held.done)));
+            }
+        }
+    }
+
+    /// Gives up all unfinished work, because this replica is no longer the leader.
+    pub(super) fn step_down(self, results: &mut WorkResults) {
+        let proposed = self.proposed_batches();
+        results.extend(
+            self.blocked
+                .all()
+                .map(|(_, command)| (command.origin, WorkResult::Retry)),
+        );
+        for held in self.held.into_iter().flatten() {
+            let result = match held.has_effect && held.batch <= proposed {
+                true => WorkResult::Unknown,
+                false => WorkResult::Retry,
+            };
+            results.push((held.origin, result));
+        }
+    }
+}
+
+fn within_limit(reply: Resp) -> Fallible<Resp> {
+    match reply.bytes() <= REPLY_BYTES_MAX {
+        true => Ok(reply),
+        false => Err(Resp::too_long()),
+    }
+}
+
+/// Returns whether none of the keys has changed or expired since the client started watching it.
+fn is_unchanged(
+    keyspace: &mut Keyspace<'_>,
+    watches: &mut WatchTable,
+    term: u64,
+    watched: &[WatchedKey],
+) -> bool {
+    let selected = keyspace.db;
+    // An abort can reveal a change that isn't committed yet.
+    keyspace.read_uncommitted |= !watched.is_empty();
+    let is_unchanged = watched.iter().all(|WatchedKey { db, key, since }| {
+        keyspace.db = *db;
+        let state = watches.get(&(*db, key.clone()));
+        state.is_some_and(|state| {
+            since.term == term
+                && state.changed_in <= since.step
+                && keyspace
+                    .get(key)
+                    .is_ok_and(|record| record.is_some() == state.existed)
+        })
+    });
+    keyspace.db = selected;
+    is_unchanged
+}
+
+fn run_transaction(keyspace: &mut Keyspace<'_>, queued: &[QueuedCommand], replies: &mut Vec<u8>) {
+    let (start, protocol): (usize, Protocol) = (replies.len(), keyspace.protocol);
+    replies.extend_from_slice(format!("*{}\r\n", queued.len()).as_bytes());
+    let outcome = keyspace.atomically(|keyspace| {
+        for command in queued {
+            match command {
+                QueuedCommand::Call(call) => call.run(keyspace).encode(protocol, replies),
+                QueuedCommand::Answered(reply) => replies.extend_from_slice(reply),
+            }
+            if replies.len() - start > REPLY_BYTES_MAX {
+                return Err(Resp::too_long());
+            }
+        }
+        Ok(Resp::OK)
+    });
+    if outcome != Resp::OK {
+        replies.truncate(start);
+        outcome.encode(protocol, replies);
+    }
+}

@@ -1,0 +1,547 @@
+//! One replica of one shard. A shard is a range of hash slots that one Raft group replicates.
+
+mod blocked;
+mod disk;
+mod export;
+mod leader;
+mod members;
+mod salvage;
+mod watches;
+mod work;
+
+use core::ops::Range;
+use core::time::Duration;
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use kvorum::base::time::Mono;
+use kvorum::replication::{
+    ENTRY_BYTES_MAX, GroupConfig, GroupMessage, GroupOptions, GroupRole, GroupSnapshot,
+    GroupStatus, LogEntry, LogPosition, PeerProgress, Raft, ReadOutcome, Ready, ReplicaId,
+    Replicator as _, SNAPSHOT_BYTES_MAX,
+};
+use kvorum::ring::SLOTS;
+use kvorum::storage::{Durability, Store};
+use kvorum::{Error, NodeId, Result};
+
+use self::disk::ShardDisk;
+pub use self::disk::{create_shards, import_chunk};
+pub use self::export::ShardExport;
+use self::leader::{LeaderView, ShardLeader};
+pub(crate) use self::members::WantedMembers;
+use self::members::{MemberChange, next_change};
+pub use self::salvage::{check_shards, last_log_position, salvage_shard};
+pub use self::work::{
+    ClientWork, QueuedCommand, ShardMark, WatchedKey, WorkDone, WorkResult, WorkStep,
+};
+use crate::data::{CommandContext, KeyCounts, ShardHeader};
+use crate::limits::{DATABASES, KEPT_LOG_BYTES_MAX, KEPT_LOG_ENTRIES_MAX};
+
+/// Returns the shard that owns a hash slot. Each of the `shards` shards owns one range of slots.
+#[must_use]
+pub fn shard_of_slot(slot: usize, shards: usize) -> usize {
+    slot * shards / SLOTS
+}
+
+/// Returns the hash slots of a shard.
+#[must_use]
+pub fn slots_of_shard(shard: usize, shards: usize) -> Range<usize> {
+    (shard * SLOTS).div_ceil(shards)..((shard + 1) * SLOTS).div_ceil(shards)
+}
+
+/// Identifies one attempt to run some work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct WorkOrigin {
+    /// The node that the client is connected to.
+    pub(crate) node: NodeId,
+    pub(crate) ticket: u64,
+}
+
+pub(crate) type WorkResults = Vec<(WorkOrigin, WorkResult)>;
+
+/// What the replicas of a node have produced.
+#[derive(Debug, Default)]
+pub(crate) struct ShardOutput {
+    pub(crate) results: WorkResults,
+    pub(crate) messages: Vec<(ReplicaId, GroupMessage)>,
+    pub(crate) published: Vec<[Bytes; 2]>,
+    /// The number of log writes so far that need an fsync.
+    pub(crate) writes: u64,
+}
+
+/// The settings of a replica.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ReplicaSettings {
+    pub(crate) id: ReplicaId,
+    pub(crate) shards: usize,
+    pub(crate) raft: GroupOptions,
+    pub(crate) fsyncs_entries: bool,
+    /// The size of the applied entries to keep, as a percentage of the limits.
+    pub(crate) kept_log_percent: usize,
+}
+
+/// A Raft snapshot that is being read from the store.
+#[derive(Debug)]
+struct SnapshotDraft {
+    export: ShardExport,
+    last: LogPosition,
+    config: GroupConfig,
+    data: Vec<u8>,
+}
+
+/// One replica of a shard.
+#[derive(Debug)]
+pub struct ShardReplica {
+    settings: ReplicaSettings,
+    shard: usize,
+    slots: Option<Range<usize>>,
+    raft: Raft,
+    disk: ShardDisk,
+    /// Work that Raft has handed over. It stays here while the disk is full.
+    ready: Ready,
+    /// Set once this replica is the leader and has applied all entries of earlier terms.
+    leader: Option<ShardLeader>,
+    /// The log writes that wait for an fsync: the node's count of writes, and Raft's id.
+    unsynced: VecDeque<(u64, u64)>,
+    /// The size of the applied entries that are still in the log, in bytes.
+    kept_bytes: usize,
+    /// The applied index before which the log isn't compacted again.
+    compact_after: u64,
+    draft: Option<SnapshotDraft>,
+    problem: Option<Error>,
+}
+
+impl ShardReplica {
+    pub(crate) fn open(
+        store: Arc<Store>,
+        shard: usize,
+        settings: ReplicaSettings,
+        now: Mono,
+    ) -> Result<Self> {
+        let (disk, durable) = ShardDisk::open(store, shard as u8)?;
+        let applied = durable
+            .entries
+            .iter()
+            .filter(|entry| entry.position.index <= durable.applied);
+        let kept_bytes = applied.map(LogEntry::command_bytes).sum();
+        let voters = &durable.config.voters;
+        // A new cluster, or one with a single node, doesn't have to wait for an election timeout.
+        let goes_first = (durable.hard.term == 0 || voters.len() == 1)
+            && voters.get(shard % voters.len().max(1)) == Some(&settings.id);
+        let mut raft = Raft::new(settings.id, settings.raft, durable, now);
+        if goes_first {
+            raft.campaign(now);
+        }
+        Ok(Self {
+            settings,
+            shard,
+            slots: (settings.shards > 1).then(|| slots_of_shard(shard, settings.shards)),
+            raft,
+            disk,
+            ready: Ready::default(),
+            leader: None,
+            unsynced: VecDeque::new(),
+            kept_bytes,
+            compact_after: 0,
+            draft: None,
+            problem: None,
+        })
+    }
+
+    /// Returns the replica's role, term, leader and commit index. If it has diverged, the node must discard its store.
+    #[must_use]
+    pub fn status(&self) -> GroupStatus {
+        self.raft.status()
+    }
+
+    /// Returns the index of the last entry that this replica has applied.
+    #[must_use]
+    pub fn applied(&self) -> u64 {
+        self.disk.state.applied
+    }
+
+    /// Returns the index of the last entry in this replica's log.
+    #[must_use]
+    pub fn last_index(&self) -> u64 {
+        self.raft.log().last().index
+    }
+
+    /// Returns the members as of the last applied entry.
+    #[must_use]
+    pub fn members(&self) -> &GroupConfig {
+        &self.disk.state.config
+    }
+
+    /// Returns how far another member has replicated the log, if this replica is the leader.
+    #[must_use]
+    pub fn progress(&self, now: Mono, member: ReplicaId) -> Option<PeerProgress> {
+        self.raft.progress(now, member)
+    }
+
+    /// Returns the number of commands that wait for a key on this replica.
+    #[must_use]
+    pub fn blocked_commands(&self) -> usize {
+        self.leader
+            .as_ref()
+            .map_or(0, ShardLeader::blocked_commands)
+    }
+
+    /// Returns what currently keeps this replica from working: a full disk, or a shard that is too large for a snapshot.
+    #[must_use]
+    pub fn problem(&self) -> Option<&Error> {
+        self.problem.as_ref()
+    }
+
+    /// Returns the number of keys in each database, as of the last applied entry.
+    ///
+    /// # Errors
+    /// Fails if the store can't be read.
+    pub fn counts(&self) -> Result<[KeyCounts; DATABASES]> {
+        Ok(ShardHeader::load(self.disk.region())?.counts())
+    }
+
+    /// Starts reading the shard's data as of the last applied entry.
+    ///
+    /// # Errors
+    /// Fails if the store has too many open snapshots.
+    pub fn export(&self) -> Result<ShardExport> {
+        ShardExport::new(Arc::clone(&self.disk.store), self.disk.region().prefix)
+    }
+
+    /// Returns whether the disk is full. The replica then ignores Raft's messages and timeouts, like a paused process,
+    /// until its last write succeeds.
+    pub(crate) fn is_stalled(&self) -> bool {
+        matches!(self.problem, Some(Error::DiskFull { .. }))
+    }
+
+    pub(crate) fn accepts_work(&self) -> bool {
+        !self.is_stalled() && self.leader.as_ref().is_some_and(ShardLeader::has_room)
+    }
+
+    pub(crate) fn has_background_work(&self) -> bool {
+        !self.is_stalled()
+            && (self.draft.is_some()
+                || self
+                    .leader
+                    .as_ref()
+                    .is_some_and(ShardLeader::has_background_work))
+    }
+
+    fn lead<'a>(
+        &'a mut self,
+        now: Mono,
+        context: CommandContext<'a>,
+    ) -> Option<(&'a mut ShardLeader, LeaderView<'a>)> {
+        let context = CommandContext {
+            slots: self.slots.as_ref(),
+            ..context
+        };
+        let view = LeaderView {
+            region: self.disk.region(),
+            context,
+            now,
+            applied: self.disk.state.applied,
+        };
+        Some((self.leader.as_mut()?, view))
+    }
+
+    pub(crate) fn run(
+        &mut self,
+        (now, context): (Mono, CommandContext<'_>),
+        origin: WorkOrigin,
+        work: &ClientWork,
+        waited: Duration,
+        results: &mut WorkResults,
+    ) {
+        let accepts_work = self.accepts_work();
+        match self.lead(now, context) {
+            Some((leader, view)) if accepts_work => leader.run(view, origin, work, waited, results),
+            _ => results.push((origin, WorkResult::Retry)),
+        }
+    }
+
+    pub(crate) fn cancel(&mut self, origin: WorkOrigin) {
+        if let Some(leader) = &mut self.leader {
+            leader.cancel(origin);
+        }
+    }
+
+    pub(crate) fn step(
+        &mut self,
+        now: Mono,
+        from: ReplicaId,
+        message: GroupMessage,
+        results: &mut WorkResults,
+    ) {
+        if !self.is_stalled() {
+            self.raft.step(now, from, message);
+            self.check_leadership(results);
+        }
+    }
+
+    pub(crate) fn synced(&mut self, now: Mono, writes: u64, results: &mut WorkResults) {
+        while let Some((_, id)) = self.unsynced.pop_front_if(|(write, _)| *write <= writes) {
+            self.raft.persisted(now, id);
+        }
+        self.check_leadership(results);
+    }
+
+    /// Must follow every call that can depose the leader, so that a former leader never runs a command.
+    fn check_leadership(&mut self, results: &mut WorkResults) {
+        let status = self.raft.status();
+        let is_over = |leader: &mut ShardLeader| {
+            status.role != GroupRole::Leader || status.hard.term != leader.term
+        };
+        if let Some(leader) = self.leader.take_if(is_over) {
+            leader.step_down(results);
+        }
+    }
+
+    pub(crate) fn tick(
+        &mut self,
+        (now, context): (Mono, CommandContext<'_>),
+        wanted: &WantedMembers,
+        is_reachable: &dyn Fn(NodeId) -> bool,
+        reminds: bool,
+        results: &mut WorkResults,
+    ) {
+        if self.is_stalled() {
+            return;
+        }
+        self.raft.tick(now);
+        self.check_leadership(results);
+        let Some((leader, view)) = self.lead(now, context) else {
+            return;
+        };
+        leader.tick(view, is_reachable, reminds, results);
+        let (Some(leader), election) = (&mut self.leader, self.settings.raft.election) else {
+            return;
+        };
+        if leader
+            .successor
+            .take_if(|(_, until)| *until <= now)
+            .is_some()
+        {
+            // The handover failed. Serve the clients for a while before the next attempt.
+            leader.since = now;
+        }
+        let is_settled = now.since(leader.since) >= 2 * election;
+        let preferred = Some(self.shard).filter(|_| self.settings.shards > 1 && is_settled);
+        match next_change(&self.raft, now, self.settings.id, wanted, preferred) {
+            _ if leader.successor.is_some() => {}
+            // If Raft is busy, the next tick proposes the change again.
+            Some(MemberChange::Reconfigure(config)) => _ = self.raft.reconfigure(now, config),
+            Some(MemberChange::HandOver(node)) if is_settled => {
+                leader.successor = Some((node, now.after(election)))
+            }
+            _ => {}
+        }
+    }
+
+    /// Does all the work that is possible without further input.
+    pub(crate) fn drive(
+        &mut self,
+        (now, context): (Mono, CommandContext<'_>),
+        out: &mut ShardOutput,
+    ) -> Result<()> {
+        if let Some((leader, view)) = self.lead(now, context) {
+            leader.work_in_background(view);
+        }
+        match self.drive_raft(now, out) {
+            Err(full @ Error::DiskFull { .. }) => {
+                self.problem = Some(full);
+                Ok(())
+            }
+            driven => {
+                self.problem
+                    .take_if(|problem| matches!(problem, Error::DiskFull { .. }));
+                driven
+            }
+        }
+    }
+
+    fn drive_raft(&mut self, now: Mono, out: &mut ShardOutput) -> Result<()> {
+        self.continue_snapshot(now)?;
+        loop {
+            if self.ready.write.is_none() && self.ready.committed.is_empty() {
+                if let Some(leader) = &mut self.leader {
+                    leader.propose(now, &mut self.raft);
+                    // Waiting until the leader is idle means that no client gets an unknown outcome from a handover.
+                    if let Some((node, _)) = leader.successor.filter(|_| leader.is_idle())
+                        && let Some(successor) = self.raft.config().0.on(node)
+                    {
+                        // If the transfer can't start, `tick` gives up on it after one election timeout.
+                        _ = self.raft.transfer(now, successor);
+                    }
+                }
+                self.raft.ready(now, &mut self.ready);
+                out.messages.append(&mut self.ready.messages);
+                out.messages.append(&mut self.ready.heartbeats);
+            }
+            let progressed = self.store_write(now, out)? | self.apply_committed(out)?;
+            self.check_leadership(&mut out.results);
+            self.start_leading(now)?;
+            for (round, outcome) in self.ready.reads.drain(..) {
+                if let (Some(leader), ReadOutcome::Confirmed) = (&mut self.leader, outcome) {
+                    leader.confirmed_round = leader.confirmed_round.max(round);
+                }
+            }
+            if let Some(leader) = &mut self.leader {
+                leader.release(self.disk.state.applied, &mut out.results);
+            }
+            if self.ready.snapshot_wanted {
+                self.start_snapshot()?;
+            }
+            if !progressed {
+                return self.compact_log();
+            }
+        }
+    }
+
+    /// Stores Raft's pending write, and returns whether Raft can go on without waiting for an fsync.
+    fn store_write(&mut self, now: Mono, out: &mut ShardOutput) -> Result<bool> {
+        let Some(write) = &self.ready.write else {
+            return Ok(false);
+        };
+        // Terms, votes and snapshots always wait for an fsync, because forgetting them could elect two leaders.
+        let needs_fsync = self.settings.fsyncs_entries
+            || write.hard != self.disk.state.hard
+            || write.snapshot.is_some()
+            || !self.unsynced.is_empty();
+        // The fsync also flushes the store's buffer, which keeps that system call off this thread.
+        self.disk.append(
+            write,
+            if needs_fsync {
+                Durability::Memory
+            } else {
+                Durability::Os
+            },
+        )?;
+        if write.snapshot.is_some() {
+            self.kept_bytes = 0;
+        }
+        if needs_fsync {
+            out.writes += 1;
+            self.unsynced.push_back((out.writes, write.id));
+        } else {
+            self.raft.persisted(now, write.id);
+        }
+        self.ready.write = None;
+        Ok(!needs_fsync)
+    }
+
+    /// Applies the committed entries, and returns whether there were any.
+    fn apply_committed(&mut self, out: &mut ShardOutput) -> Result<bool> {
+        let any = !self.ready.committed.is_empty();
+        while !self.ready.committed.is_empty() {
+            // A long backlog is applied in parts, because a write to the store has a size limit.
+            let (mut count, mut bytes) = (0, 0);
+            for entry in &self.ready.committed {
+                if count > 0 && bytes + entry.command_bytes() > ENTRY_BYTES_MAX {
+                    break;
+                }
+                (count, bytes) = (count + 1, bytes + entry.command_bytes());
+            }
+            let published = self.disk.apply(&self.ready.committed[..count])?;
+            self.ready.committed.drain(..count);
+            self.kept_bytes += bytes;
+            if let Some(leader) = self.leader.as_mut().filter(|_| !published.is_empty()) {
+                leader.announce_commit();
+            }
+            out.published.extend(published);
+        }
+        Ok(any)
+    }
+
+    /// Starts running commands once this replica has won an election and its store reflects its whole log.
+    fn start_leading(&mut self, now: Mono) -> Result<()> {
+        if self.leader.is_none() && self.applied() == self.last_index() {
+            let status = self.raft.status();
+            if status.role == GroupRole::Leader {
+                let seed = self.settings.raft.seed;
+                self.leader = Some(ShardLeader::new(
+                    status.hard.term,
+                    now,
+                    self.disk.region(),
+                    seed,
+                )?);
+            }
+        }
+        Ok(())
+    }
+
+    fn start_snapshot(&mut self) -> Result<()> {
+        self.ready.snapshot_wanted = false;
+        let index = self.applied();
+        if let Some(term) = self.raft.log().term_at(index) {
+            let (last, config) = (LogPosition { term, index }, self.members().clone());
+            self.draft = Some(SnapshotDraft {
+                export: self.export()?,
+                last,
+                config,
+                data: Vec::new(),
+            });
+        }
+        Ok(())
+    }
+
+    fn continue_snapshot(&mut self, now: Mono) -> Result<()> {
+        let Some(mut draft) = self.draft.take() else {
+            return Ok(());
+        };
+        let has_more = draft.export.read_chunk(&mut draft.data)?;
+        if draft.data.len() > SNAPSHOT_BYTES_MAX {
+            self.problem = Some(Error::invalid(format!(
+                "shard {} has more than {SNAPSHOT_BYTES_MAX} bytes, so it can't be copied to another node; \
+                 delete keys, or use a cluster with more shards",
+                self.shard
+            )));
+        } else if has_more {
+            self.draft = Some(draft);
+        } else {
+            let SnapshotDraft {
+                last, config, data, ..
+            } = draft;
+            self.raft.offer_snapshot(
+                now,
+                GroupSnapshot {
+                    last,
+                    config,
+                    data: data.into(),
+                },
+            );
+            self.problem = None;
+        }
+        Ok(())
+    }
+
+    /// Discards the older half of the applied entries once they exceed a limit.
+    fn compact_log(&mut self) -> Result<()> {
+        let (base, applied) = (self.raft.log().base().index, self.applied());
+        // A replica without peers keeps little, because no follower can need its entries.
+        let divisor = match self.members().members().nth(1) {
+            Some(_) => 100 * self.settings.shards.min(4),
+            None => 800,
+        };
+        let limit = |max: usize| max / divisor * self.settings.kept_log_percent;
+        let is_long = self.kept_bytes > limit(KEPT_LOG_BYTES_MAX)
+            || applied.saturating_sub(base) > limit(KEPT_LOG_ENTRIES_MAX as usize) as u64;
+        if is_long && self.draft.is_none() && applied >= self.compact_after {
+            self.raft.compact(applied - (applied - base) / 2);
+            let log = self.raft.log();
+            let kept = log
+                .after(log.base().index)
+                .take_while(|entry| entry.position.index <= applied);
+            self.kept_bytes = kept.map(LogEntry::command_bytes).sum();
+            // Raft keeps the entries that a new member still needs, and asking again at once would be wasted work.
+            self.compact_after = applied + 1 + (applied - log.base().index) / 16;
+        }
+        match self.raft.log().base() {
+            base if base.index > self.disk.state.base.index && base.index <= applied => {
+                self.disk.compact(base)
+            }
+            _ => Ok(()),
+        }
+    }
+}

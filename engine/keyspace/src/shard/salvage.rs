@@ -1,0 +1,58 @@
+//! Reads the replicas in the store of a node that isn't running.
+
+use std::sync::Arc;
+
+use kvorum::Result;
+use kvorum::replication::LogPosition;
+use kvorum::storage::Store;
+
+use super::ShardExport;
+use super::disk::ShardDisk;
+use crate::data::ShardHeader;
+
+/// Checks that the state and the log of each replica can be read.
+///
+/// # Errors
+/// Fails if the store is damaged or can't be read.
+pub fn check_shards(store: &Arc<Store>, shards: usize) -> Result<()> {
+    (0..shards).try_for_each(|shard| last_log_position(store, shard).map(drop))
+}
+
+/// Returns the position of the last entry in a replica's log. Its index is 0 if the replica has no data. Among a majority
+/// of the replicas, the one with the highest term and then the highest index has every committed entry.
+///
+/// # Errors
+/// Fails if the store is damaged or can't be read.
+pub fn last_log_position(store: &Arc<Store>, shard: usize) -> Result<LogPosition> {
+    let (_, durable) = ShardDisk::open(Arc::clone(store), shard as u8)?;
+    Ok(durable
+        .entries
+        .last()
+        .map_or(durable.base, |entry| entry.position))
+}
+
+/// Applies a replica's whole log, and returns an export of the result with its number of keys. The last entries may have
+/// been acknowledged without this replica knowing that they are committed, so they are included.
+///
+/// Use it on a copy of the store. The replica must never run again, because it may have applied uncommitted entries.
+///
+/// # Errors
+/// Fails if the store can't be read or written.
+pub fn salvage_shard(store: &Arc<Store>, shard: usize) -> Result<(ShardExport, u64)> {
+    let (mut disk, durable) = ShardDisk::open(Arc::clone(store), shard as u8)?;
+    for entry in &durable.entries {
+        // In a repaired store, this stops at the first gap in the log.
+        if entry.position.index == disk.state.applied + 1 {
+            disk.apply(core::slice::from_ref(entry))?;
+        }
+    }
+    let keys = ShardHeader::load(disk.region())?
+        .counts()
+        .iter()
+        .map(|counts| counts.keys)
+        .sum();
+    Ok((
+        ShardExport::new(Arc::clone(store), disk.region().prefix)?,
+        keys,
+    ))
+}

@@ -1,0 +1,269 @@
+//! The node's only thread for requests. Each turn reads every socket that has input, lets the host put all of it in one
+//! log entry, and then writes to each socket once.
+
+use core::sync::atomic::{AtomicBool, Ordering};
+use core::time::Duration;
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::Arc;
+use std::time::{Instant, SystemTime};
+
+use kvorum::base::time::{Mono, nanos};
+use kvorum::{Error, NodeId, Result};
+use kvorum_keyspace::host::{HOST_WIRE_VERSION, ShardHost};
+use kvorum_keyspace::session::{ClientSessions, NodeCommands as _};
+use mio::net::TcpListener;
+use mio::{Events, Interest, Poll, Token, Waker};
+
+use super::boot::BootedNode;
+use super::link::HostLink;
+use super::sockets::{FIRST_SOCKET, IncomingSockets, ServingNode};
+use super::syncer::{StoreSyncer, SyncReason};
+use crate::cluster::LiveFaults;
+use crate::driver::frame::greeting_in_version;
+
+/// The link to node `n` has the token `n`.
+const LISTENER: Token = Token(FIRST_SOCKET - 1);
+const WAKER: Token = Token(FIRST_SOCKET - 2);
+const EVENTS_PER_TURN: usize = 1024;
+const REFRESH_EVERY: Duration = Duration::from_millis(50);
+const CHECK_SOCKETS_EVERY: Duration = Duration::from_millis(250);
+/// The interval between fsyncs with `--sync second`, and between attempts while the disk is full.
+const SYNC_EVERY: Duration = Duration::from_secs(1);
+
+fn failed(why: io::Error) -> Error {
+    Error::io(format!("cannot wait for sockets: {why}"))
+}
+
+/// Returns whether a periodic task is due, and if so schedules its next run.
+fn is_due(at: &mut Mono, now: Mono, every: Duration) -> bool {
+    let is_due = now >= *at;
+    if is_due {
+        *at = now.after(every);
+    }
+    is_due
+}
+
+/// Serves until standard input is closed, which happens when the supervisor stops or is killed. `on_ready` is called once
+/// the node can answer clients.
+pub(super) fn serve(
+    booted: BootedNode,
+    mut listener: TcpListener,
+    on_ready: &dyn Fn() -> Result<()>,
+) -> Result<()> {
+    let BootedNode {
+        store,
+        options,
+        plan,
+        admin,
+        password,
+        clients_max,
+        connections_max,
+        ..
+    } = booted;
+    let (started, poll) = (Instant::now(), Poll::new().map_err(failed)?);
+    poll.registry()
+        .register(&mut listener, LISTENER, Interest::READABLE)
+        .map_err(failed)?;
+    let waker = Arc::new(Waker::new(poll.registry(), WAKER).map_err(failed)?);
+    if options.fsyncs_entries {
+        store.expect_syncs();
+    }
+    let mut event_loop = RaftEventLoop {
+        node: ServingNode {
+            host: ShardHost::open(store.store(), options, Mono(0))?,
+            sessions: ClientSessions::new(password),
+            admin,
+            cluster_id: plan.id,
+            greeted: Vec::new(),
+        },
+        sockets: IncomingSockets::new(listener, clients_max, connections_max),
+        syncer: StoreSyncer::start(Arc::clone(store.store()), Arc::clone(&waker))
+            .map_err(failed)?,
+        links: BTreeMap::new(),
+        faults: LiveFaults::default(),
+        poll,
+        started,
+        refresh_at: Mono(0),
+        check_sockets_at: Mono(0),
+        sync_at: Some(Mono(0)).filter(|_| !options.fsyncs_entries),
+        retry_sync_at: None,
+    };
+    event_loop.node.host.set_script_clock(|| {
+        static ORIGIN: std::sync::LazyLock<Instant> = std::sync::LazyLock::new(Instant::now);
+        ORIGIN.elapsed()
+    });
+    let input_ended = watch_input(waker).map_err(failed)?;
+    let mut events = Events::with_capacity(EVENTS_PER_TURN);
+    event_loop.turn(&mut events)?;
+    on_ready()?;
+    while !input_ended.load(Ordering::Relaxed) {
+        event_loop.turn(&mut events)?;
+    }
+    store.sync()?;
+    event_loop.node.admin.synced(store.visible());
+    drop(event_loop);
+    store.close()
+}
+
+fn watch_input(waker: Arc<Waker>) -> io::Result<Arc<AtomicBool>> {
+    let ended = Arc::new(AtomicBool::new(false));
+    let flag = Arc::clone(&ended);
+    std::thread::Builder::new().spawn(move || {
+        // A read error also means that the supervisor is gone, and without the wakeup the next tick notices the flag.
+        drop(io::copy(&mut io::stdin(), &mut io::sink()));
+        flag.store(true, Ordering::Relaxed);
+        drop(waker.wake());
+    })?;
+    Ok(ended)
+}
+
+struct RaftEventLoop {
+    node: ServingNode,
+    sockets: IncomingSockets,
+    links: BTreeMap<NodeId, HostLink>,
+    syncer: StoreSyncer,
+    faults: LiveFaults,
+    poll: Poll,
+    started: Instant,
+    refresh_at: Mono,
+    check_sockets_at: Mono,
+    /// The time of the next periodic fsync, or `None` while one is running or if there are none.
+    sync_at: Option<Mono>,
+    /// When to repeat the host's fsync, which couldn't start because the disk was full.
+    retry_sync_at: Option<Mono>,
+}
+
+impl RaftEventLoop {
+    fn turn(&mut self, events: &mut Events) -> Result<()> {
+        let wait = self.time_to_wait();
+        match self.poll.poll(events, Some(wait)) {
+            Err(why) if why.kind() != io::ErrorKind::Interrupted => return Err(failed(why)),
+            _ => {}
+        }
+        let now = self.read_clocks();
+        for event in events.iter() {
+            match event.token() {
+                WAKER => {}
+                LISTENER => self.sockets.accept(now, self.poll.registry()),
+                Token(FIRST_SOCKET..) => self.sockets.on_event(event),
+                Token(peer) => self
+                    .links
+                    .get_mut(&NodeId(peer as u32))
+                    .into_iter()
+                    .for_each(|link| link.on_event(now)),
+            }
+        }
+        self.collect_syncs(now)?;
+        if is_due(&mut self.refresh_at, now, REFRESH_EVERY) || self.node.admin.wants_refresh() {
+            self.faults
+                .clone_from(self.node.admin.refresh(&mut self.node.host)?);
+        }
+        if is_due(&mut self.check_sockets_at, now, CHECK_SOCKETS_EVERY) {
+            self.sockets.close_stalled(&mut self.node);
+            self.sockets.accept(now, self.poll.registry());
+        }
+        self.sockets.read_all(&mut self.node);
+
+        self.node.sessions.take_submitted();
+        self.node.host.poll()?;
+        // The followers and the disk get their work first, because the clients wait for both.
+        self.send_to_peers(now);
+        if core::mem::take(&mut self.node.host.output.wants_sync)
+            || self.retry_sync_at.take_if(|at| *at <= now).is_some()
+        {
+            self.syncer.request(SyncReason::Host)?;
+        }
+        if self.sync_at.take_if(|at| *at <= now).is_some() {
+            self.syncer.request(SyncReason::Timer)?;
+        }
+        let ServingNode {
+            host,
+            sessions,
+            admin,
+            ..
+        } = &mut self.node;
+        sessions.deliver(host, admin, &mut self.sockets.to_flush);
+        self.sockets.flush_all(&mut self.node);
+        Ok(())
+    }
+
+    fn time_to_wait(&mut self) -> Duration {
+        let ServingNode { host, sessions, .. } = &mut self.node;
+        let has_output = !host.output.messages.is_empty() || !self.sockets.to_flush.is_empty();
+        if sessions.take_submitted() || has_output || self.sockets.has_input() {
+            return Duration::ZERO;
+        }
+        let releases = self.links.values().filter_map(HostLink::next_release);
+        releases.fold(host.wake_at(), Mono::min).since(host.now())
+    }
+
+    fn read_clocks(&mut self) -> Mono {
+        let now = Mono(nanos(self.started.elapsed()));
+        let wall_ms = SystemTime::UNIX_EPOCH
+            .elapsed()
+            .unwrap_or_default()
+            .as_millis() as u64;
+        let skew_ms = self
+            .faults
+            .clock_ms
+            .get(&self.node.host.options().id.node)
+            .copied()
+            .unwrap_or(0);
+        self.node
+            .host
+            .set_time(now, wall_ms.saturating_add_signed(skew_ms));
+        now
+    }
+
+    fn collect_syncs(&mut self, now: Mono) -> Result<()> {
+        while let Some((reason, result)) = self.syncer.finished() {
+            match &result {
+                Ok(sequence) => self.node.admin.synced(*sequence),
+                // The store couldn't write its buffer and never reached the fsync, so it is safe to try again.
+                Err(Error::DiskFull { .. }) => {}
+                Err(why) => return Err(why.clone()),
+            }
+            match (reason, &result) {
+                (SyncReason::Timer, _) => self.sync_at = Some(now.after(SYNC_EVERY)),
+                (SyncReason::Host, Ok(_)) => self.node.host.synced(),
+                (SyncReason::Host, Err(full)) => {
+                    self.node.host.sync_is_delayed(full.clone());
+                    self.retry_sync_at = Some(now.after(SYNC_EVERY));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn send_to_peers(&mut self, now: Mono) {
+        let ServingNode {
+            host,
+            admin,
+            cluster_id,
+            greeted,
+            ..
+        } = &mut self.node;
+        let here = host.options().id.node;
+        let release_at = self.faults.slow.get(&here).map(|delay| now.after(*delay));
+        for (to, message) in host.output.messages.drain(..) {
+            let connect = || {
+                let greeting = greeting_in_version(HOST_WIRE_VERSION, *cluster_id, here, to);
+                HostLink::new(admin.address(to), Token(to.0 as usize), greeting)
+            };
+            if !self.faults.cut.contains(&(here, to)) {
+                self.links
+                    .entry(to)
+                    .or_insert_with(connect)
+                    .push(&message, release_at);
+            }
+        }
+        for (peer, link) in &mut self.links {
+            if greeted.contains(peer) {
+                link.retry_now();
+            }
+            link.flush(now, self.poll.registry());
+        }
+        greeted.clear();
+    }
+}

@@ -1,0 +1,218 @@
+//! The outgoing connection to one peer, with a bounded queue. The node tolerates message loss, so messages are dropped
+//! while the peer is unreachable or the queue is full.
+//!
+//! The handshake is the one in [`frame`](crate::driver::frame). Each message follows as `length:4 crc32:4 message`.
+
+use core::time::Duration;
+use std::collections::VecDeque;
+use std::io::{self, Read as _, Write as _};
+use std::net::SocketAddr;
+
+use bytes::{Buf as _, BufMut as _, BytesMut};
+use kvorum::base::time::Mono;
+use kvorum_keyspace::host::HostMessage;
+use mio::net::TcpStream;
+use mio::{Interest, Registry, Token};
+
+use crate::driver::log;
+use crate::limits::{FRAME_BYTES_MAX, LINE_BYTES_MAX, PEER_QUEUE_BYTES_MAX};
+
+const HEADER_BYTES: usize = 8;
+const RECONNECT_EVERY: Duration = Duration::from_millis(50);
+/// The size of the messages to keep for a peer that hasn't started yet, in bytes. The first election is among them.
+const EARLY_BYTES_MAX: usize = 4 << 10;
+/// The capacity that an empty queue keeps, in bytes.
+const KEPT_BYTES: usize = 1 << 20;
+
+/// Removes the next message from `input`. Returns `None` if it is incomplete.
+pub(super) fn take_message(input: &mut BytesMut) -> io::Result<Option<HostMessage>> {
+    let Some((mut header, rest)) = input.split_at_checked(HEADER_BYTES) else {
+        return Ok(None);
+    };
+    let (length, checksum) = (header.get_u32_le() as usize, header.get_u32_le());
+    if length > FRAME_BYTES_MAX {
+        return Err(io::Error::other(format!(
+            "a frame has {length} bytes, the limit is {FRAME_BYTES_MAX}"
+        )));
+    }
+    match rest.get(..length) {
+        None => return Ok(None),
+        Some(body) if crc32fast::hash(body) != checksum => {
+            return Err(io::Error::other("a frame fails its checksum"));
+        }
+        Some(_) => input.advance(HEADER_BYTES),
+    }
+    HostMessage::decode(&input.split_to(length).freeze())
+        .map(Some)
+        .map_err(io::Error::other)
+}
+
+fn put_message(message: &HostMessage, out: &mut Vec<u8>) {
+    let start = out.len();
+    out.put_bytes(0, HEADER_BYTES);
+    message.encode(out);
+    let (mut header, body) = out[start..].split_at_mut(HEADER_BYTES);
+    header.put_u32_le(body.len() as u32);
+    header.put_u32_le(crc32fast::hash(body));
+}
+
+#[derive(Debug)]
+pub(super) struct HostLink {
+    address: SocketAddr,
+    token: Token,
+    greeting: Vec<u8>,
+    stream: Option<TcpStream>,
+    is_connected: bool,
+    has_ever_connected: bool,
+    retry_at: Mono,
+    queue: Vec<u8>,
+    sent: usize,
+    /// The frames that an injected delay is holding back, each with its release time.
+    delayed: VecDeque<(Mono, Vec<u8>)>,
+    delayed_bytes: usize,
+    /// The peer's answer to the greeting.
+    answer: Vec<u8>,
+    last_logged: String,
+}
+
+impl HostLink {
+    pub(super) fn new(address: SocketAddr, token: Token, greeting: Vec<u8>) -> Self {
+        Self {
+            address,
+            token,
+            greeting,
+            stream: None,
+            is_connected: false,
+            has_ever_connected: false,
+            retry_at: Mono(0),
+            queue: Vec::new(),
+            sent: 0,
+            delayed: VecDeque::new(),
+            delayed_bytes: 0,
+            answer: Vec::new(),
+            last_logged: String::new(),
+        }
+    }
+
+    /// Queues a message. With `release_at`, it is held back until then.
+    pub(super) fn push(&mut self, message: &HostMessage, release_at: Option<Mono>) {
+        let limit = match (self.is_connected, self.has_ever_connected) {
+            (true, _) => PEER_QUEUE_BYTES_MAX,
+            (false, false) => EARLY_BYTES_MAX,
+            (false, true) => 0,
+        };
+        if self.queue.len() - self.sent + self.delayed_bytes >= limit {
+            return;
+        }
+        let Some(at) = release_at else {
+            return put_message(message, &mut self.queue);
+        };
+        let mut frame = Vec::new();
+        put_message(message, &mut frame);
+        self.delayed_bytes += frame.len();
+        self.delayed.push_back((at, frame));
+    }
+
+    pub(super) fn next_release(&self) -> Option<Mono> {
+        self.delayed.front().map(|(at, _)| *at)
+    }
+
+    /// Makes the next [`flush`](Self::flush) connect at once, because the peer has just connected to this node.
+    pub(super) fn retry_now(&mut self) {
+        self.retry_at = Mono(0);
+    }
+
+    /// Connects if needed, and writes as much as the socket accepts.
+    pub(super) fn flush(&mut self, now: Mono, registry: &Registry) {
+        while let Some((_, frame)) = self.delayed.pop_front_if(|(at, _)| *at <= now) {
+            self.delayed_bytes -= frame.len();
+            self.queue.extend(frame);
+        }
+        let flushed = match self.stream {
+            None if now >= self.retry_at => self.connect(registry),
+            _ => self.write(),
+        };
+        self.close_on_error(now, flushed);
+    }
+
+    /// Handles an event on the socket: the end of a connection attempt, the peer's answer, or a disconnection.
+    pub(super) fn on_event(&mut self, now: Mono) {
+        let checked = self.check();
+        self.close_on_error(now, checked);
+    }
+
+    fn connect(&mut self, registry: &Registry) -> io::Result<()> {
+        let mut stream = TcpStream::connect(self.address)?;
+        registry.register(
+            &mut stream,
+            self.token,
+            Interest::READABLE | Interest::WRITABLE,
+        )?;
+        self.stream = Some(stream);
+        Ok(())
+    }
+
+    fn check(&mut self) -> io::Result<()> {
+        let Some(stream) = &mut self.stream else {
+            return Ok(());
+        };
+        if let Some(why) = stream.take_error()? {
+            return Err(why);
+        }
+        if !self.is_connected {
+            match stream.peer_addr() {
+                Err(_) => return Ok(()),
+                // A connection to a free port in the ephemeral range can end up connected to itself.
+                Ok(peer) if peer == stream.local_addr()? => {
+                    return Err(io::ErrorKind::ConnectionRefused.into());
+                }
+                Ok(_) => stream.set_nodelay(true)?,
+            }
+            self.queue.splice(..0, self.greeting.iter().copied());
+            (self.is_connected, self.has_ever_connected) = (true, true);
+        }
+        let room = LINE_BYTES_MAX.saturating_sub(self.answer.len()) as u64;
+        match (
+            stream.take(room).read_to_end(&mut self.answer),
+            self.answer.strip_prefix(&[0; 4]),
+        ) {
+            (Err(why), _) if why.kind() == io::ErrorKind::WouldBlock => Ok(()),
+            (_, Some(reason)) => Err(io::Error::other(String::from_utf8_lossy(reason))),
+            (read, None) => read.and(Err(io::ErrorKind::ConnectionReset.into())),
+        }
+    }
+
+    fn write(&mut self) -> io::Result<()> {
+        let Some(stream) = self.stream.as_mut().filter(|_| self.is_connected) else {
+            return Ok(());
+        };
+        while self.sent < self.queue.len() {
+            match stream.write(&self.queue[self.sent..]) {
+                Ok(count) => self.sent += count,
+                Err(why) if why.kind() == io::ErrorKind::WouldBlock => break,
+                Err(why) => return Err(why),
+            }
+        }
+        if 2 * self.sent > self.queue.len() {
+            self.queue.drain(..core::mem::take(&mut self.sent));
+            self.queue.shrink_to(KEPT_BYTES.max(2 * self.queue.len()));
+        }
+        Ok(())
+    }
+
+    fn close_on_error(&mut self, now: Mono, result: io::Result<()>) {
+        let Err(why) = result else {
+            return;
+        };
+        if self.last_logged != why.to_string() {
+            self.last_logged = why.to_string();
+            log(format_args!("cannot connect to {}: {why}", self.address));
+        }
+        if self.is_connected {
+            // The queue may start in the middle of a frame. Sending a frame again could also run a command twice.
+            (self.queue, self.sent, self.delayed, self.delayed_bytes) = Default::default();
+        }
+        (self.stream, self.is_connected, self.retry_at) = (None, false, now.after(RECONNECT_EVERY));
+        self.answer.clear();
+    }
+}

@@ -1,0 +1,405 @@
+//! The incoming connections. Peers and clients share one port, and a connection's first byte tells them apart.
+
+use core::time::Duration;
+use std::collections::BTreeMap;
+use std::io::{self, Read as _, Write as _};
+use std::net::{Shutdown, SocketAddr};
+
+use bytes::{Buf as _, BytesMut};
+use kvorum::NodeId;
+use kvorum::base::time::Mono;
+use kvorum_keyspace::host::{HOST_WIRE_VERSION, ShardHost};
+use kvorum_keyspace::session::ClientSessions;
+use mio::event::Event;
+use mio::net::{TcpListener, TcpStream};
+use mio::{Interest, Registry, Token};
+
+use super::admin::RaftAdmin;
+use super::link::take_message;
+use crate::driver::frame::{GREETING_BYTES, MAGIC, greeted_in_version};
+use crate::driver::log;
+use crate::front::TOO_MANY_CLIENTS;
+use crate::limits::{SILENCE_MAX, STALL_MAX, UNREAD_REPLY_BYTES_MAX};
+
+/// The tokens below this one belong to the listener, the waker and the outgoing links.
+pub(super) const FIRST_SOCKET: usize = 1 << 20;
+/// The most that one connection can send in one turn of the event loop, in bytes.
+const READ_BYTES: usize = 256 << 10;
+/// How long a connection above the client limit has to show that it comes from a peer.
+const PEER_GREETING_WAIT: Duration = Duration::from_secs(1);
+/// How long to keep reading from a connection that is closing. Closing with unread input would reset the connection, and
+/// the client could lose the last reply.
+const LINGER: Duration = Duration::from_secs(1);
+
+#[derive(Debug)]
+enum SocketRole {
+    /// The connection hasn't sent anything yet. If `is_client` is set, it counts as a client, so that idle connections
+    /// can't lock out the peers.
+    Silent {
+        is_client: bool,
+    },
+    Client,
+    /// A peer, which is known once its greeting is complete.
+    Peer(Option<NodeId>, BytesMut),
+    Closing,
+}
+
+#[derive(Debug)]
+struct IncomingSocket {
+    stream: TcpStream,
+    from: SocketAddr,
+    role: SocketRole,
+    /// Whether the socket may have more input. Events only report changes, so this must be remembered.
+    is_readable: bool,
+    /// Whether the other side has closed the connection, so that reading must go on until it reports the end.
+    is_hung_up: bool,
+    active_at: Mono,
+    /// The size of the replies that the socket didn't accept, in bytes.
+    unread: usize,
+}
+
+/// The parts of a node that handle input.
+#[derive(Debug)]
+pub(super) struct ServingNode {
+    pub(super) host: ShardHost,
+    pub(super) sessions: ClientSessions,
+    pub(super) admin: RaftAdmin,
+    pub(super) cluster_id: u64,
+    /// The peers that have just connected.
+    pub(super) greeted: Vec<NodeId>,
+}
+
+#[derive(Debug)]
+pub(super) struct IncomingSockets {
+    listener: TcpListener,
+    sockets: BTreeMap<u64, IncomingSocket>,
+    last_id: u64,
+    clients: usize,
+    clients_max: usize,
+    connections_max: usize,
+    unread: usize,
+    buffer: Vec<u8>,
+    /// The sockets to read in this turn. Peers come first, so that a node that was paused hears from them before it
+    /// decides that it is isolated.
+    to_read: [Vec<u64>; 2],
+    /// The clients whose sessions may have replies to send.
+    pub(super) to_flush: Vec<u64>,
+}
+
+fn token(id: u64) -> Token {
+    Token(FIRST_SOCKET + id as usize)
+}
+
+impl IncomingSockets {
+    pub(super) fn new(listener: TcpListener, clients_max: usize, connections_max: usize) -> Self {
+        Self {
+            listener,
+            sockets: BTreeMap::new(),
+            last_id: 0,
+            clients: 0,
+            clients_max,
+            connections_max,
+            unread: 0,
+            buffer: vec![0; READ_BYTES],
+            to_read: Default::default(),
+            to_flush: Vec::new(),
+        }
+    }
+
+    pub(super) fn has_input(&self) -> bool {
+        self.to_read.iter().any(|ids| !ids.is_empty())
+    }
+
+    pub(super) fn accept(&mut self, now: Mono, registry: &Registry) {
+        loop {
+            let (mut stream, from) = match self.listener.accept() {
+                Ok(accepted) => accepted,
+                Err(why) if why.kind() == io::ErrorKind::WouldBlock => return,
+                // The periodic check tries again.
+                Err(why) => return log(format_args!("cannot accept a connection: {why}")),
+            };
+            if self.sockets.len() >= self.connections_max {
+                drop(stream.write(TOO_MANY_CLIENTS));
+                continue;
+            }
+            self.last_id += 1;
+            let registered = registry.register(
+                &mut stream,
+                token(self.last_id),
+                Interest::READABLE | Interest::WRITABLE,
+            );
+            if registered.and_then(|()| stream.set_nodelay(true)).is_ok() {
+                let is_client = self.clients < self.clients_max;
+                self.clients += usize::from(is_client);
+                let role = SocketRole::Silent { is_client };
+                let socket = IncomingSocket {
+                    stream,
+                    from,
+                    role,
+                    is_readable: false,
+                    is_hung_up: false,
+                    active_at: now,
+                    unread: 0,
+                };
+                self.sockets.insert(self.last_id, socket);
+            }
+        }
+    }
+
+    pub(super) fn on_event(&mut self, event: &Event) {
+        let id = (event.token().0 - FIRST_SOCKET) as u64;
+        let Some(socket) = self.sockets.get_mut(&id) else {
+            return;
+        };
+        socket.is_hung_up |= event.is_read_closed() || event.is_error();
+        if (event.is_readable() || socket.is_hung_up)
+            && !core::mem::replace(&mut socket.is_readable, true)
+        {
+            self.to_read[usize::from(!matches!(socket.role, SocketRole::Peer(..)))].push(id);
+        }
+        if socket.unread > 0 {
+            self.to_flush.push(id);
+        }
+    }
+
+    /// Reads once from each socket that has input.
+    pub(super) fn read_all(&mut self, node: &mut ServingNode) {
+        for list in 0..self.to_read.len() {
+            let mut ids = core::mem::take(&mut self.to_read[list]);
+            ids.retain(|&id| {
+                self.read(id, node).unwrap_or_else(|why| {
+                    self.close(id, node, Some(why));
+                    false
+                })
+            });
+            self.to_read[list] = ids;
+        }
+    }
+
+    /// Returns whether the socket must be read again without a further event.
+    fn read(&mut self, id: u64, node: &mut ServingNode) -> io::Result<bool> {
+        let Some(socket) = self
+            .sockets
+            .get_mut(&id)
+            .filter(|socket| socket.is_readable)
+        else {
+            return Ok(false);
+        };
+        // `flush` resumes reading once the session has room again.
+        if node
+            .sessions
+            .get(id)
+            .is_some_and(|session| !session.wants_input())
+        {
+            return Ok(false);
+        }
+        let count = match socket.stream.read(&mut self.buffer) {
+            Err(why) if why.kind() == io::ErrorKind::WouldBlock => {
+                socket.is_readable = false;
+                return Ok(false);
+            }
+            read => read?,
+        };
+        // On Unix, a short read has emptied the socket, which saves a second system call to find that out.
+        socket.is_readable = count > 0 && (count == READ_BYTES || socket.is_hung_up || !cfg!(unix));
+        let (input, now) = (&self.buffer[..count], node.host.now());
+        if let (&SocketRole::Silent { is_client }, Some(first)) = (&socket.role, input.first()) {
+            if *first == MAGIC[0] {
+                self.clients -= usize::from(is_client);
+                socket.role = SocketRole::Peer(None, BytesMut::new());
+            } else if is_client {
+                node.sessions.connect(id, socket.from.to_string());
+                socket.role = SocketRole::Client;
+            } else {
+                socket.say_goodbye(TOO_MANY_CLIENTS, now);
+            }
+        }
+        match (&mut socket.role, node.sessions.get(id)) {
+            (SocketRole::Client, Some(session)) => {
+                session.input.extend_from_slice(input);
+                session.input_ended = count == 0;
+                socket.active_at = now;
+                node.sessions.stats().input_bytes += count as u64;
+                node.sessions.advance(id, &mut node.host, &mut node.admin);
+                self.to_flush.push(id);
+            }
+            _ if count == 0 => {
+                self.close(id, node, None);
+                return Ok(false);
+            }
+            (SocketRole::Peer(_, received), _) => {
+                received.extend_from_slice(input);
+                socket.active_at = now;
+                socket.hear_peer(node)?;
+            }
+            _ => {}
+        }
+        Ok(socket.is_readable)
+    }
+
+    /// Sends the replies of the clients in `to_flush`.
+    pub(super) fn flush_all(&mut self, node: &mut ServingNode) {
+        let mut ids = core::mem::take(&mut self.to_flush);
+        for id in ids.drain(..) {
+            if let Err(why) = self.flush(id, node) {
+                self.close(id, node, Some(why));
+            }
+        }
+        ids.append(&mut self.to_flush);
+        self.to_flush = ids;
+        while self.unread > UNREAD_REPLY_BYTES_MAX
+            && let Some((&id, _)) = self.sockets.iter().max_by_key(|(_, socket)| socket.unread)
+        {
+            let why = format!(
+                "clients have left {UNREAD_REPLY_BYTES_MAX} bytes of replies unread, and this one the most"
+            );
+            self.close(id, node, Some(io::Error::other(why)));
+        }
+    }
+
+    fn flush(&mut self, id: u64, node: &mut ServingNode) -> io::Result<()> {
+        let stats = *node.sessions.stats();
+        let (Some(socket), Some(session)) = (self.sockets.get_mut(&id), node.sessions.get(id))
+        else {
+            return Ok(());
+        };
+        if let Some(path) = session.http_path.take() {
+            session.send(&node.admin.http(&node.host, &stats, &path));
+        }
+        let (waiting, was_paused) = (session.unsent().len(), session.is_output_full());
+        while !session.unsent().is_empty() {
+            match socket.stream.write(session.unsent()) {
+                Ok(count) => session.mark_sent(count),
+                Err(why) if why.kind() == io::ErrorKind::WouldBlock => break,
+                Err(why) => return Err(why),
+            }
+            socket.active_at = node.host.now();
+        }
+        let unread = session.unsent().len();
+        self.unread = self.unread - core::mem::replace(&mut socket.unread, unread) + unread;
+        let (resumes, is_finished) = (
+            was_paused && !session.is_output_full(),
+            unread == 0 && session.is_finished(),
+        );
+        if socket.is_readable && session.wants_input() && !self.to_read[1].contains(&id) {
+            self.to_read[1].push(id);
+        }
+        node.sessions.stats().output_bytes += (waiting - unread) as u64;
+        if resumes {
+            node.sessions.advance(id, &mut node.host, &mut node.admin);
+            self.to_flush.push(id);
+        } else if is_finished {
+            node.sessions
+                .disconnect(id, &mut node.host, &mut node.admin);
+            self.clients -= 1;
+            socket.say_goodbye(b"", node.host.now());
+            socket.is_readable = true;
+            self.to_read[1].push(id);
+        }
+        Ok(())
+    }
+
+    /// Closes the connections that have been silent or stalled for too long.
+    pub(super) fn close_stalled(&mut self, node: &mut ServingNode) {
+        let (now, mut closed) = (node.host.now(), Vec::new());
+        for (&id, socket) in &mut self.sockets {
+            let idle = now.since(socket.active_at);
+            match (&socket.role, node.sessions.get(id)) {
+                (SocketRole::Silent { is_client: false }, _) if idle >= PEER_GREETING_WAIT => {
+                    socket.say_goodbye(TOO_MANY_CLIENTS, now);
+                }
+                (SocketRole::Silent { is_client: true }, _) if idle >= SILENCE_MAX => {
+                    self.clients -= 1;
+                    let why = format!(
+                        "-ERR no command within {} seconds\r\n",
+                        SILENCE_MAX.as_secs()
+                    );
+                    socket.say_goodbye(why.as_bytes(), now);
+                }
+                (SocketRole::Client, Some(session))
+                    if idle >= STALL_MAX && session.waits_for_client() =>
+                {
+                    let why = format!(
+                        "a request was left unfinished, or a reply unread, for {}s",
+                        STALL_MAX.as_secs()
+                    );
+                    session.close_with(&why);
+                    match socket.unread {
+                        0 => self.to_flush.push(id),
+                        _ => closed.push((id, Some(io::Error::other(why)))),
+                    }
+                }
+                (SocketRole::Peer(None, _), _) if idle >= STALL_MAX => closed.push((id, None)),
+                (SocketRole::Closing, _) if idle >= LINGER => closed.push((id, None)),
+                _ => {}
+            }
+        }
+        closed
+            .into_iter()
+            .for_each(|(id, why)| self.close(id, node, why));
+    }
+
+    fn close(&mut self, id: u64, node: &mut ServingNode, why: Option<io::Error>) {
+        let Some(socket) = self.sockets.remove(&id) else {
+            return;
+        };
+        self.unread -= socket.unread;
+        self.clients -= usize::from(matches!(
+            socket.role,
+            SocketRole::Client | SocketRole::Silent { is_client: true }
+        ));
+        node.sessions
+            .disconnect(id, &mut node.host, &mut node.admin);
+        if let Some(why) = why.filter(|why| why.kind() == io::ErrorKind::Other) {
+            log(format_args!(
+                "closed the connection from {}: {why}",
+                socket.from
+            ));
+        }
+    }
+}
+
+impl IncomingSocket {
+    /// Sends a few last bytes and starts closing. Errors are ignored, because the other side may be gone already.
+    fn say_goodbye(&mut self, bytes: &[u8], now: Mono) {
+        drop(
+            self.stream
+                .write_all(bytes)
+                .and_then(|()| self.stream.shutdown(Shutdown::Write)),
+        );
+        (self.role, self.active_at) = (SocketRole::Closing, now);
+    }
+
+    fn hear_peer(&mut self, node: &mut ServingNode) -> io::Result<()> {
+        let SocketRole::Peer(peer, received) = &mut self.role else {
+            return Ok(());
+        };
+        if let (None, Some(greeting)) = (*peer, received.first_chunk::<GREETING_BYTES>()) {
+            match greeted_in_version(
+                HOST_WIRE_VERSION,
+                greeting,
+                node.cluster_id,
+                node.host.options().id.node,
+            ) {
+                Ok(from) => *peer = Some(from),
+                Err(why) => {
+                    log(format_args!(
+                        "closed the connection from {}: {why}",
+                        self.from
+                    ));
+                    self.say_goodbye(format!("\0\0\0\0{why}").as_bytes(), node.host.now());
+                    return Ok(());
+                }
+            }
+            received.advance(GREETING_BYTES);
+            node.greeted.extend(*peer);
+            self.stream.write_all(&HOST_WIRE_VERSION.to_le_bytes())?;
+        }
+        while let Some(from) = *peer
+            && let Some(message) = take_message(received)?
+        {
+            node.host.receive(from, message);
+        }
+        Ok(())
+    }
+}
