@@ -229,6 +229,11 @@ impl StoredSortedSet {
             }
             MemberRange::Scores(low, high) => {
                 let mut count = |(score, with_equal): (&f64, bool)| {
+                    match (*score, with_equal) {
+                        (f64::NEG_INFINITY, false) => return Ok(0),
+                        (f64::INFINITY, true) => return Ok(self.index.len()),
+                        _ => {}
+                    }
                     let above = OrderedScore(OrderedScore::new(*score).0 + u64::from(with_equal));
                     self.index.rank(
                         &mut IndexStorage {
