@@ -27,7 +27,10 @@ pub use learner::{
     ProgressAction, ProgressArgs, QUESTIONS_MAX, QuizArgs, QuizCommand, ReadArgs, RecordAction,
     RecordArgs, SimulateArgs, SpeakArgs,
 };
-pub use live::{DataArgs, FaultArgs, ServeArgs, ServeNodeArgs, TopArgs};
+pub use live::{
+    BackupArgs, DataArgs, FaultArgs, MemberAction, MemberArgs, PasswordArgs, RestoreArgs, ServeArgs,
+    ServeNodeArgs, TopArgs,
+};
 pub use topology::{Joiner, PlanTopologyArgs};
 pub(crate) use topology::{node, weight};
 
@@ -100,6 +103,12 @@ pub enum Command {
     Top(TopArgs),
     /// Inject crashes, network partitions or clock skew
     Fault(FaultArgs),
+    /// Add, remove or replace a node of a running cluster
+    Node(MemberArgs),
+    /// Save a cluster's data to a file
+    Backup(BackupArgs),
+    /// Create a new cluster from a backup file
+    Restore(RestoreArgs),
     /// Load, inspect or repair a key-value store on disk
     Store(StoreArgs),
     /// Check or rebuild your progress database

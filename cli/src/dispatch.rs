@@ -29,6 +29,9 @@ pub fn dispatch(args: &Args, terminal: &mut Terminal) -> Result<Exit, Stop> {
         Some(Command::ServeNode(args)) => live::serve::node(args),
         Some(Command::Top(args)) => live::top::top(args, terminal),
         Some(Command::Fault(args)) => live::fault::fault(args, terminal),
+        Some(Command::Node(args)) => live::members::change(args, terminal),
+        Some(Command::Backup(args)) => live::backup::backup(args, terminal),
+        Some(Command::Restore(args)) => live::backup::restore(args, terminal),
         Some(Command::Quiz(quiz)) => match &quiz.command {
             Some(QuizCommand::Lint(lint)) => quiz::lint::lint(lint, terminal),
             Some(QuizCommand::Simulate(args)) => quiz::simulate::simulate(args, terminal),

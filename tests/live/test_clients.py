@@ -61,10 +61,11 @@ def test_nothing_acknowledged_is_missing(tmp_path: Path, programs: Path, package
             assert found(node=1, up=2, turn=3) == 3 * ORDERS
 
 
-def test_the_tools_of_redis_work(tmp_path: Path) -> None:
-    with serve(tmp_path) as cluster:
+@pytest.mark.parametrize(("table", "errors"), [("raft", "failed_commands"), ("cas", "errors")])
+def test_the_tools_of_redis_work(tmp_path: Path, table: str, errors: str) -> None:
+    with serve(tmp_path, f"--table {table}") as cluster:
         at = f"-h {cluster.host} -p {PORT}"
         assert run(f"redis-cli {at} -c -3 set cart milk", tmp_path) == "OK\n"
         assert run(f"redis-cli {at} --scan", tmp_path) == "cart\n"
         assert "MSET" in run(f"redis-benchmark {at} -n 500 -q", tmp_path)
-        assert cluster.node(1).figure("errors") == 0
+        assert cluster.node(1).figure(errors) == 0

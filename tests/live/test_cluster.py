@@ -19,7 +19,10 @@ def is_filled(node: Wire) -> bool:
     return node.pipeline([["get", f"key{n}"] for n in range(300)]) == [f"${n}" for n in range(300)]
 
 
-@pytest.mark.parametrize("options", ["", "--sync second", "--table lww --nodes 5", "--table siblings"])
+@pytest.mark.parametrize(
+    "options",
+    ["", "--sync second", "--table cas", "--table cas --sync second", "--table lww --nodes 5", "--table siblings"],
+)
 def test_it_comes_back_from_its_folder_when_all_were_killed(tmp_path: Path, options: str) -> None:
     with serve(tmp_path, options) as cluster:
         fill(cluster.node(1))
@@ -30,8 +33,9 @@ def test_it_comes_back_from_its_folder_when_all_were_killed(tmp_path: Path, opti
         assert is_filled(cluster.node(3))
 
 
-def test_no_write_is_acknowledged_without_a_sync(tmp_path: Path) -> None:
-    with serve(tmp_path, "--nodes 1 --table lww") as cluster:
+@pytest.mark.parametrize("table", ["raft", "lww"])
+def test_no_write_is_acknowledged_without_a_sync(tmp_path: Path, table: str) -> None:
+    with serve(tmp_path, f"--nodes 1 --table {table}") as cluster:
         node = cluster.node(1)
         for n in range(20):
             before = node.figure("syncs")
@@ -53,7 +57,7 @@ def test_no_node_outlives_its_supervisor(tmp_path: Path, ending: int, code: int)
 
 def test_a_lost_disk_is_filled_again_and_so_is_an_old_copy(tmp_path: Path) -> None:
     store = tmp_path / "kvorum-data/n2"
-    with serve(tmp_path, "--faults") as cluster:
+    with serve(tmp_path, "--table cas --faults") as cluster:
         cluster.fault("kill n3")
         fill(cluster.node(1))
         cluster.fault("kill n2")
@@ -71,11 +75,12 @@ def test_a_lost_disk_is_filled_again_and_so_is_an_old_copy(tmp_path: Path) -> No
 
 
 @pytest.mark.skipif(not FULL, reason="it mounts a tmpfs, which takes root")
-def test_a_full_disk_refuses_writes_and_loses_nothing(tmp_path: Path) -> None:
+@pytest.mark.parametrize("table", ["raft", "cas"])
+def test_a_full_disk_refuses_writes_and_loses_nothing(tmp_path: Path, table: str) -> None:
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", tmp_path], check=True)
     try:
         (tmp_path / "ballast").write_bytes(bytes(8 << 20))
-        with serve(tmp_path, "timeout=2s") as cluster:
+        with serve(tmp_path, f"--table {table} timeout=2s") as cluster:
             node, value = cluster.node(1), "x" * 20_000
             stored = next(n for n in range(1000) if node("set", n, value) != "+OK")
             assert stored > 0 and node("get 0") == "$" + value
@@ -87,8 +92,9 @@ def test_a_full_disk_refuses_writes_and_loses_nothing(tmp_path: Path) -> None:
         subprocess.run(["umount", tmp_path], check=True)
 
 
-def test_one_counter_through_all_nodes_gives_no_number_twice(tmp_path: Path) -> None:
-    with serve(tmp_path) as cluster, ThreadPoolExecutor(6) as pool:
+@pytest.mark.parametrize("table", ["raft", "cas"])
+def test_one_counter_through_all_nodes_gives_no_number_twice(tmp_path: Path, table: str) -> None:
+    with serve(tmp_path, f"--table {table}") as cluster, ThreadPoolExecutor(6) as pool:
         nodes = [cluster.node(1 + n % 3) for n in range(6)]
         told = [one for some in pool.map(lambda node: [node("incr n") for _ in range(200)], nodes) for one in some]
         numbers = [int(reply[1:]) for reply in told if not reply.startswith("-AMBIGUOUS")]
@@ -109,7 +115,7 @@ def test_both_sides_of_a_partition_leave_siblings(tmp_path: Path) -> None:
 
 
 def test_a_peer_that_stands_still_costs_its_own_queue_only(tmp_path: Path) -> None:
-    with serve(tmp_path, "--sync second") as cluster:
+    with serve(tmp_path, "--table cas --sync second") as cluster:
         node = cluster.node(1)
         eventually(lambda: node.figure("members_up") == 3)
         cluster.signal(3, signal.SIGSTOP)
@@ -121,7 +127,7 @@ def test_a_peer_that_stands_still_costs_its_own_queue_only(tmp_path: Path) -> No
 
 
 def test_clocks_and_links_are_struck_and_top_shows_who_is_down(tmp_path: Path) -> None:
-    with serve(tmp_path, "--faults") as cluster:
+    with serve(tmp_path, "--table cas --faults") as cluster:
         one, two = cluster.node(1), cluster.node(2)
         cluster.fault("clock n2 -30s --data kvorum-data")
         assert int(two("time")[1][1:]) + 29 <= int(one("time")[1][1:])

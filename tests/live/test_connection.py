@@ -9,7 +9,7 @@ from servers import Served, eventually, serve
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Served]:
-    with serve(tmp_path_factory.mktemp("cluster")) as served:
+    with serve(tmp_path_factory.mktemp("cluster"), "--table cas") as served:
         yield served
 
 

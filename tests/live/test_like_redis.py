@@ -103,7 +103,7 @@ def replies(server: Wire, commands: list[list[str]]) -> list[Any]:
 @pytest.mark.parametrize("protocol", [2, 3])
 def test_every_reply_is_that_of_redis(tmp_path: Path, protocol: int) -> None:
     rng, count = random.Random(f"{SEED} {protocol}"), 0
-    with serve(tmp_path, "--sync second") as cluster, redis_server(tmp_path) as host:
+    with serve(tmp_path, "--table cas --sync second") as cluster, redis_server(tmp_path) as host:
         # A connection has a state, so each has its twin.
         twins = [(cluster.node(number), Wire(host)) for number in (1, 2, 3)]
         for twin in twins:
@@ -117,7 +117,7 @@ def test_every_reply_is_that_of_redis(tmp_path: Path, protocol: int) -> None:
 
 def test_every_command_on_keys_is_drawn_and_has_its_keys_where_redis_has(tmp_path: Path) -> None:
     drawn = {form.split()[0] for _, form in ALL} | {"watch"}
-    with serve(tmp_path, "--nodes 1") as cluster, redis_server(tmp_path) as host:
+    with serve(tmp_path, "--table cas --nodes 1") as cluster, redis_server(tmp_path) as host:
         for own in cluster.node(1)("command")[1:]:
             name = own[1][1:]
             if name not in ("siblings", "kvorum"):

@@ -25,14 +25,16 @@ def connections(cluster: Served, count: int) -> Iterator[list[socket.socket]]:
         yield [stack.enter_context(socket.create_connection((cluster.host, PORT), 30)) for _ in range(count)]
 
 
-def test_a_low_soft_limit_on_open_files_is_raised(tmp_path: Path) -> None:
-    with serve(tmp_path, "--table cas --nodes 1", with_ulimit("-S -n 256")) as cluster:
+@pytest.mark.parametrize("table", ["raft", "cas"])
+def test_a_low_soft_limit_on_open_files_is_raised(tmp_path: Path, table: str) -> None:
+    with serve(tmp_path, f"--table {table} --nodes 1", with_ulimit("-S -n 256")) as cluster:
         clients = [cluster.node(1) for _ in range(300)]
         assert {client("ping") for client in clients} == {"+PONG"}
 
 
-def test_idle_clients_leave_files_for_the_store_and_the_peers(tmp_path: Path) -> None:
-    with serve(tmp_path, "--table cas --faults", with_ulimit("-n 256")) as cluster:
+@pytest.mark.parametrize("table", ["raft", "cas"])
+def test_idle_clients_leave_files_for_the_store_and_the_peers(tmp_path: Path, table: str) -> None:
+    with serve(tmp_path, f"--table {table} --faults", with_ulimit("-n 256")) as cluster:
         writer = cluster.node(1)
         allowed = int(writer("config get maxclients")[2][1:])
         assert 50 < allowed < 256
@@ -95,7 +97,7 @@ def damage(folder: Path, node: str) -> str:
 
 def write_to_every_store(folder: Path, options: str) -> str:
     """Creates a cluster in which every node stores the key `cart`, and returns its address."""
-    with serve(folder, f"--table cas {options}") as cluster:
+    with serve(folder, options) as cluster:
         stores = list(folder.glob("kvorum-data/n?"))
 
         def is_everywhere() -> bool:
@@ -106,8 +108,9 @@ def write_to_every_store(folder: Path, options: str) -> str:
         return cluster.host
 
 
-def test_the_healthy_majority_starts_without_a_damaged_node(tmp_path: Path) -> None:
-    write_to_every_store(tmp_path, "--nodes 3")
+@pytest.mark.parametrize("options", ["--table raft", "--table cas"])
+def test_the_healthy_majority_starts_without_a_damaged_node(tmp_path: Path, options: str) -> None:
+    write_to_every_store(tmp_path, options)
     table = damage(tmp_path, "n1")
     with serve(tmp_path) as cluster:
         said = " ".join(cluster.said().split())
@@ -123,7 +126,7 @@ def test_the_healthy_majority_starts_without_a_damaged_node(tmp_path: Path) -> N
 def test_a_cluster_without_a_healthy_majority_does_not_start(
     tmp_path: Path, nodes: int, damaged: list[str], advice: str
 ) -> None:
-    host = write_to_every_store(tmp_path, f"--nodes {nodes}")
+    host = write_to_every_store(tmp_path, f"--table cas --nodes {nodes}")
     tables = [damage(tmp_path, node) for node in damaged]
     ran = kvorum(tmp_path, f"serve --bind {host}")
     assert ran.returncode == 3 and advice in ran.stderr

@@ -17,14 +17,23 @@ pub struct DataArgs {
     pub data: PathBuf,
 }
 
+/// The argument that supplies a live cluster's password.
+#[derive(Clone, Debug, clap::Args)]
+pub struct PasswordArgs {
+    /// A file that holds the cluster's password. You can also set `KVORUM_PASSWORD`
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    pub password_file: Option<PathBuf>,
+}
+
 /// `kvorum serve`
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "After you first start a cluster in a folder, you can't change its number of nodes, table type or \
-         replication factor."
+    after_help = "After you first start a cluster in a folder, you can't change its table type, number of shards or \
+         replication factor. To change the nodes of a `raft` cluster, use `kvorum node`."
 )]
 pub struct ServeArgs {
-    /// The cluster settings, in the same format as in a script, such as `write=1 hints=off`
+    /// The cluster settings, in the same format as in a script, such as `write=1 hints=off`. The `raft` table has
+    /// only `timeout`
     #[arg(value_name = "NAME=VALUE", value_parser = setting)]
     pub settings: Vec<(String, String)>,
     /// The number of nodes. Each node runs in its own process [default: 3]
@@ -33,11 +42,19 @@ pub struct ServeArgs {
     /// The cluster's data folder.
     #[command(flatten)]
     pub folder: DataArgs,
-    /// The way to handle concurrent writes. With `cas`, the replicas agree on each write. With `lww`, the last write
-    /// wins. With `siblings`, all versions are kept [default: cas]
-    #[arg(long, value_parser = ["cas", "lww", "siblings"])]
+    /// The way to handle concurrent writes. With `raft`, a leader orders them. With `cas`, each key's replicas agree on
+    /// each write. With `lww`, the last write wins. With `siblings`, all versions are kept [default: raft, or cas if you
+    /// pass a setting that raft doesn't have]
+    #[arg(long, value_parser = ["raft", "cas", "lww", "siblings"])]
     pub table: Option<String>,
-    /// The port for node n1. The other nodes use the ports that follow it
+    /// The number of Raft groups. With more than one, the keys of a command must share a hash slot, as in Redis Cluster
+    /// [default: 1]
+    #[arg(long, value_name = "COUNT")]
+    pub shards: Option<usize>,
+    /// The cluster's password.
+    #[command(flatten)]
+    pub password: PasswordArgs,
+    /// The port for node n1. The other nodes use the ports that follow it. Use 0 to choose free ports
     #[arg(long, default_value_t = 7379)]
     pub port: u16,
     /// The loopback address to listen on
@@ -53,7 +70,18 @@ pub struct ServeArgs {
     /// Allow fault injection with `kvorum fault`
     #[arg(long)]
     pub faults: bool,
-    /// List the supported Redis commands and exit
+    /// Keep the data in a new temporary folder, and delete it when the cluster stops
+    #[arg(long, conflicts_with = "data")]
+    pub temporary: bool,
+    /// Stop when standard input is closed. If a program starts the cluster with a pipe as its input, the cluster stops
+    /// even if that program is killed
+    #[arg(long)]
+    pub stop_on_eof: bool,
+    /// When the cluster is ready, print its folder and addresses as one line of JSON. Other messages go to standard
+    /// error
+    #[arg(long)]
+    pub json: bool,
+    /// List the Redis commands that the table type supports, and exit
     #[arg(long)]
     pub commands: bool,
     /// Not supported. The option is parsed only so that the error message can explain why.
@@ -76,6 +104,9 @@ pub struct TopArgs {
     /// The cluster's data folder.
     #[command(flatten)]
     pub folder: DataArgs,
+    /// The cluster's password.
+    #[command(flatten)]
+    pub password: PasswordArgs,
     /// Collect statistics for one second, print them and exit. This is the default when the output is piped
     #[arg(long)]
     pub once: bool,
@@ -88,6 +119,9 @@ pub struct FaultArgs {
     /// The cluster's data folder.
     #[command(flatten)]
     pub folder: DataArgs,
+    /// The cluster's password.
+    #[command(flatten)]
+    pub password: PasswordArgs,
     /// The fault to inject (see the list below). Omit it to show the active faults
     pub fault: Option<String>,
     /// The target node
@@ -99,6 +133,86 @@ pub struct FaultArgs {
     pub with: Option<String>,
     /// The remaining nodes, if the fault involves more than two
     pub more: Vec<String>,
+}
+
+/// `kvorum node`
+#[derive(Clone, Debug, clap::Args)]
+#[command(
+    after_help = "The cluster must be running with the `raft` table. It keeps serving clients during the change. If \
+         you interrupt the command, the change continues, and `kvorum node wait` finishes it."
+)]
+pub struct MemberArgs {
+    /// The change to make.
+    #[command(subcommand)]
+    pub action: MemberAction,
+    /// The cluster's data folder
+    #[arg(long, global = true, default_value = "kvorum-data", value_name = "FOLDER", value_hint = ValueHint::DirPath)]
+    pub data: PathBuf,
+    /// A file that holds the cluster's password. You can also set `KVORUM_PASSWORD`
+    #[arg(long, global = true, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    pub password_file: Option<PathBuf>,
+    /// The maximum time to wait for the change
+    #[arg(long, global = true, default_value = "10m", value_parser = duration, value_name = "TIME")]
+    pub timeout: Duration,
+}
+
+/// The subcommands of `kvorum node`.
+#[derive(Clone, Copy, Debug, clap::Subcommand)]
+pub enum MemberAction {
+    /// Start a new node, copy the data to it and make it a voter
+    Add {
+        /// The name of the new node, such as n4 [default: the first unused name]
+        node: Option<NodeId>,
+    },
+    /// Remove a node, stop it and delete its store
+    Remove {
+        /// The node to remove, such as n2. It can be up or down
+        node: NodeId,
+    },
+    /// Add a new node, and then remove an existing one
+    Replace {
+        /// The node to replace, such as n2. It can be up or down
+        node: NodeId,
+    },
+    /// Finish an interrupted change, or wait until a node is refilled
+    Wait,
+}
+
+/// `kvorum backup`
+#[derive(Clone, Debug, clap::Args)]
+#[command(
+    after_help = "The cluster must use the `raft` table. If it is running, it keeps serving, and the backup has every \
+         write that was acknowledged before the command started. If it is stopped, the backup comes from the most \
+         recent of its stores, which works even if a majority of them is lost."
+)]
+pub struct BackupArgs {
+    /// The file to create
+    #[arg(value_hint = ValueHint::FilePath)]
+    pub file: PathBuf,
+    /// The cluster's data folder.
+    #[command(flatten)]
+    pub folder: DataArgs,
+    /// The cluster's password.
+    #[command(flatten)]
+    pub password: PasswordArgs,
+}
+
+/// `kvorum restore`
+#[derive(Clone, Debug, clap::Args)]
+#[command(
+    after_help = "The data folder must be new or empty. The new cluster has as many shards as the original. Start it \
+         with `kvorum serve`."
+)]
+pub struct RestoreArgs {
+    /// A file that `kvorum backup` has created
+    #[arg(value_hint = ValueHint::FilePath)]
+    pub file: PathBuf,
+    /// The cluster's data folder.
+    #[command(flatten)]
+    pub folder: DataArgs,
+    /// The number of nodes in the new cluster
+    #[arg(long, default_value_t = 3, value_name = "COUNT")]
+    pub nodes: u32,
 }
 
 fn setting(text: &str) -> Result<(String, String), String> {

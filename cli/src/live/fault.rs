@@ -6,9 +6,10 @@ use std::time::Instant;
 
 use kvorum::NodeId;
 use kvorum_server::cluster::{ClusterFolder, LiveFaults};
-use kvorum_server::resp::{Resp, RespClient};
+use kvorum_server::resp::Resp;
 
-use super::{running, stop};
+use super::access::RunningCluster;
+use super::stop;
 use crate::args::FaultArgs;
 use crate::exit::{Exit, Stop};
 use crate::terminal::Terminal;
@@ -26,23 +27,24 @@ const LOOK_EVERY: Duration = Duration::from_millis(10);
 pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let first = [&args.fault, &args.node, &args.with].into_iter().flatten();
     let words: Vec<&str> = first.chain(&args.more).map(String::as_str).collect();
-    let (folder, plan) = running(&args.folder)?;
+    let cluster = RunningCluster::find(&args.folder.data, args.password.password_file.as_deref())?;
+    let RunningCluster { folder, plan, .. } = &cluster;
     if !plan.takes_faults {
         let why =
             "fault injection is disabled for this cluster; start it with `kvorum serve --faults`";
         return Err(Stop::Environment(why.to_owned()));
     }
-    let before = folder.faults(&plan).map_err(stop)?;
+    let before = folder.faults(plan).map_err(stop)?;
     let mut faults = before.clone();
     if !words.is_empty() {
-        faults.strike(&words.join(" "), &plan).map_err(stop)?;
+        faults.strike(&words.join(" "), plan).map_err(stop)?;
         folder.set_faults(&faults).map_err(stop)?;
         for node in faults.down.symmetric_difference(&before.down) {
-            await_supervisor(&folder, &faults, *node)?;
+            await_supervisor(folder, &faults, *node)?;
         }
         for node in plan.nodes() {
             // A node that is down can be skipped, because it reads the faults file when it starts.
-            if let Ok(mut client) = RespClient::connect(plan.address(node), TIMEOUT)
+            if let Ok(mut client) = cluster.connect(node, TIMEOUT)
                 && client.call(&["kvorum", "faults"]).ok() != Some(Resp::OK)
             {
                 terminal.note(&format!(

@@ -1,27 +1,26 @@
-//! `kvorum serve`, `top` and `fault`: the commands for a live cluster of real processes.
+//! `kvorum serve`, `top`, `fault`, `node`, `backup` and `restore`: the commands for a live cluster of real processes.
 #![expect(clippy::disallowed_methods, reason = "real processes run in real time")]
 
+mod access;
+pub mod backup;
 pub mod fault;
+pub mod members;
+mod scratch;
 pub mod serve;
 pub mod top;
 
 use kvorum::Error;
-use kvorum_server::cluster::{ClusterFolder, LivePlan};
+use kvorum_server::cluster::ClusterFolder;
 
-use crate::args::DataArgs;
 use crate::exit::Stop;
+use crate::name::quoted;
 
-/// Returns the folder and configuration of the cluster running in `args.data`. Fails if none is running.
-fn running(args: &DataArgs) -> Result<(ClusterFolder, LivePlan), Stop> {
-    let folder = ClusterFolder(args.data.clone());
-    if !folder.is_served() {
-        return Err(Stop::Environment(format!(
-            "no cluster is running in {}; start one with `kvorum serve`, or pass its folder with --data",
-            args.data.display()
-        )));
+/// Returns the `--data` option that a suggested command needs, with a leading space, or nothing for the default folder.
+fn data_option(folder: &ClusterFolder) -> String {
+    match &*folder.0.to_string_lossy() {
+        "kvorum-data" => String::new(),
+        other => format!(" --data {}", quoted(other)),
     }
-    let plan = folder.plan().map_err(stop)?;
-    Ok((folder, plan))
 }
 
 fn stop(error: Error) -> Stop {

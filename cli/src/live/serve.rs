@@ -1,6 +1,6 @@
 //! `kvorum serve`, which supervises a live cluster, and the hidden `serve-node` command that runs each node.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::io::Write as _;
 use std::net::Ipv4Addr;
@@ -11,12 +11,17 @@ use anstyle::Style;
 use kvorum::NodeId;
 use kvorum::base::time::Pretty;
 use kvorum::blocking::owners_needed;
-use kvorum_server::cluster::{ClusterFolder, LivePlan, SyncWhen};
+use kvorum_keyspace::commands::COMMAND_GROUPS;
+use kvorum_keyspace::session::SESSION_COMMANDS;
+use kvorum_server::cluster::{
+    ClusterFolder, ClusterPassword, LivePlan, PASSWORD_VARIABLE, SyncWhen,
+};
 use kvorum_server::commands::GROUPS;
 use kvorum_server::process::run_node;
 use kvorum_server::supervisor::{ProcessNews, Supervisor};
 
-use super::stop;
+use super::scratch::{ReservedPorts, temporary_folder};
+use super::{data_option, stop};
 use crate::args::{ServeArgs, ServeNodeArgs};
 use crate::exit::{Exit, Stop};
 use crate::name::{list_commands, quoted};
@@ -40,32 +45,85 @@ pub fn runs_inside(python: OsString) {
 /// Fails if the settings are invalid, or if the data folder or a port is unavailable.
 pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     if args.commands {
-        return print_commands(terminal);
+        return print_commands(args, terminal);
     }
     if args.join.is_some() {
-        let why = "--join is not supported: a live cluster runs on one machine, and --nodes fixes its size \
-                   at the first start";
+        let why = "--join is not supported: a live cluster runs on one machine; set its size with --nodes, \
+                   or change it with `kvorum node add`";
         return Err(Stop::Usage(why.to_owned()));
     }
-    let folder = ClusterFolder(args.folder.data.clone());
-    let supervisor =
-        Supervisor::claim(folder.clone(), settings(args), args.restart_after).map_err(stop)?;
+    let password = ClusterPassword::read(args.password.password_file.as_deref()).map_err(stop)?;
+    // The supervisor rejects an address that isn't loopback, so don't bind one here.
+    let wants_ports = args.port == 0 && args.bind.is_loopback();
+    let reserved = wants_ports
+        .then(|| ReservedPorts::on(args.bind))
+        .transpose()?;
+    let port = reserved.as_ref().map_or(args.port, |ports| ports.first);
+    let temporary = args.temporary.then(temporary_folder).transpose()?;
+    let path = temporary
+        .as_ref()
+        .map_or(&*args.folder.data, |it| it.path());
+    let folder = ClusterFolder(path.to_owned());
+    let chooses_table = args.table.is_none() && !folder.holds_cluster();
+    let mut settings = settings(args, port);
+    settings.extend(
+        password
+            .as_ref()
+            .map(|_| ("auth".to_owned(), "on".to_owned())),
+    );
+    let mut supervisor =
+        Supervisor::claim(folder.clone(), settings, args.restart_after).map_err(stop)?;
+    if args.stop_on_eof {
+        supervisor.stop_on_eof();
+    }
     let plan = supervisor.plan().clone();
     let command = |node: NodeId| {
         let mut command = own_command();
         command
             .args(["serve-node", &node.to_string(), "--"])
             .arg(&folder.0)
-            .env("NO_COLOR", "1");
+            .env("NO_COLOR", "1")
+            .envs(password.iter().map(|it| (PASSWORD_VARIABLE, it.expose())));
         command
     };
     // Ignore output errors, so that the cluster keeps serving after standard output is closed.
-    let mut tell = |news| drop(tell(&news, &folder, &plan, terminal));
+    let tell = if args.json { tell_program } else { tell };
+    if let Some(name) = plan.leaderless_setting().filter(|_| chooses_table) {
+        let why = format!(
+            "Using --table cas instead of the default, raft, which has no {name}= setting."
+        );
+        match args.json {
+            true => terminal.remark(why),
+            false => drop(terminal.prose(&why)),
+        }
+    }
+    let mut stopped = BTreeSet::new();
+    let mut tell = |news| {
+        // `kvorum node` may have changed the members since the start.
+        let plan = folder.plan().unwrap_or_else(|_| plan.clone());
+        // A node that returns has been reported as stopped. Any other node that comes up has been added.
+        if let ProcessNews::Ended(node, ..) = news {
+            stopped.insert(node);
+        }
+        drop(match news {
+            ProcessNews::Back(node) if !stopped.remove(&node) && !args.json => {
+                tell_added(node, &folder, &plan, terminal)
+            }
+            _ => tell(&news, &folder, &plan, terminal),
+        });
+    };
     supervisor.run(&command, &mut tell).map_err(stop)?;
-    terminal.prose(&format!(
-        "All nodes have stopped. The data is still in {}.",
-        folder.0.display()
-    ))?;
+    let data = match temporary.map(tempfile::TempDir::close) {
+        None => format!("The data is still in {}.", folder.0.display()),
+        Some(Ok(())) => "The temporary folder has been deleted.".to_owned(),
+        Some(Err(why)) => {
+            let why = format!("cannot delete the temporary folder: {why}");
+            return Err(Stop::Environment(why));
+        }
+    };
+    if !args.json {
+        terminal.prose(&format!("All nodes have stopped. {data}"))?;
+    }
     Ok(Exit::Done)
 }
 
@@ -78,11 +136,12 @@ pub fn node(args: &ServeNodeArgs) -> Result<Exit, Stop> {
     Ok(Exit::Done)
 }
 
-fn settings(args: &ServeArgs) -> BTreeMap<String, String> {
+fn settings(args: &ServeArgs, port: u16) -> BTreeMap<String, String> {
     let options = [
         ("nodes", args.nodes.map(|count| count.to_string())),
         ("table", args.table.clone()),
-        ("port", Some(args.port.to_string())),
+        ("shards", args.shards.map(|count| count.to_string())),
+        ("port", Some(port.to_string())),
         ("bind", Some(args.bind.to_string())),
         ("sync", Some(args.sync.clone())),
         ("faults", args.faults.then(|| "on".to_owned())),
@@ -147,6 +206,46 @@ fn tell(
     terminal.finish()
 }
 
+fn tell_added(
+    node: NodeId,
+    folder: &ClusterFolder,
+    plan: &LivePlan,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    let (address, process) = (plan.address(node), process(folder, node));
+    writeln!(
+        terminal,
+        "{node} was added, and listens on {address}{process}."
+    )?;
+    terminal.finish()
+}
+
+/// Reports an event for `--json`. Standard output gets only the line that says that the cluster is ready.
+fn tell_program(
+    news: &ProcessNews,
+    folder: &ClusterFolder,
+    plan: &LivePlan,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    match news {
+        ProcessNews::AllServe => {
+            let addresses = plan.nodes().map(|node| plan.address(node).to_string());
+            let ready = serde_json::json!({
+                "addresses": Vec::from_iter(addresses),
+                "folder": std::path::absolute(&folder.0)?.to_string_lossy(),
+            });
+            writeln!(terminal, "{ready}")?;
+            let notices = plan.nodes().filter_map(|node| folder.recovery_notice(node));
+            for text in notices.chain(folder.data_loss_warning(plan)) {
+                terminal.remark(text);
+            }
+        }
+        ProcessNews::Ended(node, why, _) => terminal.remark(format!("{node} stopped: {why}")),
+        ProcessNews::Back(node) => terminal.remark(format!("{node} is back")),
+    }
+    terminal.finish()
+}
+
 fn process(folder: &ClusterFolder, node: NodeId) -> String {
     folder
         .pid(node)
@@ -159,13 +258,29 @@ fn describe(folder: &ClusterFolder, plan: &LivePlan, terminal: &mut Terminal) ->
         SyncWhen::Always => "fsynced",
         SyncWhen::EverySecond => "written (but not yet fsynced)",
     };
+    let nodes = plan.nodes().count();
+    let (needed, replicas) = match plan.is_raft() {
+        true => (nodes / 2 + 1, nodes),
+        false => (
+            owners_needed(config.write, config.replication),
+            config.replication,
+        ),
+    };
+    let shards = match plan.shards() {
+        1 => String::new(),
+        shards => format!(", {shards} shards"),
+    };
+    let password = match plan.requires_password() {
+        true => " Clients must send the password, which redis-cli reads from REDISCLI_AUTH.",
+        false => "",
+    };
     terminal.prose(&format!(
-        "Started a cluster of {} in {} (table type {}). A write is acknowledged once it is {kept} on {} of its {}.",
-        counted(config.nodes, "node"),
+        "Started a cluster of {} in {} (table type {}{shards}). A write is acknowledged once it is {kept} on {needed} \
+         of its {}.{password}",
+        counted(nodes, "node"),
         folder.0.display(),
         plan.table(),
-        owners_needed(config.write, config.replication),
-        counted(config.replication, "replica"),
+        counted(replicas, "replica"),
     ))?;
     writeln!(terminal)?;
     for node in plan.nodes() {
@@ -197,10 +312,7 @@ fn suggest(folder: &ClusterFolder, plan: &LivePlan, terminal: &mut Terminal) -> 
         }
         address => format!("redis-cli -h {} -p {}", address.ip(), address.port()),
     };
-    let data = match &*folder.0.to_string_lossy() {
-        "kvorum-data" => String::new(),
-        other => format!(" --data {}", quoted(other)),
-    };
+    let data = data_option(folder);
     let pid_file = folder.pid_file(first);
     writeln!(terminal, "\nIn another terminal:")?;
     list_commands(
@@ -225,14 +337,36 @@ fn suggest(folder: &ClusterFolder, plan: &LivePlan, terminal: &mut Terminal) -> 
     Ok(())
 }
 
-fn print_commands(terminal: &mut Terminal) -> Result<Exit, Stop> {
-    for (group, parts) in GROUPS {
-        let names: Vec<&str> = parts
+/// Returns the names of a table type's commands, by group.
+fn command_groups(is_raft: bool) -> Vec<(&'static str, Vec<&'static str>)> {
+    let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
+    let mut add = |group, name| match groups.iter_mut().find(|(known, _)| *known == group) {
+        Some((_, names)) => names.push(name),
+        None => groups.push((group, vec![name])),
+    };
+    if is_raft {
+        for (group, commands) in COMMAND_GROUPS {
+            commands
+                .iter()
+                .for_each(|command| add(*group, command.name));
+        }
+        SESSION_COMMANDS
             .iter()
-            .copied()
-            .flatten()
-            .map(|command| command.name)
-            .collect();
+            .for_each(|command| add(command.group, command.name));
+    } else {
+        for (group, parts) in GROUPS {
+            parts
+                .iter()
+                .copied()
+                .flatten()
+                .for_each(|command| add(group, command.name));
+        }
+    }
+    groups
+}
+
+fn print_commands(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    for (group, names) in command_groups(args.table.as_ref().is_none_or(|table| table == "raft")) {
         let names = names.join(" ").to_uppercase();
         terminal.item(
             format_args!("{group:GROUP_COLUMNS$}"),

@@ -15,6 +15,7 @@
 //! | 2 | [`cluster`], `keys` | the data directory, settings and faults; how registers store Redis values |
 //! | 3 | [`driver`], [`commands`] | performs the node's I/O; Redis commands as functions of values |
 //! | 4 | `front` | client connections; turns a command into a read and a compare-and-set |
+//! | 4 | `raft`, [`backup`] | drives the `raft` table, which replaces `keys`, `driver`, `commands` and `front` |
 //! | 5 | [`process`], [`supervisor`] | one node's process; the process that keeps all nodes running |
 //!
 //! Apart from its store's flush and compaction threads, a node is single-threaded, because handing a request to another
@@ -24,6 +25,7 @@
     reason = "this is a driver: clocks, files and threads are its job"
 )]
 
+pub mod backup;
 pub mod cluster;
 pub mod commands;
 pub mod driver;
@@ -31,5 +33,6 @@ mod front;
 mod keys;
 pub mod limits;
 pub mod process;
+mod raft;
 pub mod resp;
 pub mod supervisor;

@@ -3,6 +3,10 @@
 use core::time::Duration;
 
 use kvorum::base::limits::RECORD_BYTES_MAX;
+pub use kvorum_keyspace::limits::{
+    DRAWS_MAX, LINE_BYTES_MAX, PATTERN_BYTES_MAX, REPLY_BYTES_MAX, REQUEST_BYTES_MAX,
+    REQUEST_WORDS_MAX,
+};
 
 /// The maximum number of node processes in a cluster.
 pub const PROCESSES_MAX: u32 = 16;
@@ -14,15 +18,6 @@ pub const CONNECTIONS_MAX: usize = CLIENTS_MAX + 256;
 pub const TABLES_OPEN_MAX: usize = 1 << 10;
 /// The number of file descriptors that a node reserves for its WAL, manifest, compactions and peer connections.
 pub const FILES_RESERVED: usize = 96;
-/// The maximum size of one request, or of all commands queued in one transaction, in bytes.
-pub const REQUEST_BYTES_MAX: usize = 16 << 20;
-/// The maximum number of arguments in a request, including the command name.
-pub const REQUEST_WORDS_MAX: usize = 1 << 18;
-/// The maximum length of an inline request, in bytes.
-pub const LINE_BYTES_MAX: usize = 64 << 10;
-/// The maximum size of a reply, in bytes. The node also stops reading from a client that has more unsent bytes than
-/// this.
-pub const REPLY_BYTES_MAX: usize = 64 << 20;
 /// The maximum total size of the unread replies of a node's clients, in bytes. Above this limit, the node disconnects
 /// clients.
 pub const UNREAD_REPLY_BYTES_MAX: usize = 512 << 20;
@@ -38,14 +33,9 @@ pub const REGISTERS_AT_WORK_MAX: usize = 1 << 10;
 pub const REGISTERS_GATHERED_MAX: usize = 128;
 /// How long `WATCH` is sure to keep watching a register that has no keys. After that, `EXEC` may abort.
 pub const EMPTY_WATCH_MAX: Duration = Duration::from_secs(30 * 60);
-/// The maximum number of members that `SRANDMEMBER` returns for a negative count, which allows repeats.
-pub const DRAWS_MAX: u64 = 1 << 16;
 /// The maximum number of unfinished scans that a node remembers. It also remembers this many `SCAN` cursors that were
 /// already used.
 pub const CURSORS_MAX: usize = 1 << 12;
-/// The maximum length of a `KEYS` or `MATCH` pattern, in bytes. Matching time is proportional to the pattern length
-/// times the key length.
-pub const PATTERN_BYTES_MAX: usize = 1 << 10;
 /// How long a new connection can stay open without sending anything.
 pub const SILENCE_MAX: Duration = Duration::from_secs(300);
 /// How long a connection can stall in the middle of a request, or leave its replies unread, before it is closed.
@@ -56,5 +46,11 @@ pub const TIMEOUT_MAX: Duration = Duration::from_secs(60);
 pub const FRAME_BYTES_MAX: usize = RECORD_BYTES_MAX;
 /// The maximum size of the send queue for one peer, in bytes. Further messages to that peer are dropped.
 pub const PEER_QUEUE_BYTES_MAX: usize = 32 << 20;
+/// The maximum length of the password, in bytes.
+pub const PASSWORD_BYTES_MAX: usize = 512;
+/// The maximum number of backups that a node serves at the same time.
+pub const BACKUPS_MAX: usize = 4;
+/// How long a node keeps a backup open while its client fetches nothing. An open backup holds back compaction.
+pub const BACKUP_IDLE_MAX: Duration = Duration::from_secs(120);
 /// The size at which a node's log file is rotated, in bytes.
 pub const LOG_BYTES_MAX: u64 = 8 << 20;

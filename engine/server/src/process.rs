@@ -16,9 +16,9 @@ use tokio::time::{sleep, timeout};
 
 use crate::cluster::ClusterFolder;
 use crate::driver::frame::MAGIC;
-use crate::driver::{FILES_WANTED, LiveNode, hear_peer, log};
+use crate::driver::{LiveNode, hear_peer, log};
 use crate::front::{FrontEnd, TOO_MANY_CLIENTS, reject_client, serve_client, sweep_move_records};
-use crate::limits::{CLIENTS_MAX, SILENCE_MAX};
+use crate::limits::SILENCE_MAX;
 
 /// How long to wait after `accept` fails, for example because the process is out of file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
@@ -36,6 +36,9 @@ pub fn run_node(folder: &ClusterFolder, id: NodeId) -> Result<()> {
         return Err(Error::invalid(format!("this cluster has no {id}")));
     }
     crash_on_panic();
+    if plan.is_raft() {
+        return crate::raft::run(folder, plan, id);
+    }
     let input_ended = input_ended()?;
     LocalSet::new().block_on(&runtime()?, async {
         let address = plan.address(id);
@@ -45,12 +48,7 @@ pub fn run_node(folder: &ClusterFolder, id: NodeId) -> Result<()> {
         let front = Rc::new(FrontEnd::new(LiveNode::boot(folder, plan, id)?));
         folder.set_pid(id)?;
         log(format_args!("{id} serves on {address}, incarnation {}", front.node.incarnation));
-        let clients = front.node.files.clients;
-        if clients < CLIENTS_MAX {
-            log(format_args!(
-                "the limit on open files allows only {clients} clients; raise it to {FILES_WANTED} (ulimit -n) to allow {CLIENTS_MAX}"
-            ));
-        }
+        front.node.files.log_shortage();
         spawn_local(accept(listener, Rc::clone(&front)));
         if front.node.plan.has_registers() {
             spawn_local(sweep_move_records(Rc::clone(&front)));
@@ -82,7 +80,7 @@ fn crash_on_panic() {
     }));
 }
 
-fn input_ended() -> Result<oneshot::Receiver<io::Result<u64>>> {
+pub(crate) fn input_ended() -> Result<oneshot::Receiver<io::Result<u64>>> {
     let (tell, ended) = oneshot::channel();
     let watch = move || drop(tell.send(io::copy(&mut io::stdin(), &mut io::sink())));
     match std::thread::Builder::new().spawn(watch) {

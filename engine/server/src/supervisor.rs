@@ -18,7 +18,7 @@ use kvorum::{Error, NodeId, Result};
 use crate::cluster::{ClusterFolder, LivePlan};
 use crate::driver::CANNOT_OPEN_STORE;
 use crate::limits::LOG_BYTES_MAX;
-use crate::process::runtime;
+use crate::process::{input_ended, runtime};
 
 const LOOK_EVERY: Duration = Duration::from_millis(25);
 /// The delay before retrying a failed start. It doubles after each further failure.
@@ -26,6 +26,8 @@ const RETRY_MIN: Duration = Duration::from_secs(1);
 const RETRY_MAX: Duration = Duration::from_secs(30);
 /// How long the nodes get to shut down cleanly before they are killed.
 const END_WITHIN: Duration = Duration::from_secs(5);
+/// How long a starting Raft cluster that seems to have lost its majority gets to prove otherwise.
+const LOST_MAJORITY_WAIT: Duration = Duration::from_secs(3);
 
 /// An event that the supervisor reports to its caller.
 #[derive(Debug)]
@@ -60,6 +62,7 @@ pub struct Supervisor {
     plan: LivePlan,
     restart_after: Duration,
     processes: Vec<NodeProcess>,
+    stops_on_eof: bool,
     _lock: File,
 }
 
@@ -75,18 +78,12 @@ impl Supervisor {
         restart_after: Duration,
     ) -> Result<Self> {
         let (plan, lock) = folder.claim(settings)?;
-        let process = |id| NodeProcess {
-            id,
-            phase: ProcessPhase::Down {
-                until: Instant::now(),
-            },
-            retry_after: RETRY_MIN,
-        };
         Ok(Self {
-            processes: plan.nodes().map(process).collect(),
+            processes: plan.nodes().map(NodeProcess::new).collect(),
             folder,
             plan,
             restart_after,
+            stops_on_eof: false,
             _lock: lock,
         })
     }
@@ -97,21 +94,27 @@ impl Supervisor {
         &self.plan
     }
 
+    /// Makes [`run`](Self::run) also return when this process's standard input is closed.
+    pub fn stop_on_eof(&mut self) {
+        self.stops_on_eof = true;
+    }
+
     /// Keeps the nodes running until Ctrl-C or SIGTERM. `command` builds the command that calls
     /// [`run_node`](crate::process::run_node) in a child process.
     ///
     /// # Errors
     /// Returns [`Error::Io`] if a node fails its first start. A node that can't open its store is tolerated, as long as
-    /// a majority of the nodes can open theirs.
+    /// a majority of the nodes can open theirs. Also fails if a Raft cluster has lost the data of too many nodes.
     pub fn run(
         mut self,
         command: &dyn Fn(NodeId) -> Command,
         tell: &mut dyn FnMut(ProcessNews),
     ) -> Result<()> {
+        let mut eof = self.stops_on_eof.then(input_ended).transpose()?;
         runtime()?.block_on(async {
             let mut asked_to_end = pin!(asked_to_end());
             let (mut has_served, mut kept_down) = (false, BTreeSet::new());
-            let mut damaged = BTreeMap::new();
+            let (mut damaged, mut settled_at) = (BTreeMap::new(), None);
             loop {
                 tokio::select! {
                     biased;
@@ -120,6 +123,10 @@ impl Supervisor {
                     }
                     () = tokio::time::sleep(LOOK_EVERY) => {}
                 }
+                if eof.as_mut().is_some_and(|eof| eof.try_recv().is_ok()) {
+                    return Ok(());
+                }
+                self.follow_members();
                 if let Ok(faults) = self.folder.faults(&self.plan) {
                     kept_down = faults.down;
                 }
@@ -134,7 +141,7 @@ impl Supervisor {
                             let is_damaged = why.starts_with(CANNOT_OPEN_STORE);
                             let failure = Error::io(format!("{id} failed to start: {why}"));
                             damaged.insert(id, ProcessNews::Ended(id, why, Some(pause)));
-                            if !is_damaged || 2 * damaged.len() >= self.plan.config.nodes as usize {
+                            if !is_damaged || 2 * damaged.len() >= self.plan.nodes().count() {
                                 return Err(failure);
                             }
                         }
@@ -146,12 +153,34 @@ impl Supervisor {
                     matches!(process.phase, ProcessPhase::Serving(_)) || damaged.contains_key(&process.id)
                 };
                 if !has_served && self.processes.iter().all(is_settled) {
+                    if let Some(lost) = self.folder.lost_majority(&self.plan) {
+                        match settled_at.get_or_insert_with(Instant::now).elapsed() < LOST_MAJORITY_WAIT {
+                            true => continue,
+                            false => return Err(Error::io(lost)),
+                        }
+                    }
                     has_served = true;
                     core::mem::take(&mut damaged).into_values().for_each(&mut *tell);
                     tell(ProcessNews::AllServe);
                 }
             }
         })
+    }
+
+    /// Starts managing the nodes that `kvorum node` has added, and kills those that it has removed.
+    fn follow_members(&mut self) {
+        let Some(Ok(plan)) = self.plan.is_raft().then(|| self.folder.plan()) else {
+            return;
+        };
+        for mut removed in self
+            .processes
+            .extract_if(.., |process| !plan.has(process.id))
+        {
+            removed.keep_down(&self.folder);
+        }
+        let added = plan.nodes().filter(|node| !self.plan.has(*node));
+        self.processes.extend(added.map(NodeProcess::new));
+        self.plan = plan;
     }
 }
 
@@ -172,6 +201,16 @@ impl Drop for Supervisor {
 }
 
 impl NodeProcess {
+    fn new(id: NodeId) -> Self {
+        Self {
+            id,
+            phase: ProcessPhase::Down {
+                until: Instant::now(),
+            },
+            retry_after: RETRY_MIN,
+        }
+    }
+
     fn child(&mut self) -> Option<&mut Child> {
         match &mut self.phase {
             ProcessPhase::Down { .. } => None,

@@ -9,7 +9,7 @@ use kvorum::base::time::Pretty;
 use kvorum::script::values::{duration, name};
 use kvorum::{Error, NodeId, Result};
 
-use super::LivePlan;
+use super::{LivePlan, listed};
 use crate::limits::TIMEOUT_MAX;
 
 /// Help text that lists the commands that [`LiveFaults::strike`] accepts.
@@ -43,10 +43,7 @@ impl LiveFaults {
     pub fn strike(&mut self, line: &str, plan: &LivePlan) -> Result<()> {
         let node = |word: &&str| match name(word).map_err(Error::invalid)? {
             node if plan.has(node) => Ok(node),
-            node => Err(Error::invalid(format!(
-                "there is no {node}: the nodes are n1 to n{}",
-                plan.config.nodes
-            ))),
+            node => Err(no_such_node(node, plan)),
         };
         let nodes = |words: &[&str]| words.iter().map(node).collect::<Result<BTreeSet<_>>>();
         match &line.split_whitespace().collect::<Vec<_>>()[..] {
@@ -72,6 +69,14 @@ impl LiveFaults {
         Ok(())
     }
 
+    /// Removes the faults that involve a node.
+    pub(super) fn forget(&mut self, node: NodeId) {
+        self.down.remove(&node);
+        self.cut.retain(|(from, to)| *from != node && *to != node);
+        self.slow.remove(&node);
+        self.clock_ms.remove(&node);
+    }
+
     fn part(&mut self, groups: &[BTreeSet<NodeId>]) {
         for (place, group) in groups.iter().enumerate() {
             for &other in groups[..place].iter().flatten() {
@@ -81,6 +86,14 @@ impl LiveFaults {
             }
         }
     }
+}
+
+pub(super) fn no_such_node(node: NodeId, plan: &LivePlan) -> Error {
+    let nodes = match plan.nodes().last() {
+        Some(last) if last.0 as usize == plan.nodes().count() => format!("n1 to {last}"),
+        _ => listed(plan.nodes()),
+    };
+    Error::invalid(format!("there is no {node}: the nodes are {nodes}"))
 }
 
 fn delay(text: &str) -> Result<Duration> {

@@ -1,7 +1,8 @@
 //! The layout of a cluster's data directory.
 //!
 //! ```text
-//! cluster     the cluster's settings
+//! cluster     the cluster's settings, and the current members of a Raft cluster
+//! change.lock held by `kvorum node` while it changes the members
 //! faults      the faults injected by `kvorum fault`
 //! lock        held by the supervisor
 //! lives/n1    the node's incarnation number, kept outside its store so that a lost store is detected
@@ -18,6 +19,7 @@ use std::hash::{BuildHasher as _, RandomState};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
+use kvorum::script::values::name;
 use kvorum::{Error, NodeId, Result};
 
 use super::{LiveFaults, LivePlan};
@@ -33,15 +35,66 @@ impl ClusterFolder {
     /// Creates a cluster in this directory, or opens the existing one. The caller has exclusive use of the directory
     /// until it drops the returned lock file.
     pub(crate) fn claim(&self, asked: BTreeMap<String, String>) -> Result<(LivePlan, File)> {
-        let settings = self.0.join("cluster");
-        let is_new = !settings.exists();
-        let plan = match is_new {
-            true => LivePlan::founded(asked, RandomState::new().hash_one(&self.0))?,
-            false => self.plan()?.resumed(asked)?,
-        };
-        if is_new {
-            self.make()?;
+        if !self.holds_cluster() {
+            return self.found(asked, |_| Ok(()));
         }
+        let plan = self.plan()?.resumed(asked)?;
+        let lock = self.lock()?;
+        if plan.requires_password() {
+            self.make_private()?;
+        }
+        self.set_plan(&plan)?;
+        self.set_faults(&LiveFaults::default())?;
+        Ok((plan, lock))
+    }
+
+    /// Creates a cluster in this directory. The cluster exists only once `fill` has succeeded.
+    pub(crate) fn found(
+        &self,
+        asked: BTreeMap<String, String>,
+        fill: impl FnOnce(&LivePlan) -> Result<()>,
+    ) -> Result<(LivePlan, File)> {
+        let plan = LivePlan::founded(asked, RandomState::new().hash_one(&self.0))?;
+        self.make()?;
+        let lock = self.lock()?;
+        if plan.is_raft() {
+            self.make_private()?;
+        }
+        plan.nodes()
+            .try_for_each(|node| self.set_last_incarnation(node, 0))?;
+        fill(&plan)?;
+        self.set_plan(&plan)?;
+        self.set_faults(&LiveFaults::default())?;
+        Ok((plan, lock))
+    }
+
+    /// Returns whether a cluster has been created in this directory.
+    #[must_use]
+    pub fn holds_cluster(&self) -> bool {
+        self.0.join("cluster").exists()
+    }
+
+    pub(super) fn set_plan(&self, plan: &LivePlan) -> Result<()> {
+        replace(&self.0.join("cluster"), &plan.to_string())
+    }
+
+    /// Keeps other users from reading the data, and the cluster ID that would let them connect as a peer.
+    fn make_private(&self) -> Result<()> {
+        #[cfg(unix)]
+        {
+            use std::os::unix::fs::PermissionsExt as _;
+            fs::set_permissions(&self.0, fs::Permissions::from_mode(0o700)).map_err(|why| {
+                Error::io(format!(
+                    "cannot make {} private: {why}; choose a folder that you own with --data",
+                    self.0.display()
+                ))
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Takes the lock that gives one process exclusive use of the directory.
+    pub(crate) fn lock(&self) -> Result<File> {
         let lock = self.0.join("lock");
         let held = File::create(&lock).map_err(failed(&lock))?;
         held.try_lock().map_err(|why| match why {
@@ -51,13 +104,7 @@ impl ClusterFolder {
                 self.0.display()
             )),
         })?;
-        if is_new {
-            plan.nodes()
-                .try_for_each(|node| self.set_last_incarnation(node, 0))?;
-        }
-        replace(&settings, &plan.to_string())?;
-        self.set_faults(&LiveFaults::default())?;
-        Ok((plan, held))
+        Ok(held)
     }
 
     fn make(&self) -> Result<()> {
@@ -98,7 +145,11 @@ impl ClusterFolder {
     pub fn faults(&self, plan: &LivePlan) -> Result<LiveFaults> {
         let (path, mut faults) = (self.0.join("faults"), LiveFaults::default());
         if plan.takes_faults {
-            for line in read(&path)?.lines() {
+            // A fault can outlive a node that has been removed.
+            let is_removed =
+                |word: &str| name(word).is_ok_and(|node| plan.is_raft() && !plan.has(node));
+            let text = read(&path)?;
+            for line in text.lines().filter(|line| !line.split(' ').any(is_removed)) {
                 faults.strike(line, plan).map_err(failed(&path))?;
             }
         }
@@ -160,7 +211,7 @@ impl ClusterFolder {
     }
 }
 
-pub(super) fn failed<E: core::fmt::Display>(path: &Path) -> impl Fn(E) -> Error {
+pub(crate) fn failed<E: core::fmt::Display>(path: &Path) -> impl Fn(E) -> Error {
     move |why| Error::io(format!("{}: {why}", path.display()))
 }
 
@@ -181,7 +232,7 @@ pub(super) fn replace(path: &Path, text: &str) -> Result<()> {
     write().map_err(failed(path))
 }
 
-pub(super) fn sync_folder(folder: &Path) -> io::Result<()> {
+pub(crate) fn sync_folder(folder: &Path) -> io::Result<()> {
     // Windows can't open a directory as a file, so the fsync is skipped there.
     if cfg!(unix) {
         kvorum::vfs::sync_all(&File::open(folder)?)?;

@@ -2,10 +2,16 @@
 
 mod faults;
 mod folder;
+mod members;
+mod password;
 mod plan;
 mod recovery;
 
 pub use faults::{FAULT_WORDS, LiveFaults};
 pub use folder::ClusterFolder;
+pub(crate) use folder::{failed, sync_folder};
+pub use members::MembershipChange;
+pub use password::{ClusterPassword, PASSWORD_VARIABLE};
+pub(crate) use plan::listed;
 pub use plan::{LIVE_SETTINGS, LivePlan, SyncWhen};
 pub(crate) use recovery::{HighWaterFile, HighWaterMark, RecoveryFiles};

@@ -5,7 +5,7 @@
 
 use core::fmt;
 use core::time::Duration;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use kvorum::base::cold::ColdCollect;
@@ -13,7 +13,9 @@ use kvorum::base::time::Pretty;
 use kvorum::blocking::{ClusterConfig, Conflict};
 use kvorum::node::Level;
 use kvorum::script::set_cluster;
+use kvorum::script::values::name as node_name;
 use kvorum::{Error, NodeId, Result};
+use kvorum_keyspace::limits::SHARDS_MAX;
 
 use crate::limits::{PROCESSES_MAX, TIMEOUT_MAX};
 
@@ -25,8 +27,15 @@ pub const LIVE_SETTINGS: [&str; 15] = [
 ];
 /// The settings that can't change after the first start, because the stored data depends on them.
 const FOUNDING: [&str; 5] = ["format", "id", "nodes", "replication", "table"];
+/// The same for a Raft cluster. `nodes` is its size at the first start, and `members` lists its current nodes.
+const RAFT_FOUNDING: [&str; 6] = ["format", "id", "members", "nodes", "shards", "table"];
 /// The format version of the cluster's data directory.
 const FORMAT: &str = "1";
+/// The format version of a Raft cluster's data directory, which earlier releases must not open.
+const RAFT_FORMAT: &str = "2";
+const RAFT: &str = "raft";
+/// The default request timeout of a Raft cluster. It is long enough for a request to outlast an election.
+const RAFT_TIMEOUT: Duration = Duration::from_secs(3);
 const TABLES: [(&str, Conflict); 3] = [
     ("cas", Conflict::Cas),
     ("lww", Conflict::Lww),
@@ -55,26 +64,50 @@ pub struct LivePlan {
     pub takes_faults: bool,
     /// The address of `n1`. The other nodes listen on the consecutive ports after it.
     first: SocketAddr,
+    shards: usize,
+    members: BTreeSet<NodeId>,
+    /// The nodes that keep running until every Raft group has removed them.
+    leaving: BTreeSet<NodeId>,
     words: BTreeMap<String, String>,
 }
 
 impl LivePlan {
     /// Builds the configuration of a new cluster, filling in defaults for missing settings.
     pub(super) fn founded(mut words: BTreeMap<String, String>, id: u64) -> Result<Self> {
-        words.insert("format".into(), FORMAT.into());
         words.insert("id".into(), id.to_string());
-        words.entry("table".into()).or_insert("cas".into());
+        let table = leaderless_setting(&words).map_or(RAFT, |_| "cas");
+        let is_raft = words.entry("table".into()).or_insert(table.into()) == RAFT;
         let nodes = words.entry("nodes".into()).or_insert("3".into());
-        let copies = nodes.parse().unwrap_or(3).min(3);
-        words
-            .entry("replication".into())
-            .or_insert(copies.to_string());
+        let nodes = nodes.parse().unwrap_or(3).min(PROCESSES_MAX);
+        if is_raft {
+            words.insert("format".into(), RAFT_FORMAT.into());
+            words.insert("members".into(), listed((1..=nodes).map(NodeId)));
+            words.entry("shards".into()).or_insert("1".into());
+        } else {
+            words.insert("format".into(), FORMAT.into());
+            let copies = nodes.min(3).to_string();
+            words.entry("replication".into()).or_insert(copies);
+        }
         Self::of(words)
     }
 
     /// Builds the configuration for restarting this cluster with `words`. Fails if they change an immutable setting.
     pub(super) fn resumed(&self, mut words: BTreeMap<String, String>) -> Result<Self> {
-        for name in FOUNDING {
+        if self.is_raft() {
+            // Both the original command line and one with the current size keep working after a membership change.
+            let sizes = [self.config.nodes as usize, self.members.len()];
+            if let Some(asked) = words.remove("nodes")
+                && !sizes.iter().any(|size| size.to_string() == asked)
+            {
+                return Err(Error::invalid(format!(
+                    "this folder holds a cluster with nodes={}; start it without --nodes, and then change its size \
+                     with `kvorum node add` or `kvorum node remove`",
+                    self.members.len()
+                )));
+            }
+            words.insert("leaving".into(), listed(self.leaving.iter().copied()));
+        }
+        for &name in founding(&self.words) {
             let founded = &self.words[name];
             if let Some(asked) = words.insert(name.into(), founded.clone())
                 && asked != *founded
@@ -99,7 +132,8 @@ impl LivePlan {
     }
 
     fn of(words: BTreeMap<String, String>) -> Result<Self> {
-        if let Some(name) = FOUNDING.iter().find(|name| !words.contains_key(**name)) {
+        let mut required = founding(&words).iter();
+        if let Some(name) = required.find(|name| !words.contains_key(**name)) {
             return Err(Error::invalid(format!("{name}= is missing")));
         }
         let mut plan = Self {
@@ -117,19 +151,28 @@ impl LivePlan {
             sync: SyncWhen::Always,
             takes_faults: false,
             first: (Ipv4Addr::LOCALHOST, 7379).into(),
+            shards: 1,
+            members: BTreeSet::new(),
+            leaving: BTreeSet::new(),
             words: words.clone(),
         };
+        if plan.is_raft() {
+            plan.config.timeout = RAFT_TIMEOUT;
+        }
         for (name, value) in &words {
             plan.set(name, value)?;
         }
         plan.check()?;
+        if !plan.is_raft() {
+            plan.members = (1..=plan.config.nodes).map(NodeId).collect();
+        }
         Ok(plan)
     }
 
     fn set(&mut self, name: &str, value: &str) -> Result<()> {
         let wrong = |right: &str| Error::invalid(format!("{name}={value}: {right}"));
         match (name, value) {
-            ("format", FORMAT) => {}
+            ("format", FORMAT | RAFT_FORMAT) | ("table", RAFT) => {}
             ("format", _) => {
                 return Err(wrong(
                     "this folder was written by a later release; use that release",
@@ -141,13 +184,40 @@ impl LivePlan {
                 .set_port(value.parse().map_err(|_| wrong("it must be a number"))?),
             ("bind", _) => {
                 let address = value.parse().ok().filter(IpAddr::is_loopback);
-                let why = "nodes have no TLS or passwords, so they listen only on loopback; use 127.0.0.1";
+                let why = "nodes have no TLS, so they listen only on loopback; use 127.0.0.1";
                 self.first.set_ip(address.ok_or_else(|| wrong(why))?);
             }
             ("table", _) => {
                 let known = TABLES.iter().find(|(word, _)| *word == value);
-                self.config.conflict = known.ok_or_else(|| wrong("use cas, lww or siblings"))?.1;
+                self.config.conflict = known
+                    .ok_or_else(|| wrong("use raft, cas, lww or siblings"))?
+                    .1;
             }
+            ("shards" | "auth", _) if !self.is_raft() => {
+                let what = if name == "auth" {
+                    "a password"
+                } else {
+                    "--shards"
+                };
+                let why = self.leaderless_setting().map_or(String::new(), |name| {
+                    format!(", which has no {name}= setting")
+                });
+                return Err(Error::invalid(format!(
+                    "{what} requires --table raft{why}; this cluster's table type is {}",
+                    self.table()
+                )));
+            }
+            ("shards", _) => {
+                let shards = value
+                    .parse()
+                    .ok()
+                    .filter(|count| (1..=SHARDS_MAX).contains(count));
+                self.shards =
+                    shards.ok_or_else(|| wrong(&format!("it must be from 1 to {SHARDS_MAX}")))?;
+            }
+            ("auth", "on") => {}
+            ("members", _) => self.members = parse_nodes(value).map_err(|why| wrong(&why))?,
+            ("leaving", _) => self.leaving = parse_nodes(value).map_err(|why| wrong(&why))?,
             ("sync", "always") => self.sync = SyncWhen::Always,
             ("sync", "second") => self.sync = SyncWhen::EverySecond,
             ("faults", "on") => self.takes_faults = true,
@@ -169,15 +239,26 @@ impl LivePlan {
             .into_iter()
             .find(|name| self.words.contains_key(*name));
         let is_plain = |level| matches!(level, Level::Count(_) | Level::Quorum | Level::All);
+        let ports = self.nodes().last().map_or(nodes, |last| last.0);
         let problem = if !(1..=PROCESSES_MAX).contains(&nodes) {
             format!("nodes={nodes}: it must be from 1 to {PROCESSES_MAX}")
-        } else if port == 0 || port + nodes > 1 << 16 {
+        } else if port == 0 || port + ports > 1 << 16 {
             format!(
                 "port={port}: each node needs its own port, so it must be from 1 to {}",
-                (1 << 16) - nodes
+                (1 << 16) - ports
             )
         } else if timeout > TIMEOUT_MAX {
             format!("timeout: the maximum is {}", Pretty(TIMEOUT_MAX))
+        } else if self.is_raft() {
+            match self.leaderless_setting() {
+                Some(name) => format!(
+                    "{name}= doesn't apply to --table raft, where every node stores every key and a majority \
+                     confirms each write; remove it, or use --table cas, lww or siblings in a new folder"
+                ),
+                None if timeout.is_zero() => "timeout: it must be greater than 0".to_owned(),
+                None if self.members.is_empty() => "members= lists no node".to_owned(),
+                None => return Ok(()),
+            }
         } else if let Some(name) = of_quorums.filter(|_| self.has_registers()) {
             format!(
                 "{name}= requires --table lww or siblings, because registers always use a majority"
@@ -193,31 +274,107 @@ impl LivePlan {
     /// Returns whether the cluster uses a `cas` table, in which a key's replicas use consensus for every change.
     #[must_use]
     pub fn has_registers(&self) -> bool {
-        self.config.conflict == Conflict::Cas
+        !self.is_raft() && self.config.conflict == Conflict::Cas
     }
 
-    /// Returns the table type as given to `--table`: `cas`, `lww` or `siblings`.
+    /// Returns whether the cluster replicates its data with Raft. Of [`config`](Self::config), only `timeout` then
+    /// applies, and `nodes` is the size at the first start.
+    #[must_use]
+    pub fn is_raft(&self) -> bool {
+        self.table() == RAFT
+    }
+
+    /// Returns the number of Raft groups, which is 1 for the other table types.
+    #[must_use]
+    pub fn shards(&self) -> usize {
+        self.shards
+    }
+
+    /// Returns whether clients must authenticate. The password itself is never stored.
+    #[must_use]
+    pub fn requires_password(&self) -> bool {
+        self.words.contains_key("auth")
+    }
+
+    /// Returns the name of a given setting that only the `cas`, `lww` and `siblings` tables have, if there is one.
+    #[must_use]
+    pub fn leaderless_setting(&self) -> Option<&'static str> {
+        leaderless_setting(&self.words)
+    }
+
+    /// Returns the table type as given to `--table`: `raft`, `cas`, `lww` or `siblings`.
     #[must_use]
     pub fn table(&self) -> &str {
         &self.words["table"]
     }
 
-    /// Returns the IDs of all nodes in the cluster.
+    /// Returns the IDs of all nodes in the cluster, including those that are being removed.
     pub fn nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
-        (1..=self.config.nodes).map(NodeId)
+        (&self.members | &self.leaving).into_iter()
+    }
+
+    /// Returns the nodes that should hold the data. Unlike [`nodes`](Self::nodes), this omits those being removed.
+    #[must_use]
+    pub fn members(&self) -> &BTreeSet<NodeId> {
+        &self.members
+    }
+
+    /// Returns the nodes that are being removed.
+    #[must_use]
+    pub fn leaving(&self) -> &BTreeSet<NodeId> {
+        &self.leaving
+    }
+
+    /// Returns this Raft cluster's configuration with other nodes.
+    pub(super) fn with_nodes(
+        &self,
+        members: &BTreeSet<NodeId>,
+        leaving: &BTreeSet<NodeId>,
+    ) -> Result<Self> {
+        let mut words = self.words.clone();
+        words.insert("members".into(), listed(members.iter().copied()));
+        words.insert("leaving".into(), listed(leaving.iter().copied()));
+        Self::of(words)
     }
 
     /// Returns whether the cluster has a node with this ID.
     #[must_use]
     pub fn has(&self, node: NodeId) -> bool {
-        (1..=self.config.nodes).contains(&node.0)
+        self.members.contains(&node) || self.leaving.contains(&node)
     }
 
     /// Returns the address on which a node serves clients, peers and Prometheus.
     #[must_use]
     pub fn address(&self, node: NodeId) -> SocketAddr {
-        SocketAddr::new(self.first.ip(), self.first.port() + (node.0 - 1) as u16)
+        let offset = node.0.saturating_sub(1) as u16;
+        SocketAddr::new(self.first.ip(), self.first.port().saturating_add(offset))
     }
+}
+
+fn founding(words: &BTreeMap<String, String>) -> &'static [&'static str] {
+    match words.get("table") {
+        Some(table) if table == RAFT => &RAFT_FOUNDING,
+        _ => &FOUNDING,
+    }
+}
+
+fn leaderless_setting(words: &BTreeMap<String, String>) -> Option<&'static str> {
+    // `replication` comes last, because these tables get it by default.
+    let mut names = LIVE_SETTINGS.into_iter().rev();
+    names.find(|name| *name != "timeout" && words.contains_key(*name))
+}
+
+/// Formats nodes as `n1 n2 n3`.
+pub(crate) fn listed(nodes: impl IntoIterator<Item = NodeId>) -> String {
+    Vec::from_iter(nodes.into_iter().map(|node| node.to_string())).join(" ")
+}
+
+fn parse_nodes(text: &str) -> core::result::Result<BTreeSet<NodeId>, String> {
+    let parse = |word| match node_name(word)? {
+        node @ NodeId(1..=PROCESSES_MAX) => Ok(node),
+        _ => Err(format!("the nodes must be n1 to n{PROCESSES_MAX}")),
+    };
+    text.split_whitespace().map(parse).collect()
 }
 
 impl fmt::Display for LivePlan {

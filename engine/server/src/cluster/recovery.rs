@@ -6,6 +6,7 @@
 //! recovery/n1.mark       the high-water mark: the incarnation and sequence number of n1's latest write
 //! recovery/n1.refilling  exists until n1 is refilled, and lists the stores that n1 has set aside
 //! recovery/n1.salvage    tells n1 to merge those stores, because they may hold the only copy of a write
+//! recovery/n1.diverged   n1's Raft log contradicts the leader's, so n1 must discard its store
 //! recovery/n1.notice     what was wrong with the store when n1 last started
 //! data-loss/n1           n1 was one of too many nodes that lost data at once; the operator removes this folder
 //! ```
@@ -18,7 +19,7 @@ use kvorum::blocking::owners_needed;
 use kvorum::{Error, NodeId, Result};
 
 use super::folder::{failed, replace, sync_folder};
-use super::{ClusterFolder, LivePlan};
+use super::{ClusterFolder, LivePlan, listed};
 
 const IDENTITY: &str = "IDENTITY";
 const DATA_LOSS: &str = "data-loss";
@@ -138,7 +139,7 @@ impl RecoveryFiles {
             },
             None if !holds_store(&store) => return self.write_identity(plan),
             // An earlier release wrote this store, which gets its identity once it has opened.
-            None if self.mark()?.is_none() => return Ok(()),
+            None if !plan.is_raft() && self.mark()?.is_none() => return Ok(()),
             None => format!("it has no {IDENTITY} file, so it may belong to another cluster"),
         };
         Err(Error::invalid(problem))
@@ -158,7 +159,7 @@ impl RecoveryFiles {
         format!("cluster={}\nnode={}\n", plan.id, self.node)
     }
 
-    fn is_refilling(&self) -> bool {
+    pub(crate) fn is_refilling(&self) -> bool {
         self.path("refilling").exists()
     }
 
@@ -167,10 +168,7 @@ impl RecoveryFiles {
     /// Each node records itself before it counts the others, so the last of them sees all of them. No refill can
     /// finish earlier, because a refill needs an answer from every node.
     pub(crate) fn start_refill(&self, plan: &LivePlan) -> Result<bool> {
-        if !self.is_refilling() {
-            self.remove("salvage")?;
-            self.write("refilling", "")?;
-        }
+        self.set_refilling()?;
         let all = plan.nodes().map(|node| self.folder.recovery(node));
         let lost: Vec<Self> = all.filter(Self::is_refilling).collect();
         if lost.len() >= copies_of_acknowledged_write(plan) {
@@ -182,6 +180,46 @@ impl RecoveryFiles {
             }
         }
         Ok(self.must_salvage())
+    }
+
+    pub(crate) fn set_refilling(&self) -> Result<()> {
+        if !self.is_refilling() {
+            self.remove("salvage")?;
+            self.write("refilling", "")?;
+        }
+        Ok(())
+    }
+
+    pub(crate) fn has_diverged(&self) -> bool {
+        self.path("diverged").exists()
+    }
+
+    pub(crate) fn set_diverged(&self, has_diverged: bool) -> Result<()> {
+        match has_diverged {
+            true => self.write("diverged", ""),
+            false => self.remove("diverged"),
+        }
+    }
+
+    /// Returns whether the node has ever started since it was added to the cluster.
+    pub(crate) fn has_started(&self) -> bool {
+        self.path("mark").exists()
+    }
+
+    /// Deletes the store and the recovery files of a node that isn't in the cluster.
+    pub(super) fn retire(&self) -> Result<()> {
+        let store = self.folder.store(self.node);
+        if store.exists() {
+            fs::remove_dir_all(&store).map_err(failed(&store))?;
+        }
+        let files = ["refilling", "diverged", "notice", "mark"];
+        files.into_iter().try_for_each(|name| self.remove(name))
+    }
+
+    /// Returns whether the store in `path` belongs to this node.
+    pub(crate) fn owns(&self, path: &Path, plan: &LivePlan) -> bool {
+        let found = fs::read_to_string(path.join(IDENTITY));
+        holds_store(path) && found.is_ok_and(|found| found == self.identity(plan))
     }
 
     pub(crate) fn must_salvage(&self) -> bool {
@@ -249,9 +287,13 @@ impl ClusterFolder {
     }
 
     /// A warning if so many nodes lost data at once that acknowledged writes may be gone. It applies until the
-    /// operator dismisses it.
+    /// operator dismisses it, or in a Raft cluster for as long as no majority is left.
     #[must_use]
     pub fn data_loss_warning(&self, plan: &LivePlan) -> Option<String> {
+        if plan.is_raft() {
+            let lost = self.lost_majority(plan)?;
+            return Some(format!("Warning: {lost}."));
+        }
         let record = self.0.join(DATA_LOSS);
         let names = plan.nodes().map(|node| node.to_string());
         let lost: Vec<String> = names.filter(|name| record.join(name).exists()).collect();
@@ -265,6 +307,25 @@ impl ClusterFolder {
                 lost.join(", "),
                 self.0.display(),
                 record.display()
+            )
+        })
+    }
+
+    /// Explains the way out if so many nodes of a Raft cluster have lost their stores that the rest can't elect a leader.
+    pub(crate) fn lost_majority(&self, plan: &LivePlan) -> Option<String> {
+        let lost = plan
+            .nodes()
+            .filter(|node| self.recovery(*node).is_refilling());
+        let (lost, nodes) = (Vec::from_iter(lost), plan.nodes().count());
+        (plan.is_raft() && 2 * lost.len() >= nodes).then(|| {
+            format!(
+                "{} of {nodes} nodes lost their data ({}). No majority is left, so the cluster can't elect a leader, \
+                 and acknowledged writes may be lost. With the cluster stopped, run `kvorum backup FILE --data {}` to \
+                 save what the remaining stores hold. Then run `kvorum restore FILE --data NEW_FOLDER` with that \
+                 file or an earlier backup",
+                lost.len(),
+                listed(lost),
+                self.0.display(),
             )
         })
     }

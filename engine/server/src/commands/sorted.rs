@@ -3,9 +3,9 @@
 use core::cmp::Ordering;
 
 use bytes::Bytes;
+use kvorum_keyspace::resp::scores::ScoreOptions;
 
 use super::pattern::ScanWords;
-use super::words::{float, option, syntax};
 use super::{RedisCommand, Replied, reads, writes};
 use crate::keys::{KeyGroup, MemberScores};
 use crate::resp::Resp;
@@ -16,7 +16,7 @@ pub(super) const COMMANDS: &[RedisCommand] = &[
         add(keys, words, ScoreOptions::default())
     }),
     writes("zincrby", 4, "Adds to a member's score", |keys, words| {
-        add(keys, words, ScoreOptions { incr: true, ..ScoreOptions::default() })
+        add(keys, words, ScoreOptions::incrementing())
     }),
     writes("zrem", -3, "Removes members", |keys, words| remove(keys, &words[1], &words[2..])),
     reads("zscore", 3, "Returns a member's score", |keys, words| keys.view(&words[1], |all| score(all, &words[2]))),
@@ -26,62 +26,6 @@ pub(super) const COMMANDS: &[RedisCommand] = &[
     reads("zrevrank", 3, "Returns a member's rank, highest score first", |keys, words| rank(keys, words, Ordering::Greater)),
     reads("zscan", -3, "Returns the matching members in a single page", scan),
 ];
-
-/// The flags of `ZADD`, named as in Redis.
-#[derive(Clone, Copy, Default)]
-struct ScoreOptions {
-    nx: bool,
-    xx: bool,
-    gt: bool,
-    lt: bool,
-    ch: bool,
-    incr: bool,
-}
-
-impl ScoreOptions {
-    /// Parses the leading flags into `self`, and returns the (score, member) pairs that follow them.
-    fn read<'a>(&mut self, mut words: &'a [Bytes]) -> Result<Vec<(f64, &'a Bytes)>, Resp> {
-        while let [word, rest @ ..] = words {
-            match &*option(word) {
-                "nx" => self.nx = true,
-                "xx" => self.xx = true,
-                "gt" => self.gt = true,
-                "lt" => self.lt = true,
-                "ch" => self.ch = true,
-                "incr" => self.incr = true,
-                _ => break,
-            }
-            words = rest;
-        }
-        let (pairs @ [_, ..], []) = words.as_chunks() else {
-            return Err(syntax());
-        };
-        Err(Resp::err(if self.nx && self.xx {
-            "XX and NX options at the same time are not compatible"
-        } else if u8::from(self.nx) + u8::from(self.gt) + u8::from(self.lt) > 1 {
-            "GT, LT, and/or NX options at the same time are not compatible"
-        } else if self.incr && pairs.len() > 1 {
-            "INCR option supports a single increment-element pair"
-        } else {
-            return pairs
-                .iter()
-                .map(|[score, member]| Ok((float(score)?, member)))
-                .collect();
-        }))
-    }
-
-    /// Returns a member's new score, or `None` if the flags prevent the update.
-    fn next(self, old: Option<f64>, given: f64) -> Result<Option<f64>, Resp> {
-        let Some(old) = old else {
-            return Ok((!self.xx).then_some(given));
-        };
-        match if self.incr { old + given } else { given } {
-            new if self.nx || self.gt && new <= old || self.lt && new >= old => Ok(None),
-            new if new.is_nan() => Err(Resp::err("resulting score is not a number (NaN)")),
-            new => Ok(Some(new)),
-        }
-    }
-}
 
 fn add(keys: &mut KeyGroup, words: &[Bytes], mut options: ScoreOptions) -> Replied {
     let given = options.read(&words[2..])?;

@@ -1,13 +1,14 @@
 //! The Redis sorted set commands that work on a range of ranks, scores or member names.
 
-use core::ops::{Bound, RangeBounds as _};
+use core::ops::RangeBounds as _;
 
 use bytes::Bytes;
+use kvorum_keyspace::resp::scores::RangeBy::{Name, Rank, Score};
+use kvorum_keyspace::resp::scores::{MemberRange, NameEdge, RangeBy, RangeQuery};
 
-use self::RangeBy::{Name, Rank, Score};
 use self::ScoreOrder::{Falling, Rising};
 use super::sorted::remove;
-use super::words::{count, float, integer, option, optional, places, syntax};
+use super::words::{count, optional, places};
 use super::{RedisCommand, Replied, reads, writes};
 use crate::keys::{KeyGroup, MemberScores};
 use crate::resp::Resp;
@@ -19,7 +20,7 @@ pub(super) const COMMANDS: &[RedisCommand] = &[
     reads("zrangebyscore", -4, "ZRANGE BYSCORE", |keys, words| show(keys, words, Some((Score, Rising)))),
     reads("zrevrangebyscore", -4, "ZRANGE BYSCORE REV", |keys, words| show(keys, words, Some((Score, Falling)))),
     reads("zrangebylex", -4, "ZRANGE BYLEX", |keys, words| show(keys, words, Some((Name, Rising)))),
-    reads("zcount", 4, "Counts the members in a score range", |keys, words| Ok(between(keys, words, Score, Rising)?.len().into())),
+    reads("zcount", 4, "Counts the members in a score range", |keys, words| Ok(between(keys, words, Score)?.len().into())),
     writes("zremrangebyrank", 4, "Removes the members in a rank range", |keys, words| remove_between(keys, words, Rank)),
     writes("zremrangebyscore", 4, "Removes the members in a score range", |keys, words| remove_between(keys, words, Score)),
     writes("zpopmin", -2, "Removes and returns the members with the lowest scores", |keys, words| pop(keys, words, Rising)),
@@ -27,24 +28,9 @@ pub(super) const COMMANDS: &[RedisCommand] = &[
 ];
 
 #[derive(Clone, Copy, PartialEq)]
-enum RangeBy {
-    Rank,
-    Score,
-    Name,
-}
-
-#[derive(Clone, Copy, PartialEq)]
 enum ScoreOrder {
     Rising,
     Falling,
-}
-
-/// One endpoint of a lexicographic range of members.
-#[derive(PartialEq, PartialOrd)]
-enum NameEdge<'a> {
-    BeforeAll,
-    At(&'a [u8]),
-    BehindAll,
 }
 
 type RankedMembers = Vec<(Bytes, f64)>;
@@ -62,53 +48,32 @@ fn ranked(keys: &KeyGroup, key: &Bytes, order: ScoreOrder) -> Result<RankedMembe
     Ok(all)
 }
 
-fn score_bound(word: &[u8]) -> Result<Bound<f64>, Resp> {
-    let bound = match word {
-        [b'(', score @ ..] => float(score).map(Bound::Excluded),
-        score => float(score).map(Bound::Included),
-    };
-    bound.map_err(|_| Resp::err("min or max is not a float"))
-}
-
-fn name_bound(word: &[u8]) -> Result<Bound<NameEdge<'_>>, Resp> {
-    match word {
-        b"-" => Ok(Bound::Excluded(NameEdge::BeforeAll)),
-        b"+" => Ok(Bound::Excluded(NameEdge::BehindAll)),
-        [b'(', name @ ..] => Ok(Bound::Excluded(NameEdge::At(name))),
-        [b'[', name @ ..] => Ok(Bound::Included(NameEdge::At(name))),
-        _ => Err(Resp::err("min or max not valid string range item")),
-    }
-}
-
-/// Returns the members within the range whose bounds are `words[2]` and `words[3]`.
-fn between(
-    keys: &KeyGroup,
-    words: &[Bytes],
-    by: RangeBy,
-    order: ScoreOrder,
-) -> Result<RankedMembers, Resp> {
-    let (low, high) = match order {
-        Rising => (&words[2], &words[3]),
-        Falling => (&words[3], &words[2]),
-    };
-    // Defer any type error, so that an invalid bound is reported first.
-    let all = ranked(keys, &words[1], order).map(Vec::into_iter);
-    Ok(match by {
-        Rank => {
-            let (first, last, all) = (integer(&words[2])?, integer(&words[3])?, all?);
+/// Returns the members within a range, lowest score first.
+fn within(keys: &KeyGroup, key: &Bytes, range: MemberRange<'_>) -> Result<RankedMembers, Resp> {
+    let all = ranked(keys, key, Rising)?.into_iter();
+    Ok(match range {
+        MemberRange::Ranks(first, last) => {
             let range = places(first, last, all.len());
             all.take(range.end).skip(range.start).collect()
         }
-        Score => {
-            let range = (score_bound(low)?, score_bound(high)?);
-            all?.filter(|(_, score)| range.contains(score)).collect()
-        }
-        Name => {
-            let range = (name_bound(low)?, name_bound(high)?);
-            all?.filter(|(member, _)| range.contains(&NameEdge::At(member)))
+        MemberRange::Scores(low, high) => all
+            .filter(|(_, score)| (low, high).contains(score))
+            .collect(),
+        MemberRange::Names(low, high) => {
+            let range = (low, high);
+            all.filter(|(member, _)| range.contains(&NameEdge::At(member)))
                 .collect()
         }
     })
+}
+
+/// Returns the members within the range whose bounds are `words[2]` and `words[3]`.
+fn between(keys: &KeyGroup, words: &[Bytes], by: RangeBy) -> Result<RankedMembers, Resp> {
+    within(
+        keys,
+        &words[1],
+        MemberRange::read(by, &words[2], &words[3])?,
+    )
 }
 
 fn with_score((member, score): (Bytes, f64)) -> [Resp; 2] {
@@ -117,50 +82,21 @@ fn with_score((member, score): (Bytes, f64)) -> [Resp; 2] {
 
 /// Implements `ZRANGE` and its variants. `named` is the range type and order that the command's name implies, if any.
 fn show(keys: &KeyGroup, words: &[Bytes], named: Option<(RangeBy, ScoreOrder)>) -> Replied {
-    let (mut by, mut order) = named.unzip();
-    let (mut has_scores, mut skipped, mut most) = (false, 0, -1);
-    let mut options = &words[4..];
-    while let [word, rest @ ..] = options {
-        options = rest;
-        match (&*option(word), rest) {
-            ("withscores", _) => has_scores = true,
-            ("limit", [offset, count, rest @ ..]) => {
-                (skipped, most, options) = (integer(offset)?, integer(count)?, rest)
-            }
-            ("rev", _) if order.is_none() => order = Some(Falling),
-            ("byscore", _) if by.is_none() => by = Some(Score),
-            ("bylex", _) if by.is_none() => by = Some(Name),
-            _ => return Err(syntax()),
-        }
+    let named = named.map(|(by, order)| (by, order == Falling));
+    let query = RangeQuery::read(&words[2..], named, false)?;
+    let mut found = within(keys, &words[1], query.range)?;
+    if query.is_reversed {
+        found.reverse();
     }
-    let by = by.unwrap_or(Rank);
-    match by {
-        Rank if most != -1 => {
-            return Err(Resp::err(
-                "syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX",
-            ));
-        }
-        Name if has_scores => {
-            return Err(Resp::err(
-                "syntax error, WITHSCORES not supported in combination with BYLEX",
-            ));
-        }
-        Rank => skipped = 0,
-        Score | Name => {}
-    }
-    let [skipped, most] = [skipped, most].map(|count| usize::try_from(count).unwrap_or(usize::MAX));
-    let found = between(keys, words, by, order.unwrap_or(Rising))?
-        .into_iter()
-        .skip(skipped)
-        .take(most);
-    Ok(match has_scores {
+    let found = found.into_iter().skip(query.skipped).take(query.most);
+    Ok(match query.with_scores {
         true => Resp::Pairs(found.map(with_score).collect()),
         false => Resp::array(found.map(|(member, _)| Resp::Bulk(member))),
     })
 }
 
 fn remove_between(keys: &mut KeyGroup, words: &[Bytes], by: RangeBy) -> Replied {
-    let found = between(keys, words, by, Rising)?;
+    let found = between(keys, words, by)?;
     remove(keys, &words[1], found.iter().map(|(member, _)| member))
 }
 

@@ -31,9 +31,9 @@ const CACHE_BYTES: usize = 64 << 20;
 pub(crate) const CANNOT_OPEN_STORE: &str = "cannot open the store";
 
 // The ways in which a store can lack data. Each completes the sentence "The store ...".
-const EMPTY: &str = "is empty, although its node has run before";
-const REPAIRED: &str = "was repaired, so it may lack writes that its node acknowledged";
-const OLD_COPY: &str = "is an old copy, or has lost its latest writes";
+pub(crate) const EMPTY: &str = "is empty, although its node has run before";
+pub(crate) const REPAIRED: &str = "was repaired, so it may lack writes that its node acknowledged";
+pub(crate) const OLD_COPY: &str = "is an old copy, or has lost its latest writes";
 const PARTLY_REFILLED: &str = "is only partly refilled";
 
 /// A node's store, and what was found in it.
@@ -50,13 +50,7 @@ pub(super) fn open(
     id: NodeId,
     files: FileBudget,
 ) -> Result<(Boot, LiveDisk)> {
-    let options = Options {
-        clock: Arc::new(SystemClock),
-        memtable_bytes: MEMTABLE_BYTES,
-        cache_bytes: CACHE_BYTES,
-        tables_open_max: files.tables,
-        ..Options::default()
-    };
+    let options = store_options(files);
     let (config, settings) = (&plan.config, plan.config.settings());
     let placement = config.place(PlacementKind::Ring, config.members())?;
     let founding = TopologyView::founding(Arc::clone(&placement));
@@ -141,6 +135,25 @@ pub(super) fn open(
     Ok((boot, LiveDisk::new(replica, pool, plan.sync, mark, refill)))
 }
 
+pub(crate) fn store_options(files: FileBudget) -> Options {
+    Options {
+        clock: Arc::new(SystemClock),
+        memtable_bytes: MEMTABLE_BYTES,
+        cache_bytes: CACHE_BYTES,
+        tables_open_max: files.tables,
+        ..Options::default()
+    }
+}
+
+/// Returns the error for a store that belongs to another node or cluster.
+pub(crate) fn reject_store(folder: &ClusterFolder, id: NodeId, why: &str) -> Error {
+    Error::io(format!(
+        "{CANNOT_OPEN_STORE} {}: {why}. Put the store of {id} back, or move this folder away to give {id} an empty \
+         store",
+        folder.store(id).display()
+    ))
+}
+
 fn open_store(
     folder: &ClusterFolder,
     plan: &LivePlan,
@@ -151,11 +164,7 @@ fn open_store(
     let (path, recovery) = (folder.store(id), folder.recovery(id));
     let explain = |error, store| explain_failure(error, store, folder, plan, id);
     let reject = |error, store| match error {
-        Error::InvalidArgument { detail } => Error::io(format!(
-            "{CANNOT_OPEN_STORE} {}: {detail}. Put the store of {id} back, or move this folder away to give {id} an \
-             empty store",
-            path.display()
-        )),
+        Error::InvalidArgument { detail } => reject_store(folder, id, &detail),
         other => explain(other, store),
     };
     recovery
@@ -204,7 +213,7 @@ fn find_loss(
 }
 
 /// Names the store and its damaged files in an error, and says how to recover.
-fn explain_failure(
+pub(crate) fn explain_failure(
     error: Error,
     store: Option<&Store>,
     folder: &ClusterFolder,
@@ -219,7 +228,11 @@ fn explain_failure(
             let report = store.and_then(|store| store.verify(|_, _| true).ok());
             let damage = report.map(|report| report.damage.join("; "));
             let damage = damage.filter(|text| !text.is_empty()).unwrap_or(detail);
-            let advice = match plan.config.replication {
+            let copies = match plan.is_raft() {
+                true => plan.nodes().count(),
+                false => plan.config.replication,
+            };
+            let advice = match copies {
                 1 => format!(
                     "No other node has this data. Run `kvorum store repair {path}` to keep what is still readable"
                 ),

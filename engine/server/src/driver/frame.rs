@@ -26,9 +26,13 @@ const HEADER_BYTES: usize = 8;
 /// Builds the handshake message that a node sends when it connects to a peer.
 #[must_use]
 pub fn greeting(cluster: u64, from: NodeId, to: NodeId) -> Vec<u8> {
+    greeting_in_version(WIRE_VERSION, cluster, from, to)
+}
+
+pub(crate) fn greeting_in_version(version: u32, cluster: u64, from: NodeId, to: NodeId) -> Vec<u8> {
     let mut out = MAGIC.to_vec();
-    out.put_u32_le(WIRE_VERSION);
-    out.put_u32_le(WIRE_VERSION);
+    out.put_u32_le(version);
+    out.put_u32_le(version);
     out.put_u64_le(cluster);
     out.put_u32_le(from.0);
     out.put_u32_le(to.0);
@@ -40,14 +44,23 @@ pub fn greeting(cluster: u64, from: NodeId, to: NodeId) -> Vec<u8> {
 /// # Errors
 /// Returns [`Error::InvalidArgument`] if the magic bytes, protocol version, cluster ID or target node don't match.
 pub fn greeted_by(bytes: &[u8; GREETING_BYTES], cluster: u64, here: NodeId) -> Result<NodeId> {
+    greeted_in_version(WIRE_VERSION, bytes, cluster, here)
+}
+
+pub(crate) fn greeted_in_version(
+    version: u32,
+    bytes: &[u8; GREETING_BYTES],
+    cluster: u64,
+    here: NodeId,
+) -> Result<NodeId> {
     let Some(mut rest) = bytes.strip_prefix(&MAGIC) else {
         return Err(Error::invalid("this is not a Kvorum node handshake"));
     };
     let (oldest, newest) = (rest.get_u32_le(), rest.get_u32_le());
     let (theirs, from, to) = (rest.get_u64_le(), rest.get_u32_le(), rest.get_u32_le());
-    let problem = if !(oldest..=newest).contains(&WIRE_VERSION) {
+    let problem = if !(oldest..=newest).contains(&version) {
         format!(
-            "{here} uses protocol version {WIRE_VERSION}, but the peer supports only {oldest} to {newest}"
+            "{here} uses protocol version {version}, but the peer supports only {oldest} to {newest}"
         )
     } else if theirs != cluster {
         format!("{here} belongs to another cluster; give each cluster its own ports")

@@ -34,11 +34,13 @@ use tokio::task::{spawn_local, yield_now};
 
 use crate::cluster::{ClusterFolder, LivePlan};
 pub(crate) use backlog::SendBacklog;
-pub(crate) use boot::CANNOT_OPEN_STORE;
+pub(crate) use boot::{
+    CANNOT_OPEN_STORE, EMPTY, OLD_COPY, REPAIRED, explain_failure, reject_store, store_options,
+};
 use disk::LiveDisk;
 use link::{LinkFault, PeerLink};
 pub(crate) use peer::hear_peer;
-pub(crate) use resources::{FILES_WANTED, FileBudget};
+pub(crate) use resources::{FileBudget, free_disk_bytes};
 use timers::TimerQueue;
 use uptime::UptimeClock;
 
@@ -223,9 +225,7 @@ impl LiveNode {
             let was_full = self.disk.borrow().last_full;
             let state = if was_full.is_some_and(|at| at.elapsed() <= self.plan.config.timeout) {
                 "full"
-            } else if resources::free_disk_bytes(&self.folder.0)
-                .is_some_and(|free| free < LOW_DISK_BYTES)
-            {
+            } else if free_disk_bytes(&self.folder.0).is_some_and(|free| free < LOW_DISK_BYTES) {
                 // All nodes share this folder, so the other replicas are short of space too.
                 "full or almost full"
             } else {

@@ -5,13 +5,13 @@ use std::path::Path;
 use crate::limits::{CLIENTS_MAX, CONNECTIONS_MAX, FILES_RESERVED, TABLES_OPEN_MAX};
 
 /// The file descriptors that a node needs to reach all of its limits.
-pub(crate) const FILES_WANTED: usize = FILES_RESERVED + TABLES_OPEN_MAX + CONNECTIONS_MAX;
+const FILES_WANTED: usize = FILES_RESERVED + TABLES_OPEN_MAX + CONNECTIONS_MAX;
 
 /// Divides the process's file descriptors, so that clients can't take the ones that the store needs.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FileBudget {
     /// The maximum number of open SSTables.
-    pub(super) tables: usize,
+    pub(crate) tables: usize,
     /// The maximum number of incoming connections, from clients and peers combined.
     pub(crate) connections: usize,
     /// The part of `connections` that clients may use.
@@ -20,7 +20,7 @@ pub(crate) struct FileBudget {
 
 impl FileBudget {
     /// Raises the limit on open files as far as needed and allowed, and divides the result.
-    pub(super) fn claim() -> Self {
+    pub(crate) fn claim() -> Self {
         let files = raise_file_limit();
         let available = files - FILES_RESERVED.min(files / 2);
         let tables = (available / 4).clamp(1, TABLES_OPEN_MAX);
@@ -30,6 +30,16 @@ impl FileBudget {
             tables,
             connections,
             clients: connections - for_peers,
+        }
+    }
+
+    /// Logs a warning if the limit on open files has lowered the number of clients.
+    pub(crate) fn log_shortage(self) {
+        if self.clients < CLIENTS_MAX {
+            super::log(format_args!(
+                "the limit on open files allows only {} clients; raise it to {FILES_WANTED} (ulimit -n) to allow {CLIENTS_MAX}",
+                self.clients
+            ));
         }
     }
 }
@@ -59,12 +69,12 @@ fn raise_file_limit() -> usize {
 
 /// Returns the free space on the disk that holds `path`, if the operating system reports it.
 #[cfg(unix)]
-pub(super) fn free_disk_bytes(path: &Path) -> Option<u64> {
+pub(crate) fn free_disk_bytes(path: &Path) -> Option<u64> {
     let disk = rustix::fs::statvfs(path).ok()?;
     (disk.f_blocks > 0).then(|| disk.f_bavail.saturating_mul(disk.f_frsize))
 }
 
 #[cfg(not(unix))]
-pub(super) fn free_disk_bytes(_: &Path) -> Option<u64> {
+pub(crate) fn free_disk_bytes(_: &Path) -> Option<u64> {
     None
 }

@@ -6,6 +6,7 @@ use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
 
 use super::{Protocol, Resp};
+use crate::cluster::ClusterPassword;
 use crate::limits::{LINE_BYTES_MAX, REPLY_BYTES_MAX, REPLY_DEPTH_MAX};
 use kvorum::base::cold::ColdCollect;
 
@@ -35,6 +36,29 @@ impl RespClient {
         Resp::array(words.iter().map(Resp::text)).encode(Protocol::Resp2, &mut request);
         self.0.get_mut().write_all(&request)?;
         self.reply(REPLY_DEPTH_MAX)
+    }
+
+    /// Connects to a node, and authenticates if there is a password.
+    ///
+    /// # Errors
+    /// Fails with [`io::ErrorKind::PermissionDenied`] if the node rejects the password, and otherwise like
+    /// [`connect`](Self::connect).
+    pub fn connect_with(
+        address: SocketAddr,
+        timeout: Duration,
+        password: Option<&ClusterPassword>,
+    ) -> io::Result<Self> {
+        let mut client = Self::connect(address, timeout)?;
+        match password
+            .map(|password| client.call(&["auth", password.expose()]))
+            .transpose()?
+        {
+            Some(Resp::Error(why)) if why.starts_with("WRONGPASS") => {
+                Err(io::Error::new(io::ErrorKind::PermissionDenied, why))
+            }
+            Some(Resp::Error(why)) => Err(io::Error::other(why)),
+            _ => Ok(client),
+        }
     }
 
     /// Runs `INFO` and returns its fields by name.

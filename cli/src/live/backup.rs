@@ -1,0 +1,133 @@
+//! `kvorum backup` and `kvorum restore`.
+
+use core::time::Duration;
+
+use kvorum::Error;
+use kvorum_server::backup::{self, BackupSummary, back_up_running, back_up_stopped};
+use kvorum_server::cluster::ClusterFolder;
+
+use super::access::RunningCluster;
+use super::{data_option, stop};
+use crate::args::{BackupArgs, RestoreArgs};
+use crate::exit::{Exit, Stop};
+use crate::numbers::{bytes, counted, grouped};
+use crate::terminal::Terminal;
+
+/// How long a node can take to respond, in addition to the cluster's request timeout.
+const RESPONSE_MARGIN: Duration = Duration::from_secs(10);
+
+/// Saves the data of a running or stopped cluster to a new file.
+///
+/// # Errors
+/// Fails if the folder holds no Raft cluster, if the data can't be read, or if the file exists or can't be written.
+pub fn backup(args: &BackupArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    let (folder, file) = (ClusterFolder(args.folder.data.clone()), args.file.display());
+    if !folder.holds_cluster() {
+        let data = folder.0.display();
+        return Err(Stop::Environment(format!(
+            "there is no cluster in {data}; pass its folder with --data"
+        )));
+    }
+    let plan = folder.plan().map_err(stop)?;
+    if !plan.is_raft() {
+        return Err(Stop::Usage(format!(
+            "only a cluster with --table raft can be backed up to a file; to back up this {} cluster, stop it and \
+             copy {}",
+            plan.table(),
+            folder.0.display()
+        )));
+    }
+    if args.file.symlink_metadata().is_ok() {
+        return Err(Stop::Usage(format!(
+            "{file} already exists; choose another name, or remove it"
+        )));
+    }
+    let spinner = terminal.doing("Starting the backup".to_owned());
+    let progress = |done| spinner.set_message(format!("Saved {}", bytes(done)));
+    let saved = match folder.is_served() {
+        true => from_nodes(args, &progress).map(|summary| (summary, Vec::new())),
+        false => from_stores(args, &folder, &progress),
+    };
+    spinner.finish_and_clear();
+    let (summary, remarks) = saved?;
+    terminal.prose(&format!(
+        "Saved {} to {file} ({}).",
+        keys(&summary),
+        bytes(summary.bytes)
+    ))?;
+    remarks
+        .iter()
+        .try_for_each(|remark| terminal.prose(remark))?;
+    Ok(Exit::Done)
+}
+
+fn from_nodes(args: &BackupArgs, progress: &dyn Fn(u64)) -> Result<BackupSummary, Stop> {
+    let cluster = RunningCluster::find(&args.folder.data, args.password.password_file.as_deref())?;
+    let mut failures = String::new();
+    for &node in cluster.plan.members() {
+        let why = match cluster.connect(node, cluster.plan.config.timeout + RESPONSE_MARGIN) {
+            Ok(mut client) => match back_up_running(&mut client, &args.file, progress) {
+                Err(Error::Unavailable { detail }) => detail,
+                result => return result.map_err(stop),
+            },
+            Err(why) => why.to_string(),
+        };
+        failures += &format!("\n  {node}: {why}");
+    }
+    Err(Stop::Environment(format!(
+        "no node could provide a backup. If a majority is gone for good, stop the cluster and run this command \
+         again, which then reads the stores directly.{failures}"
+    )))
+}
+
+/// Backs up a stopped cluster, and says where the data came from and what may be missing.
+fn from_stores(
+    args: &BackupArgs,
+    folder: &ClusterFolder,
+    progress: &dyn Fn(u64),
+) -> Result<(BackupSummary, Vec<String>), Stop> {
+    let saved = back_up_stopped(folder, &args.file, progress).map_err(stop)?;
+    let sources = Vec::from_iter(saved.sources.iter().map(|path| path.display().to_string()));
+    let mut remarks = vec![format!(
+        "The cluster is stopped, so the data came from {}.",
+        sources.join(" and ")
+    )];
+    let skipped = saved.unreadable.iter();
+    remarks.extend(skipped.map(|(path, why)| format!("Skipped {}: {why}.", path.display())));
+    if saved.is_repaired {
+        remarks.push("Warning: the data came from a repaired store, so any key may be missing, old or incomplete.".into());
+    } else if !saved.is_complete {
+        let why = "Warning: most of the stores are lost or out of date, so the latest acknowledged writes may be missing.";
+        remarks.push(why.into());
+    }
+    Ok((saved.summary, remarks))
+}
+
+/// Creates a cluster from a backup.
+///
+/// # Errors
+/// Fails if the backup is damaged, or if the folder isn't empty or can't be written.
+pub fn restore(args: &RestoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    let folder = ClusterFolder(args.folder.data.clone());
+    let spinner = terminal.doing("Checking the backup".to_owned());
+    let progress = |done| spinner.set_message(format!("Wrote {}", bytes(done)));
+    let restored = backup::restore(&args.file, &folder, args.nodes, &progress);
+    spinner.finish_and_clear();
+    let summary = restored.map_err(stop)?;
+    terminal.prose(&format!(
+        "Restored {} to a new cluster in {}, with {} and {}.",
+        keys(&summary),
+        folder.0.display(),
+        counted(args.nodes, "node"),
+        counted(summary.shards, "shard"),
+    ))?;
+    terminal.offer(
+        "Start it with: ",
+        &format!("kvorum serve{}", data_option(&folder)),
+    )?;
+    Ok(Exit::Done)
+}
+
+fn keys(summary: &BackupSummary) -> String {
+    counted(grouped(summary.keys), "key")
+}

@@ -1,0 +1,181 @@
+//! `kvorum node`: adds, removes or replaces a node of a running Raft cluster, and waits until the change is complete.
+
+use core::time::Duration;
+use std::time::Instant;
+
+use kvorum::NodeId;
+use kvorum::base::time::Pretty;
+use kvorum_server::cluster::{LivePlan, MembershipChange};
+
+use super::access::{NodeReadings, RunningCluster, leader_view};
+use super::{data_option, stop};
+use crate::args::{MemberAction, MemberArgs};
+use crate::exit::{Exit, Stop};
+use crate::numbers::counted;
+use crate::terminal::Terminal;
+
+/// The timeout for a node's response.
+const TIMEOUT: Duration = Duration::from_secs(2);
+const LOOK_EVERY: Duration = Duration::from_millis(50);
+
+/// Makes the requested change.
+///
+/// # Errors
+/// Fails if no Raft cluster is running, if the change would leave it without a majority, or if it takes too long.
+pub fn change(args: &MemberArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    let mut cluster = RunningCluster::find(&args.data, args.password_file.as_deref())?;
+    let mut change = MembershipChange::new(&cluster.folder).map_err(stop)?;
+    cluster.plan = change.plan().clone();
+    let (added, removed) = match args.action {
+        MemberAction::Add { node } => (Some(change.add(node).map_err(stop)?), None),
+        MemberAction::Remove { node } => (None, Some(node)),
+        // The replacement was already added if an earlier command was interrupted.
+        MemberAction::Replace { node } if cluster.plan.leaving().contains(&node) => (None, None),
+        MemberAction::Replace { node } if cluster.plan.has(node) => {
+            (Some(change.add(None).map_err(stop)?), Some(node))
+        }
+        // `remove` reports that there is no such node.
+        MemberAction::Replace { node } => (None, Some(node)),
+        MemberAction::Wait => (None, None),
+    };
+    if let Some(node) = removed {
+        change.remove(node).map_err(stop)?;
+    }
+    if added.is_some() || removed.is_some() {
+        check_majority(&cluster, change.plan())?;
+        change.start().map_err(stop)?;
+    }
+    if let Some(node) = added {
+        let address = change.plan().address(node);
+        terminal.prose(&match cluster.plan.members().contains(&node) {
+            true => format!("{node} has already been added."),
+            false => format!("Adding {node} on {address}."),
+        })?;
+    }
+    cluster.plan = change.plan().clone();
+
+    let deadline = Instant::now() + args.timeout;
+    let mut told = String::new();
+    let mut wait = |pending: &dyn Fn() -> Option<String>, advice: &str| {
+        while let Some(step) = pending() {
+            if step != told {
+                terminal.prose(&format!("Waiting for {step}."))?;
+                terminal.finish()?;
+            }
+            let why = match cluster.folder.is_served() {
+                true if Instant::now() < deadline => None,
+                true => Some(format!("{} have passed", Pretty(args.timeout))),
+                false => Some("the cluster has stopped".to_owned()),
+            };
+            if let Some(why) = why {
+                return Err(Stop::Environment(format!(
+                    "{why} while waiting for {step}. {advice}"
+                )));
+            }
+            told = step;
+            std::thread::sleep(LOOK_EVERY);
+        }
+        Ok(())
+    };
+    let data = data_option(&cluster.folder);
+    let advice = format!(
+        "The change continues whenever the cluster runs. Check the nodes with `kvorum top{data}`, and then run \
+         `kvorum node wait{data}`"
+    );
+    wait(
+        &|| next_step(&cluster.plan, &cluster.read_all(TIMEOUT)),
+        &advice,
+    )?;
+    let left = change.stop_leaving_nodes().map_err(stop)?;
+    for &node in &left {
+        let advice = format!(
+            "It has left the cluster, so you can delete {}",
+            cluster.folder.store(node).display()
+        );
+        wait(
+            &|| cluster.folder.pid(node).map(|_| format!("{node} to stop")),
+            &advice,
+        )?;
+        change.delete_store(node).map_err(stop)?;
+    }
+    for node in left {
+        terminal.prose(&format!("Removed {node} and deleted its store."))?;
+    }
+    let members = change.plan().members();
+    terminal.prose(&format!(
+        "The cluster has {} ({}), and tolerates {}.",
+        counted(members.len(), "node"),
+        listed(members.iter().copied()),
+        counted((members.len() - 1) / 2, "failure"),
+    ))?;
+    Ok(Exit::Done)
+}
+
+/// Rejects a change that the cluster couldn't carry out, because too few of its current or future nodes respond.
+fn check_majority(cluster: &RunningCluster, after: &LivePlan) -> Result<(), Stop> {
+    let readings = cluster.read_all(TIMEOUT);
+    let is_down = |node: &NodeId| cluster.plan.has(*node) && !readings.contains_key(node);
+    // A node that was added but never became a voter doesn't count, so that it can always be removed again.
+    let voters =
+        leader_view(&readings, 0).map_or(cluster.plan.members().clone(), |shard| shard.voters());
+    for (nodes, what) in [
+        (&voters, "The cluster has no majority"),
+        (after.members(), "This change would leave no majority"),
+    ] {
+        let down = Vec::from_iter(nodes.iter().copied().filter(is_down));
+        if 2 * down.len() >= nodes.len() {
+            return Err(Stop::Environment(format!(
+                "no response from {}. {what}, so nothing was changed. Bring the nodes back first, or see `kvorum \
+                 backup --help` if their data is lost",
+                listed(down)
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// Says what has to happen next, or returns `None` if the voters of every shard are exactly the members.
+fn next_step(plan: &LivePlan, readings: &NodeReadings) -> Option<String> {
+    let shards = (0..plan.shards()).map(|shard| leader_view(readings, shard));
+    let Some(shards) = shards.collect::<Option<Vec<_>>>() else {
+        return Some("an election".to_owned());
+    };
+    let progress = |done: usize| match shards.len() {
+        1 => String::new(),
+        all => format!(" ({done} of {all} shards done)"),
+    };
+    for node in plan.members() {
+        let done = shards
+            .iter()
+            .filter(|shard| shard.voters().contains(node))
+            .count();
+        // After a node has lost its store, the leader still lists its previous replica for a moment.
+        let is_filling = readings
+            .get(node)
+            .is_some_and(|reading| reading.figure("rebuilding") > 0);
+        if done < shards.len() || is_filling {
+            return Some(match readings.contains_key(node) {
+                true => format!(
+                    "{node} to copy the data and become a voter{}",
+                    progress(done)
+                ),
+                false => format!("{node} to start"),
+            });
+        }
+    }
+    let members = Vec::from_iter(
+        shards
+            .iter()
+            .map(|shard| &shard.voters() | &shard.learners()),
+    );
+    let node = members
+        .iter()
+        .flatten()
+        .find(|node| !plan.members().contains(node))?;
+    let done = members.iter().filter(|nodes| !nodes.contains(node)).count();
+    Some(format!("{node} to leave{}", progress(done)))
+}
+
+fn listed(nodes: impl IntoIterator<Item = NodeId>) -> String {
+    Vec::from_iter(nodes.into_iter().map(|node| node.to_string())).join(", ")
+}

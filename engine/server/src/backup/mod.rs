@@ -1,0 +1,126 @@
+//! Backs up a Raft cluster to a file, and creates a new cluster from such a file.
+//!
+//! A backup holds the data of every shard, but no log, no members and no cluster ID. A restored cluster can therefore
+//! have any number of nodes, and its nodes can't be mistaken for those of the original.
+//!
+//! Each function calls `progress` with the number of bytes that it has processed so far.
+
+mod file;
+mod stopped;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use kvorum::live;
+use kvorum::{Error, NodeId, Result};
+use kvorum_keyspace::shard::import_chunk;
+
+pub use self::file::BackupSummary;
+use self::file::{BackupReader, BackupWriter};
+pub use self::stopped::{StoppedBackup, back_up_stopped};
+use crate::cluster::{ClusterFolder, LivePlan};
+use crate::driver::{FileBudget, store_options};
+use crate::raft::found_restored;
+use crate::resp::{Resp, RespClient};
+
+/// Backs up a running cluster through one of its nodes. The backup has every write that was acknowledged before this
+/// call.
+///
+/// # Errors
+/// Returns [`Error::Unavailable`] if this node can't provide the backup, in which case another node may. Also fails if
+/// the file exists or can't be written. A failure leaves no file behind.
+pub fn back_up_running(
+    node: &mut RespClient,
+    path: &Path,
+    progress: &dyn Fn(u64),
+) -> Result<BackupSummary> {
+    let unavailable = |detail: String| Error::Unavailable { detail };
+    let malformed = || unavailable("its reply to BACKUP is malformed".to_owned());
+    let mut call = |step| match node.call(&["backup", step]) {
+        Ok(Resp::Array(items)) => <[Resp; 2]>::try_from(items)
+            .map(Some)
+            .map_err(|_| malformed()),
+        Ok(Resp::Nil) => Ok(None),
+        Ok(Resp::Error(why)) => Err(unavailable(why)),
+        Ok(_) => Err(malformed()),
+        Err(why) => Err(unavailable(why.to_string())),
+    };
+    let Some([Resp::Integer(shards), Resp::Integer(keys)]) = call("start")? else {
+        return Err(malformed());
+    };
+    let mut writer = BackupWriter::create(path, shards as usize, keys as u64)?;
+    while let Some(reply) = call("next")? {
+        let [Resp::Integer(shard), Resp::Bulk(chunk)] = reply else {
+            return Err(malformed());
+        };
+        writer.add(shard as u32, &chunk)?;
+        progress(writer.summary.bytes);
+    }
+    writer.finish()
+}
+
+/// Creates a stopped cluster of `nodes` nodes in a new or empty folder, with the data of a backup.
+///
+/// # Errors
+/// Fails if the backup is damaged, or if the folder isn't empty or can't be written. A failure leaves no cluster behind.
+pub fn restore(
+    path: &Path,
+    folder: &ClusterFolder,
+    nodes: u32,
+    progress: &dyn Fn(u64),
+) -> Result<BackupSummary> {
+    if folder.holds_cluster() {
+        return Err(Error::invalid(format!(
+            "{} already holds a cluster; choose a new or empty folder with --data",
+            folder.0.display()
+        )));
+    }
+    // Check the whole file before creating anything.
+    let mut reader = BackupReader::open(path)?;
+    while reader.next_chunk()?.is_some() {}
+    let summary = reader.summary;
+    let settings = [
+        ("table", "raft".to_owned()),
+        ("nodes", nodes.to_string()),
+        ("shards", summary.shards.to_string()),
+    ];
+    let settings = BTreeMap::from(settings.map(|(name, value)| (name.to_owned(), value)));
+    folder.found(settings, |plan| {
+        let filled = plan.nodes().zip(0..).try_for_each(|(node, done)| {
+            fill_store(path, folder, plan, node, &|bytes| {
+                progress(done * summary.bytes + bytes)
+            })
+        });
+        if filled.is_err() {
+            // The folder was empty, so these are ours. Without them, the command can be run again.
+            for created in plan
+                .nodes()
+                .map(|node| folder.store(node))
+                .chain([folder.0.join("recovery")])
+            {
+                drop(fs::remove_dir_all(created));
+            }
+        }
+        filled
+    })?;
+    Ok(summary)
+}
+
+fn fill_store(
+    path: &Path,
+    folder: &ClusterFolder,
+    plan: &LivePlan,
+    node: NodeId,
+    progress: &dyn Fn(u64),
+) -> Result<()> {
+    folder.recovery(node).write_identity(plan)?;
+    let store = live::open(&folder.store(node), store_options(FileBudget::claim()))?;
+    let mut reader = BackupReader::open(path)?;
+    while let Some((shard, chunk)) = reader.next_chunk()? {
+        import_chunk(&store, shard, &chunk)?;
+        progress(reader.summary.bytes);
+    }
+    found_restored(&store, folder, plan, node)?;
+    store.close()
+}

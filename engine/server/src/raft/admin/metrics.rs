@@ -1,0 +1,184 @@
+//! A node's metrics, and their format for Prometheus. `INFO` reports the same values.
+
+use core::fmt::Write as _;
+use std::fs;
+
+use kvorum::Result;
+use kvorum::storage::StoreStats;
+use kvorum_keyspace::data::KeyCounts;
+use kvorum_keyspace::host::ShardHost;
+use kvorum_keyspace::limits::DATABASES;
+use kvorum_keyspace::session::SessionStats;
+use kvorum_keyspace::shard::ShardReplica;
+
+use super::topology::lag_of;
+use super::{RaftAdmin, is_voter};
+use crate::driver::free_disk_bytes;
+
+/// A metric's name, value and help text. The name of a counter ends in `_total`.
+pub(super) type NodeMetric = (&'static str, u64, &'static str);
+
+impl RaftAdmin {
+    /// Returns the metrics that have one value per node.
+    #[rustfmt::skip]
+    pub(super) fn metrics(&self, host: &ShardHost, stats: &SessionStats) -> Result<Vec<NodeMetric>> {
+        let (store, counts, path) = (self.store.stats(), database_counts(host)?, self.folder.store(self.id));
+        let leaders = || (0..host.replicas().len()).map(|shard| host.leader(shard));
+        let files = fs::read_dir(&path).into_iter().flatten().flatten();
+        let disk_bytes = files.filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum();
+        let reachable = self.plan.nodes().filter(|node| host.is_reachable(*node));
+        let problems = host.replicas().iter().filter_map(ShardReplica::problem);
+        let mut metrics = vec![
+            ("keys", counts.iter().map(|db| db.keys).sum(), "Keys in this node's replicas, in all databases."),
+            ("expiring_keys", counts.iter().map(|db| db.expiring).sum(), "Keys that have a TTL."),
+            ("memory_bytes", memory_bytes(&store), "Resident memory. Outside Linux, only the memtables and caches."),
+            ("memtable_bytes", store.memtable_bytes, "Memory that the store's memtables use."),
+            ("disk_bytes", disk_bytes, "Size of the files in this node's store."),
+            ("clients", stats.clients as u64, "Connected clients."),
+            ("blocked_clients", blocked_clients(host), "Commands that wait for a key in the shards that this node leads."),
+            ("members", self.plan.nodes().count() as u64, "Nodes in the cluster."),
+            ("members_up", reachable.count() as u64, "Nodes that this node has heard from recently, including itself."),
+            ("shards", host.replicas().len() as u64, "Raft groups in the cluster."),
+            ("shards_led", leaders().filter(|node| *node == Some(self.id)).count() as u64, "Shards that this node leads."),
+            ("shards_without_leader", leaders().filter(Option::is_none).count() as u64, "Shards whose leader this node doesn't know or can't reach."),
+            ("shards_with_problem", problems.count() as u64, "Shards that are stalled by a full disk or too large to copy. The node's log has details."),
+            ("rebuilding", (!is_voter(host)).into(), "1 if this node isn't a voter of every shard, because it is joining or being refilled."),
+            ("possible_data_loss", self.folder.lost_majority(&self.plan).is_some().into(), "1 if so many nodes have lost their stores that no majority is left."),
+            ("life", self.incarnation.into(), "The node's incarnation number, which grows with every start."),
+            ("generation", host.options().id.generation, "The generation of the node's replicas, which grows when it gets an empty store."),
+            ("uptime_seconds", self.started.elapsed().as_secs(), "Time since the node started."),
+            ("backups", self.backups.len() as u64, "Backups that are being read from this node."),
+            ("commands_total", stats.commands, "Commands that clients have sent to this node."),
+            ("failed_commands_total", stats.failed, "Commands that failed because the cluster was unavailable, or whose outcome is unknown."),
+            ("connections_total", stats.connections, "Client connections that this node has accepted."),
+            ("input_bytes_total", stats.input_bytes, "Bytes received from clients."),
+            ("output_bytes_total", stats.output_bytes, "Bytes sent to clients."),
+            ("leader_changes_total", self.leader_changes, "Times that this node has seen a shard gain a leader."),
+            ("syncs_total", store.log_syncs, "Fsyncs of the write-ahead log."),
+            ("flushes_total", store.flushes, "Memtables flushed to SSTables."),
+            ("compactions_total", store.compactions, "Completed compactions."),
+            ("write_stalls_total", store.stalls_slow + store.stalls_stop, "Writes that had to wait for a flush or a compaction."),
+        ];
+        metrics.extend(free_disk_bytes(&path).map(|free| ("disk_free_bytes", free, "Free space on the disk that holds the store.")));
+        Ok(metrics)
+    }
+
+    /// Builds the complete HTTP response to a `GET` request for `path`.
+    pub(in crate::raft) fn http(
+        &mut self,
+        host: &ShardHost,
+        stats: &SessionStats,
+        path: &[u8],
+    ) -> Vec<u8> {
+        let is_metrics = path.split(|byte| *byte == b'?').next() == Some(b"/metrics");
+        let (status, body) = match is_metrics.then(|| self.prometheus(host, stats)) {
+            Some(Ok(body)) => ("200 OK", body),
+            Some(Err(why)) => ("500 Internal Server Error", format!("{why}\n")),
+            None => (
+                "404 Not Found",
+                "This port serves the Redis protocol and GET /metrics.\n".to_owned(),
+            ),
+        };
+        let head = "Content-Type: text/plain; version=0.0.4\r\nConnection: close";
+        format!(
+            "HTTP/1.1 {status}\r\n{head}\r\nContent-Length: {}\r\n\r\n{body}",
+            body.len()
+        )
+        .into_bytes()
+    }
+
+    fn prometheus(&self, host: &ShardHost, stats: &SessionStats) -> Result<String> {
+        let mut text = String::new();
+        let mut family = |name: &str, help: &str, samples: Vec<(String, u64)>| {
+            let kind = if name.ends_with("_total") {
+                "counter"
+            } else {
+                "gauge"
+            };
+            _ = writeln!(
+                text,
+                "# HELP kvorum_{name} {help}\n# TYPE kvorum_{name} {kind}"
+            );
+            for (labels, value) in samples {
+                _ = writeln!(text, "kvorum_{name}{labels} {value}");
+            }
+        };
+        for (name, value, help) in self.metrics(host, stats)? {
+            family(name, help, vec![(String::new(), value)]);
+        }
+        let shards = || host.replicas().iter().enumerate();
+        let mut per_shard = |name, help, value: &dyn Fn(usize, &ShardReplica) -> u64| {
+            let sample =
+                |(shard, replica)| (format!("{{shard=\"{shard}\"}}"), value(shard, replica));
+            family(name, help, shards().map(sample).collect());
+        };
+        per_shard(
+            "raft_is_leader",
+            "1 if this node leads the shard.",
+            &|shard, _| (host.leader(shard) == Some(self.id)).into(),
+        );
+        per_shard("raft_term", "The replica's current term.", &|_, replica| {
+            replica.status().hard.term
+        });
+        per_shard(
+            "raft_commit_index",
+            "The highest log index known to be committed.",
+            &|_, replica| replica.status().commit,
+        );
+        per_shard(
+            "raft_applied_index",
+            "The highest log index applied to the data.",
+            &|_, replica| replica.applied(),
+        );
+        per_shard(
+            "raft_voters",
+            "Members of the shard that vote.",
+            &|_, replica| replica.members().voters.len() as u64,
+        );
+        let lags = shards().flat_map(|(shard, _)| {
+            let lag = move |node| {
+                Some((
+                    format!("{{shard=\"{shard}\",peer=\"{node}\"}}"),
+                    lag_of(host, shard, node)?,
+                ))
+            };
+            self.plan.nodes().filter_map(lag)
+        });
+        let help = "Committed log entries that a peer lacks. Only the shard's leader reports it.";
+        family("replication_lag_entries", help, lags.collect());
+        Ok(text)
+    }
+}
+
+/// Returns the number of keys in each database, over all of this node's replicas.
+pub(super) fn database_counts(host: &ShardHost) -> Result<[KeyCounts; DATABASES]> {
+    let mut sums = [KeyCounts::default(); DATABASES];
+    for replica in host.replicas() {
+        for (sum, counts) in sums.iter_mut().zip(replica.counts()?) {
+            sum.keys += counts.keys;
+            sum.expiring += counts.expiring;
+        }
+    }
+    Ok(sums)
+}
+
+pub(super) fn blocked_clients(host: &ShardHost) -> u64 {
+    host.replicas()
+        .iter()
+        .map(|replica| replica.blocked_commands() as u64)
+        .sum()
+}
+
+pub(super) fn memory_bytes(store: &StoreStats) -> u64 {
+    let resident_kib = || {
+        let status = fs::read_to_string("/proc/self/status").ok()?;
+        let line = status
+            .lines()
+            .find_map(|line| line.strip_prefix("VmRSS:"))?;
+        line.split_whitespace().next()?.parse::<u64>().ok()
+    };
+    resident_kib().map_or(
+        store.memtable_bytes + store.cache.bytes + store.pinned_bytes,
+        |kib| kib << 10,
+    )
+}

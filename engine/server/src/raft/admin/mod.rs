@@ -1,0 +1,260 @@
+//! The part of a Raft node that serves its operator: the commands that describe the node, and the files through which
+//! the `kvorum` command injects faults and changes the members.
+
+mod backup;
+mod config;
+mod info;
+mod metrics;
+mod topology;
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::{Instant, SystemTime};
+
+use bytes::Bytes;
+use kvorum::replication::GroupConfig;
+use kvorum::ring::slot;
+use kvorum::storage::Store;
+use kvorum::{Error, NodeId, Result};
+use kvorum_keyspace::host::ShardHost;
+use kvorum_keyspace::resp::Resp;
+use kvorum_keyspace::resp::words::{option, shown};
+use kvorum_keyspace::session::{NodeCommands, SessionStats};
+use kvorum_keyspace::shard::shard_of_slot;
+
+use self::backup::OpenBackups;
+use crate::cluster::{ClusterFolder, HighWaterFile, LiveFaults, LivePlan, listed};
+use crate::driver::log;
+
+/// What the node's log last said about a shard.
+#[derive(Clone, Debug, Default)]
+struct LoggedShard {
+    leader: Option<NodeId>,
+    members: GroupConfig,
+    problem: Option<Error>,
+}
+
+#[derive(Debug)]
+pub(super) struct RaftAdmin {
+    folder: ClusterFolder,
+    plan: LivePlan,
+    id: NodeId,
+    store: Arc<Store>,
+    incarnation: u32,
+    clients_max: usize,
+    started: Instant,
+    faults: LiveFaults,
+    wants_refresh: bool,
+    mark: HighWaterFile,
+    is_mark_failing: bool,
+    synced_at: SystemTime,
+    /// Whether the node has lost its store and isn't a voter of every shard again yet.
+    is_refilling: bool,
+    logged: Vec<LoggedShard>,
+    leader_changes: u64,
+    backups: OpenBackups,
+}
+
+impl RaftAdmin {
+    pub(super) fn new(
+        folder: &ClusterFolder,
+        plan: &LivePlan,
+        id: NodeId,
+        store: &Arc<Store>,
+        mark: HighWaterFile,
+        incarnation: u32,
+        clients_max: usize,
+    ) -> Result<Self> {
+        Ok(Self {
+            folder: folder.clone(),
+            plan: plan.clone(),
+            id,
+            store: Arc::clone(store),
+            incarnation,
+            clients_max,
+            started: Instant::now(),
+            faults: folder.faults(plan)?,
+            wants_refresh: true,
+            mark,
+            is_mark_failing: false,
+            synced_at: SystemTime::now(),
+            is_refilling: folder.recovery(id).is_refilling(),
+            logged: vec![LoggedShard::default(); plan.shards()],
+            leader_changes: 0,
+            backups: OpenBackups::default(),
+        })
+    }
+
+    /// Rereads the members and the faults, and logs what has changed in the shards.
+    ///
+    /// # Errors
+    /// Fails if a replica has diverged. The node must then stop, and it discards its store when it restarts.
+    pub(super) fn refresh(&mut self, host: &mut ShardHost) -> Result<&LiveFaults> {
+        self.wants_refresh = false;
+        // If a file can't be read right now, its last contents still apply.
+        drop(self.read_files());
+        host.set_members(self.plan.members().iter().copied());
+        self.backups.close_idle();
+        self.log_changes(host);
+        if let Some(shard) = host
+            .replicas()
+            .iter()
+            .position(|replica| replica.status().diverged)
+        {
+            self.folder.recovery(self.id).set_diverged(true)?;
+            return Err(Error::corruption(format!(
+                "the log of shard {shard} contradicts the leader's"
+            )));
+        }
+        if self.is_refilling
+            && is_voter(host)
+            && self.folder.recovery(self.id).finish_refill().is_ok()
+        {
+            self.is_refilling = false;
+            log(format_args!(
+                "{} has been refilled, and votes again",
+                self.id
+            ));
+        }
+        Ok(&self.faults)
+    }
+
+    /// Returns whether [`refresh`](Self::refresh) should run now, because `kvorum fault` has changed the faults.
+    pub(super) fn wants_refresh(&self) -> bool {
+        self.wants_refresh
+    }
+
+    /// Records, outside the store, that the writes up to `sequence` are durable, so that any older copy of the store is
+    /// detected. It must run before they are acknowledged. A failure only weakens that detection.
+    pub(super) fn synced(&mut self, sequence: u64) {
+        let result = self.mark.advance(sequence);
+        if let Err(why) = &result
+            && !self.is_mark_failing
+        {
+            log(format_args!("cannot update the high-water mark: {why}"));
+        }
+        (self.is_mark_failing, self.synced_at) = (result.is_err(), SystemTime::now());
+    }
+
+    fn read_files(&mut self) -> Result<()> {
+        self.plan = self.folder.plan()?;
+        self.faults = self.folder.faults(&self.plan)?;
+        Ok(())
+    }
+
+    fn log_changes(&mut self, host: &ShardHost) {
+        for (shard, (replica, logged)) in host.replicas().iter().zip(&mut self.logged).enumerate() {
+            let (leader, term) = (host.leader(shard), replica.status().hard.term);
+            if leader != logged.leader {
+                logged.leader = leader;
+                self.leader_changes += u64::from(leader.is_some());
+                match leader {
+                    Some(leader) => log(format_args!(
+                        "shard {shard}: {leader} is the leader in term {term}"
+                    )),
+                    None => log(format_args!("shard {shard}: no leader is reachable")),
+                }
+            }
+            if *replica.members() != logged.members {
+                logged.members = replica.members().clone();
+                let voters = listed(logged.members.voters.iter().map(|id| id.node));
+                let learners = listed(logged.members.learners.iter().map(|id| id.node));
+                log(format_args!(
+                    "shard {shard}: voters [{voters}], learners [{learners}]"
+                ));
+            }
+            if replica.problem().map(Error::to_string)
+                != logged.problem.as_ref().map(Error::to_string)
+            {
+                logged.problem = replica.problem().cloned();
+                match &logged.problem {
+                    Some(problem) => log(format_args!("shard {shard}: {problem}")),
+                    None => log(format_args!("shard {shard}: the problem is resolved")),
+                }
+            }
+        }
+    }
+
+    fn kvorum(&mut self, host: &ShardHost, words: &[Bytes]) -> core::result::Result<Resp, Resp> {
+        let shard_of = |key: &Bytes| shard_of_slot(slot(key), host.replicas().len());
+        match (&*subcommand(words), words.get(2..).unwrap_or_default()) {
+            ("owners", [key]) => {
+                let voters = &host.replicas()[shard_of(key)].members().voters;
+                Ok(Resp::array(voters.iter().map(|id| Resp::text(id.node))))
+            }
+            ("leader", [key]) => Ok(host.leader(shard_of(key)).map(Resp::text).into()),
+            ("faults", []) => {
+                self.wants_refresh = true;
+                Ok(self.read_files().map(|()| Resp::OK)?)
+            }
+            _ => Err(unknown_subcommand(
+                words,
+                "LEADER key, OWNERS key or FAULTS",
+            )),
+        }
+    }
+
+    fn last_sync_seconds(&self) -> u64 {
+        let since_1970 = self.synced_at.duration_since(SystemTime::UNIX_EPOCH);
+        since_1970.unwrap_or_default().as_secs()
+    }
+}
+
+impl NodeCommands for RaftAdmin {
+    fn run(
+        &mut self,
+        host: &mut ShardHost,
+        stats: &SessionStats,
+        client: u64,
+        words: &[Bytes],
+    ) -> Resp {
+        let reply = match &*option(&words[0]) {
+            "info" => self.info(host, stats, &words[1..]),
+            "config" => self.config(words),
+            "cluster" => self.cluster(host, words),
+            "role" => Ok(self.role(host)),
+            "lastsave" => Ok(Resp::Integer(self.last_sync_seconds() as i64)),
+            "backup" => self.backups.run(host, client, words),
+            "kvorum" => self.kvorum(host, words),
+            _ => Err(Resp::err(format_args!(
+                "unknown command '{}'",
+                shown(&words[0])
+            ))),
+        };
+        reply.unwrap_or_else(|error| error)
+    }
+
+    fn disconnected(&mut self, client: u64) {
+        self.backups.close(client);
+    }
+
+    fn address(&self, node: NodeId) -> SocketAddr {
+        self.plan.address(node)
+    }
+}
+
+/// Returns whether this node is a voter of every shard.
+fn is_voter(host: &ShardHost) -> bool {
+    let mut replicas = host.replicas().iter();
+    replicas.all(|replica| replica.members().voters.contains(&host.options().id))
+}
+
+/// Returns the number of keys in this node's replicas, in all databases.
+fn count_keys(host: &ShardHost) -> Result<u64> {
+    Ok(metrics::database_counts(host)?
+        .iter()
+        .map(|counts| counts.keys)
+        .sum())
+}
+
+fn subcommand(words: &[Bytes]) -> String {
+    words.get(1).map(|word| option(word)).unwrap_or_default()
+}
+
+fn unknown_subcommand(words: &[Bytes], known: &str) -> Resp {
+    let asked = words.get(1).map(|word| shown(word)).unwrap_or_default();
+    Resp::err(format_args!(
+        "unknown subcommand or wrong number of arguments for '{asked}'. {} supports {known}.",
+        shown(&words[0]).to_uppercase()
+    ))
+}

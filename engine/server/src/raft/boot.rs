@@ -1,0 +1,265 @@
+//! Starts a Raft node: opens its store, and checks that the store still holds everything that the node has acknowledged.
+//!
+//! Raft is safe only if a replica never forgets a vote or an entry. A node whose store was removed, repaired or rolled
+//! back therefore gives up its replicas. It starts with an empty store and a higher *generation*, so the other nodes
+//! see new replicas, which the leaders add as learners and fill with a snapshot.
+
+use core::time::Duration;
+use std::hash::{BuildHasher as _, RandomState};
+
+use bytes::Bytes;
+use kvorum::base::codec::{Reader, put_varint};
+use kvorum::live::{self, LiveStore};
+use kvorum::replication::ReplicaId;
+use kvorum::storage::{Durability, REPAIRED_FILE, Store, WriteBatch};
+use kvorum::{Error, NodeId, Result};
+use kvorum_keyspace::host::HostOptions;
+use kvorum_keyspace::shard::{check_shards, create_shards};
+
+use super::admin::RaftAdmin;
+use crate::cluster::{
+    ClusterFolder, ClusterPassword, HighWaterFile, HighWaterMark, LivePlan, PASSWORD_VARIABLE,
+    SyncWhen,
+};
+use crate::driver::{
+    EMPTY, FileBudget, OLD_COPY, REPAIRED, explain_failure, log, reject_store, store_options,
+};
+
+const HEARTBEAT: Duration = Duration::from_millis(50);
+const ELECTION: Duration = Duration::from_millis(750);
+/// The key of the [`StoredNode`]. The keys of the shards start with the shard's number, which is lower.
+const NODE_KEY: &[u8] = b"\xffn";
+/// Completes the sentence "The store ...", like the other ways in which a store can lack data.
+const DIVERGED: &str = "has a Raft log that contradicts the leader's";
+
+/// Everything that the event loop needs to run a node.
+pub(super) struct BootedNode {
+    pub store: LiveStore,
+    pub options: HostOptions,
+    pub plan: LivePlan,
+    pub admin: RaftAdmin,
+    pub password: Option<Bytes>,
+    pub clients_max: usize,
+    pub connections_max: usize,
+}
+
+/// What a store records about its node.
+#[derive(Clone, Copy, Debug)]
+struct StoredNode {
+    /// 0 for a founding member, and otherwise the incarnation in which the node got this store.
+    generation: u64,
+    /// The number of times that the node has started.
+    incarnation: u32,
+}
+
+impl StoredNode {
+    fn read(store: &Store) -> Result<Option<Self>> {
+        let Some(stored) = store.get(NODE_KEY)? else {
+            return Ok(None);
+        };
+        let mut reader = Reader::new(&stored);
+        let node = Self {
+            generation: reader.varint()?,
+            incarnation: reader.varint()? as u32,
+        };
+        reader.end().map(|()| Some(node))
+    }
+
+    /// Records the start of this incarnation. The store goes first: in the other order, a crash between the writes
+    /// would make it look like an old copy.
+    fn begin(self, store: &Store, folder: &ClusterFolder, id: NodeId) -> Result<HighWaterFile> {
+        let (mut value, mut batch) = (Vec::new(), WriteBatch::new());
+        put_varint(&mut value, self.generation);
+        put_varint(&mut value, self.incarnation.into());
+        batch.put(NODE_KEY, value);
+        store.write(&batch, Durability::Fsync)?;
+        folder.set_last_incarnation(id, self.incarnation)?;
+        let mark = HighWaterMark {
+            incarnation: self.incarnation,
+            sequence: store.visible(),
+        };
+        folder.recovery(id).start_marking(mark)
+    }
+}
+
+pub(super) fn boot(folder: &ClusterFolder, plan: LivePlan, id: NodeId) -> Result<BootedNode> {
+    let password = read_password(&plan)?;
+    let (files, recovery) = (FileBudget::claim(), folder.recovery(id));
+    files.log_shortage();
+    let (mut store, mut stored) = open_store(folder, &plan, id, files)?;
+    let last = folder.last_incarnation(id)?;
+    let incarnation = last
+        .max(stored.map_or(0, |node| node.incarnation))
+        .checked_add(1);
+    let incarnation = incarnation.ok_or_else(|| {
+        Error::corruption(format!("{id} has reached the maximum number of restarts"))
+    })?;
+
+    let mut notice = None;
+    if let Some(loss) = find_loss(folder, id, &store, stored)? {
+        recovery.set_refilling()?;
+        let mut text = format!(
+            "The store {} {loss}. The node doesn't vote until the leader has refilled it.",
+            folder.store(id).display()
+        );
+        if loss != EMPTY {
+            store.close()?;
+            let aside = recovery.set_store_aside()?;
+            text += &format!(
+                " The previous contents are in {}, which you can remove after the refill.",
+                aside.display()
+            );
+            (store, stored) = open_store(folder, &plan, id, files)?;
+        }
+        recovery.set_diverged(false)?;
+        log(&text);
+        notice = Some(text);
+    }
+    recovery.set_notice(notice.as_deref())?;
+    if let Some(warning) = folder.data_loss_warning(&plan) {
+        log(warning);
+    }
+
+    let generation = match stored {
+        Some(node) => node.generation,
+        None if last == 0 && notice.is_none() => {
+            create_shards(&store, plan.shards(), &founders(&plan)).map(|()| 0)?
+        }
+        None => incarnation.into(),
+    };
+    let mark = StoredNode {
+        generation,
+        incarnation,
+    }
+    .begin(&store, folder, id)?;
+    let options = HostOptions {
+        id: ReplicaId {
+            node: id,
+            generation,
+        },
+        shards: plan.shards(),
+        heartbeat: HEARTBEAT,
+        election: ELECTION,
+        timeout: plan.config.timeout,
+        fsyncs_entries: plan.sync == SyncWhen::Always,
+        kept_log_percent: 100,
+        seed: RandomState::new().hash_one(id),
+    };
+    let admin = RaftAdmin::new(
+        folder,
+        &plan,
+        id,
+        store.store(),
+        mark,
+        incarnation,
+        files.clients,
+    )?;
+    Ok(BootedNode {
+        store,
+        options,
+        plan,
+        admin,
+        password,
+        clients_max: files.clients,
+        connections_max: files.connections,
+    })
+}
+
+/// Turns a store that holds restored data into that of a founding member that has already started once. If the store
+/// goes missing later, the node then can't found the cluster again without the data.
+pub(crate) fn found_restored(
+    store: &Store,
+    folder: &ClusterFolder,
+    plan: &LivePlan,
+    id: NodeId,
+) -> Result<()> {
+    create_shards(store, plan.shards(), &founders(plan))?;
+    StoredNode {
+        generation: 0,
+        incarnation: 1,
+    }
+    .begin(store, folder, id)
+    .map(drop)
+}
+
+/// Returns whether a node's store has every entry that the node has ever acknowledged.
+pub(crate) fn is_intact(folder: &ClusterFolder, id: NodeId, store: &Store) -> Result<bool> {
+    let stored = StoredNode::read(store)?;
+    Ok(stored.is_some()
+        && !folder.recovery(id).is_refilling()
+        && find_loss(folder, id, store, stored)?.is_none())
+}
+
+fn founders(plan: &LivePlan) -> Vec<ReplicaId> {
+    let founder = |number| ReplicaId {
+        node: NodeId(number),
+        generation: 0,
+    };
+    (1..=plan.config.nodes).map(founder).collect()
+}
+
+fn read_password(plan: &LivePlan) -> Result<Option<Bytes>> {
+    if !plan.requires_password() {
+        return Ok(None);
+    }
+    match ClusterPassword::read(None)? {
+        Some(password) => Ok(Some(password.expose().to_owned().into())),
+        None => Err(Error::invalid(format!(
+            "this cluster requires a password; set {PASSWORD_VARIABLE}"
+        ))),
+    }
+}
+
+fn open_store(
+    folder: &ClusterFolder,
+    plan: &LivePlan,
+    id: NodeId,
+    files: FileBudget,
+) -> Result<(LiveStore, Option<StoredNode>)> {
+    let explain = |error, store: Option<&Store>| explain_failure(error, store, folder, plan, id);
+    folder
+        .recovery(id)
+        .check_identity(plan)
+        .map_err(|error| match error {
+            Error::InvalidArgument { detail } => reject_store(folder, id, &detail),
+            other => explain(other, None),
+        })?;
+    let path = folder.store(id);
+    let store = live::open(&path, store_options(files)).map_err(|error| explain(error, None))?;
+    // A repaired store may have gaps, and is about to be set aside anyway.
+    let checked = match path.join(REPAIRED_FILE).exists() {
+        true => Ok(()),
+        false => check_shards(store.store(), plan.shards()),
+    };
+    let stored = checked.and_then(|()| StoredNode::read(&store));
+    let stored = stored.map_err(|error| explain(error, Some(&store)))?;
+    Ok((store, stored))
+}
+
+/// Says why the store may lack votes or entries that this node has acknowledged, if it may.
+fn find_loss(
+    folder: &ClusterFolder,
+    id: NodeId,
+    store: &Store,
+    stored: Option<StoredNode>,
+) -> Result<Option<&'static str>> {
+    let recovery = folder.recovery(id);
+    if folder.store(id).join(REPAIRED_FILE).exists() {
+        return Ok(Some(REPAIRED));
+    }
+    let Some(StoredNode { incarnation, .. }) = stored else {
+        return Ok(match store.visible() {
+            _ if !recovery.has_started() => None,
+            0 => Some(EMPTY),
+            _ => Some(OLD_COPY),
+        });
+    };
+    let reached = HighWaterMark {
+        incarnation,
+        sequence: store.visible(),
+    };
+    if incarnation < folder.last_incarnation(id)? || Some(reached) < recovery.mark()? {
+        return Ok(Some(OLD_COPY));
+    }
+    Ok(recovery.has_diverged().then_some(DIVERGED))
+}
