@@ -7,7 +7,7 @@ import socket
 import subprocess
 import time
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -49,6 +49,10 @@ class Wire:
         self.socket = socket.create_connection((host, port), PATIENCE_SECONDS)
         self.input = self.socket.makefile("rb")
 
+    def close(self) -> None:
+        self.input.close()
+        self.socket.close()
+
     def __call__(self, line: str, *more: object) -> Any:
         return self.pipeline([[*line.split(), *more]])[0]
 
@@ -57,15 +61,18 @@ class Wire:
         return [self.reply() for _ in commands]
 
     def reply(self) -> Any:
-        line = self.input.readline().decode("latin-1")[:-2]
-        if not line:
+        line = self.input.readline().decode("latin-1")
+        if not line.endswith("\r\n"):
             raise ConnectionError("closed")
+        line = line[:-2]
         mark, rest = line[0], line[1:]
         if line in ("$-1", "*-1"):
             return "_" + mark
         if mark == "$":
-            return mark + self.input.read(int(rest) + 2).decode("latin-1")[:-2]
-        if mark in "*~%":
+            if len(value := self.input.read(int(rest) + 2)) < int(rest) + 2:
+                raise ConnectionError("closed")
+            return mark + value.decode("latin-1")[:-2]
+        if mark in "*~%>":
             return [mark, *(self.reply() for _ in range(int(rest) * (2 if mark == "%" else 1)))]
         return line
 
@@ -118,6 +125,14 @@ class Served:
         yield
         self.supervisor.send_signal(signal.SIGCONT)
         eventually(lambda: self.said().count(f"n{number} is back") > returns)
+
+
+def raft_group(cluster: Served, node: int, shard: int = 0) -> tuple[int | None, list[int]]:
+    """The leader and the voters of a shard, as far as one node knows."""
+    with closing(cluster.node(node)) as wire:
+        fields = dict(field.split("=") for field in wire("info raft").split(f"shard{shard}:")[1].split()[0].split(","))
+    leader = None if fields["leader"] == "none" else int(fields["leader"][1:])
+    return leader, sorted(int(name[1:]) for name in fields["voters"].split("+") if name)
 
 
 @contextmanager

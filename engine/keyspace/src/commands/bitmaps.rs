@@ -125,8 +125,13 @@ fn position(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let unit = range_unit(words.get(5))?;
     let last = words.get(4).map(|last| integer(last)).transpose()?;
     // Unlike `BITCOUNT`, this command clamps both indexes to the string before it compares them.
-    let first = first.max(-((bytes.len() * 8 / unit) as i64));
-    let bits = bit_range(&bytes, first, last.unwrap_or(-1), unit);
+    let lowest = -((bytes.len() * 8 / unit) as i64);
+    let bits = bit_range(
+        &bytes,
+        first.max(lowest),
+        last.unwrap_or(-1).max(lowest),
+        unit,
+    );
     let (head, whole, tail) = split_at_bytes(bits.clone());
     let skipped = if bit { 0 } else { u8::MAX };
     let byte = whole.into_iter().find(|index| bytes[*index] != skipped);

@@ -112,11 +112,17 @@ fn ping(_: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     }
 }
 
-fn select(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
-    let index = small_integer(&words[1])?;
-    if index != 0 {
-        single_database(keyspace, "SELECT")?;
+/// Parses the argument of `SELECT`.
+pub(crate) fn selected_database(word: &[u8], has_shards: bool) -> Fallible<usize> {
+    match small_integer(word)? {
+        index if has_shards && index != 0 => {
+            Err(Resp::err("SELECT is not allowed in cluster mode"))
+        }
+        index => existing_database(index),
     }
-    keyspace.db = existing_database(index)?;
+}
+
+fn select(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    keyspace.db = selected_database(&words[1], keyspace.context.slots.is_some())?;
     Ok(Resp::OK)
 }

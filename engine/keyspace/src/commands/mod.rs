@@ -26,6 +26,7 @@ use bytes::Bytes;
 use kvorum::ring::slot;
 use smallvec::SmallVec;
 
+pub(crate) use self::databases::selected_database;
 pub(crate) use self::lua::LuaScripts;
 pub use self::lua::ScriptClock;
 use crate::data::{Fallible, Keyspace, ValueType};
@@ -93,32 +94,72 @@ pub struct KeyspaceCommand {
 }
 
 /// Defines a command that reads the key in its first argument.
-const fn reads(name: &'static str, arity: i64, summary: &'static str, run: CommandFn) -> KeyspaceCommand {
-    let keys = KeyPositions::Range { first: 1, last: 1, step: 1 };
-    KeyspaceCommand { name, summary, arity, writes: false, waits_for: None, keys, run }
+const fn reads(
+    name: &'static str,
+    arity: i64,
+    summary: &'static str,
+    run: CommandFn,
+) -> KeyspaceCommand {
+    let keys = KeyPositions::Range {
+        first: 1,
+        last: 1,
+        step: 1,
+    };
+    KeyspaceCommand {
+        name,
+        summary,
+        arity,
+        writes: false,
+        waits_for: None,
+        keys,
+        run,
+    }
 }
 
 /// Defines a command that writes the key in its first argument.
-const fn writes(name: &'static str, arity: i64, summary: &'static str, run: CommandFn) -> KeyspaceCommand {
-    KeyspaceCommand { writes: true, ..reads(name, arity, summary, run) }
+const fn writes(
+    name: &'static str,
+    arity: i64,
+    summary: &'static str,
+    run: CommandFn,
+) -> KeyspaceCommand {
+    KeyspaceCommand {
+        writes: true,
+        ..reads(name, arity, summary, run)
+    }
 }
 
 impl KeyspaceCommand {
     /// Allows the command to call [`Keyspace::block`].
     const fn waiting_for(self, kind: ValueType) -> Self {
-        Self { waits_for: Some(kind), ..self }
+        Self {
+            waits_for: Some(kind),
+            ..self
+        }
     }
 
     const fn keyless(self) -> Self {
-        Self { keys: KeyPositions::None, ..self }
+        Self {
+            keys: KeyPositions::None,
+            ..self
+        }
     }
 
     const fn with_keys(self, first: usize, last: isize, step: usize) -> Self {
-        Self { keys: KeyPositions::Range { first, last, step }, ..self }
+        Self {
+            keys: KeyPositions::Range { first, last, step },
+            ..self
+        }
     }
 
     const fn with_counted_keys(self, count_at: usize, destination: bool) -> Self {
-        Self { keys: KeyPositions::Counted { count_at, destination }, ..self }
+        Self {
+            keys: KeyPositions::Counted {
+                count_at,
+                destination,
+            },
+            ..self
+        }
     }
 
     /// Finds a command by its name, in any case.
@@ -126,12 +167,16 @@ impl KeyspaceCommand {
     pub fn named(name: &[u8]) -> Option<&'static Self> {
         static SORTED: LazyLock<Vec<(u128, &KeyspaceCommand)>> = LazyLock::new(|| {
             let all = COMMAND_GROUPS.iter().flat_map(|(_, commands)| *commands);
-            let pack = |command: &KeyspaceCommand| packed(command.name.as_bytes()).expect("names have at most 16 bytes");
+            let pack = |command: &KeyspaceCommand| {
+                packed(command.name.as_bytes()).expect("names have at most 16 bytes")
+            };
             let mut all: Vec<_> = all.map(|command| (pack(command), command)).collect();
             all.sort_unstable_by_key(|(name, _)| *name);
             all
         });
-        let (_, command) = SORTED[SORTED.binary_search_by_key(&packed(name)?, |(name, _)| *name).ok()?];
+        let (_, command) = SORTED[SORTED
+            .binary_search_by_key(&packed(name)?, |(name, _)| *name)
+            .ok()?];
         // Leading zero bytes don't change the packed name.
         (command.name.len() == name.len()).then_some(command)
     }
@@ -163,7 +208,9 @@ impl KeyspaceCall {
                 let quoted = |word: &Bytes| format!("'{}' ", words::shown(word));
                 let first: String = words.iter().skip(1).take(4).map(quoted).collect();
                 let name = words::shown(name);
-                Err(Resp::err(format_args!("unknown command '{name}', with args beginning with: {first}")))
+                Err(Resp::err(format_args!(
+                    "unknown command '{name}', with args beginning with: {first}"
+                )))
             }
         }
     }
@@ -205,11 +252,22 @@ impl KeyspaceCall {
                 };
                 words.take(end).skip(first).step_by(step).collect()
             }
-            KeyPositions::Counted { count_at, destination } => {
-                let count = self.words.get(count_at).and_then(|count| whole_number(count));
-                let count = count.and_then(|count| usize::try_from(count).ok()).unwrap_or(0);
+            KeyPositions::Counted {
+                count_at,
+                destination,
+            } => {
+                let count = self
+                    .words
+                    .get(count_at)
+                    .and_then(|count| whole_number(count));
+                let count = count
+                    .and_then(|count| usize::try_from(count).ok())
+                    .unwrap_or(0);
                 let destination = self.words.get(1).filter(|_| destination);
-                destination.into_iter().chain(words.skip(count_at + 1).take(count)).collect()
+                destination
+                    .into_iter()
+                    .chain(words.skip(count_at + 1).take(count))
+                    .collect()
             }
         }
     }
@@ -220,7 +278,9 @@ impl KeyspaceCall {
         if let Some(slots) = keyspace.context.slots
             && self.keys().iter().any(|key| !slots.contains(&slot(key)))
         {
-            return Resp::err("Script attempted to access a non local key in a cluster node; pass every key in KEYS");
+            return Resp::err(
+                "Script attempted to access a non local key in a cluster node; pass every key in KEYS",
+            );
         }
         let start = keyspace.savepoint();
         (self.command.run)(keyspace, &self.words).unwrap_or_else(|error| {

@@ -138,8 +138,10 @@ fn sorted(
             .ok_or_else(Resp::too_long)?;
         weighted.push(match weight {
             _ if options.is_alphabetic => (0.0, weight, element),
-            Some(text) if !text.is_empty() => {
-                let score = float(text.trim_ascii_start());
+            // Redis parses a weight as a C string, which ends at a zero byte.
+            Some(text) if text.first().is_some_and(|byte| *byte != 0) => {
+                let length = text.iter().take_while(|byte| **byte != 0).count();
+                let score = float(text[..length].trim_ascii_start());
                 let score = score
                     .map_err(|_| Resp::err("One or more scores can't be converted into double"))?;
                 (score + 0.0, Some(element.clone()), element)

@@ -189,6 +189,7 @@ fn extreme_scripts_get_an_error_instead_of_crashing_the_node() {
             "ERR",
         ),
         ("coroutine.yield()", "attempt to yield"),
+        ("error({})", "unknown error"),
         (&"(".repeat(100_000), "Error compiling script"),
         (&" ".repeat(1 << 20), "a script can have at most"),
     ] {

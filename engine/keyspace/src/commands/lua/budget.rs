@@ -14,6 +14,8 @@ use crate::resp::Resp;
 
 /// The number of Lua instructions between two checks of the limits.
 pub(super) const INSTRUCTIONS_PER_CHECK: u32 = 64;
+/// The work between two readings of the clock inside a library function.
+const CLOCK_INTERVAL_NS: usize = 1 << 16;
 const INSTRUCTION_NS: usize = 8;
 /// The cost of reading or writing one stored key.
 pub(super) const OPERATION_NS: usize = 1000;
@@ -77,7 +79,12 @@ impl ScriptBudget {
     }
 
     pub(super) fn spend(&self, ns: usize) -> Result<()> {
-        self.spent_ns.set(self.spent_ns.get().saturating_add(ns));
+        let before_ns = self
+            .spent_ns
+            .replace(self.spent_ns.get().saturating_add(ns));
+        if before_ns / CLOCK_INTERVAL_NS != self.spent_ns.get() / CLOCK_INTERVAL_NS {
+            return self.check_clock();
+        }
         if self.spent_ns.get() > self.allowed_ns.get() {
             self.reach(ScriptLimit::Time);
         }

@@ -93,7 +93,12 @@ impl RunsScripts for LuaScripts {
 
     fn run(&self, keyspace: &mut Keyspace<'_>, mut call: ScriptCall<'_>) -> Fallible<Resp> {
         let header = ScriptHeader::read(call.source)?;
-        call.read_only = header.is_read_only(call.read_only, keyspace.context.slots.is_some())?;
+        call.read_only = match header.is_read_only(call.read_only, keyspace.context.slots.is_some())
+        {
+            Ok(read_only) => read_only,
+            // As in Redis, the script stays stored.
+            Err(refusal) => return Ok(refusal),
+        };
         self.with_interpreter(|interpreter| {
             let script = interpreter.compiled(call.digest, header.body)?;
             let (db, protocol, operations) =
