@@ -1,0 +1,79 @@
+"""Cluster clients learn the real leaders, and recover when a leader is killed or isolated.
+
+Run it with `pytest -s` to see how long each client took to recover. go-redis is tested only with `FULL=1`.
+"""
+
+import shutil
+import subprocess
+import sys
+import time
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+import redis
+from servers import FULL, PORT, Served, eventually, raft_group, running, serve
+
+# With three shards, these keys are in shards 0, 1 and 2.
+KEYS = "bca"
+JAVA = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp .:lib/* Failover"
+PROGRAMS = {
+    "redis-py": [sys.executable, "failover.py"],
+    "Jedis": [*JAVA.split(), "Jedis"],
+    "Lettuce": [*JAVA.split(), "Lettuce"],
+    **({"go-redis": ["./go-redis"]} if FULL else {}),
+}
+
+
+@pytest.fixture(scope="module")
+def programs(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    folder = tmp_path_factory.mktemp("failover")
+    shutil.copytree(Path(__file__).parent / "clients", folder, dirs_exist_ok=True)
+    lines = ["mvn -q -B -ntp dependency:copy-dependencies -DoutputDirectory=lib", "javac -cp lib/* Failover.java"]
+    for line in [*lines, *(["go build -o go-redis ./failover"] if FULL else [])]:
+        subprocess.run(line.split(), cwd=folder, check=True, timeout=600)
+    return folder
+
+
+def wait_for_writes(programs: Path) -> dict[str, float]:
+    """Returns the seconds until each client had completed a round of writes that began after this call."""
+
+    def rounds(name: str) -> int:
+        return (programs / f"{name}.out").read_text().splitlines().count("ok")
+
+    started, before = time.monotonic(), {name: rounds(name) for name in PROGRAMS}
+    seconds: dict[str, float] = {}
+
+    def all_have_written() -> bool:
+        for name in PROGRAMS:
+            if rounds(name) >= before[name] + 2:
+                seconds.setdefault(name, round(time.monotonic() - started, 1))
+        return len(seconds) == len(PROGRAMS)
+
+    eventually(all_have_written)
+    return seconds
+
+
+def advertises_the_leaders(cluster: Served, node: int, shards: int) -> bool:
+    with redis.RedisCluster(cluster.host, PORT + node - 1) as client:
+        masters = [client.get_node_from_key(key) for key in KEYS[:shards]]
+    leaders = [raft_group(cluster, node, shard)[0] for shard in range(shards)]
+    return [master and master.port - PORT + 1 for master in masters] == leaders
+
+
+@pytest.mark.parametrize("shards", [1, 3])
+def test_cluster_clients_follow_the_leader(tmp_path: Path, programs: Path, shards: int) -> None:
+    with (
+        serve(tmp_path, f"--table raft --nodes 3 --shards {shards} --faults timeout=3s") as cluster,
+        ExitStack() as run,
+    ):
+        for name, command in PROGRAMS.items():
+            run.enter_context(running([*command, cluster.host, str(PORT)], programs, f"{name}.out"))
+        for fault in ("isolate", "kill"):
+            wait_for_writes(programs)
+            eventually(lambda: all(advertises_the_leaders(cluster, node, shards) for node in (1, 2, 3)))
+            eventually(lambda: raft_group(cluster, 1)[0])
+            leader = raft_group(cluster, 1)[0] or 1
+            cluster.fault(f"{fault} n{leader}")
+            print(f"--shards {shards}, {fault} n{leader}: recovery in seconds: {wait_for_writes(programs)}")
+            cluster.fault("heal" if fault == "isolate" else f"restart n{leader}")
