@@ -89,9 +89,9 @@ LARGE = Area(
     {
         "l": """lrange big AT AT; lindex big AT; linsert big WHERE ONE new; lrem big I ONE; lpos big ONE rank I count 0;
             lpop big AT; rpop big AT; ltrim big I AT; lmove big big SIDE SIDE""",
-        "z": """zrange big AT AT [rev] withscores; zrank big ONE; zrem big ONE ONE; zincrby big AT ONE; zcount big AT AT;
-            zrange big AT AT byscore [rev] limit AT I; zremrangebyrank big AT AT; zremrangebyscore big AT AT; zpopmax big AT;
-            zunionstore big 2 big big; zrangestore big big I AT""",
+        "z": """zrange big AT AT [rev] withscores; zrank big ONE; zrem big ONE ONE; zincrby big AT ONE;
+            zrange big AT AT byscore [rev] limit AT I; zremrangebyrank big AT AT; zremrangebyscore big AT AT;
+            zcount big AT AT; zpopmax big AT; zunionstore big 2 big big; zrangestore big big I AT""",
         "h": "hdel big ONE ONE ONE; hset big ONE V; hgetall big; hmget big ONE ONE",
         "e": "srem big ONE ONE ONE; sadd big ONE; smembers big; sintercard 2 big big limit AT; sunionstore big big e1",
     },

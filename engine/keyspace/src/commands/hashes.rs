@@ -1,9 +1,9 @@
-//! The hash commands. A hash is stored as a [`NameTable`].
+//! The hash commands. A hash is stored as a [`SlotTable`].
 
 use bytes::Bytes;
 
 use super::collections::picks::RandomPicks;
-use super::collections::table::{NameTable, TableKey};
+use super::collections::table::{SlotTable, TableKey};
 use super::collections::{CollectionPage, ReplySize};
 use super::{KeyspaceCommand, reads, writes};
 use crate::data::ValueType::Hash;
@@ -31,7 +31,7 @@ pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     reads("hvals", 2, "Returns all values.", |keyspace, words| {
         list(keyspace, &words[1], |hash, keyspace, key, size| size.bulk(hash.value(keyspace, key)?)).map(Resp::Array)
     }),
-    writes("hdel", -3, "Removes fields.", |keyspace, words| Ok(NameTable::remove_all(keyspace, words, Hash)?.into())),
+    writes("hdel", -3, "Removes fields.", |keyspace, words| Ok(SlotTable::remove_all(keyspace, words, Hash)?.into())),
     reads("hexists", 3, "Checks whether a field exists.", |keyspace, words| match open(keyspace, &words[1])? {
         Some(hash) => Ok(hash.contains(keyspace, &words[2])?.into()),
         None => Ok(false.into()),
@@ -46,12 +46,12 @@ pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     writes("hincrbyfloat", 4, "Adds a floating-point number to a field.", add_float),
     reads("hrandfield", -2, "Returns random fields.", pick),
     reads("hscan", -3, "Returns a page of fields and their values.", |keyspace, words| {
-        CollectionPage::reply(keyspace, words, open, NameTable::scan)
+        CollectionPage::reply(keyspace, words, open, SlotTable::scan)
     }),
 ];
 
-fn open(keyspace: &mut Keyspace<'_>, key: &Bytes) -> Fallible<Option<NameTable>> {
-    NameTable::open(keyspace, key, Hash)
+fn open(keyspace: &mut Keyspace<'_>, key: &Bytes) -> Fallible<Option<SlotTable>> {
+    SlotTable::open(keyspace, key, Hash)
 }
 
 /// Returns the value of the field `words[2]`.
@@ -61,7 +61,7 @@ fn field(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Option<Bytes>
 
 fn set(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let pairs = words::pairs(words, 2)?;
-    let (mut hash, mut added) = (NameTable::open_or_create(keyspace, &words[1], Hash)?, 0);
+    let (mut hash, mut added) = (SlotTable::open_or_create(keyspace, &words[1], Hash)?, 0);
     for [field, value] in pairs {
         added += usize::from(hash.insert(keyspace, field, value)?);
     }
@@ -88,7 +88,7 @@ fn get_some(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
 fn list<T>(
     keyspace: &mut Keyspace<'_>,
     key: &Bytes,
-    read: fn(&NameTable, &mut Keyspace<'_>, &TableKey, &mut ReplySize) -> Fallible<T>,
+    read: fn(&SlotTable, &mut Keyspace<'_>, &TableKey, &mut ReplySize) -> Fallible<T>,
 ) -> Fallible<Vec<T>> {
     let (mut items, mut size) = (Vec::new(), ReplySize::default());
     if let Some(hash) = open(keyspace, key)? {
@@ -106,7 +106,7 @@ fn update(
     words: &[Bytes],
     next: impl FnOnce(&[u8]) -> Fallible<Bytes>,
 ) -> Fallible<Bytes> {
-    let mut hash = NameTable::open_or_create(keyspace, &words[1], Hash)?;
+    let mut hash = SlotTable::open_or_create(keyspace, &words[1], Hash)?;
     let value = next(hash.get(keyspace, &words[2])?.as_deref().unwrap_or(b"0"))?;
     hash.insert(keyspace, &words[2], &value)?;
     hash.save(keyspace, &words[1])?;

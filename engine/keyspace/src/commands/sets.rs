@@ -1,11 +1,11 @@
-//! The set commands. A set is stored as a [`NameTable`] whose values are empty.
+//! The set commands. A set is stored as a [`SlotTable`] whose values are empty.
 
 use bytes::Bytes;
 
 use super::collections::algebra::SetOperator::{Difference, Intersection, Union};
 use super::collections::algebra::{SetCombination, SetOperator};
 use super::collections::picks::RandomPicks;
-use super::collections::table::NameTable;
+use super::collections::table::SlotTable;
 use super::collections::{CollectionPage, ReplySize};
 use super::{KeyspaceCommand, reads, writes};
 use crate::data::ValueType::Set;
@@ -19,7 +19,7 @@ const SORTED_INTEGERS_MAX: usize = 512;
 #[rustfmt::skip]
 pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     writes("sadd", -3, "Adds members to a set.", |keyspace, words| Ok(add(keyspace, &words[1], &words[2..])?.into())),
-    writes("srem", -3, "Removes members.", |keyspace, words| Ok(NameTable::remove_all(keyspace, words, Set)?.into())),
+    writes("srem", -3, "Removes members.", |keyspace, words| Ok(SlotTable::remove_all(keyspace, words, Set)?.into())),
     reads("scard", 2, "Counts the members.", |keyspace, words| {
         Ok(Resp::Integer(open(keyspace, &words[1])?.map_or(0, |set| set.len() as i64)))
     }),
@@ -35,7 +35,7 @@ pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     writes("smove", 4, "Moves a member to another set.", move_member).with_keys(1, 2, 1),
     writes("spop", -2, "Removes and returns random members.", pop),
     reads("srandmember", -2, "Returns random members.", pick),
-    reads("sscan", -3, "Returns a page of members.", |keyspace, words| CollectionPage::reply(keyspace, words, open, NameTable::scan)),
+    reads("sscan", -3, "Returns a page of members.", |keyspace, words| CollectionPage::reply(keyspace, words, open, SlotTable::scan)),
     reads("sunion", -2, "Returns the union of sets.", |keyspace, words| combine(keyspace, Union, &words[1..])).with_keys(1, -1, 1),
     reads("sinter", -2, "Returns the intersection of sets.", |keyspace, words| combine(keyspace, Intersection, &words[1..])).with_keys(1, -1, 1),
     reads("sdiff", -2, "Returns the members that are only in the first set.", |keyspace, words| combine(keyspace, Difference, &words[1..])).with_keys(1, -1, 1),
@@ -45,17 +45,17 @@ pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     reads("sintercard", -3, "Counts the intersection of sets.", count_intersection).with_counted_keys(1, false),
 ];
 
-fn open(keyspace: &mut Keyspace<'_>, key: &Bytes) -> Fallible<Option<NameTable>> {
-    NameTable::open(keyspace, key, Set)
+fn open(keyspace: &mut Keyspace<'_>, key: &Bytes) -> Fallible<Option<SlotTable>> {
+    SlotTable::open(keyspace, key, Set)
 }
 
-fn contains(keyspace: &mut Keyspace<'_>, set: Option<&NameTable>, member: &[u8]) -> Fallible<Resp> {
+fn contains(keyspace: &mut Keyspace<'_>, set: Option<&SlotTable>, member: &[u8]) -> Fallible<Resp> {
     set.map_or(Ok(false), |set| set.contains(keyspace, member))
         .map(Resp::from)
 }
 
 fn add(keyspace: &mut Keyspace<'_>, key: &Bytes, members: &[Bytes]) -> Fallible<usize> {
-    let (mut set, mut added) = (NameTable::open_or_create(keyspace, key, Set)?, 0);
+    let (mut set, mut added) = (SlotTable::open_or_create(keyspace, key, Set)?, 0);
     for member in members {
         added += usize::from(set.insert(keyspace, member, &Bytes::new())?);
     }
@@ -141,7 +141,7 @@ fn combine(keyspace: &mut Keyspace<'_>, operator: SetOperator, keys: &[Bytes]) -
 
 fn store(keyspace: &mut Keyspace<'_>, operator: SetOperator, words: &[Bytes]) -> Fallible<Resp> {
     let combination = SetCombination::open(keyspace, operator, &words[2..], Set)?;
-    let mut result = NameTable::create(keyspace, Set);
+    let mut result = SlotTable::create(keyspace, Set);
     combination.each(keyspace, &mut |keyspace, (member, _)| {
         result
             .insert(keyspace, &member, &Bytes::new())

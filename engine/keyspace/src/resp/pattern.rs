@@ -108,10 +108,7 @@ impl ScanWords {
     }
 
     /// Builds a scan reply with all matching elements in one page, because a collection is always read in full.
-    pub fn only_page<'a>(
-        &self,
-        all: impl Iterator<Item = (&'a Bytes, Option<Resp>)>,
-    ) -> Resp {
+    pub fn only_page<'a>(&self, all: impl Iterator<Item = (&'a Bytes, Option<Resp>)>) -> Resp {
         let wanted = all.filter(|(name, _)| self.wants(name));
         let flat = wanted
             .flat_map(|(name, value)| [Some(name.into()), value])

@@ -61,7 +61,8 @@ impl RequestParser {
             ));
         }
         (self.missing, self.bytes) = (count.max(0) as usize, 0);
-        self.words.reserve_exact(self.missing.min(WORDS_RESERVED_MAX));
+        self.words
+            .reserve_exact(self.missing.min(WORDS_RESERVED_MAX));
         Ok(())
     }
 

@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use super::ReplySize;
 use super::sorted::{ScoredMember, StoredSortedSet};
-use super::table::NameTable;
+use super::table::SlotTable;
 use crate::data::{Fallible, Keyspace, ValueType};
 use crate::limits::{COMBINE_STEPS_MAX, REPLY_BYTES_MAX};
 use crate::resp::Resp;
@@ -48,7 +48,7 @@ fn zero_if_nan(score: f64) -> f64 {
 #[derive(Debug)]
 enum CombinedInput {
     Missing,
-    Set(NameTable),
+    Set(SlotTable),
     Sorted(StoredSortedSet),
 }
 
@@ -119,7 +119,7 @@ impl SetCombination {
         for key in keys {
             let input = match keyspace.get(key)? {
                 Some(record) if record.kind == ValueType::Set => {
-                    CombinedInput::Set(NameTable::of(record))
+                    CombinedInput::Set(SlotTable::of(record))
                 }
                 _ => match keyspace.get_as(key, kind)? {
                     Some(record) => CombinedInput::Sorted(StoredSortedSet::of(record)?),

@@ -29,7 +29,7 @@ const INLINE_VALUE_BYTES_MAX: usize = 1 << 10;
 
 /// A hash or a set.
 #[derive(Debug)]
-pub(in crate::commands) struct NameTable(KeyRecord);
+pub(in crate::commands) struct SlotTable(KeyRecord);
 
 /// A name of a table, in the short form under which it is stored.
 #[derive(Debug)]
@@ -37,7 +37,7 @@ pub(in crate::commands) struct TableKey(Bytes);
 
 /// A cursor over a table's keys.
 #[derive(Debug)]
-pub(in crate::commands) struct TableCursor(ElementRun);
+pub(in crate::commands) struct SlotCursor(ElementRun);
 
 /// The contents of an `n` element.
 struct TableEntry {
@@ -46,7 +46,7 @@ struct TableEntry {
     inline: Option<Bytes>,
 }
 
-impl NameTable {
+impl SlotTable {
     pub(in crate::commands) fn open(
         keyspace: &mut Keyspace<'_>,
         key: &Bytes,
@@ -197,14 +197,14 @@ impl NameTable {
     }
 
     /// Returns a cursor for [`next`](Self::next). Until a name is removed, the order is that of insertion.
-    pub(in crate::commands) fn cursor(&self) -> TableCursor {
-        TableCursor(ElementRun::new(SLOT, 0..self.0.len, ScanOrder::Ascending))
+    pub(in crate::commands) fn cursor(&self) -> SlotCursor {
+        SlotCursor(ElementRun::new(SLOT, 0..self.0.len, ScanOrder::Ascending))
     }
 
     pub(in crate::commands) fn next(
         &self,
         keyspace: &mut Keyspace<'_>,
-        cursor: &mut TableCursor,
+        cursor: &mut SlotCursor,
     ) -> Fallible<Option<TableKey>> {
         Ok(cursor.0.next(keyspace, &self.0)?.map(TableKey))
     }
@@ -240,7 +240,7 @@ impl NameTable {
         } else {
             page.options.count as u64
         };
-        let mut cursor = TableCursor(ElementRun::new(
+        let mut cursor = SlotCursor(ElementRun::new(
             SLOT,
             left.saturating_sub(count)..left,
             ScanOrder::Descending,
