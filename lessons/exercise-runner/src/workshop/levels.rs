@@ -1,0 +1,74 @@
+//! Writes the task and the tests of each revealed level into the learner's folder. The solution file is never touched.
+
+use std::path::PathBuf;
+
+use super::{Workshop, back_up, write_new};
+use crate::catalogue::Exercise;
+use crate::error::ExerciseError;
+use crate::language::Language;
+use crate::levels::ExerciseLevels;
+
+impl Workshop {
+    /// Returns the path of the file that holds the task of a level after the first.
+    #[must_use]
+    pub fn level_file(&self, exercise: &Exercise, level: usize, language: Language) -> PathBuf {
+        let name = format!("level-{level}-{}.md", language.name());
+        self.folder(exercise).join(name)
+    }
+
+    /// Creates the missing files of the revealed levels.
+    pub(crate) fn write_levels(
+        &self,
+        exercise: &Exercise,
+        language: Language,
+    ) -> Result<(), ExerciseError> {
+        let Some(levels) = ExerciseLevels::of(exercise) else {
+            return Ok(());
+        };
+        for level in 2..=levels.current(&self.settings) {
+            let (title, task) = (levels.title(level), levels.task(level, language));
+            let file = self.level_file(exercise, level, language);
+            write_new(&file, &format!("# {title}\n\n{task}"))?;
+
+            let path = self.level_tests(exercise, level, language);
+            let mut tests = levels.as_exercise(level).tests(language);
+            if language == Language::Java {
+                let stem = exercise.card.stem(language);
+                let class = format!("class {stem}Level{level}Test");
+                tests = tests.replace(&format!("class {stem}Test"), &class);
+                tests = self.java_file(exercise).in_package(&tests);
+            }
+            write_new(&path, &tests)?;
+        }
+        Ok(())
+    }
+
+    /// Returns to the first level. The later levels' tests become backups, because they don't fit the starter.
+    pub(super) fn hide_levels(
+        &mut self,
+        exercise: &Exercise,
+        language: Language,
+    ) -> Result<(), ExerciseError> {
+        let Some(levels) = ExerciseLevels::of(exercise) else {
+            return Ok(());
+        };
+        levels.start_over(&mut self.settings);
+        let tests = (2..=levels.count()).map(|level| self.level_tests(exercise, level, language));
+        tests
+            .filter(|file| file.is_file())
+            .try_for_each(|file| back_up(&file).map(drop))
+    }
+
+    fn level_tests(&self, exercise: &Exercise, level: usize, language: Language) -> PathBuf {
+        let stem = exercise.card.stem(language);
+        match language {
+            Language::Python => self
+                .folder(exercise)
+                .join(format!("test_{stem}_level_{level}.py")),
+            Language::Java => {
+                let folder = self.java_tests().join(self.java_file(exercise).folder());
+                folder.join(format!("{stem}Level{level}Test.java"))
+            }
+        }
+    }
+}
