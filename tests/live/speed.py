@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints how fast a live cluster is beside Redis and etcd on this machine; book/text/live.md has the method."""
+"""Prints how fast a live cluster is beside Redis, Kvrocks and etcd here; book/text/live.md has the method."""
 
 import argparse
 import csv
@@ -20,7 +20,7 @@ from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
-from servers import KVORUM, PORT, Wire, eventually, own_host, redis_server, running, serve
+from servers import KVORUM, PORT, Wire, eventually, own_host, raft_group, redis_server, running, serve
 
 KEYS = 100_000
 VALUE = "x" * 100
@@ -59,13 +59,23 @@ def filled(host: str) -> Measure:
 
 @contextmanager
 def kvorum(options: str, folder: Path) -> Iterator[Measure]:
-    with serve(folder, f"timeout=1s {options}") as cluster:
+    with serve(folder, f"timeout=3s {options}") as cluster:
         yield filled(cluster.host)
 
 
 @contextmanager
 def redis(sync: str, folder: Path) -> Iterator[Measure]:
     with redis_server(folder, f"--appendonly yes --appendfsync {sync}") as host:
+        yield filled(host)
+
+
+@contextmanager
+def kvrocks(fsyncs: bool, folder: Path) -> Iterator[Measure]:
+    """Kvrocks either fsyncs every write or leaves that to the kernel."""
+    host = own_host()
+    options = f"--bind {host} --port {PORT} --dir {folder} --rocksdb.write_options.sync {'yes' if fsyncs else 'no'}"
+    with running(["kvrocks", *options.split()], folder, "kvrocks.out"):
+        eventually(lambda: Wire(host)("ping") == "+PONG")
         yield filled(host)
 
 
@@ -112,18 +122,18 @@ def etcd(folder: Path) -> Iterator[Measure]:
 SERVERS: dict[str, dict[str, Callable[[Path], AbstractContextManager[Measure]]]] = {
     "one node, synced once a second": {
         "Redis": partial(redis, "everysec"),
-        "Kvorum cas": partial(kvorum, "--nodes 1 --sync second"),
-        "Kvorum lww": partial(kvorum, "--nodes 1 --sync second --table lww"),
+        "Kvrocks": partial(kvrocks, False),
+        "Kvorum": partial(kvorum, "--nodes 1 --sync second"),
     },
     "one node, every write synced": {
         "Redis": partial(redis, "always"),
-        "Kvorum cas": partial(kvorum, "--nodes 1"),
-        "Kvorum lww": partial(kvorum, "--nodes 1 --table lww"),
+        "Kvrocks": partial(kvrocks, True),
+        "Kvorum": partial(kvorum, "--nodes 1"),
     },
     "three nodes, every write synced on two": {
         "etcd": etcd,
-        "Kvorum cas": partial(kvorum, "--nodes 3"),
-        "Kvorum lww": partial(kvorum, "--nodes 3 --table lww"),
+        "Kvorum": partial(kvorum, "--nodes 3"),
+        "Kvorum cas": partial(kvorum, "--nodes 3 --table cas"),
     },
 }
 
@@ -141,11 +151,13 @@ def row(speeds: tuple[Speed, ...]) -> str:
 
 def under_kill(folder: Path) -> None:
     seconds, killed_at, clients = 5, 2, 8
-    with serve(folder, "timeout=1s") as cluster, ThreadPoolExecutor(clients) as pool:
+    with serve(folder, "timeout=3s") as cluster, ThreadPoolExecutor(clients) as pool:
+        eventually(lambda: raft_group(cluster, 1)[0])
+        leader = raft_group(cluster, 1)[0] or 1
         start = time.monotonic()
 
         def write(client: int) -> list[tuple[int, float, bool]]:
-            node = cluster.node(1)
+            node = cluster.node(leader % 3 + 1)
             done: list[tuple[int, float, bool]] = []
             while (began := time.monotonic()) < start + seconds:
                 failed = node(f"set key:{client}:{len(done)}", VALUE) != "+OK"
@@ -154,15 +166,16 @@ def under_kill(folder: Path) -> None:
 
         writers = pool.map(write, range(clients))
         time.sleep(killed_at)
-        cluster.signal(2, signal.SIGKILL)
+        cluster.signal(leader, signal.SIGKILL)
         writes = [one for some in writers for one in some]
-    print(f"\n{clients} connections write through n1; kill -9 of n2 at {killed_at}s, which then restarts")
+    print(f"\n{clients} connections write through a follower; kill -9 of the leader at {killed_at}s")
     print("  from   writes  failed  p99 ms  longest ms")
     for second in range(seconds):
-        times, failed = zip(*(one[1:] for one in writes if one[0] == second))
-        print(
-            f"{second:5}s{len(times):9}{sum(failed):8}{statistics.quantiles(times, n=100)[98]:8.1f}{max(times):12.1f}"
-        )
+        # During an election, a whole second can pass without a new write.
+        times = sorted(ms for began, ms, _ in writes if began == second)
+        failed = sum(failed for began, _, failed in writes if began == second)
+        p99, longest = (times[len(times) * 99 // 100], times[-1]) if times else (0, 0)
+        print(f"{second:5}s{len(times):9}{failed:8}{p99:8.1f}{longest:12.1f}")
 
 
 def main() -> None:
@@ -172,6 +185,8 @@ def main() -> None:
     args = parser.parse_args()
     if missing := [package for tool, package in TOOLS.items() if not shutil.which(tool)]:
         sys.exit(f"install first (Debian): apt-get install {' '.join(missing)}")
+    if not shutil.which("kvrocks"):
+        sys.exit("install Kvrocks first, for example from conda-forge: micromamba install kvrocks")
     if not shutil.which(KVORUM):
         sys.exit("build first: cargo build --release")
     # Beside the program, since /tmp may be memory, where a sync costs nothing.

@@ -36,5 +36,17 @@ def test_the_live_cluster_commands_of_a_lesson_work(tmp_path: Path, lesson: str,
             eventually(partial(shows, cluster, line))
 
 
-def test_the_table_of_commands_is_the_printed_one(tmp_path: Path) -> None:
-    assert f"```text\n{kvorum(tmp_path, 'serve --commands').stdout}```" in (ROOT / "book/text/live.md").read_text()
+@pytest.mark.parametrize("title", ["A lock with fencing tokens", "A rate limiter", "A leaderboard"])
+def test_a_walkthrough_prints_what_its_comments_say(tmp_path: Path, title: str) -> None:
+    script = (ROOT / "book/text/live.md").read_text().split(f"### {title}")[1].split("```")[1].removeprefix("sh")
+    expected = " ".join(line.partition("  # ")[2] for line in script.splitlines())
+    with serve(tmp_path) as cluster:
+        script = script.replace("redis-cli", f"redis-cli -h {cluster.host}")
+        ran = subprocess.run(["bash", "-ec", script], capture_output=True, text=True, check=True)
+    assert ran.stdout.split() == expected.split() != []
+
+
+@pytest.mark.parametrize(("page", "options"), [("live", ""), ("live-leaderless", "--table cas")])
+def test_the_table_of_commands_is_the_printed_one(tmp_path: Path, page: str, options: str) -> None:
+    printed = kvorum(tmp_path, f"serve --commands {options}").stdout
+    assert f"```text\n{printed}```" in (ROOT / f"book/text/{page}.md").read_text()

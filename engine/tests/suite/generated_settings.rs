@@ -163,7 +163,7 @@ fn the_lists_of_live_settings_are_current() {
         }
     }
     lines.push(String::new());
-    GeneratedFile::open("book/text/live.md")
+    GeneratedFile::open("book/text/live-leaderless.md")
         .region("<!--", "settings", &lines)
         .finish();
 }

@@ -298,6 +298,7 @@ impl ShardHost {
             work,
             deadline,
             blocked_since: None,
+            has_lost_contact: false,
         });
     }
 
@@ -375,6 +376,14 @@ impl ShardHost {
                     .into_iter()
                     .for_each(|(key, count)| subscriptions.set(from, key, count));
             }
+        }
+    }
+
+    /// Reports that a peer has opened a new connection. It has restarted or lost messages, so this node stops waiting for
+    /// the results of the work that it has sent there.
+    pub fn peer_reconnected(&mut self, peer: NodeId) {
+        for (request, _) in self.sent.values_mut().filter(|(_, to)| to.node == peer) {
+            request.has_lost_contact = true;
         }
     }
 
@@ -518,7 +527,8 @@ impl ShardHost {
         })
     }
 
-    fn send(&mut self, request: ClientRequest) {
+    fn send(&mut self, mut request: ClientRequest) {
+        request.has_lost_contact = false;
         let (now, shard) = (self.now(), request.shard);
         let Some(to) = self.target(shard) else {
             return self.wait(request, now);
@@ -632,7 +642,8 @@ impl ShardHost {
         let is_gone = |request: &ClientRequest, to: &SentTo| {
             let replica = &self.replicas[request.shard];
             // A deposed leader that is still reachable reports each outcome itself.
-            replica.is_stalled()
+            request.has_lost_contact
+                || replica.is_stalled()
                 || replica.status().hard.term > to.term && !self.is_reachable(to.node)
         };
         let ended = self
@@ -649,7 +660,7 @@ impl ShardHost {
                 self.wait(request, now);
                 continue;
             }
-            let why = match self.is_reachable(to.node) {
+            let why = match self.is_reachable(to.node) && !request.has_lost_contact {
                 true => self.why_unavailable(request.shard),
                 false => format!("the leader {} became unreachable", to.node),
             };

@@ -38,6 +38,8 @@ pub(super) struct ClientRequest {
     pub(super) deadline: Mono,
     /// When a leader first reported that the work waits for a key.
     pub(super) blocked_since: Option<Mono>,
+    /// Whether the connection to the leader has broken since the work was sent.
+    pub(super) has_lost_contact: bool,
 }
 
 impl ClientRequest {

@@ -393,6 +393,8 @@ impl IncomingSocket {
             }
             received.advance(GREETING_BYTES);
             node.greeted.extend(*peer);
+            peer.iter()
+                .for_each(|peer| node.host.peer_reconnected(*peer));
             self.stream.write_all(&HOST_WIRE_VERSION.to_le_bytes())?;
         }
         while let Some(from) = *peer
