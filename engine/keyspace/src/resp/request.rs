@@ -5,6 +5,9 @@ use bytes::{Buf as _, Bytes, BytesMut};
 use super::whole_number;
 use crate::limits::{LINE_BYTES_MAX, REQUEST_BYTES_MAX, REQUEST_WORDS_MAX};
 
+/// The maximum number of arguments to reserve memory for before they arrive.
+const WORDS_RESERVED_MAX: usize = 16;
+
 /// An incremental request parser. It keeps the arguments of an incomplete request, so that none is parsed twice.
 #[derive(Debug, Default)]
 pub struct RequestParser {
@@ -58,6 +61,8 @@ impl RequestParser {
             ));
         }
         (self.missing, self.bytes) = (count.max(0) as usize, 0);
+        self.words
+            .reserve_exact(self.missing.min(WORDS_RESERVED_MAX));
         Ok(())
     }
 

@@ -2,7 +2,6 @@
 
 use core::fmt::Display;
 use std::borrow::Cow;
-use std::io::Write as _;
 
 use bytes::Bytes;
 use kvorum::Error;
@@ -50,36 +49,41 @@ impl Resp {
     /// The standard `OK` reply.
     pub const OK: Self = Self::status("OK");
 
-    pub(crate) const fn status(word: &'static str) -> Self {
+    /// Creates a simple string.
+    pub const fn status(word: &'static str) -> Self {
         Self::Status(Cow::Borrowed(word))
     }
 
     /// Creates an error reply with the generic code `ERR`.
-    pub(crate) fn err(why: impl Display) -> Self {
+    pub fn err(why: impl Display) -> Self {
         Self::Error(format!("ERR {why}"))
     }
 
-    pub(crate) fn too_long() -> Self {
+    /// Returns the error for a reply that exceeds [`REPLY_BYTES_MAX`].
+    pub fn too_long() -> Self {
         Self::err(format_args!(
             "the reply would exceed {REPLY_BYTES_MAX} bytes; request less data at a time"
         ))
     }
 
-    pub(crate) fn text(text: impl Display) -> Self {
+    /// Creates a bulk string from formatted text.
+    pub fn text(text: impl Display) -> Self {
         Self::Bulk(text.to_string().into())
     }
 
-    pub(crate) fn array(items: impl IntoIterator<Item = impl Into<Self>>) -> Self {
+    /// Creates an array.
+    pub fn array(items: impl IntoIterator<Item = impl Into<Self>>) -> Self {
         Self::Array(items.into_iter().map(Into::into).collect())
     }
 
-    pub(crate) fn fields(fields: impl IntoIterator<Item = (&'static str, Self)>) -> Self {
+    /// Creates a map from field names to values.
+    pub fn fields(fields: impl IntoIterator<Item = (&'static str, Self)>) -> Self {
         let pair = |(name, value)| [Self::text(name), value];
         Self::Map(fields.into_iter().map(pair).collect())
     }
 
     /// Returns the value's size in memory, in bytes. This is an upper bound on its encoded size.
-    pub(crate) fn bytes(&self) -> usize {
+    pub fn bytes(&self) -> usize {
         let held = match self {
             Self::Bulk(bytes) => bytes.len(),
             Self::Error(text) => text.len(),
@@ -131,7 +135,8 @@ fn line(mark: u8, text: &str, out: &mut Vec<u8>) {
 
 fn number(mark: u8, value: i64, out: &mut Vec<u8>) {
     out.push(mark);
-    write!(out, "{value}\r\n").expect("a vector takes every write");
+    out.extend_from_slice(itoa::Buffer::new().format(value).as_bytes());
+    out.extend_from_slice(b"\r\n");
 }
 
 fn bulk(bytes: &[u8], out: &mut Vec<u8>) {
@@ -141,7 +146,7 @@ fn bulk(bytes: &[u8], out: &mut Vec<u8>) {
 }
 
 /// Formats a number with the fewest digits that parse back to the same value.
-fn double(value: f64) -> String {
+pub(crate) fn double(value: f64) -> String {
     match value == 0.0 || (1e-5..1e17).contains(&value.abs()) {
         true => value.to_string(),
         false => format!("{value:e}"),

@@ -6,11 +6,13 @@ use super::words::{integer, option, syntax};
 use crate::limits::PATTERN_BYTES_MAX;
 use crate::resp::Resp;
 
+/// A glob pattern.
 #[derive(Debug)]
-pub(crate) struct KeyPattern(Bytes);
+pub struct KeyPattern(Bytes);
 
 impl KeyPattern {
-    pub(crate) fn new(pattern: &Bytes) -> Result<Self, Resp> {
+    /// Checks the length of a pattern.
+    pub fn new(pattern: &Bytes) -> Result<Self, Resp> {
         match pattern.len() <= PATTERN_BYTES_MAX {
             true => Ok(Self(pattern.clone())),
             false => Err(Resp::err(format_args!(
@@ -19,7 +21,8 @@ impl KeyPattern {
         }
     }
 
-    pub(crate) fn matches(&self, mut text: &[u8]) -> bool {
+    /// Returns whether the pattern matches all of `text`.
+    pub fn matches(&self, mut text: &[u8]) -> bool {
         let mut pattern = &self.0[..];
         // Backtrack only to the most recent `*`. That is sufficient, and it avoids exponential matching time.
         let mut star: Option<(&[u8], &[u8])> = None;
@@ -62,15 +65,19 @@ fn behind_match(pattern: &[u8], byte: u8) -> Option<&[u8]> {
 
 /// The parsed arguments of a scan command: `cursor [MATCH pattern] [COUNT count] [TYPE type]`.
 #[derive(Debug)]
-pub(crate) struct ScanWords {
-    pub(crate) cursor: u64,
-    pub(crate) count: usize,
-    pub(crate) of_type: Option<String>,
+pub struct ScanWords {
+    /// The position at which the scan continues, or 0 to start.
+    pub cursor: u64,
+    /// The approximate number of items to examine.
+    pub count: usize,
+    /// The `TYPE` option, in lowercase.
+    pub of_type: Option<String>,
     pattern: Option<KeyPattern>,
 }
 
 impl ScanWords {
-    pub(crate) fn read(words: &[Bytes]) -> Result<Self, Resp> {
+    /// Parses the arguments, starting with the cursor.
+    pub fn read(words: &[Bytes]) -> Result<Self, Resp> {
         let cursor = option(&words[0])
             .parse()
             .map_err(|_| Resp::err("invalid cursor"))?;
@@ -93,17 +100,15 @@ impl ScanWords {
         Ok(scan)
     }
 
-    pub(crate) fn wants(&self, name: &[u8]) -> bool {
+    /// Returns whether a name passes the `MATCH` option.
+    pub fn wants(&self, name: &[u8]) -> bool {
         self.pattern
             .as_ref()
             .is_none_or(|pattern| pattern.matches(name))
     }
 
     /// Builds a scan reply with all matching elements in one page, because a collection is always read in full.
-    pub(super) fn only_page<'a>(
-        &self,
-        all: impl Iterator<Item = (&'a Bytes, Option<Resp>)>,
-    ) -> Resp {
+    pub fn only_page<'a>(&self, all: impl Iterator<Item = (&'a Bytes, Option<Resp>)>) -> Resp {
         let wanted = all.filter(|(name, _)| self.wants(name));
         let flat = wanted
             .flat_map(|(name, value)| [Some(name.into()), value])

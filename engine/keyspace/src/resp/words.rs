@@ -3,42 +3,70 @@
 use core::ops::Range;
 
 use bytes::Bytes;
+use smallvec::SmallVec;
 
 use crate::resp::{Resp, whole_number};
 
 /// The maximum number of bytes of an argument that are matched as an option or quoted in an error.
 const SHOWN_BYTES_MAX: usize = 128;
 
-pub(crate) fn shown(word: &[u8]) -> String {
+/// Returns the start of an argument as text, for use in an error.
+pub fn shown(word: &[u8]) -> String {
     String::from_utf8_lossy(&word[..word.len().min(SHOWN_BYTES_MAX)]).into_owned()
 }
 
 /// Converts an argument to lowercase for case-insensitive matching.
-pub(crate) fn option(word: &[u8]) -> String {
+pub fn option(word: &[u8]) -> String {
     shown(word).to_ascii_lowercase()
 }
 
-pub(crate) fn syntax() -> Resp {
+/// Like [`option`], without allocating. A long argument is cut to a length that no keyword has.
+pub fn keyword(word: &[u8]) -> SmallVec<[u8; 16]> {
+    word.iter().take(16).map(u8::to_ascii_lowercase).collect()
+}
+
+/// Returns the error for a subcommand that `command` doesn't have.
+pub fn unknown_subcommand(command: &str, subcommand: &[u8]) -> Resp {
+    Resp::err(format_args!(
+        "unknown subcommand '{}'. Try {command} HELP.",
+        shown(subcommand)
+    ))
+}
+
+/// Returns the error for an unknown or misplaced option.
+pub fn syntax() -> Resp {
     Resp::err("syntax error")
 }
 
-pub(crate) fn wrong_count(command: &[u8]) -> Resp {
+/// Returns the error for a command with too few or too many arguments.
+pub fn wrong_count(command: &[u8]) -> Resp {
     Resp::err(format_args!(
         "wrong number of arguments for '{}' command",
         option(command)
     ))
 }
 
-pub(crate) fn integer(word: &[u8]) -> Result<i64, Resp> {
+/// Parses a signed 64-bit integer.
+pub fn integer(word: &[u8]) -> Result<i64, Resp> {
     whole_number(word).ok_or_else(|| Resp::err("value is not an integer or out of range"))
 }
 
-pub(super) fn count(word: &[u8]) -> Result<usize, Resp> {
+/// Parses a count, which must not be negative.
+pub fn count(word: &[u8]) -> Result<usize, Resp> {
     let count = whole_number(word).and_then(|count| usize::try_from(count).ok());
     count.ok_or_else(|| Resp::err("value is out of range, must be positive"))
 }
 
-pub(super) fn float(word: &[u8]) -> Result<f64, Resp> {
+/// Parses an integer that must be at least `least`. `why` is the error message for any other argument.
+pub fn at_least(word: &[u8], least: u64, why: &str) -> Result<u64, Resp> {
+    let number = whole_number(word).and_then(|number| u64::try_from(number).ok());
+    number
+        .filter(|number| *number >= least)
+        .ok_or_else(|| Resp::err(why))
+}
+
+/// Parses a floating-point number. NaN is rejected.
+pub fn float(word: &[u8]) -> Result<f64, Resp> {
     let number = str::from_utf8(word)
         .ok()
         .and_then(|text| text.parse::<f64>().ok());
@@ -54,7 +82,7 @@ pub(super) fn float(word: &[u8]) -> Result<f64, Resp> {
 }
 
 /// Returns the arguments starting at index `from` as pairs. Fails if their count is odd.
-pub(crate) fn pairs(words: &[Bytes], from: usize) -> Result<&[[Bytes; 2]], Resp> {
+pub fn pairs(words: &[Bytes], from: usize) -> Result<&[[Bytes; 2]], Resp> {
     match words[from..].as_chunks() {
         (pairs, []) => Ok(pairs),
         _ => Err(wrong_count(&words[0])),
@@ -62,7 +90,7 @@ pub(crate) fn pairs(words: &[Bytes], from: usize) -> Result<&[[Bytes; 2]], Resp>
 }
 
 /// Returns the optional final argument at index `place`. Fails if more arguments follow it.
-pub(super) fn optional(words: &[Bytes], place: usize) -> Result<Option<&Bytes>, Resp> {
+pub fn optional(words: &[Bytes], place: usize) -> Result<Option<&Bytes>, Resp> {
     (words.len() <= place + 1)
         .then(|| words.get(place))
         .ok_or_else(syntax)
@@ -70,20 +98,30 @@ pub(super) fn optional(words: &[Bytes], place: usize) -> Result<Option<&Bytes>, 
 
 /// Converts the inclusive indexes `first` and `last` to a range within `0..length`. Negative indexes count from the
 /// end.
-pub(super) fn places(first: i64, last: i64, length: usize) -> Range<usize> {
+pub fn places(first: i64, last: i64, length: usize) -> Range<usize> {
     let length = length as i64;
     let from_start = |place: i64| if place < 0 { place + length } else { place };
     let start = from_start(first).clamp(0, length);
     start as usize..from_start(last).saturating_add(1).clamp(start, length) as usize
 }
 
-pub(super) fn sum(number: i64, by: i64) -> Result<i64, Resp> {
+/// Like [`places`], for `GETRANGE` and `BITCOUNT`, which treat an end before the start of the string as its first byte.
+pub fn string_places(first: i64, last: i64, length: usize) -> Range<usize> {
+    match first < 0 && last < first {
+        true => 0..0,
+        false => places(first, last.max(-(length as i64)), length),
+    }
+}
+
+/// Adds two integers, and fails on overflow.
+pub fn sum(number: i64, by: i64) -> Result<i64, Resp> {
     number
         .checked_add(by)
         .ok_or_else(|| Resp::err("increment or decrement would overflow"))
 }
 
-pub(super) fn float_sum(number: f64, by: f64) -> Result<Bytes, Resp> {
+/// Adds two floating-point numbers and formats the result, which must be finite.
+pub fn float_sum(number: f64, by: f64) -> Result<Bytes, Resp> {
     match number + by {
         sum if sum.is_finite() => Ok(sum.to_string().into()),
         _ => Err(Resp::err("increment would produce NaN or Infinity")),
