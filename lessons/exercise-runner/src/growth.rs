@@ -2,7 +2,7 @@
 //!
 //! The verdict depends on the ratio of the two times, so the machine's speed cancels out. The timer runs next to the
 //! learner's code, and counts CPU time where the platform has it. The two objects take turns, and only the fastest
-//! sample of each counts, which discards garbage collection, JIT warm-up and interference from other programs.
+//! samples count, which discards garbage collection, JIT warm-up and interference from other programs.
 
 mod workload;
 
@@ -40,6 +40,12 @@ const SAMPLE_NS_MIN: u64 = 200_000;
 const BATCH_ROUNDS_MAX: u64 = 16_384;
 /// The number of samples of each object before a solution can pass.
 const SAMPLES_MIN: u32 = 3;
+/// The number of samples of the large object that must be within the limit. A virtual machine's CPU clock can report too
+/// little time, so one sample isn't enough.
+const FAST_SAMPLES_MIN: usize = 2;
+/// How often a solution must pass if the large object could only be filled partway. One stall of the machine can end the
+/// filling so early that linear work doesn't show.
+const PARTIAL_PASSES_MIN: u32 = 2;
 /// The number of samples of each object before a solution fails.
 const SAMPLES_MAX: u32 = 12;
 
@@ -54,7 +60,7 @@ enum TimingError {
     Harness(ExerciseError),
 }
 
-/// One of the learner's objects, with its fastest sample so far.
+/// One of the learner's objects, with its samples so far.
 struct TimedObject<'a, 't> {
     trial: &'a Trial<'t>,
     test: &'a GrowthTest,
@@ -64,7 +70,8 @@ struct TimedObject<'a, 't> {
     size: u64,
     next_round: u64,
     batch_rounds: u64,
-    round_ns: f64,
+    /// The time per round in each sample, in ascending order.
+    round_ns: Vec<f64>,
 }
 
 impl<'a, 't> TimedObject<'a, 't> {
@@ -80,7 +87,7 @@ impl<'a, 't> TimedObject<'a, 't> {
             size: target,
             next_round: 0,
             batch_rounds: 1,
-            round_ns: f64::INFINITY,
+            round_ns: Vec::new(),
         };
         let class = trial.exercise.card.class.as_deref();
         let new = test.new.iter().map(|argument| argument.encoded(target));
@@ -102,14 +109,16 @@ impl<'a, 't> TimedObject<'a, 't> {
 
     /// Times one batch that is long enough to measure.
     fn sample(&mut self) -> Result<(), TimingError> {
+        let mut round_ns = f64::INFINITY;
         loop {
             let batch_ns = self.run(&self.test.timed, self.batch_rounds)?;
             let is_last = batch_ns >= SAMPLE_NS || self.batch_rounds == BATCH_ROUNDS_MAX;
             if is_last || batch_ns >= SAMPLE_NS_MIN {
-                let round_ns = batch_ns as f64 / self.batch_rounds as f64;
-                self.round_ns = self.round_ns.min(round_ns);
+                round_ns = round_ns.min(batch_ns as f64 / self.batch_rounds as f64);
             }
             if is_last {
+                self.round_ns.push(round_ns);
+                self.round_ns.sort_by(f64::total_cmp);
                 return Ok(());
             }
             self.batch_rounds *= 2;
@@ -172,8 +181,22 @@ pub(crate) fn check_growth(
 
 /// Returns an explanation if the timed calls are too slow on the large object.
 fn compare(trial: &Trial<'_>, test: &GrowthTest) -> Result<Option<String>, TimingError> {
-    let mut small = TimedObject::filled(trial, test, SMALL_ROUNDS)?;
-    let mut large = TimedObject::filled(trial, test, LARGE_ROUNDS)?;
+    for _ in 0..PARTIAL_PASSES_MIN {
+        let mut small = TimedObject::filled(trial, test, SMALL_ROUNDS)?;
+        let mut large = TimedObject::filled(trial, test, LARGE_ROUNDS)?;
+        let why = compare_filled(&mut small, &mut large)?;
+        if why.is_some() || large.size == LARGE_ROUNDS {
+            return Ok(why);
+        }
+    }
+    Ok(None)
+}
+
+fn compare_filled(
+    small: &mut TimedObject<'_, '_>,
+    large: &mut TimedObject<'_, '_>,
+) -> Result<Option<String>, TimingError> {
+    let test = large.test;
     let round_ns_min = CALL_NS_MIN * test.timed.len() as f64;
     let ratio_max = match large.size {
         LARGE_ROUNDS => RATIO_MAX,
@@ -182,8 +205,8 @@ fn compare(trial: &Trial<'_>, test: &GrowthTest) -> Result<Option<String>, Timin
     for samples in 1..=SAMPLES_MAX {
         small.sample()?;
         large.sample()?;
-        let limit_ns = ratio_max * small.round_ns.max(round_ns_min);
-        if samples >= SAMPLES_MIN && large.round_ns <= limit_ns {
+        let limit_ns = ratio_max * small.round_ns[0].max(round_ns_min);
+        if samples >= SAMPLES_MIN && large.round_ns[FAST_SAMPLES_MIN - 1] <= limit_ns {
             return Ok(None);
         }
     }
@@ -191,9 +214,9 @@ fn compare(trial: &Trial<'_>, test: &GrowthTest) -> Result<Option<String>, Timin
         "Your results are correct, but the check \"{}\" failed. One round of the timed loop took {:.2} microseconds \
          at size {}, and {:.2} microseconds at size {}. The limit is a factor of {ratio_max}. {}",
         test.name,
-        small.round_ns / 1e3,
+        small.round_ns[0] / 1e3,
         small.size,
-        large.round_ns / 1e3,
+        large.round_ns[FAST_SAMPLES_MIN - 1] / 1e3,
         large.size,
         test.advice
     )))

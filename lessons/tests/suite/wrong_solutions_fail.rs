@@ -93,3 +93,20 @@ fn a_key_that_moves_for_no_reason_is_explained() {
     let why = explanation("ring", "only its own keys move", calls);
     assert!(why.starts_with("No node joined or left"), "{why}");
 }
+
+/// Returns the report for a rate limiter that copies all buckets on every request, and also runs `extra`.
+fn report_of_linear_limiter(extra: &str) -> String {
+    let linear = "        self._buckets = dict(self._buckets)\n        allowed = level";
+    let to = format!("        import time\n{extra}\n{linear}");
+    report("rate-limiter", "        allowed = level", &to)
+}
+
+#[test]
+fn one_stall_while_filling_does_not_hide_linear_work() {
+    let stall = "        if len(self._buckets) == 200 and not hasattr(time, 'cpu_ns'):
+            time.cpu_ns, time.wall_ns = time.process_time_ns, time.perf_counter_ns
+            time.process_time_ns = lambda: time.cpu_ns() + 2 * 10**9
+            time.perf_counter_ns = lambda: time.wall_ns() + 2 * 10**9";
+    let report = report_of_linear_limiter(stall);
+    assert!(report.contains("O(1) time with many clients"), "{report}");
+}
