@@ -202,3 +202,24 @@ fn a_writer_waits_for_a_slow_flush_before_the_second_memtable_is_full() {
     });
     assert_eq!(store.stats().writes, 700);
 }
+
+#[test]
+fn a_writer_that_makes_room_first_never_stalls_or_starts_a_wal_segment() {
+    let (store, disk) = open(plain());
+    let (files, mut rooms) = (|| kvorum::vfs::Vfs::list(&disk).unwrap(), 0);
+    for number in shuffled(6_000) {
+        if store.needs_room() {
+            store.make_room().unwrap();
+            assert!(!store.needs_room());
+            rooms += 1;
+        }
+        let before = files();
+        store
+            .put_with(&number.to_be_bytes(), &[7; VALUE_BYTES], Durability::Os)
+            .unwrap();
+        assert_eq!(files(), before);
+    }
+    let stats = store.stats();
+    assert!(rooms > 20 && stats.compactions > 0, "{rooms} {stats:?}");
+    assert_eq!((stats.stalls_slow, stats.stalls_stop), (0, 0));
+}

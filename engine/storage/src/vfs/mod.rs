@@ -127,7 +127,7 @@ pub trait Vfs: Debug + Send + Sync {
 /// A guard for a directory lock. Dropping it releases the lock.
 pub trait Lock: Debug + Send + Sync {}
 
-/// A hint about how a file will be read, as in `posix_fadvise`. It affects only performance and may be ignored.
+/// A hint about how a file will be used, as in `posix_fadvise`. It affects only performance and may be ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum FileAdvice {
@@ -140,6 +140,8 @@ pub enum FileAdvice {
         /// The length of the range, in bytes.
         bytes: u64,
     },
+    /// The file will be fsynced, so the OS can start writing the data that it has so far. This doesn't make it durable.
+    SyncLater,
 }
 
 /// An open file. Any number of handles may read and [`sync`](Self::sync) concurrently. All writes must go through one
@@ -200,7 +202,7 @@ pub trait File: Debug + Send + Sync {
     /// Returns an error if the disk operation fails.
     fn try_clone(&self) -> Result<Box<dyn File>>;
 
-    /// Hints how the file will be read. Only `OsDisk` on Linux uses the hint; other implementations ignore it.
+    /// Hints how the file will be used. Only `OsDisk` on Linux uses the hint; other implementations ignore it.
     fn advise(&self, _advice: FileAdvice) {}
 
     /// Reads exactly `buffer.len()` bytes, starting at `offset`.

@@ -1,6 +1,6 @@
 //! Write stalls: slows down or blocks writers when flushes and compactions fall behind.
 
-use super::{Step, Store};
+use super::{Step, Store, lock};
 use crate::{Error, Result};
 
 /// The number of bytes that a throttled writer must compact for each byte it writes. This exceeds the worst-case write
@@ -44,6 +44,46 @@ fn is_crowded(store: &Store) -> bool {
         && view.sealed.len() + usize::from(is_nearly_full()) >= options.memtables_sealed_max
 }
 
+fn is_behind(store: &Store) -> bool {
+    is_crowded(store) || Backlog::of(store) != Backlog::None
+}
+
+fn is_memtable_full(store: &Store) -> bool {
+    store.views.load().active.bytes() >= store.env.options.memtable_bytes
+}
+
+impl Store {
+    /// Returns whether the next write would wait for the disk even without [`Durability::Fsync`], because it must start
+    /// a new WAL segment or because of a write stall. This call never waits. An event loop can check it before each
+    /// write, and leave [`make_room`](Self::make_room) to another thread.
+    ///
+    /// [`Durability::Fsync`]: crate::storage::Durability::Fsync
+    #[must_use]
+    pub fn needs_room(&self) -> bool {
+        is_memtable_full(self) || is_behind(self)
+    }
+
+    /// Does the work that [`needs_room`](Self::needs_room) reports, or waits until other threads have done it.
+    ///
+    /// # Errors
+    /// Returns any disk error, or [`Error::Overloaded`] if compaction can't end the write stall.
+    pub fn make_room(&self) -> Result<()> {
+        self.catch_up()?;
+        let mut writer = lock(&self.writer);
+        self.env.check_writable()?;
+        if is_memtable_full(self) {
+            writer.seal(self)?;
+        }
+        drop(writer);
+        self.catch_up()
+    }
+
+    fn catch_up(&self) -> Result<()> {
+        while is_crowded(self) && self.maintenance.wait_for_flush() {}
+        work_while(self, is_behind)
+    }
+}
+
 /// Applies any write stall before a write of `bytes` bytes. If flushes or compactions are behind, the calling thread
 /// does some of that work or waits for it.
 pub(super) fn make_room(store: &Store, bytes: usize) -> Result<()> {
@@ -69,12 +109,16 @@ pub(super) fn make_room(store: &Store, bytes: usize) -> Result<()> {
 
 fn wait_for_room(store: &Store) -> Result<()> {
     store.env.counters.stalls_stop.add(1);
-    while Backlog::of(store) == Backlog::Stop {
+    work_while(store, |store| Backlog::of(store) == Backlog::Stop)
+}
+
+fn work_while(store: &Store, is_stalled: fn(&Store) -> bool) -> Result<()> {
+    while is_stalled(store) {
         store.env.check_writable()?;
         match store.step(STOP_STEP_BYTES)? {
             Step::Worked { .. } => {}
             Step::Busy => store.maintenance.wait_for_a_job(),
-            Step::Idle if Backlog::of(store) != Backlog::Stop => return Ok(()),
+            Step::Idle if !is_stalled(store) => return Ok(()),
             Step::Idle => {
                 return Err(Error::Overloaded {
                     detail:

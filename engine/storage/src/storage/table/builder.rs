@@ -13,11 +13,14 @@ use crate::base::hash::hash64;
 use crate::base::limits::RECORD_BYTES_MAX;
 use crate::storage::describe::{FileId, TableMeta};
 use crate::storage::entry::{Entry, EntryKind, RangeDelete, SEQUENCE_MAX, Sequence, order};
-use crate::vfs::File;
+use crate::vfs::{File, FileAdvice};
 use crate::{Error, Result};
 
 /// The number of bytes to buffer before appending to the file, which keeps the number of system calls low.
 const CHUNK_BYTES: usize = 256 << 10;
+/// The number of bytes after which the OS is asked to start writing them, like RocksDB's `bytes_per_sync`. Otherwise the
+/// final fsync would send the whole SSTable to the disk at once, and reads would wait behind it.
+const WRITEBACK_BYTES: u64 = 1 << 20;
 /// Once an SSTable has `HASHES_FEW` keys, the builder reserves space for `HASHES_MANY` more filter hashes (32 MiB) at
 /// once. This lowers peak memory: the allocator maps such a large buffer lazily and returns it to the OS, whereas it
 /// would retain every intermediate buffer of a vector that grows by doubling.
@@ -225,6 +228,9 @@ impl TableBuilder {
         self.body.update(&self.chunk);
         self.file.append(&self.chunk)?;
         self.written_bytes += self.chunk.len() as u64;
+        if self.written_bytes % WRITEBACK_BYTES < self.chunk.len() as u64 {
+            self.file.advise(FileAdvice::SyncLater);
+        }
         self.chunk.clear();
         Ok(())
     }

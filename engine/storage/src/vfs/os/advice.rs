@@ -1,5 +1,5 @@
-//! Passes access pattern hints to the Linux page cache with `posix_fadvise`. Errors are ignored, because hints affect
-//! only performance.
+//! Passes access pattern hints to the Linux page cache with `posix_fadvise` and `sync_file_range`. Errors are ignored,
+//! because hints affect only performance.
 
 #![expect(unsafe_code, reason = "the standard library has no such call")]
 
@@ -10,13 +10,15 @@ use crate::vfs::FileAdvice;
 
 pub(super) fn give(file: &File, advice: FileAdvice) {
     let file = file.as_raw_fd();
-    // SAFETY: the descriptor stays open while the file is borrowed, and `posix_fadvise` takes no pointers.
+    // SAFETY: the descriptor stays open while the file is borrowed, and these calls take no pointers.
     unsafe {
         match advice {
             FileAdvice::Random => libc::posix_fadvise(file, 0, 0, libc::POSIX_FADV_RANDOM),
             FileAdvice::ReadSoon { offset, bytes } => {
                 libc::posix_fadvise(file, offset as _, bytes as _, libc::POSIX_FADV_WILLNEED)
             }
+            // The flags that wait for the writes would also consume their errors, which the next fsync must report.
+            FileAdvice::SyncLater => libc::sync_file_range(file, 0, 0, libc::SYNC_FILE_RANGE_WRITE),
         };
     }
 }
