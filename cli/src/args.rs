@@ -28,8 +28,8 @@ pub use learner::{
     RecordArgs, SimulateArgs, SpeakArgs,
 };
 pub use live::{
-    BackupArgs, DataArgs, FaultArgs, MemberAction, MemberArgs, PasswordArgs, RestoreArgs, ServeArgs,
-    ServeNodeArgs, TopArgs,
+    BackupArgs, DataArgs, FaultArgs, MemberAction, MemberArgs, PasswordArgs, RestoreArgs,
+    ServeArgs, ServeNodeArgs, TopArgs,
 };
 pub use topology::{Joiner, PlanTopologyArgs};
 pub(crate) use topology::{node, weight};

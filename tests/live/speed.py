@@ -41,7 +41,9 @@ Measure = Callable[[str, int, int, int], Speed]
 
 
 def output(line: str, folder: Path | None = None) -> str:
-    return subprocess.run(line.split(), cwd=folder, stdout=subprocess.PIPE, text=True, check=True).stdout
+    ran = subprocess.run(line.split(), cwd=folder, capture_output=True, text=True, check=False)
+    assert ran.returncode == 0, ran.stderr
+    return ran.stdout
 
 
 def by_resp(host: str, command: str, connections: int, pipeline: int, requests: int) -> Speed:

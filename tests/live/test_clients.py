@@ -4,7 +4,6 @@ Each of clients/ takes a host, a port, `plain` or `cluster`, and a round. It wri
 how many it finds of all rounds so far.
 """
 
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -18,9 +17,15 @@ PACKAGES = {
     "jar": ["java", "-jar", str(ROOT / "bindings/java/target/kvorum.jar")],
     "cargo": [KVORUM],
 }
-CASES = [("wheel", "redis-py"), ("jar", "Jedis"), ("cargo", "Lettuce")]
+CASES = [
+    ("wheel", "redis-py", "plain"),
+    ("wheel", "redis-py", "cluster"),
+    ("jar", "Jedis", "cluster"),
+    ("cargo", "Lettuce", "plain"),
+]
 if FULL:
-    CASES += [("cargo", "ioredis"), ("cargo", "go-redis")]
+    CASES += [("jar", "Jedis", "plain"), ("cargo", "Lettuce", "cluster")]
+    CASES += [("cargo", client, mode) for client in ("ioredis", "go-redis") for mode in ("plain", "cluster")]
 
 
 def run(line: str, folder: Path) -> str:
@@ -30,20 +35,7 @@ def run(line: str, folder: Path) -> str:
     return ran.stdout
 
 
-@pytest.fixture(scope="module")
-def programs(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    folder = tmp_path_factory.mktemp("clients")
-    shutil.copytree(Path(__file__).parent / "clients", folder, dirs_exist_ok=True)
-    run("mvn -q -B -ntp dependency:copy-dependencies -DoutputDirectory=lib", folder)
-    run("javac -cp lib/* JedisOrders.java LettuceOrders.java", folder)
-    if FULL:
-        run("npm install --no-audit --no-fund", folder)
-        run("go build -o orders", folder)
-    return folder
-
-
-@pytest.mark.parametrize("mode", ["plain", "cluster"])
-@pytest.mark.parametrize(("package", "client"), CASES)
+@pytest.mark.parametrize(("package", "client", "mode"), CASES)
 def test_nothing_acknowledged_is_missing(tmp_path: Path, programs: Path, package: str, client: str, mode: str) -> None:
     others = {"redis-py": "python orders.py", "ioredis": "node orders.mjs", "go-redis": "./orders"}
     program = others.get(client, f"java -XX:TieredStopAtLevel=1 -cp .:lib/* {client}Orders")
@@ -51,6 +43,8 @@ def test_nothing_acknowledged_is_missing(tmp_path: Path, programs: Path, package
 
         def found(node: int, up: int, turn: int) -> int:
             eventually(lambda: cluster.node(node).figure("members_up") == up)
+            # An election can outlast a client's default timeout. test_failover.py covers that period.
+            assert cluster.node(node)("set ready yes") == "+OK"
             return int(run(f"{program} {cluster.host} {PORT + node - 1} {mode} {turn}", programs))
 
         assert found(node=1, up=3, turn=1) == ORDERS

@@ -51,6 +51,9 @@ def test_no_node_outlives_its_supervisor(tmp_path: Path, ending: int, code: int)
         cluster.supervisor.send_signal(ending)
         assert cluster.supervisor.wait() == code
         assert [node.input.read() for node in nodes] == [b""] * 3
+        if ending == signal.SIGKILL:
+            # Nothing waits for the nodes now. Each closes its connections, then its store, and then removes this file.
+            eventually(lambda: not list(tmp_path.glob("kvorum-data/*.pid")))
         assert not list(tmp_path.glob("kvorum-data/*.pid"))
     assert kvorum(tmp_path, "store verify kvorum-data/n1").returncode == 0
 

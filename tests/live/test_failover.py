@@ -3,8 +3,6 @@
 Run it with `pytest -s` to see how long each client took to recover. go-redis is tested only with `FULL=1`.
 """
 
-import shutil
-import subprocess
 import sys
 import time
 from contextlib import ExitStack
@@ -13,6 +11,7 @@ from pathlib import Path
 import pytest
 import redis
 from servers import FULL, PORT, Served, eventually, raft_group, running, serve
+from test_raft_operations import leader
 
 # With three shards, these keys are in shards 0, 1 and 2.
 KEYS = "bca"
@@ -25,23 +24,13 @@ PROGRAMS = {
 }
 
 
-@pytest.fixture(scope="module")
-def programs(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    folder = tmp_path_factory.mktemp("failover")
-    shutil.copytree(Path(__file__).parent / "clients", folder, dirs_exist_ok=True)
-    lines = ["mvn -q -B -ntp dependency:copy-dependencies -DoutputDirectory=lib", "javac -cp lib/* Failover.java"]
-    for line in [*lines, *(["go build -o go-redis ./failover"] if FULL else [])]:
-        subprocess.run(line.split(), cwd=folder, check=True, timeout=600)
-    return folder
-
-
-def wait_for_writes(programs: Path) -> dict[str, float]:
-    """Returns the seconds until each client had completed a round of writes that began after this call."""
+def wait_for_writes(programs: Path, started: float) -> dict[str, float]:
+    """Returns the seconds from `started` until each client had finished a round of writes begun after this call."""
 
     def rounds(name: str) -> int:
         return (programs / f"{name}.out").read_text().splitlines().count("ok")
 
-    started, before = time.monotonic(), {name: rounds(name) for name in PROGRAMS}
+    before = {name: rounds(name) for name in PROGRAMS}
     seconds: dict[str, float] = {}
 
     def all_have_written() -> bool:
@@ -69,11 +58,10 @@ def test_cluster_clients_follow_the_leader(tmp_path: Path, programs: Path, shard
     ):
         for name, command in PROGRAMS.items():
             run.enter_context(running([*command, cluster.host, str(PORT)], programs, f"{name}.out"))
-        for fault in ("isolate", "kill"):
-            wait_for_writes(programs)
+        for fault in ["isolate", "kill"] * (4 if FULL else 1):
+            wait_for_writes(programs, time.monotonic())
             eventually(lambda: all(advertises_the_leaders(cluster, node, shards) for node in (1, 2, 3)))
-            eventually(lambda: raft_group(cluster, 1)[0])
-            leader = raft_group(cluster, 1)[0] or 1
-            cluster.fault(f"{fault} n{leader}")
-            print(f"--shards {shards}, {fault} n{leader}: recovery in seconds: {wait_for_writes(programs)}")
-            cluster.fault("heal" if fault == "isolate" else f"restart n{leader}")
+            victim, started = leader(cluster), time.monotonic()
+            cluster.fault(f"{fault} n{victim}")
+            print(f"--shards {shards}, {fault} n{victim}: recovery in seconds: {wait_for_writes(programs, started)}")
+            cluster.fault("heal" if fault == "isolate" else f"restart n{victim}")

@@ -6,6 +6,7 @@ import sys
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -13,7 +14,9 @@ import redis
 from django.core.cache.backends.redis import RedisCache  # type: ignore[import-untyped]
 from flask import Flask
 from flask_limiter import Limiter
-from rq import Queue
+from rq import Queue, Repeat, Retry, Worker
+from rq.command import send_shutdown_command
+from rq.results import Result
 from servers import PATIENCE_SECONDS, PORT, Served, eventually, raft_group, running, serve
 
 CLIENTS = Path(__file__).parent / "clients"
@@ -94,6 +97,30 @@ def test_rq_worker_runs_jobs(url: str, tmp_path: Path) -> None:
     assert "ResponseError" not in said(), said()
     assert (first.return_value(), second.return_value()) == (120, 6)
     assert queue.failed_job_registry.get_job_ids() == [failing.id]
+
+
+def test_rq_retries_schedules_and_waits_for_results(url: str, tmp_path: Path) -> None:
+    client = redis.Redis.from_url(url, socket_timeout=2 * PATIENCE_SECONDS)
+    queue = Queue(connection=client)
+    # The first attempt fails, because the next job hasn't created the folder yet.
+    retried = queue.enqueue("os.listdir", "folder", retry=Retry(max=1, interval=1))
+    queue.enqueue("os.mkdir", "folder")
+    hopeless = queue.enqueue("math.sqrt", -1, retry=Retry(max=2))
+    repeated = queue.enqueue("math.factorial", 3, repeat=Repeat(times=2))
+    later = queue.enqueue_in(timedelta(seconds=1), "math.factorial", 4)
+    assert later.latest_result(timeout=1) is None
+    command = [sys.executable, "-m", "rq.cli", "worker", "--with-scheduler", "--url", url]
+    with running(command, tmp_path, "worker.out") as worker:
+        result = later.latest_result(timeout=PATIENCE_SECONDS)
+        assert result and result.return_value == 24
+        eventually(lambda: retried.is_finished and hopeless.is_failed and Result.count(repeated) == 3)
+        # The worker receives this command through a subscription.
+        send_shutdown_command(client, Worker.all(client)[0].name)
+        assert worker.wait(PATIENCE_SECONDS) == 0
+    assert "redis.exceptions" not in (tmp_path / "worker.out").read_text()
+    assert retried.return_value() == [] and "FileNotFoundError" in (tmp_path / "worker.out").read_text()
+    assert "ValueError" in str(hopeless.results()[0].exc_string)
+    assert [result.return_value for result in repeated.results()] == [6, 6, 6]
 
 
 def test_celery_worker_with_broker_and_results(url: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

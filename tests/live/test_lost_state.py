@@ -1,12 +1,14 @@
 """A node whose store was repaired, rolled back, removed or swapped never votes as if it had lost nothing."""
 
+import os
+import select
 import shutil
 import signal
 import time
 from pathlib import Path
 
 import pytest
-from servers import Served, eventually, kvorum, serve
+from servers import PATIENCE_SECONDS, Served, eventually, kvorum, serve
 
 TABLES = ["cas", "lww", "siblings"]
 WARNING = "acknowledged writes may be lost"
@@ -32,8 +34,13 @@ def wait_for_refill(cluster: Served, nodes: int = 3) -> None:
 
 def kill_everything(cluster: Served) -> None:
     cluster.supervisor.send_signal(signal.SIGSTOP)
-    for file in list(cluster.folder.glob("kvorum-data/*.pid")):
-        cluster.signal(int(file.stem[1:]), signal.SIGKILL)
+    nodes = [os.pidfd_open(int(file.read_text())) for file in cluster.folder.glob("kvorum-data/*.pid")]
+    for node in nodes:
+        signal.pidfd_send_signal(node, signal.SIGKILL)
+    # A killed process keeps the lock on its store until its last fsync has returned.
+    for node in nodes:
+        assert select.select([node], [], [], PATIENCE_SECONDS)[0]
+        os.close(node)
     cluster.supervisor.kill()
     cluster.supervisor.wait()
 

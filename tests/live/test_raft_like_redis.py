@@ -1,19 +1,23 @@
 """Sends the same random commands to a Raft cluster and to a real Redis. The replies must be equal, except for the
 differences that the docs list."""
 
+import itertools
 import os
 import random
+import re
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
-from differential import collections, scripts, strings
+from differential import collections, scripts, streams, strings
 from differential.area import COMMON_WORDS, Area, Command
-from servers import FULL, Wire, redis_server, serve
+from redis import RedisCluster
+from servers import FULL, PORT, Wire, redis_server, serve
 
 SEED = int(os.environ.get("SEED", "1"))
 COMMANDS = 300_000 if FULL else 15_000
-AREAS = [strings.AREA, collections.AREA, scripts.AREA]
+AREAS = [strings.AREA, collections.AREA, streams.AREA, scripts.AREA]
 FORMS = [(area, letters, form) for area in AREAS for letters, form in area.all_forms()]
 GENERATORS = [generator for area in AREAS for generator in area.generators]
 AREA_OF = {form.split()[0]: area for area, _, form in FORMS}
@@ -27,8 +31,51 @@ CONNECTION = Area(
 WITH_SUBCOMMANDS = {"object", "script"}
 SUBSCRIPTIONS = {"subscribe", "psubscribe"}
 # These describe the server or its cluster, or end the connection, so a single Redis is no reference for them.
-NOT_COMPARED = {"asking", "backup", "cluster", "command", "config", "info", "kvorum", "lastsave", "quit", "readonly"}
-NOT_COMPARED |= {"readwrite", "role"}
+# Each has a valid call, a pattern for its reply, and an invalid call if there is one.
+NOT_COMPARED = {
+    "asking": ("asking", r"^\+OK$", "asking x"),
+    "backup": ("backup start", r"^\['[*%]'", "backup x"),
+    "cluster": ("cluster keyslot foo", "^:12182$", "cluster keyslot"),
+    "command": ("command docs xlen", r"'\$group', '\$stream'", "command getkeys get"),
+    "config": ("config get databases", r"'\$16'", "config set databases 1"),
+    "info": ("info server", "redis_version:7", None),
+    "kvorum": ("kvorum leader key", r"^\$n1$", "kvorum leader"),
+    "lastsave": ("lastsave", r"^:\d{10}$", "lastsave x"),
+    "readonly": ("readonly", r"^\+OK$", "readonly x"),
+    "readwrite": ("readwrite", r"^\+OK$", "readwrite x"),
+    "role": ("role", r"'\$master'", "role x"),
+    "quit": ("quit", r"^\+OK$", None),
+}
+COMPARED = set(AREA_OF) | {form.split()[0] for _, form in CONNECTION.all_forms()} | SUBSCRIPTIONS
+# These accept any arguments, as long as their number is right.
+FAIL_ONLY_BY_ARITY = {
+    "dbsize",
+    "del",
+    "dump",
+    "echo",
+    "exists",
+    "expiretime",
+    "keys",
+    "mget",
+    "mset",
+    "msetnx",
+    "persist",
+}
+FAIL_ONLY_BY_ARITY |= {"pexpiretime", "ping", "pttl", "publish", "punsubscribe", "randomkey", "reset", "setnx", "time"}
+FAIL_ONLY_BY_ARITY |= {"touch", "ttl", "type", "unlink", "unsubscribe", "unwatch"}
+# The outcomes that the forms reach seldom or never.
+SEQUENCES = [
+    "multi; multi; watch s1; discard",
+    "multi; set s1 1; exec x; exec; get s1",
+    "watch s1; set s1 2; exec x; multi; exec",
+    "auth default any; wait 0 -1; client no-evict on; client no-evict x; reset",
+    "flushdb; rpush l1 a b c d e; blpop l1 0; brpop l1 0; blmpop 0 1 l1 left",
+    "flushdb; rpush l1 a b; brpoplpush l1 l2 0; blmove l1 l2 left left 0",
+    "flushdb; zadd z1 1 a 2 b 3 c; bzpopmin z1 0; bzpopmax z1 0; bzmpop 0 1 z1 min",
+]
+# The docs list these replies as different, so other tests check them: the subscribers' test for HELLO,
+# `dump_and_restore` for RESTORE, and the test of the commands that aren't compared for the rest.
+SUCCESS_DIFFERS, ERROR_DIFFERS = {"hello", "restore", "wait"}, {"pubsub"}
 
 
 def draw(rng: random.Random) -> Command:
@@ -68,24 +115,29 @@ def comparable(command: Command, reply: Any) -> Any:
 def replies(server: Wire, commands: list[Command]) -> list[tuple[Command, Any]]:
     """Pairs each command with its reply. A queued command also appears with its part of the reply to EXEC."""
     pairs = list(zip(commands, server.pipeline(commands), strict=True))
-    if ["multi"] in commands and isinstance(pairs[-1][1], list):
+    if ["multi"] in commands and commands[-1] == ["exec"] and isinstance(pairs[-1][1], list):
         pairs[-1:] = zip(commands[commands.index(["multi"]) + 1 : -1], pairs[-1][1][1:], strict=True)
     return [(command, comparable(command, reply)) for command, reply in pairs]
 
 
-@pytest.mark.parametrize("protocol", [2, 3])
-def test_every_reply_is_that_of_redis(tmp_path: Path, protocol: int) -> None:
-    rng, count = random.Random(f"{SEED} {protocol}"), 0
+def outcome(command: Command, reply: Any) -> str:
+    if not (isinstance(reply, str) and reply.startswith("-")):
+        return "queued" if reply == "+QUEUED" else "success"
+    return "arity" if f"wrong number of arguments for '{command[0]}'" in reply else "error"
+
+
+def compare(tmp_path: Path, protocol: int, conversations: Iterable[list[Command]]) -> set[tuple[str, str]]:
+    """Checks that both servers give the same replies, and returns each command's name with each kind of outcome."""
     differences: dict[str, str] = {}
+    outcomes: set[tuple[str, str]] = set()
     with serve(tmp_path, "--table raft --sync second") as cluster, redis_server(tmp_path) as host:
         # A connection has state, so each has its own twin.
         twins = [(cluster.node(number), Wire(host)) for number in (1, 2, 3)]
         for twin in twins:
             assert all(f":{protocol}" in server("hello", protocol) for server in twin)
-        while count < COMMANDS:
-            commands, twin = with_errno_cleared(conversation(rng)), rng.choice(twins)
-            count += len(commands)
+        for commands, twin in zip(map(with_errno_cleared, conversations), itertools.cycle(twins)):
             ours, theirs = (replies(server, commands) for server in twin)
+            outcomes.update((command[0], outcome(command, reply)) for command, reply in ours)
             if ours != theirs:
                 (command, own), (_, other) = next(pair for pair in zip(ours, theirs) if pair[0] != pair[1])
                 topic = command[0] + str(other)[:24]
@@ -94,6 +146,41 @@ def test_every_reply_is_that_of_redis(tmp_path: Path, protocol: int) -> None:
                 for server in twin:
                     server.pipeline([["flushall"], ["script", "flush"], ["select", "0"]])
     assert not differences, f"SEED={SEED}\n" + "\n".join(differences.values())
+    return outcomes
+
+
+@pytest.mark.parametrize("protocol", [2, 3])
+def test_every_reply_is_that_of_redis(tmp_path: Path, protocol: int) -> None:
+    def conversations() -> Iterator[list[Command]]:
+        rng, count = random.Random(f"{SEED} {protocol}"), 0
+        while count < COMMANDS:
+            commands = conversation(rng)
+            count += len(commands)
+            yield commands
+
+    compare(tmp_path, protocol, conversations())
+
+
+def test_every_command_is_compared_when_it_succeeds_and_when_it_fails(tmp_path: Path) -> None:
+    def conversations() -> Iterator[list[Command]]:
+        # The seed is fixed, because this test is about what the forms can express.
+        rng = random.Random(0)
+        for _ in range(20):
+            yield [area.draw(rng, letters, form) for area, letters, form in rng.sample(FORMS, len(FORMS))]
+            yield from (generator(rng) for generator in GENERATORS)
+            yield from ([CONNECTION.draw(rng, *form)] for form in CONNECTION.all_forms())
+        # Each form also meets keys of every type.
+        fill = ["set s1 a", "hset h1 a 1", "rpush l1 a", "sadd e1 a", "zadd z1 1 a", "xadd x1 1 a 1"]
+        for area, _, form in FORMS:
+            for key in ("s1", "x1") if " K" in form else ():
+                command = area.draw(rng, "s", re.sub(r"\bK\b", key, form))
+                yield [["flushdb"], *(line.split() for line in fill), command]
+        yield from ([line.split() for line in lines.split(";")] for lines in SEQUENCES)
+
+    outcomes = compare(tmp_path, 2, conversations())
+    names = COMPARED - SUBSCRIPTIONS - {"nosuch"}
+    assert {name for name in names if (name, "success") not in outcomes} == SUCCESS_DIFFERS
+    assert {name for name in names if (name, "error") not in outcomes} == FAIL_ONLY_BY_ARITY | ERROR_DIFFERS
 
 
 @pytest.mark.parametrize("protocol", [2, 3])
@@ -112,14 +199,55 @@ def test_subscribers_receive_what_they_do_from_redis(tmp_path: Path, protocol: i
 
 
 def test_every_command_is_compared_and_has_the_arity_and_keys_that_redis_has(tmp_path: Path) -> None:
-    compared = set(AREA_OF) | {form.split()[0] for _, form in CONNECTION.all_forms()} | SUBSCRIPTIONS
     with serve(tmp_path, "--table raft --nodes 1") as cluster, redis_server(tmp_path) as host:
         table, redis = {entry[1][1:]: entry for entry in cluster.node(1)("command")[1:]}, Wire(host)
-        assert set(table) - compared == NOT_COMPARED
+        assert set(table) - COMPARED == set(NOT_COMPARED)
         # Redis lists the key of OBJECT under each subcommand instead.
         for name in set(table) - {"backup", "kvorum", "object"}:
             own, other = table[name], redis("command info", name)[1]
             assert (own[1:3], own[4:7]) == (other[1:3], other[4:7])
+        node = cluster.node(1)
+        for name in set(table) - {"backup", "kvorum"}:
+            arity = int(table[name][2][1:])
+            for count in {abs(arity) - 1, max(arity + 1, 0)} - {0}:
+                assert node(name, *["1"] * (count - 1)) == redis(name, *["1"] * (count - 1))
+        rng = random.Random(SEED)
+        for command in (area.draw(rng, letters, form) for area, letters, form in FORMS):
+            keys = redis("command getkeys", *command)
+            if isinstance(keys, list) and keys != ["*"] and command[0] != "sort":
+                assert node("command getkeys", *command) == keys, f"SEED={SEED}"
+
+
+def test_the_commands_that_are_not_compared_work_and_reject_bad_arguments(tmp_path: Path) -> None:
+    with serve(tmp_path, "--table raft --nodes 1") as cluster:
+        node = cluster.node(1)
+        assert node("set key 1") == "+OK"
+        for valid, pattern, invalid in NOT_COMPARED.values():
+            assert invalid is None or node(invalid).startswith("-ERR"), invalid
+            assert re.search(pattern, str(node(valid))), valid
+        with pytest.raises(ConnectionError):
+            node.reply()
+        node = cluster.node(1)
+        assert node("wait 0 0") == ":0" and node("pubsub x").startswith("-ERR unknown subcommand")
+
+
+def test_the_other_stream_commands_say_that_streams_are_not_supported(tmp_path: Path) -> None:
+    with serve(tmp_path, "--table raft --nodes 1") as cluster, redis_server(tmp_path) as host:
+        node = cluster.node(1)
+        names = {name[1:].split("|")[0] for name in Wire(host)("acl cat stream")[1:]} - COMPARED
+        assert len(names) == 11
+        for name in names:
+            assert "streams are not supported" in node(name.upper(), "x1")
+            assert "streams are not supported" in node("eval", "return redis.call(ARGV[1])", 0, name)
+
+
+def test_a_cluster_client_finds_the_shard_of_a_stream(tmp_path: Path) -> None:
+    with serve(tmp_path, "--table raft --shards 3") as cluster:
+        client = RedisCluster(cluster.host, PORT, decode_responses=True, protocol=2)
+        for key in "abcdef":
+            assert client.xadd(key, {"name": key}, id="1-1", maxlen=10) == "1-1"
+            assert client.xread({key: "0"}, count=1, block=1) == [[key, [("1-1", {"name": key})]]]
+        assert cluster.node(1)("xread streams a b 0 0").startswith("-CROSSSLOT")
 
 
 def test_no_arguments_crash_a_node(tmp_path: Path) -> None:

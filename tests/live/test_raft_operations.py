@@ -1,6 +1,7 @@
 """Operating a Raft cluster: its settings, what it reports, its password, and changes to its nodes."""
 
 import itertools
+import json
 import re
 import socket
 import stat
@@ -14,7 +15,7 @@ from pathlib import Path
 
 import pytest
 import redis
-from servers import KVORUM, PORT, Served, Wire, eventually, kvorum, own_host, serve
+from servers import KVORUM, PORT, Served, Wire, eventually, kvorum, own_host, raft_group, serve
 
 PASSWORD = "correct horse é"
 
@@ -36,8 +37,15 @@ def fails(folder: Path, line: str) -> str:
 
 
 def leader(cluster: Served, through: int = 1) -> int:
-    eventually(lambda: cluster.node(through)("kvorum leader key") != "_$")
-    return int(cluster.node(through)("kvorum leader key")[2:])
+    found: list[int | None] = []
+
+    def is_known() -> bool:
+        found.append(raft_group(cluster, through)[0])
+        return found[-1] is not None
+
+    eventually(is_known)
+    assert found[-1] is not None
+    return found[-1]
 
 
 def http(cluster: Served, number: int, path: str) -> str:
@@ -72,13 +80,15 @@ def test_raft_is_the_default_unless_a_setting_needs_another_table(tmp_path: Path
         ("serve --nodes 0", "from 1 to 16"),
         ("serve timeout=0s", "timeout"),
         ("serve --password-file missing", "cannot read the password file"),
-        ("serve --password-file empty", "from 1 to 512 bytes"),
-        ("serve --password-file long", "from 1 to 512 bytes"),
+        ("serve --password-file empty", "is empty"),
+        ("serve --password-file long", "longer than 512 bytes"),
         ("serve --password-file lines", "one line"),
         ("serve --password-file good --table lww", "a password requires --table raft"),
         ("node add", "no cluster is running"),
         ("backup file", "there is no cluster"),
+        ("backup -", "standard output"),
         ("restore good", "not a backup"),
+        ("restore .", "with --data"),
     ],
 )
 def test_invalid_options_are_rejected_and_create_nothing(tmp_path: Path, line: str, why: str) -> None:
@@ -114,6 +124,7 @@ def test_info_metrics_and_top_show_keys_leaders_and_lag(tmp_path: Path) -> None:
         top = kvorum(tmp_path, "top").stdout
         assert re.search(rf"\nn{first} +leader +\d+ +1 +0 +8 +[\d.]+ MiB +[\d.]+ .?i?B ", top), top
         assert re.search(rf"\nn{behind} +waiting +\d+ +0 +[1-9]\d* +0 ", top), top
+        assert re.search(rf"\nn{6 - first - behind} +follower +\d+ +0 +0 +8 ", top), top
         assert max(map(len, top.splitlines())) <= 80
         line = ["stdbuf", "-oL", "redis-cli", "-h", cluster.host, "-p", str(PORT + first - 1), "--stat", "-i", "0.01"]
         with subprocess.Popen(line, stdout=subprocess.PIPE, text=True) as tool:
@@ -153,6 +164,9 @@ def test_the_cluster_commands_name_the_real_leaders(tmp_path: Path, shards: int)
         first = leader(cluster)
         cluster.fault(f"kill n{first}")
         up = [n for n in (1, 2, 3) if n != first]
+        # If the dead node were still named, Jedis would fail on it twice more and then sleep for up to 9 seconds.
+        for node in map(cluster.node, up):
+            assert f":{PORT + first - 1}" not in [found[3][2] for found in node("cluster slots")[1:]]
         eventually(lambda: agrees(up))
         with redis.RedisCluster(cluster.host, PORT + up[0] - 1) as client:
             assert [client.get(f"key{n}") for n in range(50)] == [b"%d" % n for n in range(50)]
@@ -171,7 +185,10 @@ def test_a_password_protects_the_data_and_is_stored_nowhere(tmp_path: Path, monk
         assert node("auth", sent) == node("set a 1") == "+OK"
         for line in ("top", "fault heal", "node add", "backup file"):
             assert "requires a password" in fails(tmp_path, line)
-            assert "rejected the password" in fails(tmp_path, f"{line} --password-file wrong")
+            assert "rejected the password in wrong" in fails(tmp_path, f"{line} --password-file wrong")
+        for ending, encoding in [("", "utf-8"), (" \r\n \r\n", "utf-8"), ("\r\n", "utf-8-sig"), ("\r\n", "utf-16")]:
+            (tmp_path / "saved").write_bytes((PASSWORD + ending).encode(encoding))
+            succeeds(tmp_path, "fault --password-file saved")
         assert "4 nodes" in succeeds(tmp_path, "node add --password-file password")
         assert cluster.node(4)("get a").startswith("-NOAUTH")
         monkeypatch.setenv("KVORUM_PASSWORD", PASSWORD)
@@ -191,7 +208,21 @@ def test_a_password_protects_the_data_and_is_stored_nowhere(tmp_path: Path, monk
         assert b"horse" not in Path(f"/proc/{(data / 'n1.pid').read_text().strip()}/cmdline").read_bytes()
     assert not any(b"horse" in file.read_bytes() for file in data.rglob("*") if file.is_file())
     with serve(tmp_path) as cluster:
-        assert cluster.node(1)("get a").startswith("-NOAUTH")
+        assert cluster.node(1)("get a").startswith("-NOAUTH") and "Warning" not in cluster.said()
+    monkeypatch.delenv("KVORUM_PASSWORD")
+    with serve(tmp_path) as cluster:
+        assert "last ran with a password" in words(cluster.said()) and cluster.node(1)("get a") == "$1"
+
+
+@pytest.mark.parametrize(("fault", "undo"), [("kill n{}", "restart n{}"), ("isolate n{}", "heal")])
+def test_a_write_right_after_a_fault_or_its_end_succeeds(tmp_path: Path, fault: str, undo: str) -> None:
+    """Scripts that were written for the `cas` table rely on this, because it has no leader to lose."""
+    with serve(tmp_path, "--faults timeout=5s") as cluster:
+        first = leader(cluster)
+        cluster.fault(fault.format(first))
+        assert cluster.node(first % 3 + 1)("incr n") == ":1"
+        cluster.fault(undo.format(first))
+        assert cluster.node(first)("incr n") == ":2"
 
 
 @contextmanager
@@ -241,6 +272,9 @@ def test_every_node_is_replaced_while_clients_write(tmp_path: Path) -> None:
         stored = cluster.node(2)("lrange log 0 -1")[1:]
         assert [value for value in stored if value in set(acknowledged)] == acknowledged
         assert cluster.node(3)("kvorum owners log") == ["*", "$n2", "$n3", "$n4"]
+    line = [KVORUM, "serve", "--bind", own_host(), "--json", "--stop-on-eof"]
+    with subprocess.Popen(line, cwd=tmp_path, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as supervisor:
+        assert supervisor.stdout and json.loads(supervisor.stdout.readline())["nodes"] == ["n2", "n3", "n4"]
 
 
 def test_a_single_node_with_shards_moves_to_another_node(tmp_path: Path) -> None:

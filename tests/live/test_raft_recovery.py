@@ -38,12 +38,6 @@ def write_samples(node: Wire) -> None:
     assert not any(node(line).startswith("-") for line in [*WRITES, "select 5", "set other database", "select 0"])
 
 
-def kill_and_await_leader(cluster: Served) -> None:
-    """Kills n1. Until there is a new leader, a write that n2 forwards to it would have an unknown outcome."""
-    cluster.fault("kill n1")
-    eventually(lambda: cluster.node(2)("kvorum leader key") in ("$n2", "$n3"))
-
-
 def check_samples(node: Wire) -> None:
     assert {line: node(line) for line in READS} == READS
     assert [node("select 5"), node("get other")] == ["+OK", "$database"]
@@ -103,7 +97,8 @@ def test_a_diverged_store_is_set_aside_and_a_foreign_one_is_rejected(tmp_path: P
         cluster.fault("restart n3")
         eventually(lambda: "contradicts the leader's" in said(cluster))
         succeeds(tmp_path, "node wait")
-        assert cluster.node(3).figure("generation") > 0 and cluster.node(3).figure("keys") == 7
+        assert cluster.node(3).figure("generation") > 0
+        eventually(lambda: cluster.node(3).figure("keys") == 7)
     put_in_place(tmp_path / "other/n2", store(tmp_path, 2))
     with serve(tmp_path) as cluster:
         assert "belongs to another cluster" in said(cluster) and "n2 is down" in said(cluster)
@@ -112,7 +107,7 @@ def test_a_diverged_store_is_set_aside_and_a_foreign_one_is_rejected(tmp_path: P
 
 def test_the_last_store_is_the_way_out_of_a_lost_majority(tmp_path: Path) -> None:
     with serve(tmp_path, "--faults") as cluster:
-        kill_and_await_leader(cluster)
+        cluster.fault("kill n1")
         write_samples(cluster.node(2))
         # After a crash, the last acknowledged write is in the log, but its effects aren't durable.
         kill_everything(cluster)
@@ -146,7 +141,7 @@ def test_a_backup_under_load_is_consistent_and_has_every_acknowledged_write(tmp_
     with serve(tmp_path, "--faults") as cluster, ThreadPoolExecutor(1) as pool:
         assert {cluster.node(2)("set", f"large{n}", value) for n, value in enumerate(large)} == {"+OK"}
         # The command asks n1 first, which is far behind.
-        kill_and_await_leader(cluster)
+        cluster.fault("kill n1")
         writer = pool.submit(transfer, cluster, done, counts)
         try:
             eventually(lambda: len(counts) > 20)

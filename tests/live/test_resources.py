@@ -135,10 +135,11 @@ def test_a_cluster_without_a_healthy_majority_does_not_start(
 
 @pytest.mark.skipif(not FULL, reason="mounting a tmpfs requires root")
 @pytest.mark.parametrize("nodes", [1, 3, 5])
-def test_an_error_names_the_full_disk(tmp_path: Path, nodes: int) -> None:
+@pytest.mark.parametrize("table", ["raft", "cas"])
+def test_an_error_names_the_full_disk(tmp_path: Path, table: str, nodes: int) -> None:
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", tmp_path], check=True)
     try:
-        with serve(tmp_path, f"--table cas --nodes {nodes} timeout=2s") as cluster:
+        with serve(tmp_path, f"--table {table} --nodes {nodes} timeout=2s") as cluster:
             node = cluster.node(1)
             replies = (node("set", n, "x" * 100_000) for n in range(1000))
             assert "the disk that holds kvorum-data is full" in next(reply for reply in replies if reply != "+OK")

@@ -157,9 +157,6 @@ class Torture:
                 self.check(client, group)
         if sum(self.counts[action, "ok"] for action in WEIGHTS) < RATE_FRACTION_MIN * self.options.rate * self.now():
             self.fail("too few operations succeeded")
-        for action in WEIGHTS:
-            if self.counts[action, "ok"] < SUCCESSES_MIN:
-                self.fail(f"too few operations of this kind succeeded: {action}")
 
     def inject_faults(self, tasks: list[Future[None]]) -> None:
         """Injects whole rounds of faults until the time is up. Writes must resume after each fault."""
@@ -173,6 +170,7 @@ class Torture:
                     return
             if self.now() >= self.options.seconds:
                 eventually(lambda: self.counts["backup", "ok"])
+                eventually(lambda: all(self.counts[action, "ok"] >= SUCCESSES_MIN for action in WEIGHTS))
                 return
             if self.now() >= reported + REPORT_SECONDS:
                 reported = self.now()

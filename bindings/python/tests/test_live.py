@@ -108,6 +108,17 @@ def test_a_data_folder_of_your_own_is_kept(tmp_path: Path) -> None:
             assert call(cluster, "n1", line) == expected
 
 
+def test_faults_work_with_a_password_and_after_a_node_was_removed(tmp_path: Path) -> None:
+    (tmp_path / "password").write_text("secret")
+    remove = [sys.executable, "-m", "kvorum", "node", "remove", "n1", f"--data={tmp_path / 'data'}"]
+    with LiveCluster(2, data=tmp_path / "data"):
+        subprocess.run(remove, check=True, capture_output=True)
+    with LiveCluster(1, data=tmp_path / "data", password_file=tmp_path / "password") as cluster:
+        assert cluster.nodes == ["n2"]
+        cluster.kill("n2")
+        assert not listens(cluster.address("n2")[1])
+
+
 def test_clusters_that_start_together_get_their_own_ports_and_folders() -> None:
     with ExitStack() as running, ThreadPoolExecutor() as pool:
         clusters = list(pool.map(lambda _: running.enter_context(LiveCluster(1)), range(4)))

@@ -139,7 +139,8 @@ pub struct FaultArgs {
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "The cluster must be running with the `raft` table. It keeps serving clients during the change. If \
-         you interrupt the command, the change continues, and `kvorum node wait` finishes it."
+         you interrupt the command, the change continues, and `kvorum node wait` finishes it. To list the nodes, \
+         use `kvorum top`."
 )]
 pub struct MemberArgs {
     /// The change to make.

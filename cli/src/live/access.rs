@@ -48,7 +48,8 @@ impl RunningCluster {
                     Ok(_) => break,
                     Err(why) if why.kind() == io::ErrorKind::PermissionDenied => {
                         return Err(Stop::Usage(format!(
-                            "{node} rejected the password; {advice}"
+                            "{node} rejected the password in {}; use the one that the cluster was started with",
+                            ClusterPassword::source(password_file)
                         )));
                     }
                     Err(_) => {}

@@ -22,6 +22,10 @@ const RESPONSE_MARGIN: Duration = Duration::from_secs(10);
 /// Fails if the folder holds no Raft cluster, if the data can't be read, or if the file exists or can't be written.
 pub fn backup(args: &BackupArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let (folder, file) = (ClusterFolder(args.folder.data.clone()), args.file.display());
+    if args.file.as_os_str() == "-" {
+        let why = "a backup can't be written to standard output; pass the name of a new file";
+        return Err(Stop::Usage(why.to_owned()));
+    }
     if !folder.holds_cluster() {
         let data = folder.0.display();
         return Err(Stop::Environment(format!(
@@ -109,6 +113,12 @@ fn from_stores(
 /// Fails if the backup is damaged, or if the folder isn't empty or can't be written.
 pub fn restore(args: &RestoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let folder = ClusterFolder(args.folder.data.clone());
+    if args.file.is_dir() {
+        return Err(Stop::Usage(format!(
+            "{} is a folder; pass a file that `kvorum backup` created, and name the new cluster's folder with --data",
+            args.file.display()
+        )));
+    }
     let spinner = terminal.doing("Checking the backup".to_owned());
     let progress = |done| spinner.set_message(format!("Wrote {}", bytes(done)));
     let restored = backup::restore(&args.file, &folder, args.nodes, &progress);

@@ -18,6 +18,9 @@ use crate::terminal::Terminal;
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// The timeout for a node's process to stop or start.
 const PROCESS_TIMEOUT: Duration = Duration::from_secs(60);
+/// How long Raft nodes need to notice that a peer is silent or back, which is five heartbeats. Until then, they would
+/// forward writes to an isolated leader, or reject them because they believe that they are isolated.
+const NOTICE_TIME: Duration = Duration::from_millis(250);
 const LOOK_EVERY: Duration = Duration::from_millis(10);
 
 /// Injects the requested fault, if any, and prints the active faults.
@@ -51,6 +54,9 @@ pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
                     "{node} is not responding, so it may not have applied the change yet"
                 ));
             }
+        }
+        if plan.is_raft() && faults.changes_heartbeats(&before) {
+            std::thread::sleep(NOTICE_TIME);
         }
     }
     match faults == LiveFaults::default() {

@@ -65,6 +65,8 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         .map_or(&*args.folder.data, |it| it.path());
     let folder = ClusterFolder(path.to_owned());
     let chooses_table = args.table.is_none() && !folder.holds_cluster();
+    let drops_password =
+        password.is_none() && folder.plan().is_ok_and(|plan| plan.requires_password());
     let mut settings = settings(args, port);
     settings.extend(
         password
@@ -88,10 +90,19 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     };
     // Ignore output errors, so that the cluster keeps serving after standard output is closed.
     let tell = if args.json { tell_program } else { tell };
-    if let Some(name) = plan.leaderless_setting().filter(|_| chooses_table) {
-        let why = format!(
-            "Using --table cas instead of the default, raft, which has no {name}= setting."
-        );
+    let fallback = plan
+        .leaderless_setting()
+        .filter(|_| chooses_table)
+        .map(|name| {
+            format!("Using --table cas instead of the default, raft, which has no {name}= setting.")
+        });
+    let warning = drops_password.then(|| {
+        format!(
+            "Warning: this cluster last ran with a password, but now has none. To require one, restart it with \
+             --password-file or {PASSWORD_VARIABLE}."
+        )
+    });
+    for why in fallback.into_iter().chain(warning) {
         match args.json {
             true => terminal.remark(why),
             false => drop(terminal.prose(&why)),
@@ -233,6 +244,7 @@ fn tell_program(
             let ready = serde_json::json!({
                 "addresses": Vec::from_iter(addresses),
                 "folder": std::path::absolute(&folder.0)?.to_string_lossy(),
+                "nodes": Vec::from_iter(plan.nodes().map(|node| node.to_string())),
             });
             writeln!(terminal, "{ready}")?;
             let notices = plan.nodes().filter_map(|node| folder.recovery_notice(node));

@@ -28,7 +28,7 @@ const LEADERLESS_COLUMNS: [(&str, usize); 9] = [
 ];
 /// The same for the `raft` table. `leads` counts shards, and `lag` counts committed log entries that the node lacks.
 const RAFT_COLUMNS: [(&str, usize); 8] = [
-    ("process", 9),
+    ("process", 8),
     ("leads", 6),
     ("lag", 7),
     ("keys", 11),
@@ -99,6 +99,7 @@ fn state(cluster: &RunningCluster, node: NodeId, reading: &NodeReading) -> &'sta
     match signs.iter().find(|(figure, _)| reading.figure(figure) > 0) {
         _ if cluster.plan.leaving().contains(&node) => "leaving",
         Some((_, state)) => state,
+        None if cluster.plan.is_raft() => "follower",
         None => "up",
     }
 }
@@ -171,7 +172,7 @@ fn rate(count: u64, now: &NodeReading, before: &NodeReading) -> String {
 fn row(node: &str, state: &str, cells: &[String], columns: &[(&str, usize)]) -> String {
     let cells = cells.iter().zip(columns);
     let cells = cells.map(|(cell, (_, width))| format!(" {cell:>0$}", width - 1));
-    format!("{node:5}{state:7}{}", cells.collect::<String>())
+    format!("{node:5}{state:8}{}", cells.collect::<String>())
         .trim_end()
         .to_owned()
 }

@@ -62,10 +62,17 @@ pub const SCRIPT_BYTES_MAX: usize = 256 << 10;
 pub const SCRIPT_WORK_MS_MAX: usize = 250;
 /// The real time after which a live node stops a script whose work was underestimated, in milliseconds.
 pub const SCRIPT_ELAPSED_MS_MAX: u64 = 500;
+/// The real time after which a live leader with followers stops a command or a transaction, in milliseconds.
+pub const STEP_ELAPSED_MS_MAX: u64 = 500;
+/// The maximum number of times that the words `and`, `or`, `elseif` and `break` occur in a script. Lua compiles a chain of
+/// them in quadratic time, and can't be interrupted while it does.
+pub const SCRIPT_JUMPS_MAX: usize = 1 << 13;
+/// The maximum number of forwarded requests that wait for a busy leader's next turn. Further ones are sent again later.
+pub const DEFERRED_FORWARDS_MAX: usize = 1 << 12;
 /// The maximum amount of memory that a script can use, including garbage that isn't collected yet, in bytes.
 pub const SCRIPT_MEMORY_BYTES_MAX: usize = 64 << 20;
 /// The total size of the scripts that a node keeps in compiled form, in bytes of source code.
 pub const COMPILED_BYTES_MAX: usize = 2 << 20;
 /// The number of operations on stored keys, or a script's equivalent work, at which the leader returns the rest of a
-/// pipeline to its connection. Heartbeats can then go out between slow commands.
+/// pipeline to its connection, and leaves other work for its next turn. Heartbeats can then go out between slow commands.
 pub const WORK_OPERATIONS_MAX: u64 = 50_000;

@@ -46,6 +46,9 @@ pub const TIMEOUT_MAX: Duration = Duration::from_secs(60);
 pub const FRAME_BYTES_MAX: usize = RECORD_BYTES_MAX;
 /// The maximum size of the send queue for one peer, in bytes. Further messages to that peer are dropped.
 pub const PEER_QUEUE_BYTES_MAX: usize = 32 << 20;
+/// The size of that queue, in bytes, up to which a Raft node still adds its clients' requests and replies. Nothing sends
+/// those again, so a client would wait for the whole timeout.
+pub const FORWARD_QUEUE_BYTES_MAX: usize = 256 << 20;
 /// The maximum length of the password, in bytes.
 pub const PASSWORD_BYTES_MAX: usize = 512;
 /// The maximum number of backups that a node serves at the same time.

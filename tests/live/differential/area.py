@@ -1,8 +1,8 @@
 """The language in which each area describes its commands.
 
 A form is a command in which placeholders stand for random words, and each part in square brackets can be left out.
-`K` is a key. Most keys start with a letter that tells their usual type: s for string, h for hash, l for list, e for set
-and z for sorted set.
+`K` is a key. Most keys start with a letter that tells their usual type: s for string, h for hash, l for list,
+e for set, z for sorted set and x for stream.
 """
 
 import random
@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 Command = list[str]
-KEY_LETTERS = "shlez"
+KEY_LETTERS = "shlezx"
 
 COMMON_WORDS: dict[str, Sequence[object]] = {
     "M": ["a", "b", "c", "ab", "", "7", "\xff\r\n"],

@@ -4,7 +4,7 @@ import random
 import re
 from typing import Any
 
-from .area import Area, Command
+from .area import KEY_LETTERS, Area, Command
 
 # A Unix time far enough ahead that nothing expires between the two replies.
 LATER = 4_000_000_000
@@ -29,7 +29,7 @@ WORDS: dict[str, list[object]] = {
     "OVERFLOW": ["wrap", "sat", "SAT", "fail", "fail", "x"],
     "DB": [0, 0, 0, 1, 1, 16, -1, "x", 2**31],
     "MODE": ["sync", "ASYNC", "x"],
-    "TYPE": ["string", "HASH", "zset", "x"],
+    "TYPE": ["string", "HASH", "zset", "stream", "x"],
     "GET": ["#", "s*", "h*->a", "h*->", "x"],
     "ORDER": ["asc", "desc"],
     "DIGIT": [1, 2, 3, "1.5", "-1", "1e1"],
@@ -47,7 +47,7 @@ FORMS = {
         bitpos K BIT INDEX INDEX [UNIT]; bitop BITOP K K [K] [K]; bitfield_ro K [get WIDTH FIELD] [set u8 0 1];
         bitfield K [overflow OVERFLOW] set WIDTH FIELD AMOUNT [get WIDTH FIELD];
         bitfield K [overflow OVERFLOW] incrby WIDTH FIELD AMOUNT [incrby WIDTH FIELD AMOUNT]""",
-    "shlez": """del K [K] [K]; unlink K [K]; exists K [K] [K]; touch K K; type K; rename K K; renamenx K K; move K DB;
+    "shlezx": """del K [K] [K]; unlink K [K]; exists K [K] [K]; touch K K; type K; rename K K; renamenx K K; move K DB;
         copy K K [replace] [db DB]; expire K TTL [nx]; pexpire K TTL [xx]; expireat K AT [IF] [IF];
         pexpireat K AT_MS [IF];
         ttl K; pttl K; expiretime K; pexpiretime K; persist K; keys PATTERN; dbsize; randomkey; dump K; time; ping [V];
@@ -82,7 +82,7 @@ def dump_and_restore(rng: random.Random) -> list[Command]:
     """The payloads differ, so each server restores its own."""
     script = """local dump = redis.call('dump', KEYS[1])
         return dump and redis.pcall('restore', KEYS[2], ARGV[1], dump, unpack(ARGV, 2))"""
-    letter = rng.choice("shlez")
+    letter = rng.choice(KEY_LETTERS)
     keys = [letter + rng.choice("123") for _ in range(2)]
     options = rng.choice([["0"], ["0", "replace"], ["1", "absttl", "replace"], [f"{LATER}000", "absttl", "replace"]])
     return [["eval", script, "2", *keys, *options], ["pexpiretime", keys[1]], ["type", keys[1]]]

@@ -63,6 +63,7 @@ class LiveCluster:
             start_new_session=True,
             env={**os.environ, "NO_COLOR": "1"},
         )
+        self._password_option = _option("password_file", options.get("password_file"))
         self._closed = False
         self._addresses: dict[str, str] = {}
         self._folder = Path()
@@ -88,7 +89,7 @@ class LiveCluster:
                     if line.startswith(b"{") and not self._addresses:
                         ready = json.loads(line)
                         self._folder = Path(ready["folder"])
-                        self._addresses = {f"n{number}": it for number, it in enumerate(ready["addresses"], 1)}
+                        self._addresses = dict(zip(ready["nodes"], ready["addresses"], strict=True))
                         self._ready_or_exited.set()
                     else:
                         self._output.append(line.decode(errors="replace").rstrip())
@@ -149,7 +150,7 @@ class LiveCluster:
         """Applies any fault that ``kvorum fault`` accepts, such as "clock n2 +30s", and waits until it takes effect."""
         if self._closed:
             raise Closed("the live cluster is closed")
-        command = [*_COMMAND, "fault", f"--data={self._folder}", "--", *line.split()]
+        command = [*_COMMAND, "fault", f"--data={self._folder}", *self._password_option, "--", *line.split()]
         try:
             done = subprocess.run(
                 command,

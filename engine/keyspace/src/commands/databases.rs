@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::{KeyspaceCommand, reads, writes};
 use crate::data::{Fallible, Keyspace};
-use crate::limits::DATABASES;
+use crate::limits::{DATABASES, KEY_BYTES_MAX};
 use crate::resp::Resp;
 use crate::resp::words::{integer, keyword, syntax, wrong_count};
 
@@ -28,9 +28,7 @@ pub(super) const CONNECTION_COMMANDS: &[KeyspaceCommand] = &[
 
 #[rustfmt::skip]
 pub(super) const PUBSUB_COMMANDS: &[KeyspaceCommand] = &[
-    writes("publish", 3, "Sends a message to a channel's subscribers", |keyspace, words| {
-        keyspace.publish(&words[1], &words[2]).map(Resp::from)
-    }).keyless(),
+    writes("publish", 3, "Sends a message to a channel's subscribers", publish).keyless(),
 ];
 
 /// Parses a 32-bit integer, as Redis does before it checks a database's number.
@@ -95,6 +93,16 @@ fn swap(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         keyspace.swap(one, other)?;
     }
     Ok(Resp::OK)
+}
+
+fn publish(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    // Every node matches the channel against its subscribers' patterns, which takes time in proportion to its length.
+    if words[1].len() > KEY_BYTES_MAX {
+        return Err(Resp::err(format_args!(
+            "a channel can have at most {KEY_BYTES_MAX} bytes"
+        )));
+    }
+    keyspace.publish(&words[1], &words[2]).map(Resp::from)
 }
 
 fn time(keyspace: &mut Keyspace<'_>, _: &[Bytes]) -> Fallible<Resp> {

@@ -144,6 +144,7 @@ fn find_keys(
         let (next, page) = keyspace.scan_keys(cursor, count.min(PAGE_KEYS_MAX))?;
         for (key, kind) in page {
             keyspace.charge(key.len() * pattern_bytes / COMPARISONS_PER_OPERATION);
+            keyspace.check_time()?;
             if wants(&key, kind) {
                 let key = Resp::Bulk(key);
                 room = room.checked_sub(key.bytes()).ok_or_else(Resp::too_long)?;
@@ -232,5 +233,6 @@ fn encoding(record: &KeyRecord) -> &'static str {
         ValueType::Hash | ValueType::Set => "hashtable",
         ValueType::List => "quicklist",
         ValueType::SortedSet => "skiplist",
+        ValueType::Stream => "stream",
     }
 }

@@ -18,6 +18,7 @@ mod scripting;
 mod sets;
 mod sort;
 mod sorted_sets;
+mod streams;
 mod strings;
 
 use std::sync::LazyLock;
@@ -49,6 +50,7 @@ pub const COMMAND_GROUPS: &[(&str, &[KeyspaceCommand])] = &[
     ("list", lists::COMMANDS),
     ("set", sets::COMMANDS),
     ("sorted-set", sorted_sets::COMMANDS),
+    ("stream", streams::COMMANDS),
     ("scripting", scripting::COMMANDS),
 ];
 
@@ -73,6 +75,8 @@ pub enum KeyPositions {
         /// Whether the first argument is also a key, as in `ZUNIONSTORE`.
         destination: bool,
     },
+    /// The first half of the arguments after the word `STREAMS`.
+    AfterStreams,
 }
 
 /// One entry in the command table.
@@ -162,6 +166,13 @@ impl KeyspaceCommand {
         }
     }
 
+    const fn with_stream_keys(self) -> Self {
+        Self {
+            keys: KeyPositions::AfterStreams,
+            ..self
+        }
+    }
+
     /// Finds a command by its name, in any case.
     #[must_use]
     pub fn named(name: &[u8]) -> Option<&'static Self> {
@@ -205,6 +216,9 @@ impl KeyspaceCall {
         match KeyspaceCommand::named(name) {
             Some(command) => Self::of(command, words),
             None => {
+                if let Some(error) = streams::unsupported(name) {
+                    return Err(error);
+                }
                 let quoted = |word: &Bytes| format!("'{}' ", words::shown(word));
                 let first: String = words.iter().skip(1).take(4).map(quoted).collect();
                 let name = words::shown(name);
@@ -268,6 +282,12 @@ impl KeyspaceCall {
                     .into_iter()
                     .chain(words.skip(count_at + 1).take(count))
                     .collect()
+            }
+            KeyPositions::AfterStreams => {
+                let mut rest = words;
+                rest.find(|word| word.eq_ignore_ascii_case(b"streams"));
+                let count = rest.len() / 2;
+                rest.take(count).collect()
             }
         }
     }

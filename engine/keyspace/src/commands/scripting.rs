@@ -20,6 +20,8 @@ pub(super) const COMMANDS: &[KeyspaceCommand] = &[
 
 /// The length of a SHA-1 digest in hexadecimal.
 const DIGEST_BYTES: usize = 40;
+/// The amount of source code that compiles in about the time of reading one stored key, in bytes.
+const SOURCE_BYTES_PER_OPERATION: usize = 16;
 
 /// Splits the arguments of `EVAL` into `KEYS` and `ARGV`.
 fn keys_and_arguments(words: &[Bytes]) -> Fallible<(&[Bytes], &[Bytes])> {
@@ -32,6 +34,7 @@ fn keys_and_arguments(words: &[Bytes]) -> Fallible<(&[Bytes], &[Bytes])> {
 
 /// Stores a script if it compiles, and returns its digest.
 fn load(keyspace: &mut Keyspace<'_>, source: &Bytes) -> Fallible<String> {
+    keyspace.charge(source.len() / SOURCE_BYTES_PER_OPERATION);
     let digest = sha1_hex(source);
     keyspace
         .context

@@ -54,7 +54,8 @@ impl Keyspace<'_> {
     }
 
     /// Stores a record, and deletes the elements of any other collection that the key held. Saving a collection of length
-    /// 0 deletes the key. Every change to a collection must end with this call, which notifies `WATCH` and blocked clients.
+    /// 0 deletes the key, unless it is a stream. Every change to a collection must end with this call, which notifies
+    /// `WATCH` and blocked clients.
     pub fn save(&mut self, key: &Bytes, record: &KeyRecord) -> Fallible<()> {
         if key.len() > KEY_BYTES_MAX {
             return Err(Resp::err(format_args!(
@@ -66,7 +67,8 @@ impl Keyspace<'_> {
                 "string exceeds maximum allowed size ({STRING_BYTES_MAX} bytes)"
             )));
         }
-        let is_empty = record.is_collection() && record.len == 0;
+        let is_empty =
+            record.is_collection() && record.len == 0 && record.kind != ValueType::Stream;
         self.replace(key, Some(record).filter(|_| !is_empty), true)
     }
 
@@ -182,12 +184,16 @@ impl Keyspace<'_> {
                 self.deadline_key(earliest_ms, b""),
                 self.deadline_key(now_ms, b""),
             );
-            let (mut due, mut reached_ms) = (Vec::new(), now_ms);
-            self.scan((&from, &to), ScanOrder::Ascending, &mut |key, _| {
+            let start = match &self.data.swept_to {
+                Some((_, key)) if (&from..&to).contains(&key) => key.clone(),
+                _ => from.clone(),
+            };
+            let (mut due, mut stopped_at) = (Vec::new(), None);
+            self.scan((&start, &to), ScanOrder::Ascending, &mut |key, _| {
                 let mut name = &key[from.len() - 8..];
                 let deadline_ms = name.get_u64();
                 if due.len() == budget {
-                    reached_ms = deadline_ms;
+                    stopped_at = Some((deadline_ms, DataKey::from_slice(key)));
                     return false;
                 }
                 due.push((deadline_ms, Bytes::copy_from_slice(name)));
@@ -196,13 +202,15 @@ impl Keyspace<'_> {
             budget -= due.len();
             for (deadline_ms, key) in due {
                 if self.data.overlay.open_bytes() >= batch_bytes {
-                    reached_ms = deadline_ms;
+                    stopped_at = Some((deadline_ms, self.deadline_key(deadline_ms, &key)));
                     break;
                 }
                 self.replace(&key, None, true)?;
             }
-            self.data.header.databases[db].earliest_ms = reached_ms;
-            if reached_ms < now_ms {
+            self.data.header.databases[db].earliest_ms =
+                stopped_at.as_ref().map_or(now_ms, |(ms, _)| *ms);
+            if stopped_at.is_some() {
+                self.data.swept_to = stopped_at;
                 return Ok(true);
             }
         }
@@ -252,6 +260,8 @@ impl Keyspace<'_> {
                 self.write(self.deadline_key(deadline, key), None)?;
             }
             if let Some(deadline) = deadlines.1 {
+                // After the clock has gone back, a new entry can come before the place where the sweep would continue.
+                self.data.swept_to.take_if(|(ms, _)| deadline <= *ms);
                 self.write(self.deadline_key(deadline, key), Some(Bytes::new()))?;
             }
         }

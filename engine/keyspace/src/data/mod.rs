@@ -19,7 +19,9 @@ mod keys;
 mod overlay;
 mod record;
 mod region;
+mod timer;
 
+use core::cell::Cell;
 use core::ops::Range;
 
 use bytes::Bytes;
@@ -34,6 +36,8 @@ pub use self::overlay::ScanOrder;
 use self::overlay::{ChangeOverlay, OverlayMark};
 pub use self::record::{KeyRecord, ValueType};
 pub(crate) use self::region::{DataKey, StoreRegion, prefix_end};
+use self::timer::{StepTimer, too_slow};
+use crate::commands::ScriptClock;
 use crate::limits::WRITE_BYTES_MAX;
 use crate::resp::{Protocol, Resp};
 
@@ -48,6 +52,9 @@ pub(crate) struct LeaderData {
     header_changed: bool,
     /// The databases that the current command has changed, each with its previous state.
     header_undo: Vec<(usize, DatabaseHeader)>,
+    /// The deadline and the index entry at which the last sweep stopped. Many keys can share a deadline, and starting at
+    /// the first of them would step over the tombstones of all earlier sweeps.
+    swept_to: Option<(u64, DataKey)>,
     rng: Rng,
     /// Whether to fill `touched`. It is set only while a client watches a key or waits for one.
     pub(crate) tracks_keys: bool,
@@ -64,6 +71,7 @@ impl LeaderData {
             header,
             header_changed: false,
             header_undo: Vec::new(),
+            swept_to: None,
             rng: Rng::from_seed(seed),
             tracks_keys: false,
             touched: Vec::new(),
@@ -92,6 +100,10 @@ pub struct CommandContext<'a> {
     pub subscribers: &'a dyn Fn(&[u8]) -> usize,
     /// The node's script interpreter.
     pub scripts: &'a dyn RunsScripts,
+    /// A real clock, if a command that takes too long must be stopped.
+    pub(crate) clock: Option<ScriptClock>,
+    /// The number of operations that the node's clients have used since it was last polled.
+    pub(crate) turn_operations: &'a Cell<u64>,
 }
 
 impl core::fmt::Debug for CommandContext<'_> {
@@ -131,6 +143,8 @@ pub trait RunsScripts {
 pub(crate) struct KeyWait {
     pub(crate) keys: Vec<Bytes>,
     pub(crate) timeout_ms: Option<u64>,
+    /// The command name and arguments to run again, if they differ from the original ones.
+    pub(crate) resumed_as: Option<Vec<Bytes>>,
 }
 
 /// A state of the data that [`Keyspace::roll_back`] can return to.
@@ -158,6 +172,7 @@ pub struct Keyspace<'a> {
     /// The size of the open batch at which the current command has written too much, in bytes.
     write_limit: usize,
     is_over_limit: bool,
+    timer: StepTimer,
     /// The keys that the current command has found expired, each with its database.
     expired: Vec<(usize, Bytes)>,
     operations: u64,
@@ -181,6 +196,7 @@ impl<'a> Keyspace<'a> {
             last_read: None,
             write_limit: usize::MAX,
             is_over_limit: false,
+            timer: StepTimer::default(),
             expired: Vec::new(),
             operations: 0,
             read_uncommitted: false,
@@ -204,13 +220,30 @@ impl<'a> Keyspace<'a> {
         self.operations += operations as u64;
     }
 
+    /// Fails if the command or transaction has run for too long. Reads and writes check this, so only a long computation
+    /// between them has to, after it has called [`charge`](Self::charge).
+    pub fn check_time(&mut self) -> Fallible<()> {
+        match self.timer.allows(self.operations, self.context.clock) {
+            true => Ok(()),
+            false => Err(too_slow()),
+        }
+    }
+
     /// Asks the leader to run the current command again when one of `keys` is written. The client receives the command's
     /// present reply only after the timeout. As in Redis, this has no effect in a transaction or a script.
     pub fn block(&mut self, keys: &[Bytes], timeout_ms: Option<u64>) {
         self.wait = Some(KeyWait {
             keys: keys.to_vec(),
             timeout_ms,
+            resumed_as: None,
         });
+    }
+
+    /// After [`block`](Self::block), replaces the words with which the command runs again, on this leader or a later one.
+    pub fn resume_as(&mut self, words: Vec<Bytes>) {
+        if let Some(wait) = &mut self.wait {
+            wait.resumed_as = Some(words);
+        }
     }
 
     /// Adds a message to the log, so that every node delivers it once the command is committed. Returns the number of
@@ -239,32 +272,38 @@ impl<'a> Keyspace<'a> {
         self.delete_each(&script_key(b""))
     }
 
-    /// Runs a client's command or transaction, and undoes all of it if it fails or writes too much.
+    /// Runs a client's command or transaction, and undoes all of it if it fails, writes too much or takes too long.
     pub(crate) fn atomically(&mut self, run: impl FnOnce(&mut Self) -> Fallible<Resp>) -> Resp {
         self.data.overlay.forget_undo();
         self.data.header_undo.clear();
         self.write_limit = self.data.overlay.open_bytes() + WRITE_BYTES_MAX;
         let (start, db) = (self.savepoint(), self.db);
-        let mut reply = run(self);
-        if core::mem::take(&mut self.is_over_limit) {
-            reply = Err(too_much_written());
-        }
-        self.write_limit = usize::MAX;
-        let reply = reply.unwrap_or_else(|error| {
-            self.roll_back(start);
-            (self.db, self.wait) = (db, None);
+        let undo = |keyspace: &mut Self, error| {
+            keyspace.roll_back(start);
+            (keyspace.db, keyspace.wait) = (db, None);
             error
-        });
+        };
+        let mut reply = run(self).unwrap_or_else(|error| undo(self, error));
         // A rollback restores expired keys, but the client may have learned that they are gone. They are deleted again,
         // so that a leader with a slower clock can't show them.
         let db = self.db;
         for (expired_db, key) in core::mem::take(&mut self.expired) {
+            if self.is_over_limit || self.timer.has_run_out {
+                break;
+            }
             self.db = expired_db;
             // The key was readable a moment ago, and the background sweep deletes it if it no longer is.
             let _ = self.get(&key);
         }
         self.db = db;
         self.expired.clear();
+        self.write_limit = usize::MAX;
+        // Those deletions count toward the limits, because the batch must fit in a log entry. These errors reveal nothing.
+        if core::mem::take(&mut self.is_over_limit) {
+            reply = undo(self, too_much_written());
+        } else if self.timer.has_run_out {
+            reply = undo(self, too_slow());
+        }
         reply
     }
 
@@ -306,6 +345,7 @@ impl<'a> Keyspace<'a> {
 
     fn read(&mut self, key: &DataKey) -> Fallible<Option<Bytes>> {
         self.operations += 1;
+        self.check_time()?;
         if let Some(changed) = self.data.overlay.get(key) {
             self.read_uncommitted = true;
             self.operations += size_cost(changed.as_deref());
@@ -333,7 +373,7 @@ impl<'a> Keyspace<'a> {
         self.is_over_limit |= self.data.overlay.open_bytes() > self.write_limit;
         match self.is_over_limit {
             true => Err(too_much_written()),
-            false => Ok(()),
+            false => self.check_time(),
         }
     }
 
@@ -347,12 +387,12 @@ impl<'a> Keyspace<'a> {
         self.operations += 1;
         let mut counted = |key: &[u8], value: &[u8]| {
             self.operations += 1 + size_cost(Some(key)) + size_cost(Some(value));
-            visit(key, value)
+            self.timer.allows(self.operations, self.context.clock) && visit(key, value)
         };
-        Ok(self
-            .data
+        self.data
             .overlay
-            .scan(self.region, range, order, &mut counted)?)
+            .scan(self.region, range, order, &mut counted)?;
+        self.check_time()
     }
 
     /// Deletes the keys with a prefix one by one.

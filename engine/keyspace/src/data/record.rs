@@ -25,21 +25,24 @@ pub enum ValueType {
     Set = 3,
     /// A set of members that are ordered by score.
     SortedSet = 4,
+    /// A sequence of entries with increasing IDs. Unlike the other collections, it can be empty.
+    Stream = 5,
 }
 
 impl ValueType {
-    pub(crate) const ALL: [Self; 5] = [
+    pub(crate) const ALL: [Self; 6] = [
         Self::String,
         Self::Hash,
         Self::List,
         Self::Set,
         Self::SortedSet,
+        Self::Stream,
     ];
 
     /// Returns the name that `TYPE` replies with.
     #[must_use]
     pub fn name(self) -> &'static str {
-        ["string", "hash", "list", "set", "zset"][self as usize]
+        ["string", "hash", "list", "set", "zset", "stream"][self as usize]
     }
 }
 

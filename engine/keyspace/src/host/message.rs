@@ -112,6 +112,10 @@ impl HostMessage {
             Self::Result(ticket, WorkResult::Blocked) => put_numbers(out, &[4, *ticket]),
             Self::Result(ticket, WorkResult::Retry) => put_numbers(out, &[5, *ticket]),
             Self::Result(ticket, WorkResult::Unknown) => put_numbers(out, &[6, *ticket]),
+            Self::Result(ticket, WorkResult::Rewritten(call)) => {
+                put_varint(out, 9);
+                put_tagged(out, *ticket, call.words());
+            }
             Self::Cancel(ticket) => put_numbers(out, &[7, *ticket]),
             Self::Subscriptions { complete, counts } => {
                 put_numbers(out, &[8, u64::from(*complete), counts.len() as u64]);
@@ -245,7 +249,7 @@ impl MessageFields<'_> {
     }
 
     fn message(&mut self) -> Result<HostMessage> {
-        Ok(match self.below(9)? {
+        Ok(match self.below(10)? {
             0 => HostMessage::Alive {
                 generation: self.number()?,
                 cluster_clients: self.flag()?,
@@ -282,6 +286,7 @@ impl MessageFields<'_> {
             5 => HostMessage::Result(self.number()?, WorkResult::Retry),
             6 => HostMessage::Result(self.number()?, WorkResult::Unknown),
             7 => HostMessage::Cancel(self.number()?),
+            9 => HostMessage::Result(self.number()?, WorkResult::Rewritten(self.call()?)),
             _ => HostMessage::Subscriptions {
                 complete: self.flag()?,
                 counts: self.list(|it| {

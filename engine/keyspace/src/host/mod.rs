@@ -11,8 +11,9 @@ mod message;
 mod requests;
 mod subscriptions;
 
+use core::cell::Cell;
 use core::time::Duration;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -24,10 +25,11 @@ use kvorum::{Error, NodeId, Result};
 
 pub use self::message::{HOST_WIRE_VERSION, HostMessage};
 pub use self::requests::WorkAnswer;
-use self::requests::{ClientRequest, SentTo};
+use self::requests::{ClientRequest, ForwardedWork, SentTo};
 pub use self::subscriptions::{ClusterSubscriptions, SubscriptionKey};
 use crate::commands::{LuaScripts, ScriptClock};
 use crate::data::CommandContext;
+use crate::limits::{DEFERRED_FORWARDS_MAX, WORK_OPERATIONS_MAX};
 use crate::shard::{
     ClientWork, ReplicaSettings, ShardOutput, ShardReplica, WantedMembers, WorkOrigin, WorkResult,
 };
@@ -37,6 +39,8 @@ const SUBSCRIPTION_REPORT_TICKS: u64 = 20;
 /// The number of silent heartbeat intervals after which a node holds new work instead of forwarding it to the leader. If
 /// the leader is dead, the work can then go to its successor instead of ending with an unknown outcome.
 const SILENT_TICKS_MAX: u32 = 4;
+/// How long a node doesn't ask for room after that has failed.
+const ROOM_RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// The settings of a node.
 #[derive(Clone, Copy, Debug)]
@@ -69,9 +73,14 @@ pub struct HostOutput {
     pub messages: Vec<(NodeId, HostMessage)>,
     /// The published messages that this node has applied, each with its channel.
     pub published: Vec<[Bytes; 2]>,
+    /// Whether this node has caught up from a snapshot, and so may never see some published messages.
+    pub skipped_messages: bool,
     /// Whether the driver must call [`Store::sync`], on any thread, and then [`ShardHost::synced`]. The node asks for one
     /// fsync at a time. If it fails, the driver must stop the node.
     pub wants_sync: bool,
+    /// Whether the driver must call [`Store::make_room`], on any thread, and then [`ShardHost::made_room`]. Until then
+    /// the node writes nothing, but it still sends heartbeats and answers reads.
+    pub wants_room: bool,
 }
 
 /// The time and the services that commands use.
@@ -81,6 +90,7 @@ struct HostServices {
     wall_ms: u64,
     subscriptions: ClusterSubscriptions,
     scripts: LuaScripts,
+    turn_operations: Cell<u64>,
 }
 
 impl HostServices {
@@ -93,6 +103,8 @@ impl HostServices {
                 slots: None,
                 subscribers,
                 scripts: &self.scripts,
+                clock: self.scripts.clock,
+                turn_operations: &self.turn_operations,
             },
         ))
     }
@@ -105,12 +117,16 @@ pub struct ShardHost {
     pub output: HostOutput,
     /// Whether any node has served a client that uses the Redis Cluster protocol. Once set, it spreads to the other nodes.
     pub cluster_clients: bool,
+    /// A problem that only the driver can see, such as a full disk. It precedes the reason for every failed request.
+    pub likely_cause: Option<String>,
     options: HostOptions,
     services: HostServices,
     replicas: Vec<ShardReplica>,
     from_replicas: ShardOutput,
     members: WantedMembers,
     heard_at: BTreeMap<NodeId, Mono>,
+    /// The peers that have sent no Raft message on their current connection. A leader among them may have restarted.
+    reconnected: BTreeSet<NodeId>,
     started_at: Mono,
     next_tick: Mono,
     ticks: u64,
@@ -118,17 +134,23 @@ pub struct ShardHost {
     syncing: Option<u64>,
     synced: u64,
     sync_problem: Option<Error>,
+    is_making_room: bool,
+    room_retry_at: Mono,
 
     /// The requests that a leader has, by ticket. Each client has at most one request, which bounds these collections.
     sent: BTreeMap<u64, (ClientRequest, SentTo)>,
     /// The requests that wait for a leader, each with the earliest time for its next attempt.
     waiting: VecDeque<(ClientRequest, Mono)>,
+    /// The forwarded work that arrived while this node was busy.
+    deferred: VecDeque<ForwardedWork>,
+    /// Whether `deferred` goes before `waiting` in the next turn. They alternate, so that neither starves.
+    deferred_goes_first: bool,
     next_ticket: u64,
 }
 
 impl ShardHost {
-    /// Supplies a real clock, which stops a script that takes much longer than its counted work suggests. Without one, the
-    /// node stays deterministic.
+    /// Supplies a real clock, which stops a script that takes much longer than its counted work suggests, and any command
+    /// that would cause an election. Without one, the node stays deterministic.
     pub fn set_script_clock(&mut self, clock: ScriptClock) {
         self.services.scripts.clock = Some(clock);
     }
@@ -171,6 +193,7 @@ impl ShardHost {
         Ok(Self {
             output: HostOutput::default(),
             cluster_clients: false,
+            likely_cause: None,
             options,
             services: HostServices {
                 now,
@@ -180,14 +203,19 @@ impl ShardHost {
             from_replicas: ShardOutput::default(),
             members: WantedMembers::default(),
             heard_at: BTreeMap::new(),
+            reconnected: BTreeSet::new(),
             started_at: now,
             next_tick: now,
             ticks: 0,
             syncing: None,
             synced: 0,
             sync_problem: None,
+            is_making_room: false,
+            room_retry_at: now,
             sent: BTreeMap::new(),
             waiting: VecDeque::new(),
+            deferred: VecDeque::new(),
+            deferred_goes_first: false,
             // A random start keeps the results for this node's previous process from matching new tickets.
             next_ticket: rng.next_u64() >> 8,
         })
@@ -282,6 +310,7 @@ impl ShardHost {
         };
         match self.replicas.iter().any(ShardReplica::has_background_work)
             || self.waiting.iter().any(is_due)
+            || !self.deferred.is_empty()
         {
             true => self.now(),
             false => self.next_tick,
@@ -292,14 +321,18 @@ impl ShardHost {
     /// canceled. The client must not submit more work before that, which keeps its commands in order.
     pub fn submit(&mut self, client: u64, shard: usize, work: ClientWork) {
         let deadline = self.now().after(self.options.timeout);
-        self.send(ClientRequest {
+        let request = ClientRequest {
             client,
             shard,
             work,
             deadline,
             blocked_since: None,
             has_lost_contact: false,
-        });
+        };
+        match self.has_queued_work() {
+            true => self.waiting.push_back((request, self.now())),
+            false => self.send(request),
+        }
     }
 
     /// Forgets the work of a client that has disconnected. If it waits for a key, it stops waiting.
@@ -334,6 +367,7 @@ impl ShardHost {
                 generations: [generation, to],
                 message,
             } => {
+                self.reconnected.remove(&from);
                 // A message for a replica that this node has lost must not reach its successor.
                 if let Some(replica) = self
                     .replicas
@@ -357,14 +391,18 @@ impl ShardHost {
                 waited,
                 work,
             } => {
-                if let Some(replica) = self.replicas.get_mut(shard) {
-                    let origin = WorkOrigin { node: from, ticket };
-                    self.services
-                        .with(|context| replica.run(context, origin, &work, waited, results));
-                }
+                let origin = WorkOrigin { node: from, ticket };
+                self.on_forward(ForwardedWork {
+                    origin,
+                    shard,
+                    waited,
+                    work,
+                });
             }
             HostMessage::Result(ticket, result) => self.on_result(from, ticket, result),
             HostMessage::Cancel(ticket) => {
+                self.deferred
+                    .retain(|work| work.origin != WorkOrigin { node: from, ticket });
                 self.replicas
                     .iter_mut()
                     .for_each(|replica| replica.cancel(WorkOrigin { node: from, ticket }));
@@ -380,11 +418,26 @@ impl ShardHost {
     }
 
     /// Reports that a peer has opened a new connection. It has restarted or lost messages, so this node stops waiting for
-    /// the results of the work that it has sent there.
+    /// the results of the work that it has sent there, and returns the peer's work that hasn't had an effect.
     pub fn peer_reconnected(&mut self, peer: NodeId) {
         for (request, _) in self.sent.values_mut().filter(|(_, to)| to.node == peer) {
             request.has_lost_contact = true;
         }
+        self.reconnected.insert(peer);
+        let results = &mut self.from_replicas.results;
+        for replica in &mut self.replicas {
+            replica.return_blocked(peer, results);
+        }
+        let of_peer = self.deferred.iter().filter(|work| work.origin.node == peer);
+        results.extend(of_peer.map(|work| (work.origin, WorkResult::Retry)));
+        self.deferred.retain(|work| work.origin.node != peer);
+    }
+
+    /// Reports that a peer has closed its connection, which usually means that it has crashed. Until the peer is heard
+    /// from again, this node neither forwards work to it nor names it to cluster clients.
+    pub fn peer_disconnected(&mut self, peer: NodeId) {
+        self.heard_at.remove(&peer);
+        self.peer_reconnected(peer);
     }
 
     /// Reports that the fsync that [`HostOutput::wants_sync`] asked for has finished.
@@ -406,6 +459,14 @@ impl ShardHost {
         self.sync_problem = Some(why);
     }
 
+    /// Reports that the call that [`HostOutput::wants_room`] asked for has ended, and whether it succeeded.
+    pub fn made_room(&mut self, succeeded: bool) {
+        self.is_making_room = false;
+        if !succeeded {
+            self.room_retry_at = self.now().after(ROOM_RETRY_AFTER);
+        }
+    }
+
     /// Handles timeouts, proposes and applies log entries, and fills the [`HostOutput`].
     ///
     /// # Errors
@@ -416,12 +477,19 @@ impl ShardHost {
             self.next_tick = now.after(self.options.heartbeat);
             self.tick();
         }
+        self.deferred_goes_first ^= !self.is_busy();
+        if self.deferred_goes_first {
+            self.run_deferred();
+        }
         for _ in 0..self.waiting.len() {
             match self.waiting.pop_front() {
                 Some((request, at)) if at <= now => self.send(request),
                 later => self.waiting.extend(later),
             }
         }
+        self.run_deferred();
+        self.services.turn_operations.set(0);
+        self.from_replicas.ignores_room = now < self.room_retry_at;
         for (shard, replica) in self.replicas.iter_mut().enumerate() {
             self.services
                 .with(|context| replica.drive(context, &mut self.from_replicas))?;
@@ -448,12 +516,16 @@ impl ShardHost {
             }
         }
         self.from_replicas.results = results;
+        self.output.skipped_messages |= core::mem::take(&mut self.from_replicas.skipped_messages);
         self.output
             .published
             .append(&mut self.from_replicas.published);
         if self.syncing.is_none() && self.from_replicas.writes > self.synced {
             self.syncing = Some(self.from_replicas.writes);
             self.output.wants_sync = true;
+        }
+        if core::mem::take(&mut self.from_replicas.wants_room) && !self.is_making_room {
+            (self.is_making_room, self.output.wants_room) = (true, true);
         }
         Ok(())
     }
@@ -512,14 +584,55 @@ impl ShardHost {
             .extend(nodes.into_iter().map(|node| (node, message())));
     }
 
+    /// Returns whether commands have used up this turn, so that heartbeats must go out before the next one runs.
+    fn is_busy(&self) -> bool {
+        self.services.turn_operations.get() >= WORK_OPERATIONS_MAX
+    }
+
+    fn has_queued_work(&self) -> bool {
+        !self.waiting.is_empty() || !self.deferred.is_empty()
+    }
+
+    fn on_forward(&mut self, work: ForwardedWork) {
+        if !self.is_busy() && !self.has_queued_work() {
+            self.run_forwarded(&work);
+        } else if self.deferred.len() < DEFERRED_FORWARDS_MAX {
+            self.deferred.push_back(work);
+        } else {
+            self.from_replicas
+                .results
+                .push((work.origin, WorkResult::Retry));
+        }
+    }
+
+    fn run_deferred(&mut self) {
+        while !self.is_busy()
+            && let Some(work) = self.deferred.pop_front()
+        {
+            self.run_forwarded(&work);
+        }
+    }
+
+    fn run_forwarded(&mut self, work: &ForwardedWork) {
+        let results = &mut self.from_replicas.results;
+        if let Some(replica) = self.replicas.get_mut(work.shard) {
+            self.services.with(|context| {
+                replica.run(context, work.origin, &work.work, work.waited, results)
+            });
+        }
+    }
+
     /// Returns the node that can take work for a shard right now.
     fn target(&self, shard: usize) -> Option<SentTo> {
         let replica = &self.replicas[shard];
         let status = replica.status();
         let node = status.leader?.node;
         let is_ready = match node == self.options.id.node {
-            true => replica.accepts_work(),
-            false => self.has_heard(node, self.options.heartbeat * SILENT_TICKS_MAX),
+            true => replica.accepts_work() && !self.is_busy(),
+            false => {
+                self.has_heard(node, self.options.heartbeat * SILENT_TICKS_MAX)
+                    && !self.reconnected.contains(&node)
+            }
         };
         is_ready.then_some(SentTo {
             node,
@@ -567,9 +680,14 @@ impl ShardHost {
         {
             return self.waiting.push_back((request, until));
         }
-        self.output
-            .answers
-            .push(request.fail(&self.why_unavailable(shard), false));
+        self.fail(request, &self.why_unavailable(shard), false);
+    }
+
+    fn fail(&mut self, request: ClientRequest, why: &str, was_sent: bool) {
+        self.output.answers.push(match &self.likely_cause {
+            Some(cause) => request.fail(&format!("{cause}; {why}"), was_sent),
+            None => request.fail(why, was_sent),
+        });
     }
 
     fn why_unavailable(&self, shard: usize) -> String {
@@ -626,12 +744,16 @@ impl ShardHost {
                 request.deadline = now.after(self.options.timeout);
                 self.sent.insert(ticket, (request, to));
             }
+            WorkResult::Rewritten(call) => {
+                request.work.steps[0] = crate::shard::WorkStep::Command(call);
+                self.sent.insert(ticket, (request, to));
+            }
             WorkResult::Retry => self.wait(request, now.after(self.options.heartbeat / 2)),
             WorkResult::Unknown => {
                 let why = format!(
                     "{from} stopped being the leader before a majority had confirmed the write"
                 );
-                self.output.answers.push(request.fail(&why, true));
+                self.fail(request, &why, true);
             }
         }
     }
@@ -664,7 +786,7 @@ impl ShardHost {
                 true => self.why_unavailable(request.shard),
                 false => format!("the leader {} became unreachable", to.node),
             };
-            self.output.answers.push(request.fail(&why, true));
+            self.fail(request, &why, true);
         }
     }
 }

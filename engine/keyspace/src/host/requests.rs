@@ -8,7 +8,7 @@ use kvorum::base::time::Mono;
 use kvorum::{Error, NodeId};
 
 use crate::resp::Resp;
-use crate::shard::{ClientWork, ShardMark, WorkDone};
+use crate::shard::{ClientWork, ShardMark, WorkDone, WorkOrigin};
 
 /// The answer to a client's work.
 #[derive(Debug)]
@@ -28,6 +28,15 @@ pub struct WorkAnswer {
 pub(super) struct SentTo {
     pub(super) node: NodeId,
     pub(super) term: u64,
+}
+
+/// Work that another node has sent to this one.
+#[derive(Debug)]
+pub(super) struct ForwardedWork {
+    pub(super) origin: WorkOrigin,
+    pub(super) shard: usize,
+    pub(super) waited: Duration,
+    pub(super) work: ClientWork,
 }
 
 #[derive(Debug)]

@@ -65,6 +65,12 @@ pub fn at_least(word: &[u8], least: u64, why: &str) -> Result<u64, Resp> {
         .ok_or_else(|| Resp::err(why))
 }
 
+/// Parses a timeout in whole milliseconds.
+pub(crate) fn milliseconds(word: &[u8]) -> Result<u64, Resp> {
+    let ms = integer(word).map_err(|_| Resp::err("timeout is not an integer or out of range"))?;
+    u64::try_from(ms).map_err(|_| Resp::err("timeout is negative"))
+}
+
 /// Parses a floating-point number. NaN is rejected.
 pub fn float(word: &[u8]) -> Result<f64, Resp> {
     let number = str::from_utf8(word)

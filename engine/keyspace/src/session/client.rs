@@ -291,7 +291,11 @@ impl ClientSession {
             ("getname", []) => Ok(self.name.as_ref().into()),
             ("setname", [name]) => self.set_name(name),
             // Client libraries report their name and version, and nothing is ever evicted.
-            ("setinfo", [_, _]) | ("no-evict", [_]) => Ok(Resp::OK),
+            ("setinfo", [_, _]) => Ok(Resp::OK),
+            ("no-evict", [mode]) => match &*option(mode) {
+                "on" | "off" => Ok(Resp::OK),
+                _ => Err(crate::resp::words::syntax()),
+            },
             ("info", []) => Ok(Resp::text(self.describe())),
             ("list", []) => Ok(Resp::text(others() + &self.describe())),
             _ => Err(unknown_subcommand(words)),

@@ -12,7 +12,9 @@ use super::{NodeCommands, SessionRequest, SharedSessionState};
 use crate::commands::KeyspaceCall;
 use crate::data::Fallible;
 use crate::host::{ShardHost, WorkAnswer};
-use crate::limits::{REQUEST_BYTES_MAX, WATCHED_KEYS_MAX, WORK_REQUEST_BYTES_MAX, WORK_STEPS_MAX};
+use crate::limits::{
+    KEY_BYTES_MAX, REQUEST_BYTES_MAX, WATCHED_KEYS_MAX, WORK_REQUEST_BYTES_MAX, WORK_STEPS_MAX,
+};
 use crate::resp::Resp;
 use crate::resp::words::{integer, wrong_count};
 use crate::shard::{ClientWork, QueuedCommand, WatchedKey, WorkStep};
@@ -285,6 +287,14 @@ impl SessionTurn<'_> {
                 client.transaction = Some(OpenTransaction::default());
                 Resp::OK
             }
+            "exec" if words.len() > 1 => {
+                client.transaction = None;
+                client.watched.clear();
+                return Err(Resp::Error(
+                    "EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command"
+                        .to_owned(),
+                ));
+            }
             "exec" => return self.execute().map(|()| None),
             "discard" => {
                 client
@@ -347,8 +357,7 @@ impl SessionTurn<'_> {
             }
             "wait" => {
                 integer(&words[1])?;
-                integer(&words[2])
-                    .map_err(|_| Resp::err("timeout is not an integer or out of range"))?;
+                crate::resp::words::milliseconds(&words[2])?;
                 Ok((self.host.replicas()[0].members().voters.len() / 2).into())
             }
             _ => Ok(self
@@ -363,10 +372,11 @@ impl SessionTurn<'_> {
             .iter()
             .chain(self.client.watched.iter().map(|watched| &watched.key));
         if all.clone().count() > WATCHED_KEYS_MAX
+            || keys.iter().any(|key| key.len() > KEY_BYTES_MAX)
             || all.map(Bytes::len).sum::<usize>() > WORK_REQUEST_BYTES_MAX
         {
             return Err(Resp::err(format_args!(
-                "a client can watch at most {WATCHED_KEYS_MAX} keys, with {WORK_REQUEST_BYTES_MAX} bytes in all"
+                "a client can watch at most {WATCHED_KEYS_MAX} keys, with {KEY_BYTES_MAX} bytes each and {WORK_REQUEST_BYTES_MAX} bytes in all"
             )));
         }
         self.submit_one(shard, WorkStep::Watch(keys.clone()), Awaited::Watch(keys));

@@ -80,6 +80,8 @@ impl SessionRequest {
         let request = match KeyspaceCommand::named(&words[0]) {
             Some(command) => KeyspaceCall::of(command, words).map(Self::Call),
             None => match SessionCommand::named(&words[0]) {
+                // `EXEC` checks its own arguments, because it ends the transaction even if they are wrong.
+                Some(command) if command.name == "exec" => Ok(Self::Local(command, words)),
                 Some(command) => command
                     .check_arity(&words)
                     .map(|()| Self::Local(command, words)),
@@ -183,6 +185,14 @@ impl ClientSessions {
         for answer in core::mem::take(&mut host.output.answers) {
             changed.push(answer.client);
             self.take_turn(answer.client, host, node, |turn| turn.on_answer(answer));
+        }
+        if core::mem::take(&mut host.output.skipped_messages) {
+            // Only a broken connection tells a subscriber that it may have missed messages.
+            let clients = self.sessions.values_mut().flatten();
+            for client in clients.filter(|client| !client.subscriptions.is_empty()) {
+                client.is_closing = true;
+                changed.push(client.id);
+            }
         }
         for [channel, message] in host.output.published.drain(..) {
             for (id, pattern) in self.shared.subscribers.of(&channel) {

@@ -210,6 +210,13 @@ impl ShardTour {
             }
             (ReplyMerge::FirstFound, b"$-1\r" | b"_\r")
             | (ReplyMerge::Last, [b'+' | b'$' | b'*', ..]) => self.body = reply,
+            // The error says that the command had no effect, but it has had one on the earlier shards.
+            (ReplyMerge::Last, _)
+                if !self.body.is_empty() && reply.starts_with(b"-CLUSTERDOWN") =>
+            {
+                self.body = b"-AMBIGUOUS a shard is unavailable, so the command ran on only some of the shards; send it again\r\n".to_vec();
+                self.shards.clear();
+            }
             _ => (self.merge, self.body, self.shards) = (ReplyMerge::Last, reply, VecDeque::new()),
         }
     }

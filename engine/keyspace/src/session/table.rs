@@ -224,6 +224,9 @@ pub(super) fn describe_commands(words: &[Bytes]) -> Fallible<Resp> {
             Some((_, Some(command))) if command.keys != KeyPositions::None => {
                 let call = KeyspaceCall::of(command, call.to_vec())
                     .map_err(|_| Resp::err("Invalid number of arguments specified for command"))?;
+                if command.keys == KeyPositions::AfterStreams && call.keys().is_empty() {
+                    return Err(Resp::err("Invalid arguments specified for command"));
+                }
                 Resp::array(call.keys())
             }
             Some(_) => return Err(Resp::err("The command has no key arguments")),
@@ -264,7 +267,11 @@ fn info((command, entry): (SessionCommand, Option<&KeyspaceCommand>)) -> Resp {
     let flags = [
         entry.map(|entry| if entry.writes { "write" } else { "readonly" }),
         entry.and_then(|entry| entry.waits_for).map(|_| "blocking"),
-        matches!(keys, KeyPositions::Counted { .. }).then_some("movablekeys"),
+        matches!(
+            keys,
+            KeyPositions::Counted { .. } | KeyPositions::AfterStreams
+        )
+        .then_some("movablekeys"),
         (command.group == "pubsub" || command.name == "publish").then_some("pubsub"),
     ];
     let flags = Resp::Set(flags.into_iter().flatten().map(Resp::status).collect());

@@ -19,6 +19,7 @@ use super::work::{
     ClientWork, QueuedCommand, ShardMark, WatchedKey, WorkDone, WorkResult, WorkStep,
 };
 use super::{WorkOrigin, WorkResults};
+use crate::commands::KeyspaceCall;
 use crate::data::{CommandContext, Fallible, Keyspace, LeaderData, ShardHeader, StoreRegion};
 use crate::limits::{
     BATCH_BYTES_MAX, BATCHES_IN_FLIGHT_MAX, HELD_REPLY_BYTES_MAX, REPLY_BYTES_MAX,
@@ -165,9 +166,15 @@ impl ShardLeader {
                         Some(_) if steps > 0 => break,
                         Some(wait) => {
                             let left = |ms| Duration::from_millis(ms).saturating_sub(waited);
+                            let resumed = wait
+                                .resumed_as
+                                .and_then(|words| KeyspaceCall::of(call.command(), words).ok());
+                            if let Some(resumed) = &resumed {
+                                results.push((origin, WorkResult::Rewritten(resumed.clone())));
+                            }
                             let blocked = BlockedCommand {
                                 origin,
-                                call: call.clone(),
+                                call: resumed.unwrap_or_else(|| call.clone()),
                                 db,
                                 protocol: work.protocol,
                                 keys: wait.keys,
@@ -219,6 +226,9 @@ impl ShardLeader {
                 break;
             }
         }
+        view.context
+            .turn_operations
+            .update(|used| used + operations);
         let changed = self.data.overlay.open_bytes() > before;
         let done = WorkDone {
             steps,
@@ -319,7 +329,7 @@ impl ShardLeader {
                 self.note_changes(view);
                 if is_served {
                     let command = self.blocked.remove(arrived);
-                    self.answer_blocked(view, &command, &reply, true);
+                    self.answer_blocked(view, &command, &reply, command.call.command().writes);
                 }
             }
         }
@@ -345,6 +355,18 @@ impl ShardLeader {
 
     pub(super) fn cancel(&mut self, origin: WorkOrigin) {
         self.blocked.remove_if(|command| command.origin == origin);
+    }
+
+    /// Hands a node's blocked commands back to it. If it has crashed, their clients are gone and must not pop anything.
+    pub(super) fn return_blocked(&mut self, node: NodeId, results: &mut WorkResults) {
+        let returned = self
+            .blocked
+            .remove_if(|command| command.origin.node == node);
+        results.extend(
+            returned
+                .iter()
+                .map(|command| (command.origin, WorkResult::Retry)),
+        );
     }
 
     /// Ends the waits that have timed out, and those whose node is unreachable, which would lose the popped element.
@@ -494,6 +516,8 @@ fn run_transaction(keyspace: &mut Keyspace<'_>, queued: &[QueuedCommand], replie
     replies.extend_from_slice(format!("*{}\r\n", queued.len()).as_bytes());
     let outcome = keyspace.atomically(|keyspace| {
         for command in queued {
+            keyspace.charge(1);
+            keyspace.check_time()?;
             match command {
                 QueuedCommand::Call(call) => call.run(keyspace).encode(protocol, replies),
                 QueuedCommand::Answered(reply) => replies.extend_from_slice(reply),

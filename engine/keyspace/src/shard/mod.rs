@@ -38,6 +38,9 @@ pub use self::work::{
 use crate::data::{CommandContext, KeyCounts, ShardHeader};
 use crate::limits::{DATABASES, KEPT_LOG_BYTES_MAX, KEPT_LOG_ENTRIES_MAX};
 
+/// How long a leader waits before it checks again whether a shard has become small enough for a snapshot.
+const SNAPSHOT_RETRY: Duration = Duration::from_secs(30);
+
 /// Returns the shard that owns a hash slot. Each of the `shards` shards owns one range of slots.
 #[must_use]
 pub fn shard_of_slot(slot: usize, shards: usize) -> usize {
@@ -66,8 +69,14 @@ pub(crate) struct ShardOutput {
     pub(crate) results: WorkResults,
     pub(crate) messages: Vec<(ReplicaId, GroupMessage)>,
     pub(crate) published: Vec<[Bytes; 2]>,
+    /// Whether a snapshot has replaced log entries, which may have held published messages.
+    pub(crate) skipped_messages: bool,
     /// The number of log writes so far that need an fsync.
     pub(crate) writes: u64,
+    /// Whether a replica has put off a write because the store needs room.
+    pub(crate) wants_room: bool,
+    /// Whether to write even if the store needs room. After a failure to make room, a write reports the reason.
+    pub(crate) ignores_room: bool,
 }
 
 /// The settings of a replica.
@@ -90,6 +99,10 @@ struct SnapshotDraft {
     data: Vec<u8>,
 }
 
+fn has_store_work(ready: &Ready) -> bool {
+    ready.write.is_some() || !ready.committed.is_empty()
+}
+
 /// One replica of a shard.
 #[derive(Debug)]
 pub struct ShardReplica {
@@ -98,8 +111,11 @@ pub struct ShardReplica {
     slots: Option<Range<usize>>,
     raft: Raft,
     disk: ShardDisk,
-    /// Work that Raft has handed over. It stays here while the disk is full.
+    /// Work that Raft has handed over. It stays here while the disk is full or the store needs room.
     ready: Ready,
+    /// The work that Raft has handed over since then, oldest first. Raft's flow control bounds it, because this replica
+    /// acknowledges nothing in the meantime.
+    deferred: VecDeque<Ready>,
     /// Set once this replica is the leader and has applied all entries of earlier terms.
     leader: Option<ShardLeader>,
     /// The log writes that wait for an fsync: the node's count of writes, and Raft's id.
@@ -109,6 +125,8 @@ pub struct ShardReplica {
     /// The applied index before which the log isn't compacted again.
     compact_after: u64,
     draft: Option<SnapshotDraft>,
+    /// When to start again on a snapshot that was too large. Raft asks only once in each term.
+    retry_snapshot_at: Option<Mono>,
     problem: Option<Error>,
 }
 
@@ -140,11 +158,13 @@ impl ShardReplica {
             raft,
             disk,
             ready: Ready::default(),
+            deferred: VecDeque::new(),
             leader: None,
             unsynced: VecDeque::new(),
             kept_bytes,
             compact_after: 0,
             draft: None,
+            retry_snapshot_at: None,
             problem: None,
         })
     }
@@ -235,6 +255,10 @@ impl ShardReplica {
     ) -> Option<(&'a mut ShardLeader, LeaderView<'a>)> {
         let context = CommandContext {
             slots: self.slots.as_ref(),
+            // Without followers, a slow command can't cause an election.
+            clock: context
+                .clock
+                .filter(|_| self.disk.state.config.voters.len() > 1),
             ..context
         };
         let view = LeaderView {
@@ -264,6 +288,12 @@ impl ShardReplica {
     pub(crate) fn cancel(&mut self, origin: WorkOrigin) {
         if let Some(leader) = &mut self.leader {
             leader.cancel(origin);
+        }
+    }
+
+    pub(crate) fn return_blocked(&mut self, node: NodeId, results: &mut WorkResults) {
+        if let Some(leader) = &mut self.leader {
+            leader.return_blocked(node, results);
         }
     }
 
@@ -353,6 +383,8 @@ impl ShardReplica {
                 self.problem = Some(full);
                 Ok(())
             }
+            // A write that now waits for room hasn't shown that the disk has space again.
+            Ok(()) if has_store_work(&self.ready) => Ok(()),
             driven => {
                 self.problem
                     .take_if(|problem| matches!(problem, Error::DiskFull { .. }));
@@ -364,21 +396,7 @@ impl ShardReplica {
     fn drive_raft(&mut self, now: Mono, out: &mut ShardOutput) -> Result<()> {
         self.continue_snapshot(now)?;
         loop {
-            if self.ready.write.is_none() && self.ready.committed.is_empty() {
-                if let Some(leader) = &mut self.leader {
-                    leader.propose(now, &mut self.raft);
-                    // Waiting until the leader is idle means that no client gets an unknown outcome from a handover.
-                    if let Some((node, _)) = leader.successor.filter(|_| leader.is_idle())
-                        && let Some(successor) = self.raft.config().0.on(node)
-                    {
-                        // If the transfer can't start, `tick` gives up on it after one election timeout.
-                        _ = self.raft.transfer(now, successor);
-                    }
-                }
-                self.raft.ready(now, &mut self.ready);
-                out.messages.append(&mut self.ready.messages);
-                out.messages.append(&mut self.ready.heartbeats);
-            }
+            self.collect_ready(now, out);
             let progressed = self.store_write(now, out)? | self.apply_committed(out)?;
             self.check_leadership(&mut out.results);
             self.start_leading(now)?;
@@ -390,18 +408,65 @@ impl ShardReplica {
             if let Some(leader) = &mut self.leader {
                 leader.release(self.disk.state.applied, &mut out.results);
             }
+            if has_store_work(&self.ready) {
+                return Ok(());
+            }
             if self.ready.snapshot_wanted {
                 self.start_snapshot()?;
             }
-            if !progressed {
-                return self.compact_log();
+            if !progressed && self.deferred.is_empty() {
+                return self.compact_log(out);
             }
         }
     }
 
+    /// Takes Raft's output. Messages go out even while earlier work waits for room, so a slow disk delays no heartbeat.
+    fn collect_ready(&mut self, now: Mono, out: &mut ShardOutput) {
+        if !has_store_work(&self.ready)
+            && let Some(next) = self.deferred.pop_front()
+        {
+            self.ready = next;
+            return;
+        }
+        let is_waiting = has_store_work(&self.ready);
+        if is_waiting && self.is_stalled() {
+            return;
+        }
+        if let Some(leader) = &mut self.leader {
+            leader.propose(now, &mut self.raft);
+            // Waiting until the leader is idle means that no client gets an unknown outcome from a handover.
+            if let Some((node, _)) = leader.successor.filter(|_| leader.is_idle())
+                && let Some(successor) = self.raft.config().0.on(node)
+            {
+                // If the transfer can't start, `tick` gives up on it after one election timeout.
+                _ = self.raft.transfer(now, successor);
+            }
+        }
+        let mut later = Ready::default();
+        let ready = if is_waiting {
+            &mut later
+        } else {
+            &mut self.ready
+        };
+        self.raft.ready(now, ready);
+        out.messages.append(&mut ready.messages);
+        out.messages.append(&mut ready.heartbeats);
+        self.ready.reads.append(&mut later.reads);
+        if has_store_work(&later) || later.snapshot_wanted {
+            self.deferred.push_back(later);
+        }
+    }
+
+    /// Returns whether a write to the store can go ahead without waiting for the disk. If not, this asks for room.
+    fn can_write(&self, out: &mut ShardOutput) -> bool {
+        let needs_room = !out.ignores_room && self.disk.store.needs_room();
+        out.wants_room |= needs_room;
+        !needs_room
+    }
+
     /// Stores Raft's pending write, and returns whether Raft can go on without waiting for an fsync.
     fn store_write(&mut self, now: Mono, out: &mut ShardOutput) -> Result<bool> {
-        let Some(write) = &self.ready.write else {
+        let Some(write) = self.ready.write.as_ref().filter(|_| self.can_write(out)) else {
             return Ok(false);
         };
         // Terms, votes and snapshots always wait for an fsync, because forgetting them could elect two leaders.
@@ -420,6 +485,7 @@ impl ShardReplica {
         )?;
         if write.snapshot.is_some() {
             self.kept_bytes = 0;
+            out.skipped_messages = true;
         }
         if needs_fsync {
             out.writes += 1;
@@ -433,8 +499,10 @@ impl ShardReplica {
 
     /// Applies the committed entries, and returns whether there were any.
     fn apply_committed(&mut self, out: &mut ShardOutput) -> Result<bool> {
-        let any = !self.ready.committed.is_empty();
-        while !self.ready.committed.is_empty() {
+        let mut any = false;
+        while self.ready.write.is_none() && !self.ready.committed.is_empty() && self.can_write(out)
+        {
+            any = true;
             // A long backlog is applied in parts, because a write to the store has a size limit.
             let (mut count, mut bytes) = (0, 0);
             for entry in &self.ready.committed {
@@ -487,11 +555,18 @@ impl ShardReplica {
     }
 
     fn continue_snapshot(&mut self, now: Mono) -> Result<()> {
+        if self.retry_snapshot_at.take_if(|at| *at <= now).is_some() {
+            match self.leader {
+                Some(_) => self.start_snapshot()?,
+                None => self.problem = None,
+            }
+        }
         let Some(mut draft) = self.draft.take() else {
             return Ok(());
         };
         let has_more = draft.export.read_chunk(&mut draft.data)?;
         if draft.data.len() > SNAPSHOT_BYTES_MAX {
+            self.retry_snapshot_at = Some(now.after(SNAPSHOT_RETRY));
             self.problem = Some(Error::invalid(format!(
                 "shard {} has more than {SNAPSHOT_BYTES_MAX} bytes, so it can't be copied to another node; \
                  delete keys, or use a cluster with more shards",
@@ -517,7 +592,7 @@ impl ShardReplica {
     }
 
     /// Discards the older half of the applied entries once they exceed a limit.
-    fn compact_log(&mut self) -> Result<()> {
+    fn compact_log(&mut self, out: &mut ShardOutput) -> Result<()> {
         let (base, applied) = (self.raft.log().base().index, self.applied());
         // A replica without peers keeps little, because no follower can need its entries.
         let divisor = match self.members().members().nth(1) {
@@ -538,7 +613,10 @@ impl ShardReplica {
             self.compact_after = applied + 1 + (applied - log.base().index) / 16;
         }
         match self.raft.log().base() {
-            base if base.index > self.disk.state.base.index && base.index <= applied => {
+            base if base.index > self.disk.state.base.index
+                && base.index <= applied
+                && self.can_write(out) =>
+            {
                 self.disk.compact(base)
             }
             _ => Ok(()),

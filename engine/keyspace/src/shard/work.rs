@@ -101,6 +101,9 @@ pub enum WorkResult {
     Done(WorkDone),
     /// The first step waits for a key, and a further result will follow. The leader repeats this while it waits.
     Blocked,
+    /// The first step is about to wait, and must be sent in this form from now on. `XREAD` replaces `$` with an ID, so
+    /// that it misses no entry during a failover. A further result will follow.
+    Rewritten(KeyspaceCall),
     /// The work had no effect, and can be sent again. The replica isn't the leader, or it is too busy.
     Retry,
     /// The leader was deposed after it had proposed the changes, so they may or may not be committed.

@@ -40,6 +40,7 @@ pub struct Process {
     pub store: Arc<Store>,
     sessions: ClientSessions,
     sync_ends_ms: Option<u64>,
+    room_ends_ms: Option<u64>,
 }
 
 #[derive(Default)]
@@ -68,6 +69,8 @@ pub struct Sim {
     pub cut: BTreeSet<(u32, u32)>,
     pub loss: f64,
     pub delay_ms: u64,
+    /// Whether each turn of a node takes a millisecond. Otherwise turns take no time.
+    pub has_slow_turns: bool,
     pub password: Option<Bytes>,
     shards: usize,
     store_options: fn() -> Options,
@@ -83,6 +86,14 @@ impl Sim {
         Self::with_store(1, 1, 0, Options::default)
     }
 
+    /// Three nodes that have elected their leaders.
+    pub fn three_nodes(shards: usize) -> Self {
+        let mut sim = Self::new(3, shards, 7);
+        sim.run_until(Self::is_settled);
+        sim.run_ms(200);
+        sim
+    }
+
     pub fn new(nodes: u32, shards: usize, seed: u64) -> Self {
         Self::with_store(nodes, shards, seed, || Options {
             memtable_bytes: 64 << 10,
@@ -90,7 +101,12 @@ impl Sim {
         })
     }
 
-    fn with_store(nodes: u32, shards: usize, seed: u64, store_options: fn() -> Options) -> Self {
+    pub fn with_store(
+        nodes: u32,
+        shards: usize,
+        seed: u64,
+        store_options: fn() -> Options,
+    ) -> Self {
         let mut sim = Self {
             rng: Rng::from_seed(seed),
             now_ms: 0,
@@ -99,6 +115,7 @@ impl Sim {
             cut: BTreeSet::new(),
             loss: 0.0,
             delay_ms: 1,
+            has_slow_turns: false,
             password: None,
             shards,
             store_options,
@@ -161,7 +178,33 @@ impl Sim {
             store,
             sessions,
             sync_ends_ms: None,
+            room_ends_ms: None,
         });
+        self.links.retain(|(_, to), _| *to != node);
+        for other in self.machines.keys().copied().collect::<Vec<_>>() {
+            self.break_connection(node, other);
+        }
+    }
+
+    /// Breaks the connection that carries the messages of `from` to `to`. Those on their way are lost, and `to` notices.
+    pub fn break_connection(&mut self, from: u32, to: u32) {
+        self.links.remove(&(from, to));
+        if let Some(process) = self.machine(to).process.as_mut().filter(|_| from != to) {
+            process.host.peer_reconnected(NodeId(from));
+        }
+    }
+
+    /// Like [`crash`](Self::crash), but the other nodes see the connections close, as they do after `kill -9`.
+    pub fn kill(&mut self, node: u32) {
+        self.crash(node);
+        self.links.retain(|(from, _), _| *from != node);
+        for process in self
+            .machines
+            .values_mut()
+            .filter_map(|it| it.process.as_mut())
+        {
+            process.host.peer_disconnected(NodeId(node));
+        }
     }
 
     /// Cuts a node's power, which loses some or all of the writes that weren't fsynced.
@@ -250,6 +293,7 @@ impl Sim {
             store,
             sessions,
             sync_ends_ms,
+            room_ends_ms,
         }) = &mut machine.process
         else {
             return self.links.retain(|(_, to), _| *to != node);
@@ -280,7 +324,14 @@ impl Sim {
                     }
                 }
             }
+            if room_ends_ms.take_if(|at| *at <= now_ms).is_some() {
+                host.made_room(store.make_room().is_ok());
+            }
             host.poll().unwrap();
+            if core::mem::take(&mut host.output.wants_room) {
+                // Making room takes several fsyncs.
+                *room_ends_ms = Some(now_ms + self.rng.below(3 * machine.sync_ms + 1));
+            }
             assert!(
                 host.replicas()
                     .iter()
@@ -291,7 +342,10 @@ impl Sim {
                 *sync_ends_ms = Some(now_ms + self.rng.below(machine.sync_ms + 1));
             }
             sessions.deliver(host, &mut NoAdmin, &mut Vec::new());
-            if !sessions.take_submitted() && *sync_ends_ms != Some(now_ms) {
+            if self.has_slow_turns
+                || !sessions.take_submitted()
+                    && ![*sync_ends_ms, *room_ends_ms].contains(&Some(now_ms))
+            {
                 break;
             }
         }

@@ -286,8 +286,8 @@ fn a_scan_returns_every_member_that_stays_while_others_come_and_go() {
 }
 
 /// Returns the store operations (blocks read and keys written) and the bytes written for some commands, on average. `#`
-/// stands for a random number below `size`. The store is flushed before each command, because it doesn't count reads from
-/// its memtable.
+/// stands for a random number below `size`, and `@` for a number that never repeats, so that every add adds something. The
+/// store is flushed before each command, because it doesn't count reads from its memtable.
 fn cost(sim: &mut Sim, rng: &mut Rng, commands: &str, size: u64) -> [u64; 2] {
     const ROUNDS: u64 = 40;
     let store = store(sim);
@@ -309,7 +309,12 @@ fn cost(sim: &mut Sim, rng: &mut Rng, commands: &str, size: u64) -> [u64; 2] {
             sim,
             &command
                 .replace("#+9", &(number + 9).to_string())
-                .replace('#', &number.to_string()),
+                .replace('#', &number.to_string())
+                .replace('@', &store.stats().writes.to_string()),
+        );
+        assert!(
+            !command.contains('@') || reply != Resp::Integer(0),
+            "{command} added nothing"
         );
         assert!(
             !matches!(reply, Resp::Error(_) | Resp::Nil),
@@ -329,10 +334,10 @@ fn the_work_for_an_add_a_rank_and_a_page_hardly_grows_with_the_size() {
         ("zcount z (# +inf", 3),
         ("zrange z # #+9 withscores", 3),
         ("zrevrangebyscore z +inf -inf limit # 10", 3),
-        ("zadd z #.5 new:#", 2),
-        ("hset h new:# 1", 2),
-        ("sadd s new:#", 2),
-        ("lpush l new:#", 2),
+        ("zadd z #.5 new:@", 2),
+        ("hset h new:@ 1", 2),
+        ("sadd s new:@", 2),
+        ("lpush l new:@", 2),
     ];
     let costs = |size: u64| {
         let (mut sim, mut rng) = (Sim::single(), seeded());

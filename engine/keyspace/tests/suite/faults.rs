@@ -5,9 +5,10 @@
 
 use std::collections::BTreeMap;
 
+use kvorum::storage::Options;
 use kvorum_keyspace::resp::Resp;
 
-use crate::cluster::{Connection, Sim, shown};
+use crate::cluster::{Connection, START_WALL_MS, Sim, shown};
 
 const TOKEN_BYTES: usize = 8;
 const GROUPS: u64 = 3;
@@ -208,8 +209,14 @@ impl Run {
                 .machines
                 .values()
                 .all(|it| it.process.is_some() && !it.is_paused);
-        match sim.rng.below(15) {
-            0 | 1 => sim.crash(node),
+        match sim.rng.below(18) {
+            0 => sim.crash(node),
+            1 => sim.kill(node),
+            11 => {
+                sim.kill(node);
+                sim.start(node);
+            }
+            12 => sim.break_connection(node, other),
             2 => sim
                 .machines
                 .keys()
@@ -492,6 +499,24 @@ fn a_follower_that_missed_the_compacted_log_gets_a_snapshot() {
 }
 
 #[test]
+fn a_shard_that_was_too_large_to_copy_is_copied_after_keys_are_deleted() {
+    // This test needs a gigabyte of data.
+    if std::env::var("FULL").is_err() {
+        return;
+    }
+    let mut sim = Sim::single();
+    for key in 0..68 {
+        sim.ask(&["SETRANGE", &key.to_string(), "16000000", "x"]);
+    }
+    sim.members = [1, 2].into();
+    sim.start(2);
+    sim.run_until(|sim| sim.host(1).replicas()[0].problem().is_some());
+    assert_eq!(sim.ask(&["FLUSHALL"]), Resp::OK);
+    sim.run_until(Sim::is_settled);
+    assert!(sim.host(1).replicas()[0].problem().is_none());
+}
+
+#[test]
 fn a_slow_disk_causes_no_election_and_delays_no_unrelated_read() {
     let mut sim = Sim::new(3, 1, 2);
     sim.run_until(Sim::is_settled);
@@ -507,6 +532,41 @@ fn a_slow_disk_causes_no_election_and_delays_no_unrelated_read() {
         assert_eq!(sim.wait(writer), Resp::Integer(count));
     }
     assert_eq!(sim.host(1).replicas()[0].status().hard.term, term);
+}
+
+#[test]
+fn a_full_memtable_on_a_slow_disk_stops_neither_heartbeats_nor_reads() {
+    let mut sim = Sim::new(3, 1, 2);
+    sim.run_until(Sim::is_settled);
+    let (writer, reader) = (sim.connect(1), sim.connect(1));
+    assert_eq!(sim.say(writer, "SET old 1"), "OK");
+    let term = sim.host(1).replicas()[0].status().hard.term;
+    (1..=3).for_each(|node| sim.machine(node).sync_ms = 500);
+    let (mut full_ms, mut longest_ms) = (0, 0);
+    for count in 1..=30 {
+        sim.send(writer, &format!("SET large{count} {}", "x".repeat(20_000)));
+        let reply = loop {
+            let asked_ms = sim.now_ms;
+            assert_eq!(sim.say(reader, "GET old"), "1");
+            assert!(sim.now_ms - asked_ms < 10);
+            sim.run_ms(10);
+            let store = &sim.machines[&1].process.as_ref().unwrap().store;
+            full_ms = if store.needs_room() {
+                full_ms + sim.now_ms - asked_ms
+            } else {
+                0
+            };
+            longest_ms = longest_ms.max(full_ms);
+            if let Some(reply) = sim.reply(writer) {
+                break reply;
+            }
+        };
+        assert_eq!(reply, Resp::OK);
+    }
+    // The leader left the work to its driver for longer than an election timeout.
+    assert!(longest_ms > 750, "{longest_ms}");
+    assert_eq!(sim.host(1).replicas()[0].status().hard.term, term);
+    assert_eq!(sim.say(reader, "DBSIZE"), "31");
 }
 
 #[test]
@@ -545,6 +605,25 @@ fn a_full_disk_is_named_and_writes_resume_when_there_is_room() {
 }
 
 #[test]
+fn a_transaction_that_finds_more_expired_data_than_fits_in_a_log_entry_leaves_the_leader_working() {
+    let mut sim = Sim::single();
+    let fill = "for i = 1, 128 do redis.call('hset', KEYS[1], ('f'):rep(64) .. i, 1) end
+        redis.call('expire', KEYS[1], 100)";
+    let keys: Vec<_> = (0..1500).map(|key| format!("key{key}")).collect();
+    for key in &keys {
+        assert_eq!(sim.ask(&["EVAL", fill, "1", key]), Resp::Nil);
+    }
+    sim.ask(&["MULTI"]);
+    keys.iter().for_each(|key| drop(sim.ask(&["EXISTS", key])));
+    sim.machine(1).skew_ms = 200_000;
+    sim.step();
+    assert_eq!(shown(&sim.ask(&["EXEC"])), "-ERR");
+    sim.run_ms(100);
+    assert_eq!(sim.ask(&["SET", "later", "1"]), Resp::OK);
+    assert_eq!(sim.ask(&["DBSIZE"]), Resp::Integer(1));
+}
+
+#[test]
 fn expired_keys_are_deleted_without_being_read() {
     let mut sim = Sim::single();
     let client = sim.connect(1);
@@ -555,4 +634,45 @@ fn expired_keys_are_deleted_without_being_read() {
     assert_eq!(sim.say(client, "SET kept 1 EX 100;DBSIZE"), "OK; 5001");
     sim.run_ms(700);
     assert_eq!(sim.say(client, "DBSIZE"), "1");
+}
+
+#[test]
+fn keys_with_the_same_deadline_expire_as_cheaply_as_others() {
+    let blocks_read = |deadlines: &str| {
+        let mut sim = Sim::with_store(1, 1, 0, || Options {
+            memtable_bytes: 512 << 10,
+            ..Options::default()
+        });
+        let fill =
+            "for i = 1, 10000 do redis.call('set', ARGV[1] .. i, 1, 'px', 1000 + i % ARGV[2]) end";
+        for prefix in ["a", "b", "c", "d"] {
+            assert_eq!(sim.ask(&["EVAL", fill, "0", prefix, deadlines]), Resp::Nil);
+        }
+        sim.machine(1).skew_ms = 60_000;
+        sim.run_until(|sim| sim.host(1).replicas()[0].counts().unwrap()[0].keys == 0);
+        let cache = sim.machine(1).process.as_ref().unwrap().store.stats().cache;
+        cache.hits + cache.misses
+    };
+    let (same, spread) = (blocks_read("1"), blocks_read("10000"));
+    assert!(20 * same < 21 * spread, "{same} and {spread} blocks");
+}
+
+#[test]
+fn a_key_that_is_set_after_the_clock_went_back_is_still_deleted() {
+    let mut sim = Sim::single();
+    let client = sim.connect(1);
+    let set = |key| format!("SET key{key} 1 PXAT {}", START_WALL_MS + 1000);
+    let keys = |sim: &Sim| sim.host(1).replicas()[0].counts().unwrap()[0].keys;
+    sim.say(client, &(1..=5000).map(set).collect::<Vec<_>>().join(";"));
+    // The sweep is partway through the keys of one deadline when a new key is placed before them.
+    sim.has_slow_turns = true;
+    sim.run_ms(100);
+    sim.machine(1).skew_ms = 2000;
+    sim.run_until(|sim| keys(sim) < 5000);
+    sim.machine(1).skew_ms = 0;
+    sim.step();
+    assert_eq!(sim.say(client, &set(0)), "OK");
+    assert!(keys(&sim) > 1);
+    sim.run_ms(2000);
+    assert_eq!(keys(&sim), 0);
 }

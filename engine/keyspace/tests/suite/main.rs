@@ -4,6 +4,9 @@
 mod cluster;
 mod collections;
 mod faults;
+mod reconnects;
 mod scripts;
 mod sessions;
+mod stalls;
+mod streams;
 mod strings;

@@ -61,6 +61,7 @@ fn library_calls_count_toward_the_time_limit() {
             "local s = ('a'):rep(1e6) while true do s:upper() end",
             "local s = ('a'):rep(1e6) while true do redis.sha1hex(s) end",
             "table.insert({}, -1e9, 1)",
+            "local t = {} for i = 1, 1e6 do t[i] = i + 0.1 end return #table.concat(t)",
             "local t = {} for i = 1, 1e5 do t[i] = -i end while true do table.sort(t) end",
             "local t = {} for i = 1, 60 do t = {t, t} end return cjson.encode(t)",
             "local t = {} for i = 1, 60 do t = {t, t, t, t} end return cmsgpack.pack(t)",
@@ -83,6 +84,25 @@ fn a_script_cannot_catch_its_memory_limit() {
             "redis.call('setrange', 's', 1e7, 'x') local t = {} for i = 1, 9 do t[i] = redis.pcall('getrange', 's', i, -1) end",
         ],
     );
+}
+
+#[test]
+fn a_script_that_recurses_too_deeply_changes_nothing() {
+    assert_stopped(
+        "stack overflow",
+        &[
+            "local function f() return 1 + f() end f()",
+            "local function f() table.sort({1, 2}, f) end f()",
+        ],
+    );
+}
+
+#[test]
+fn a_long_list_is_joined_like_a_short_one() {
+    let script = "local t, s = {}, '2' for i = 1, 5000 do t[i] = i % 2 == 0 and i or 'x' end
+        for i = 3, 4000 do s = s .. ',' .. t[i] end
+        return {table.concat(t, ',', 2, 4000) == s, #table.concat(t), (pcall(table.concat, t, '', 1, 5001))}";
+    assert_eq!(shown(&eval(&mut Sim::single(), script)), "[1 11948 nil]");
 }
 
 #[test]

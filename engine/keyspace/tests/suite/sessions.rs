@@ -3,21 +3,15 @@
 use bytes::Bytes;
 use kvorum::base::rng::Rng;
 use kvorum_keyspace::host::HostMessage;
+use kvorum_keyspace::limits::KEY_BYTES_MAX;
 use kvorum_keyspace::resp::Resp;
 use kvorum_keyspace::shard::{ClientWork, QueuedCommand, WatchedKey, WorkStep};
 
 use crate::cluster::{Sim, shown};
 
-fn three_nodes(shards: usize) -> Sim {
-    let mut sim = Sim::new(3, shards, 7);
-    sim.run_until(Sim::is_settled);
-    sim.run_ms(200);
-    sim
-}
-
 #[test]
 fn a_pipeline_through_a_follower_runs_in_order() {
-    let mut sim = three_nodes(1);
+    let mut sim = Sim::three_nodes(1);
     let client = sim.connect(2);
     let pipeline =
         "SET a 1;PING;INCR a;nonsense;SELECT 1;GET a;MULTI;SELECT 0;INCR a;INFO;EXEC;GET a";
@@ -34,7 +28,7 @@ fn a_pipeline_through_a_follower_runs_in_order() {
 
 #[test]
 fn watch_notices_every_kind_of_change() {
-    let mut sim = three_nodes(1);
+    let mut sim = Sim::three_nodes(1);
     let (client, other) = (sim.connect(2), sim.connect(3));
     for (before, change, aborts) in [
         ("SET k 1", "SET k 1", true),
@@ -75,7 +69,7 @@ fn a_transaction_that_writes_too_much_changes_nothing() {
 
 #[test]
 fn blocked_clients_are_served_in_order_and_a_disconnected_one_takes_nothing() {
-    let mut sim = three_nodes(1);
+    let mut sim = Sim::three_nodes(1);
     let [gone, first, second, producer] = [2, 3, 1, 2].map(|node| sim.connect(node));
     for client in [gone, first, second] {
         sim.send(client, "BLPOP jobs 0");
@@ -97,7 +91,7 @@ fn blocked_clients_are_served_in_order_and_a_disconnected_one_takes_nothing() {
 
 #[test]
 fn a_blocked_client_follows_a_handover() {
-    let mut sim = three_nodes(1);
+    let mut sim = Sim::three_nodes(1);
     let (consumer, producer) = (sim.connect(2), sim.connect(3));
     sim.send(consumer, "BLPOP jobs 0");
     sim.members = [2, 3].into();
@@ -108,7 +102,7 @@ fn a_blocked_client_follows_a_handover() {
 
 #[test]
 fn messages_reach_the_subscribers_of_every_node() {
-    let mut sim = three_nodes(1);
+    let mut sim = Sim::three_nodes(1);
     let [exact, pattern, publisher] = [1, 2, 3].map(|node| sim.connect(node));
     assert_eq!(
         sim.say(exact, "SUBSCRIBE news;GET a;PING"),
@@ -155,7 +149,7 @@ fn nothing_works_before_the_right_password() {
 
 #[test]
 fn shards_follow_the_rules_of_redis_cluster() {
-    let mut sim = three_nodes(6);
+    let mut sim = Sim::three_nodes(6);
     let clients = [1, 2, 3].map(|node| sim.connect(node));
     assert_eq!(
         sim.say(clients[0], "MSET a 1 b 2;SELECT 1"),
@@ -198,7 +192,7 @@ fn shards_follow_the_rules_of_redis_cluster() {
 
 #[test]
 fn an_isolated_leader_sends_cluster_clients_elsewhere() {
-    let mut sim = three_nodes(1);
+    let mut sim = Sim::three_nodes(1);
     sim.run_ms(3000);
     let client = sim.connect(1);
     sim.isolate(1);
@@ -223,7 +217,7 @@ fn an_isolated_leader_sends_cluster_clients_elsewhere() {
 
 #[test]
 fn a_backup_waits_for_the_acknowledged_writes() {
-    let mut sim = three_nodes(1);
+    let mut sim = Sim::three_nodes(1);
     let (writer, operator) = (sim.connect(1), sim.connect(3));
     sim.say(writer, "SET a 1");
     let committed = sim.host(1).replicas()[0].applied();
@@ -284,4 +278,46 @@ fn damaged_peer_messages_are_rejected_without_a_panic() {
     }
     assert!((1000..19_000).contains(&accepted));
     assert_eq!(sim.ask(&["SET", "a", "2"]), Resp::OK);
+}
+
+#[test]
+fn a_flush_that_reached_only_some_shards_is_not_reported_as_having_no_effect() {
+    let mut sim = Sim::three_nodes(2);
+    sim.run_ms(4000);
+    assert_eq!([0, 1].map(|shard| sim.leader(shard)), [Some(1), Some(2)]);
+    let client = sim.connect(1);
+    assert_eq!(sim.say(client, "SET b 1;DBSIZE"), "OK; 1");
+    // n1 still regards n2 as the leader of shard 1, but holds new work for it.
+    sim.cut.insert((2, 1));
+    sim.run_ms(300);
+    assert_eq!(sim.say(client, "FLUSHALL;GET b"), "-AMBIGUOUS; nil");
+}
+
+#[test]
+fn a_subscriber_whose_node_skips_messages_is_disconnected() {
+    let mut sim = Sim::three_nodes(1);
+    let [subscriber, idle, publisher] = [3, 3, 1].map(|node| sim.connect(node));
+    assert_eq!(sim.say(subscriber, "SUBSCRIBE news"), "[subscribe news 1]");
+    sim.isolate(3);
+    sim.say(publisher, "PUBLISH news missed");
+    for _ in 0..10 {
+        assert_eq!(sim.ask(&["SET", "key", &"x".repeat(100_000)]), Resp::OK);
+    }
+    sim.cut.clear();
+    sim.run_until(|sim| sim.host(3).replicas()[0].applied() == sim.host(1).replicas()[0].applied());
+    assert_eq!(sim.reply(subscriber), None);
+    assert_eq!([subscriber, idle].map(|it| sim.is_open(it)), [false, true]);
+}
+
+#[test]
+fn watched_keys_and_channels_have_the_size_limit_of_keys() {
+    let mut sim = Sim::single();
+    let client = sim.connect(1);
+    for (bytes, replies) in [(KEY_BYTES_MAX, "OK; 0"), (KEY_BYTES_MAX + 1, "-ERR; -ERR")] {
+        let name = "n".repeat(bytes);
+        assert_eq!(
+            sim.say(client, &format!("WATCH {name};PUBLISH {name} text")),
+            replies
+        );
+    }
 }

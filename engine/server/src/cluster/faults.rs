@@ -69,6 +69,12 @@ impl LiveFaults {
         Ok(())
     }
 
+    /// Returns whether the nodes can learn of the change from `before` only through heartbeats that start or stop.
+    #[must_use]
+    pub fn changes_heartbeats(&self, before: &Self) -> bool {
+        self.cut != before.cut || !before.down.is_subset(&self.down)
+    }
+
     /// Removes the faults that involve a node.
     pub(super) fn forget(&mut self, node: NodeId) {
         self.down.remove(&node);
@@ -91,7 +97,7 @@ impl LiveFaults {
 pub(super) fn no_such_node(node: NodeId, plan: &LivePlan) -> Error {
     let nodes = match plan.nodes().last() {
         Some(last) if last.0 as usize == plan.nodes().count() => format!("n1 to {last}"),
-        _ => listed(plan.nodes()),
+        _ => listed(plan.nodes()).replace(' ', ", "),
     };
     Error::invalid(format!("there is no {node}: the nodes are {nodes}"))
 }

@@ -50,7 +50,7 @@ const REQUEST_BITS: u32 = 44;
 /// The maximum rounding error, in milliseconds, when adding two times that were truncated to whole milliseconds.
 const ROUNDING_MS: u64 = 2;
 /// With less free space than this, a replica may be unable to log one large write.
-const LOW_DISK_BYTES: u64 = 2 << 20;
+pub(crate) const LOW_DISK_BYTES: u64 = 2 << 20;
 
 /// A node together with its disk, timers and peer connections. No `RefCell` borrow may be held across an `await`.
 #[derive(Debug)]

@@ -18,7 +18,7 @@ use mio::{Events, Interest, Poll, Token, Waker};
 use super::boot::BootedNode;
 use super::link::HostLink;
 use super::sockets::{FIRST_SOCKET, IncomingSockets, ServingNode};
-use super::syncer::{StoreSyncer, SyncReason};
+use super::syncer::{FinishedSync, StoreSyncer, SyncReason};
 use crate::cluster::LiveFaults;
 use crate::driver::frame::greeting_in_version;
 
@@ -30,6 +30,11 @@ const REFRESH_EVERY: Duration = Duration::from_millis(50);
 const CHECK_SOCKETS_EVERY: Duration = Duration::from_millis(250);
 /// The interval between fsyncs with `--sync second`, and between attempts while the disk is full.
 const SYNC_EVERY: Duration = Duration::from_secs(1);
+/// How long a busy node without peers polls for the next request before it sleeps. Waking a thread takes longer than
+/// running a simple command, especially in a virtual machine.
+const SPIN_MAX: Duration = Duration::from_micros(100);
+/// The longest wait for input after which a node still counts as busy. It includes the time to wake up.
+const BUSY_WAIT_MAX: Duration = Duration::from_micros(200);
 
 fn failed(why: io::Error) -> Error {
     Error::io(format!("cannot wait for sockets: {why}"))
@@ -66,9 +71,6 @@ pub(super) fn serve(
         .register(&mut listener, LISTENER, Interest::READABLE)
         .map_err(failed)?;
     let waker = Arc::new(Waker::new(poll.registry(), WAKER).map_err(failed)?);
-    if options.fsyncs_entries {
-        store.expect_syncs();
-    }
     let mut event_loop = RaftEventLoop {
         node: ServingNode {
             host: ShardHost::open(store.store(), options, Mono(0))?,
@@ -78,8 +80,12 @@ pub(super) fn serve(
             greeted: Vec::new(),
         },
         sockets: IncomingSockets::new(listener, clients_max, connections_max),
-        syncer: StoreSyncer::start(Arc::clone(store.store()), Arc::clone(&waker))
-            .map_err(failed)?,
+        syncer: StoreSyncer::start(
+            Arc::clone(store.store()),
+            Arc::clone(&waker),
+            options.fsyncs_entries,
+        )
+        .map_err(failed)?,
         links: BTreeMap::new(),
         faults: LiveFaults::default(),
         poll,
@@ -88,6 +94,7 @@ pub(super) fn serve(
         check_sockets_at: Mono(0),
         sync_at: Some(Mono(0)).filter(|_| !options.fsyncs_entries),
         retry_sync_at: None,
+        is_busy: false,
     };
     event_loop.node.host.set_script_clock(|| {
         static ORIGIN: std::sync::LazyLock<Instant> = std::sync::LazyLock::new(Instant::now);
@@ -132,15 +139,13 @@ struct RaftEventLoop {
     sync_at: Option<Mono>,
     /// When to repeat the host's fsync, which couldn't start because the disk was full.
     retry_sync_at: Option<Mono>,
+    /// Whether the last wait for input was short.
+    is_busy: bool,
 }
 
 impl RaftEventLoop {
     fn turn(&mut self, events: &mut Events) -> Result<()> {
-        let wait = self.time_to_wait();
-        match self.poll.poll(events, Some(wait)) {
-            Err(why) if why.kind() != io::ErrorKind::Interrupted => return Err(failed(why)),
-            _ => {}
-        }
+        self.wait_for_events(events)?;
         let now = self.read_clocks();
         for event in events.iter() {
             match event.token() {
@@ -154,7 +159,9 @@ impl RaftEventLoop {
                     .for_each(|link| link.on_event(now)),
             }
         }
-        self.collect_syncs(now)?;
+        while let Some(finished) = self.syncer.finished() {
+            self.on_synced(now, finished)?;
+        }
         if is_due(&mut self.refresh_at, now, REFRESH_EVERY) || self.node.admin.wants_refresh() {
             self.faults
                 .clone_from(self.node.admin.refresh(&mut self.node.host)?);
@@ -169,14 +176,7 @@ impl RaftEventLoop {
         self.node.host.poll()?;
         // The followers and the disk get their work first, because the clients wait for both.
         self.send_to_peers(now);
-        if core::mem::take(&mut self.node.host.output.wants_sync)
-            || self.retry_sync_at.take_if(|at| *at <= now).is_some()
-        {
-            self.syncer.request(SyncReason::Host)?;
-        }
-        if self.sync_at.take_if(|at| *at <= now).is_some() {
-            self.syncer.request(SyncReason::Timer)?;
-        }
+        self.start_disk_work(now)?;
         let ServingNode {
             host,
             sessions,
@@ -185,6 +185,25 @@ impl RaftEventLoop {
         } = &mut self.node;
         sessions.deliver(host, admin, &mut self.sockets.to_flush);
         self.sockets.flush_all(&mut self.node);
+        Ok(())
+    }
+
+    fn wait_for_events(&mut self, events: &mut Events) -> Result<()> {
+        let (wait, began) = (self.time_to_wait(), Instant::now());
+        // The nodes of a cluster share one machine, so a node that spins would take the processor from its peers.
+        let may_spin = self.is_busy && self.links.is_empty() && !wait.is_zero();
+        loop {
+            let spins = may_spin && began.elapsed() < SPIN_MAX;
+            match self
+                .poll
+                .poll(events, Some(if spins { Duration::ZERO } else { wait }))
+            {
+                Err(why) if why.kind() != io::ErrorKind::Interrupted => return Err(failed(why)),
+                _ if spins && events.is_empty() => std::thread::yield_now(),
+                _ => break,
+            }
+        }
+        self.is_busy = began.elapsed() <= BUSY_WAIT_MAX;
         Ok(())
     }
 
@@ -216,22 +235,53 @@ impl RaftEventLoop {
         now
     }
 
-    fn collect_syncs(&mut self, now: Mono) -> Result<()> {
-        while let Some((reason, result)) = self.syncer.finished() {
-            match &result {
-                Ok(sequence) => self.node.admin.synced(*sequence),
-                // The store couldn't write its buffer and never reached the fsync, so it is safe to try again.
-                Err(Error::DiskFull { .. }) => {}
-                Err(why) => return Err(why.clone()),
+    fn start_disk_work(&mut self, now: Mono) -> Result<()> {
+        // A node with peers never waits for the disk here, because one slow fsync would cause an election.
+        if self.node.host.output.wants_sync
+            && self.links.is_empty()
+            && let Some(finished) = self.syncer.sync_here_if_fast()
+        {
+            self.node.host.output.wants_sync = false;
+            self.on_synced(now, finished)?;
+            self.node.host.poll()?;
+        }
+        let output = &mut self.node.host.output;
+        if core::mem::take(&mut output.wants_sync)
+            || self.retry_sync_at.take_if(|at| *at <= now).is_some()
+        {
+            self.syncer.request(SyncReason::Host)?;
+        }
+        if core::mem::take(&mut output.wants_room) {
+            self.syncer.request(SyncReason::Room)?;
+        }
+        if self.sync_at.take_if(|at| *at <= now).is_some() {
+            self.syncer.request(SyncReason::Timer)?;
+        }
+        Ok(())
+    }
+
+    fn on_synced(&mut self, now: Mono, finished: FinishedSync) -> Result<()> {
+        let ServingNode { host, admin, .. } = &mut self.node;
+        match (finished.reason, finished.result) {
+            // After a failure, the next write reports the reason.
+            (SyncReason::Room, result) => host.made_room(result.is_ok()),
+            (SyncReason::Host, Ok(sequence)) => {
+                admin.synced(sequence);
+                host.synced();
             }
-            match (reason, &result) {
-                (SyncReason::Timer, _) => self.sync_at = Some(now.after(SYNC_EVERY)),
-                (SyncReason::Host, Ok(_)) => self.node.host.synced(),
-                (SyncReason::Host, Err(full)) => {
-                    self.node.host.sync_is_delayed(full.clone());
-                    self.retry_sync_at = Some(now.after(SYNC_EVERY));
-                }
+            (SyncReason::Timer, Ok(sequence)) => {
+                admin.synced(sequence);
+                self.sync_at = Some(now.after(SYNC_EVERY));
             }
+            // The store couldn't write its buffer and never reached the fsync, so it is safe to try again.
+            (SyncReason::Host, Err(full @ Error::DiskFull { .. })) => {
+                host.sync_is_delayed(full);
+                self.retry_sync_at = Some(now.after(SYNC_EVERY));
+            }
+            (SyncReason::Timer, Err(Error::DiskFull { .. })) => {
+                self.sync_at = Some(now.after(SYNC_EVERY))
+            }
+            (_, Err(why)) => return Err(why),
         }
         Ok(())
     }

@@ -15,7 +15,9 @@ use mio::net::TcpStream;
 use mio::{Interest, Registry, Token};
 
 use crate::driver::log;
-use crate::limits::{FRAME_BYTES_MAX, LINE_BYTES_MAX, PEER_QUEUE_BYTES_MAX};
+use crate::limits::{
+    FORWARD_QUEUE_BYTES_MAX, FRAME_BYTES_MAX, LINE_BYTES_MAX, PEER_QUEUE_BYTES_MAX,
+};
 
 const HEADER_BYTES: usize = 8;
 const RECONNECT_EVERY: Duration = Duration::from_millis(50);
@@ -96,7 +98,12 @@ impl HostLink {
 
     /// Queues a message. With `release_at`, it is held back until then.
     pub(super) fn push(&mut self, message: &HostMessage, release_at: Option<Mono>) {
+        let is_for_client = matches!(
+            message,
+            HostMessage::Forward { .. } | HostMessage::Result(..)
+        );
         let limit = match (self.is_connected, self.has_ever_connected) {
+            (true, _) if is_for_client => FORWARD_QUEUE_BYTES_MAX,
             (true, _) => PEER_QUEUE_BYTES_MAX,
             (false, false) => EARLY_BYTES_MAX,
             (false, true) => 0,

@@ -5,7 +5,7 @@
 //! | `boot.rs` | Opens the store, and decides whether the node may still vote with it |
 //! | `event_loop.rs` | The main loop |
 //! | `sockets.rs`, `link.rs` | Incoming connections, and the outgoing connection to each peer |
-//! | `syncer.rs` | The thread that calls fsync |
+//! | `syncer.rs` | The thread that waits for the disk |
 //! | `admin/` | The commands that report on the node or operate it |
 
 mod admin;

@@ -343,6 +343,9 @@ impl IncomingSockets {
         let Some(socket) = self.sockets.remove(&id) else {
             return;
         };
+        if let SocketRole::Peer(Some(peer), _) = socket.role {
+            node.host.peer_disconnected(peer);
+        }
         self.unread -= socket.unread;
         self.clients -= usize::from(matches!(
             socket.role,

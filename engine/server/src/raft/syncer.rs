@@ -1,52 +1,114 @@
-//! The thread that calls fsync, so that a slow disk delays neither heartbeats nor reads.
+//! The thread that waits for the disk, so that a slow disk delays neither heartbeats nor reads.
 
+use core::time::Duration;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
+use std::time::Instant;
 
 use kvorum::storage::Store;
 use kvorum::{Error, Result};
 use mio::Waker;
 
-/// At most two requests are outstanding: one from the host, and one from the once-per-second timer.
+/// The longest fsync after which the event loop may run the next one itself. On a fast disk, waking another thread and
+/// being woken by it is a large part of the wait.
+const FAST_SYNC_MAX: Duration = Duration::from_millis(2);
+
+/// At most one request for each [`SyncReason`] is outstanding.
 #[derive(Debug)]
 pub(super) struct StoreSyncer {
+    store: Arc<Store>,
     requests: Sender<SyncReason>,
-    results: Receiver<(SyncReason, Result<u64>)>,
+    results: Receiver<FinishedSync>,
+    outstanding: usize,
+    is_disk_fast: bool,
+    syncs_often: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SyncReason {
+    /// The host waits for an fsync.
     Host,
+    /// The once-per-second fsync is due.
     Timer,
+    /// The host waits for [`Store::make_room`].
+    Room,
+}
+
+#[derive(Debug)]
+pub(super) struct FinishedSync {
+    pub(super) reason: SyncReason,
+    /// After an fsync, this has a sequence number up to which the writes are durable.
+    pub(super) result: Result<u64>,
+    took: Duration,
+}
+
+fn run(store: &Store, reason: SyncReason, syncs_often: bool) -> FinishedSync {
+    let (started, sequence) = (Instant::now(), store.visible());
+    // The hint applies only to the current WAL segment.
+    if syncs_often {
+        store.expect_syncs();
+    }
+    let result = match reason {
+        SyncReason::Host | SyncReason::Timer => store.sync(),
+        SyncReason::Room => store.make_room(),
+    };
+    FinishedSync {
+        reason,
+        result: result.map(|()| sequence),
+        took: started.elapsed(),
+    }
 }
 
 impl StoreSyncer {
-    /// Starts the thread. It ends when this value is dropped.
-    pub(super) fn start(store: Arc<Store>, waker: Arc<Waker>) -> std::io::Result<Self> {
+    /// Starts the thread. It ends when this value is dropped. `syncs_often` says whether every log entry is fsynced.
+    pub(super) fn start(
+        store: Arc<Store>,
+        waker: Arc<Waker>,
+        syncs_often: bool,
+    ) -> std::io::Result<Self> {
         let ((requests, asked), (done, results)) = (channel(), channel());
+        let shared = Arc::clone(&store);
         std::thread::Builder::new()
             .name("fsync".into())
             .spawn(move || {
                 for reason in asked {
-                    let sequence = store.visible();
-                    if done
-                        .send((reason, store.sync().map(|()| sequence)))
-                        .is_err()
+                    if done.send(run(&shared, reason, syncs_often)).is_err()
                         || waker.wake().is_err()
                     {
                         return;
                     }
                 }
             })?;
-        Ok(Self { requests, results })
+        Ok(Self {
+            store,
+            requests,
+            results,
+            outstanding: 0,
+            is_disk_fast: false,
+            syncs_often,
+        })
     }
 
-    pub(super) fn request(&self, reason: SyncReason) -> Result<()> {
+    pub(super) fn request(&mut self, reason: SyncReason) -> Result<()> {
+        self.outstanding += 1;
         self.requests.send(reason).map_err(|_| Error::Closed)
     }
 
-    /// Returns the next fsync that has finished, if any, with a sequence number up to which it has made the writes durable.
-    pub(super) fn finished(&self) -> Option<(SyncReason, Result<u64>)> {
-        self.results.try_recv().ok()
+    /// Runs the host's fsync on the calling thread, unless the last one was slow or the other thread is busy.
+    pub(super) fn sync_here_if_fast(&mut self) -> Option<FinishedSync> {
+        let is_fast = self.is_disk_fast && self.outstanding == 0;
+        is_fast.then(|| self.note(run(&self.store, SyncReason::Host, self.syncs_often)))
+    }
+
+    /// Returns the next request that has finished, if any.
+    pub(super) fn finished(&mut self) -> Option<FinishedSync> {
+        let finished = self.results.try_recv().ok()?;
+        self.outstanding -= 1;
+        Some(self.note(finished))
+    }
+
+    fn note(&mut self, finished: FinishedSync) -> FinishedSync {
+        self.is_disk_fast = finished.took <= FAST_SYNC_MAX;
+        finished
     }
 }

@@ -123,7 +123,7 @@ pub(super) fn required(keyspace: &mut Keyspace<'_>, of: &KeyRecord, key: &[u8]) 
     keyspace.element(of, key)?.ok_or_else(damaged)
 }
 
-fn damaged() -> Resp {
+pub(super) fn damaged() -> Resp {
     Error::corruption(
         "an element of this collection is missing or damaged; delete the key or restore a backup",
     )

@@ -6,7 +6,7 @@ use crate::data::{Fallible, Keyspace, ScanOrder};
 use crate::resp::{Resp, words};
 
 /// The timeout above which a command waits forever, in milliseconds. It is about 35 years.
-const TIMEOUT_MS_MAX: f64 = (1_u64 << 40) as f64;
+pub(in crate::commands) const TIMEOUT_MS_MAX: f64 = (1_u64 << 40) as f64;
 
 /// Parses a timeout in seconds. Returns it in milliseconds, or `None` to wait forever.
 pub(in crate::commands) fn timeout_ms(word: &[u8]) -> Fallible<Option<u64>> {

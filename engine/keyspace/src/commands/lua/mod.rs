@@ -32,7 +32,9 @@ use self::library::{LibraryCall, LibraryFn, SCRIPT_NAME, library, script_line, w
 use self::redis::RaisedReply;
 use self::replies::{ReplyConverter, line_field, tagged};
 use crate::data::{Fallible, Keyspace, RunsScripts, ScriptCall};
-use crate::limits::{COMPILED_BYTES_MAX, SCRIPT_BYTES_MAX, SCRIPT_MEMORY_BYTES_MAX};
+use crate::limits::{
+    COMPILED_BYTES_MAX, SCRIPT_BYTES_MAX, SCRIPT_JUMPS_MAX, SCRIPT_MEMORY_BYTES_MAX,
+};
 use crate::resp::{Protocol, Resp};
 
 /// The size of the heap, in bytes, above which the interpreter is replaced after a script to release its garbage.
@@ -115,10 +117,14 @@ impl RunsScripts for LuaScripts {
             if let Err(Error::MemoryError(_)) = reply.as_ref().map_err(root_cause) {
                 interpreter.budget.reach(ScriptLimit::Memory);
             }
-            interpreter
-                .budget
-                .reached()
-                .map_or_else(|| reply.map_err(internal), |limit| Err(limit.into()))
+            match (interpreter.budget.reached(), reply) {
+                (Some(limit), _) => Err(limit.into()),
+                // The depth of calls is a limit too, but Lua enforces it and reports it only as text.
+                (None, Ok(Resp::Error(text))) if text.contains("stack overflow script: ") => {
+                    Err(Resp::Error(text))
+                }
+                (None, reply) => reply.map_err(internal),
+            }
         })
     }
 }
@@ -188,6 +194,13 @@ impl LuaInterpreter {
         if source.len() > SCRIPT_BYTES_MAX {
             return Err(Resp::err(format_args!(
                 "a script can have at most {SCRIPT_BYTES_MAX} bytes; pass data in ARGV"
+            )));
+        }
+        let words = source.split(|byte| !byte.is_ascii_alphanumeric() && *byte != b'_');
+        let jumps = words.filter(|word| matches!(*word, b"and" | b"or" | b"elseif" | b"break"));
+        if jumps.count() > SCRIPT_JUMPS_MAX {
+            return Err(Resp::err(format_args!(
+                "a script can use 'and', 'or', 'elseif' and 'break' at most {SCRIPT_JUMPS_MAX} times; look values up in a table"
             )));
         }
         // Even an empty script takes some memory. Scripts that are still in use are compiled again from their source.

@@ -9,7 +9,7 @@ use super::budget::{OPERATION_NS, ScriptBudget, VALUE_NS};
 use super::library::{LibraryCall, LibraryFn, format_number};
 use super::replies::{ReplyConverter, tagged};
 use super::sha1_hex;
-use crate::commands::{KeyspaceCall, KeyspaceCommand, scripting};
+use crate::commands::{KeyspaceCall, KeyspaceCommand, scripting, streams};
 use crate::data::{Fallible, Keyspace};
 use crate::limits::REQUEST_BYTES_MAX;
 use crate::resp::{Protocol, Resp};
@@ -103,7 +103,8 @@ fn parse(arguments: &MultiValue, read_only: bool) -> Fallible<KeyspaceCall> {
                 .any(|command| name.eq_ignore_ascii_case(command.name.as_bytes()))
             {
                 true => forbidden(),
-                false => Resp::err("Unknown Redis command called from script"),
+                false => streams::unsupported(name)
+                    .unwrap_or_else(|| Resp::err("Unknown Redis command called from script")),
             },
         );
     };
@@ -120,6 +121,7 @@ fn parse(arguments: &MultiValue, read_only: bool) -> Fallible<KeyspaceCall> {
             "Write commands are not allowed from read-only scripts.",
         ));
     }
+    streams::check_for_script(call.words())?;
     Ok(call)
 }
 

@@ -129,8 +129,28 @@ function tables.remove(t, position)
   return remove(t, position)
 end
 
+-- Formatting a number is slow, so the numbers of a long list are formatted here, where the script can be interrupted.
+local function numbers_as_text(t, first, last)
+  local texts = {}
+  for at = first, last do
+    local value = rawget(t, at)
+    if value == nil then break end
+    if type(value) == "number" then
+      spend(200)
+      value = value .. ""
+    end
+    texts[at] = value
+  end
+  return texts
+end
+
 function tables.concat(t, separator, first, last)
-  spend_on_items(math.min(index(last, length(t)) - index(first, 1), length(t)), 50)
+  local from, to = math.floor(index(first, 1)), math.floor(index(last, length(t)))
+  if to - from > 1000 and type(t) == "table" then
+    t, first, last = numbers_as_text(t, from, to), from, to
+  else
+    spend_on_items(to - from, 50)
+  end
   local joined = concat(t, separator, first, last)
   spend_on_items(#joined, 2)
   return joined

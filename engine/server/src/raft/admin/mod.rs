@@ -24,7 +24,7 @@ use kvorum_keyspace::shard::shard_of_slot;
 
 use self::backup::OpenBackups;
 use crate::cluster::{ClusterFolder, HighWaterFile, LiveFaults, LivePlan, listed};
-use crate::driver::log;
+use crate::driver::{LOW_DISK_BYTES, free_disk_bytes, log};
 
 /// What the node's log last said about a shard.
 #[derive(Clone, Debug, Default)]
@@ -94,6 +94,12 @@ impl RaftAdmin {
         // If a file can't be read right now, its last contents still apply.
         drop(self.read_files());
         host.set_members(self.plan.members().iter().copied());
+        // All nodes share this folder, so a request can fail because another node ran out of space first.
+        let is_low = free_disk_bytes(&self.folder.0).is_some_and(|free| free < LOW_DISK_BYTES);
+        host.likely_cause = is_low.then(|| {
+            let folder = self.folder.0.display();
+            format!("the disk that holds {folder} is full or almost full, so free some space")
+        });
         self.backups.close_idle();
         self.log_changes(host);
         if let Some(shard) = host

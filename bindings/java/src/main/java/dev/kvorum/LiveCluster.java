@@ -41,15 +41,16 @@ public final class LiveCluster implements AutoCloseable {
     private final CommandProcess supervisor;
     private final Map<String, URI> uris = new LinkedHashMap<>();
     private final Path folder;
+    private final List<String> passwordOption;
     private volatile boolean closed;
 
-    /** Reads the line {@code {"addresses": [...], "folder": "..."}} that says that the cluster is ready. */
-    private LiveCluster(CommandProcess supervisor, String ready) {
+    /** Reads the line {@code {"addresses": [...], "folder": "...", "nodes": [...]}} of a ready cluster. */
+    private LiveCluster(CommandProcess supervisor, String ready, List<String> passwordOption) {
         this.supervisor = supervisor;
-        String addresses = ready.substring(ready.indexOf("\"addresses\":"));
-        List<String> strings = strings(addresses.substring(0, addresses.indexOf("\"]") + 1));
-        for (String address : strings.subList(1, strings.size())) {
-            uris.put("n" + (uris.size() + 1), URI.create("redis://" + address));
+        this.passwordOption = passwordOption;
+        List<String> addresses = array(ready, "addresses");
+        for (String node : array(ready, "nodes")) {
+            uris.put(node, URI.create("redis://" + addresses.get(uris.size())));
         }
         folder = Path.of(strings(ready.substring(ready.indexOf("\"folder\":"))).get(1));
     }
@@ -77,7 +78,7 @@ public final class LiveCluster implements AutoCloseable {
         arguments.addAll(given);
         CommandProcess supervisor = CommandProcess.start(arguments);
         try {
-            return new LiveCluster(supervisor, supervisor.awaitJson());
+            return new LiveCluster(supervisor, supervisor.awaitJson(), option(given, "--password-file"));
         } catch (RuntimeException e) {
             supervisor.stop();
             throw e;
@@ -193,7 +194,9 @@ public final class LiveCluster implements AutoCloseable {
         if (closed) {
             throw new ClosedException("the live cluster is closed");
         }
-        List<String> arguments = new ArrayList<>(List.of("fault", "--data=" + folder, "--"));
+        List<String> arguments = new ArrayList<>(List.of("fault", "--data=" + folder));
+        arguments.addAll(passwordOption);
+        arguments.add("--");
         arguments.addAll(List.of(line.strip().split("\\s+")));
         CommandProcess command = CommandProcess.start(arguments);
         try {
@@ -246,7 +249,22 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     private static boolean has(List<String> options, String name) {
-        return options.stream().anyMatch(option -> option.equals(name) || option.startsWith(name + "="));
+        return !option(options, name).isEmpty();
+    }
+
+    /** Returns the arguments that give an option and its value, or an empty list if the option is absent. */
+    private static List<String> option(List<String> options, String name) {
+        int at = options.indexOf(name);
+        if (at >= 0) {
+            return options.subList(at, Math.min(at + 2, options.size()));
+        }
+        return options.stream().filter(option -> option.startsWith(name + "=")).toList();
+    }
+
+    /** Returns the strings of the named array in a JSON object. */
+    private static List<String> array(String json, String name) {
+        int start = json.indexOf('[', json.indexOf('"' + name + "\":"));
+        return strings(json.substring(start, json.indexOf("\"]", start) + 1));
     }
 
     /** Returns the strings in a piece of JSON. The JDK has no JSON parser, and this JAR has no dependencies. */

@@ -89,6 +89,16 @@ class LiveClusterTest {
         assertTrue(rejected.getMessage().contains("oak"), rejected.getMessage());
     }
 
+    @Test
+    void faultsWorkWithAPassword(@TempDir Path temporary) throws Exception {
+        Path password = Files.writeString(temporary.resolve("password"), "secret");
+        try (LiveCluster cluster = LiveCluster.start("--nodes=1", "--password-file", password.toString())) {
+            assertTrue(call(cluster, "n1", "GET cart").startsWith("-NOAUTH"));
+            cluster.kill("n1");
+            assertFalse(listens(cluster.address("n1")));
+        }
+    }
+
     /** Starts a cluster and waits to be killed. */
     static final class Owner {
         public static void main(String[] arguments) throws IOException {
