@@ -11,7 +11,7 @@ def test_large_replies_for_several_clients_are_not_dropped(tmp_path: Path) -> No
         eventually(lambda: raft_group(cluster, 1)[0])
         follower = 2 if raft_group(cluster, 1)[0] == 1 else 1
         clients = [cluster.node(follower) for _ in range(6)]
-        assert clients[0]("setrange large 15999999 x") == 16_000_000
+        assert clients[0]("setrange large 15999999 x") == ":16000000"
         # Together, the replies exceed the size at which a node drops Raft's own messages.
         with ThreadPoolExecutor(len(clients)) as pool:
-            assert list(pool.map(lambda client: len(client("get large")), clients)) == [16_000_000] * len(clients)
+            assert list(pool.map(lambda client: len(client("get large")) - 1, clients)) == [16_000_000] * len(clients)

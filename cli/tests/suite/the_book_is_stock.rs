@@ -192,8 +192,9 @@ fn every_fence_of_the_course_runs_or_is_marked() {
     let (mut sketches, mut shell, mut run) = (0, 0, 0);
     for (name, text) in texts().into_iter().filter(|(name, _)| name != "README.md") {
         let lines: Vec<&str> = text.lines().collect();
-        let mut at = 0;
+        let (mut at, mut section) = (0, "");
         while at < lines.len() {
+            section = lines[at].strip_prefix("## ").unwrap_or(section);
             let Some(info) = lines[at].strip_prefix("```") else {
                 at += 1;
                 continue;
@@ -207,6 +208,8 @@ fn every_fence_of_the_course_runs_or_is_marked() {
                 Some("kv") if info.contains("lab=") => run += 1,
                 Some("rust" | "python" | "java") if is_from_file => run += 1,
                 Some("poll") => run += 1,
+                // `tests/live/test_book.py` runs these walkthroughs and checks what they print.
+                Some("sh") if section == "Three things to build" => run += 1,
                 Some("text") => sketches += 1,
                 Some("sh") => shell += 1,
                 _ => panic!("{name}: a fence that nothing runs: ```{info}"),

@@ -27,10 +27,13 @@ public final class Failover {
 
     /** By default, Lettuce queues commands for a dead node for a minute, and refreshes its topology seldom. */
     private static BiConsumer<String, String> lettuce(String host, int port) {
-        var client = io.lettuce.core.cluster.RedisClusterClient.create(
-                RedisURI.Builder.redis(host, port).withTimeout(Duration.ofSeconds(1)).build());
+        var client = io.lettuce.core.cluster.RedisClusterClient.create(RedisURI.Builder.redis(host, port)
+                .withTimeout(Duration.ofSeconds(1))
+                .build());
         var refresh = ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(Duration.ofMillis(500));
-        client.setOptions(ClusterClientOptions.builder().topologyRefreshOptions(refresh.build()).build());
+        client.setOptions(ClusterClientOptions.builder()
+                .topologyRefreshOptions(refresh.build())
+                .build());
         while (true) {
             try {
                 return client.connect().sync()::set;

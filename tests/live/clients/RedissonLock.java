@@ -16,7 +16,8 @@ public final class RedissonLock {
             RedissonClient client = Redisson.create(config);
             totals.add(CompletableFuture.supplyAsync(() -> increment(client), task -> new Thread(task).start()));
         }
-        System.out.println(totals.stream().mapToLong(CompletableFuture::join).max().orElseThrow());
+        System.out.println(
+                totals.stream().mapToLong(CompletableFuture::join).max().orElseThrow());
         System.exit(0);
     }
 
