@@ -162,6 +162,29 @@ impl Store {
         self.views.show(appended.last);
         Ok(())
     }
+
+    /// Returns whether the next write would wait for the disk even without [`Durability::Fsync`], because it must start
+    /// a new WAL segment or because of a write stall. This call never waits. An event loop can check it before each
+    /// write, and leave [`make_room`](Self::make_room) to another thread.
+    #[must_use]
+    pub fn needs_room(&self) -> bool {
+        write_stall::is_memtable_full(self) || write_stall::is_behind(self)
+    }
+
+    /// Does the work that [`needs_room`](Self::needs_room) reports, or waits until other threads have done it.
+    ///
+    /// # Errors
+    /// Returns any disk error, or [`Error::Overloaded`] if compaction can't end the write stall.
+    pub fn make_room(&self) -> Result<()> {
+        write_stall::catch_up(self)?;
+        let mut writer = lock(&self.writer);
+        self.env.check_writable()?;
+        if write_stall::is_memtable_full(self) {
+            writer.seal(self)?;
+        }
+        drop(writer);
+        write_stall::catch_up(self)
+    }
 }
 
 impl Condition {

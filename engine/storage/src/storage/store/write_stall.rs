@@ -1,6 +1,6 @@
 //! Write stalls: slows down or blocks writers when flushes and compactions fall behind.
 
-use super::{Step, Store, lock};
+use super::{Step, Store};
 use crate::{Error, Result};
 
 /// The number of bytes that a throttled writer must compact for each byte it writes. This exceeds the worst-case write
@@ -44,44 +44,18 @@ fn is_crowded(store: &Store) -> bool {
         && view.sealed.len() + usize::from(is_nearly_full()) >= options.memtables_sealed_max
 }
 
-fn is_behind(store: &Store) -> bool {
+pub(super) fn is_behind(store: &Store) -> bool {
     is_crowded(store) || Backlog::of(store) != Backlog::None
 }
 
-fn is_memtable_full(store: &Store) -> bool {
+pub(super) fn is_memtable_full(store: &Store) -> bool {
     store.views.load().active.bytes() >= store.env.options.memtable_bytes
 }
 
-impl Store {
-    /// Returns whether the next write would wait for the disk even without [`Durability::Fsync`], because it must start
-    /// a new WAL segment or because of a write stall. This call never waits. An event loop can check it before each
-    /// write, and leave [`make_room`](Self::make_room) to another thread.
-    ///
-    /// [`Durability::Fsync`]: crate::storage::Durability::Fsync
-    #[must_use]
-    pub fn needs_room(&self) -> bool {
-        is_memtable_full(self) || is_behind(self)
-    }
-
-    /// Does the work that [`needs_room`](Self::needs_room) reports, or waits until other threads have done it.
-    ///
-    /// # Errors
-    /// Returns any disk error, or [`Error::Overloaded`] if compaction can't end the write stall.
-    pub fn make_room(&self) -> Result<()> {
-        self.catch_up()?;
-        let mut writer = lock(&self.writer);
-        self.env.check_writable()?;
-        if is_memtable_full(self) {
-            writer.seal(self)?;
-        }
-        drop(writer);
-        self.catch_up()
-    }
-
-    fn catch_up(&self) -> Result<()> {
-        while is_crowded(self) && self.maintenance.wait_for_flush() {}
-        work_while(self, is_behind)
-    }
+/// Does flush and compaction work, or waits for it, until writes are no longer stalled.
+pub(super) fn catch_up(store: &Store) -> Result<()> {
+    while is_crowded(store) && store.maintenance.wait_for_flush() {}
+    work_while(store, is_behind)
 }
 
 /// Applies any write stall before a write of `bytes` bytes. If flushes or compactions are behind, the calling thread
