@@ -43,8 +43,8 @@ def test_nothing_acknowledged_is_missing(tmp_path: Path, programs: Path, package
 
         def found(node: int, up: int, turn: int) -> int:
             eventually(lambda: cluster.node(node).figure("members_up") == up)
-            # An election can outlast a client's default timeout. test_failover.py covers that period.
-            assert cluster.node(node)("set ready yes") == "+OK"
+            # During a failover, a write can time out or be ambiguous. test_failover.py covers that period.
+            eventually(lambda: cluster.node(node)("set ready yes") == "+OK")
             return int(run(f"{program} {cluster.host} {PORT + node - 1} {mode} {turn}", programs))
 
         assert found(node=1, up=3, turn=1) == ORDERS
