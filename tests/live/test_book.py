@@ -36,9 +36,16 @@ def test_the_live_cluster_commands_of_a_lesson_work(tmp_path: Path, lesson: str,
             eventually(partial(shows, cluster, line))
 
 
-@pytest.mark.parametrize("title", ["A lock with fencing tokens", "A rate limiter", "A leaderboard"])
-def test_a_walkthrough_prints_what_its_comments_say(tmp_path: Path, title: str) -> None:
-    script = (ROOT / "book/text/live.md").read_text().split(f"### {title}")[1].split("```")[1].removeprefix("sh")
+def walkthroughs() -> list[str]:
+    """Returns every shell block in the section, because the book's own test assumes that all of them run here."""
+    section = (ROOT / "book/text/live.md").read_text().split("\n## Three things to build\n")[1].split("\n## ")[0]
+    scripts = [block.removeprefix("sh") for block in section.split("```")[1::2]]
+    assert len(scripts) == 3
+    return scripts
+
+
+@pytest.mark.parametrize("script", walkthroughs(), ids=["lock", "rate limiter", "leaderboard"])
+def test_a_walkthrough_prints_what_its_comments_say(tmp_path: Path, script: str) -> None:
     expected = " ".join(line.partition("  # ")[2] for line in script.splitlines())
     with serve(tmp_path) as cluster:
         script = script.replace("redis-cli", f"redis-cli -h {cluster.host}")

@@ -14,4 +14,5 @@ def test_large_replies_for_several_clients_are_not_dropped(tmp_path: Path) -> No
         assert clients[0]("setrange large 15999999 x") == ":16000000"
         # Together, the replies exceed the size at which a node drops Raft's own messages.
         with ThreadPoolExecutor(len(clients)) as pool:
-            assert list(pool.map(lambda client: len(client("get large")) - 1, clients)) == [16_000_000] * len(clients)
+            values = pool.map(lambda client: client("get large").removeprefix("$"), clients)
+            assert [len(value) for value in values] == [16_000_000] * len(clients)
