@@ -4,11 +4,11 @@ use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::config::ClusterConfig;
 use super::journal::Journal;
 use super::planned::{self, PlannedActs};
 use super::policy::Conflict;
 use super::sessions::Sessions;
+use super::settings::ClusterConfig;
 use super::tickets::Tickets;
 use crate::base::limits::RUN_SECONDS_MAX;
 use crate::base::stop::Stop;
@@ -229,8 +229,8 @@ impl Cluster {
         let has_leaders = self.mode().has_leaders();
         let conflict = if has_leaders { Conflict::Cas } else { conflict };
         let nodes = self.config.nodes as usize;
-        super::settings::within_copies("replication", replication, nodes, "number of nodes")?;
-        super::settings::check_ttl(ttl)?;
+        super::validation::within_copies("replication", replication, nodes, "number of nodes")?;
+        super::validation::check_ttl(ttl)?;
         let mut tables = (*self.tables).clone();
         tables.add(conflict.table(name, replication, ttl.or(self.config.ttl)))?;
         self.tables = Arc::new(tables);

@@ -20,12 +20,14 @@ mod policy;
 mod request_text;
 mod requests;
 mod sessions;
+mod setting_spec;
 mod settings;
 #[cfg(test)]
 mod tests;
 mod tickets;
 mod topology;
 mod traffic;
+mod validation;
 
 pub use checks::CheckKind;
 #[doc(hidden)]
@@ -33,7 +35,7 @@ pub use checks::DISKS_UNREADABLE;
 #[doc(hidden)]
 pub use checks::skipped_note;
 pub use cluster::{Cluster, EndedRun};
-pub use config::{ClusterConfig, PlacementKind, owners_needed};
+pub use config::{PlacementKind, owners_needed};
 #[allow(deprecated)]
 pub use deprecated::JournalDeed;
 pub use explain::FailedCheck;
@@ -45,8 +47,8 @@ pub use look::{ClusterStats, sample_keys};
 pub use options::{Context, Cursor, GetOptions, PutOptions, Read, Scan, Ticket};
 pub use partition_report::{EntryReport, PartitionReport, ReplicaReport};
 pub use policy::Conflict;
-pub use settings::{
-    SETTING_SPECS, SETTINGS, Setting, SettingChoice, SettingSection, SettingSpec, SettingValue,
-    mutant_modes,
+pub use setting_spec::{
+    Setting, SettingChoice, SettingSection, SettingSpec, SettingValue, mutant_modes,
 };
+pub use settings::{ClusterConfig, SETTING_SPECS, SETTINGS};
 pub use traffic::TRAFFIC_INTERVAL;

@@ -1,0 +1,196 @@
+//! Checks that the settings of a cluster or a request are within their limits.
+
+use core::time::Duration;
+
+use super::setting_spec::{SettingValue, check_mode, mutant_modes};
+use super::settings::{ClusterConfig, SETTING_SPECS, SETTINGS};
+use crate::base::limits::{
+    LEADER_PARTITIONS_MAX, MEMTABLE_BYTES_MAX, MEMTABLE_BYTES_MIN, NODES_MAX, RUN_SECONDS_MAX,
+    TTL_MS_MAX,
+};
+use crate::node::Level;
+use crate::sim::DetectorKind;
+use crate::{Error, Result};
+
+/// The minimum value of a duration setting that must be nonzero.
+const SPAN_MIN: Duration = Duration::from_millis(1);
+/// The longest interval between rounds that the failure detectors support.
+const GOSSIP_INTERVAL_MAX: Duration = Duration::from_secs(3_600);
+/// The minimum election timeout, in heartbeat intervals. With fewer, one lost heartbeat can start an election.
+const ELECTION_HEARTBEATS_MIN: u32 = 3;
+/// The maximum election timeout, in heartbeat intervals. It bounds the work of simulating one election.
+const ELECTION_HEARTBEATS_MAX: u32 = 1_000;
+
+impl ClusterConfig {
+    /// Validates each setting and checks that the settings are consistent with each other.
+    ///
+    /// # Errors
+    /// Returns [`Error::InvalidArgument`] with the name of the invalid setting and its allowed values.
+    pub fn check(&self) -> Result<()> {
+        within("nodes", u64::from(self.nodes), 1, u64::from(NODES_MAX))?;
+        within("zones", u64::from(self.zones), 1, u64::from(self.nodes))?;
+        within_copies(
+            "replication",
+            self.replication,
+            self.nodes as usize,
+            "number of nodes",
+        )?;
+        self.check_modes()?;
+        if self.detector != DetectorKind::Off && self.gossip > GOSSIP_INTERVAL_MAX {
+            return Err(Error::invalid(
+                "gossip: the maximum is 1h; to turn failure detection off, use detector=off",
+            ));
+        }
+        let has_leaders = self.leaders.mode.has_leaders();
+        if !has_leaders || self.read != Self::default().read {
+            check_level("read", self.read, self.replication)?;
+        }
+        if !has_leaders {
+            check_level("write", self.write, self.replication)?;
+        }
+        if self.read == Level::Any {
+            return Err(Error::invalid(
+                "read=any is not allowed, because hints cannot serve reads; use read=one",
+            ));
+        }
+        within(
+            "memtable",
+            self.memtable,
+            MEMTABLE_BYTES_MIN,
+            MEMTABLE_BYTES_MAX as u64,
+        )?;
+        within("burst", self.burst, 1, u64::from(u32::MAX))?;
+        let mut config = self.clone();
+        let mut settings = SETTINGS.iter();
+        settings.try_for_each(|setting| (setting.value)(&mut config).check(setting.name))?;
+        self.check_leaders()
+    }
+
+    /// Rejects an injected bug or a changed setting that has no effect in the cluster's mode.
+    fn check_modes(&self) -> Result<()> {
+        let mode = self.leaders.mode;
+        let (mut config, mut default) = (self.clone(), Self::default());
+        // Scripts and the bindings lower the default write quorum to fit a cluster with one replica.
+        if self.write == Level::Count(1) && self.replication == 1 {
+            config.write = default.write;
+        }
+        for spec in SETTING_SPECS.iter().filter(|spec| !spec.applies_to(mode)) {
+            let value = spec.setting.value;
+            if value(&mut config).to_string() != value(&mut default).to_string() {
+                spec.check_mode(mode)?;
+            }
+        }
+        self.mutant.map_or(Ok(()), |mutant| {
+            let what = format!("mutant={}", mutant.name());
+            check_mode(&what, mutant_modes(mutant), mode)
+        })
+    }
+
+    fn check_leaders(&self) -> Result<()> {
+        let leaders = &self.leaders;
+        let partitions = u64::from(leaders.partitions);
+        within(
+            "partitions",
+            partitions,
+            1,
+            u64::from(LEADER_PARTITIONS_MAX),
+        )?;
+        within("backlog", leaders.backlog, 1, u64::from(u32::MAX))?;
+        let shortest = leaders.heartbeat * ELECTION_HEARTBEATS_MIN;
+        let longest = leaders.heartbeat * ELECTION_HEARTBEATS_MAX;
+        if !(shortest..=longest).contains(&leaders.election) {
+            let text = |mut span: Duration| SettingValue::Span(&mut span).to_string();
+            return Err(Error::invalid(format!(
+                "election={}: it must be from {ELECTION_HEARTBEATS_MIN} to {ELECTION_HEARTBEATS_MAX} heartbeat \
+                 intervals, which is {} to {} with heartbeat={}",
+                text(leaders.election),
+                text(shortest),
+                text(longest),
+                text(leaders.heartbeat),
+            )));
+        }
+        for (name, count) in [
+            ("wait", leaders.wait),
+            ("minreplicas", leaders.min_replicas),
+        ] {
+            if count >= self.replication {
+                return Err(Error::invalid(format!(
+                    "{name}={count}: it must be from 0 to {}, because replication={} includes the primary",
+                    self.replication - 1,
+                    self.replication
+                )));
+            }
+        }
+        Ok(())
+    }
+}
+
+impl SettingValue<'_> {
+    /// Rejects a value that is out of range for its kind of setting.
+    fn check(&self, name: &str) -> Result<()> {
+        let (shortest, span) = match self {
+            Self::Share(share) if !(0.0..=1.0).contains(&**share) => {
+                return Err(Error::invalid(format!(
+                    "{name}={share}: it must be from 0% to 100%"
+                )));
+            }
+            Self::Delay(shortest, longest) if shortest > longest => {
+                return Err(Error::invalid(
+                    "the minimum delay is greater than the maximum",
+                ));
+            }
+            Self::Lifetime(ttl) => return check_ttl(**ttl),
+            Self::Pause(span) if span.is_zero() => return Ok(()),
+            Self::Pause(span) | Self::Period(span) => (SPAN_MIN, **span),
+            Self::Span(span) | Self::Delay(_, span) => (Duration::ZERO, **span),
+            _ => return Ok(()),
+        };
+        if span > Duration::from_secs(RUN_SECONDS_MAX) {
+            let words = format!("{name}: the maximum is {RUN_SECONDS_MAX}s");
+            return Err(Error::invalid(words));
+        }
+        if span >= shortest {
+            return Ok(());
+        }
+        Err(Error::invalid(match self {
+            Self::Pause(_) => format!("{name}: the minimum interval is 1ms; 0 turns {name} off"),
+            _ => format!("{name}: the minimum is 1ms"),
+        }))
+    }
+}
+
+pub(super) fn within_copies(what: &str, value: usize, limit: usize, name: &str) -> Result<()> {
+    if (1..=limit).contains(&value) {
+        return Ok(());
+    }
+    Err(Error::invalid(format!(
+        "{what}={value}: it must be from 1 to {limit}, the {name}"
+    )))
+}
+
+/// Checks that a consistency level doesn't require more replicas than the replication factor.
+pub(super) fn check_level(what: &str, level: Level, replication: usize) -> Result<()> {
+    match level {
+        Level::Count(count) => within_copies(what, count, replication, "replication"),
+        _ => Ok(()),
+    }
+}
+
+pub(super) fn check_ttl(ttl: Option<Duration>) -> Result<()> {
+    match ttl.map(|ttl| ttl.as_millis()) {
+        Some(0) => Err(Error::invalid("ttl: the minimum is 1ms")),
+        Some(ms) if ms > u128::from(TTL_MS_MAX) => Err(Error::invalid(format!(
+            "ttl: the maximum is {TTL_MS_MAX} ms"
+        ))),
+        _ => Ok(()),
+    }
+}
+
+fn within(what: &str, value: u64, low: u64, high: u64) -> Result<()> {
+    if (low..=high).contains(&value) {
+        return Ok(());
+    }
+    Err(Error::invalid(format!(
+        "{what}={value}: it must be from {low} to {high}"
+    )))
+}
