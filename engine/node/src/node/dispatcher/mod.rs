@@ -543,12 +543,6 @@ impl Node {
         self.protocols.partitions.as_ref()?.replica(partition)
     }
 
-    /// Returns the leader to which this node would forward a request for a full key.
-    #[must_use]
-    pub fn partition_leader(&self, key: &[u8]) -> Option<NodeId> {
-        self.protocols.partitions.as_ref()?.leader(&self.cx, key)
-    }
-
     /// Returns whether this node knows a live leader for every partition, and each partition is on its assigned nodes.
     /// This is always true in leaderless mode.
     #[must_use]

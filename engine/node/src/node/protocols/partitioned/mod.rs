@@ -241,11 +241,6 @@ impl Partitioned {
         self.host.group(partition).map(group::HostedGroup::view)
     }
 
-    pub(crate) fn leader(&self, cx: &NodeContext, key: &[u8]) -> Option<NodeId> {
-        let point = PartitionId::of_key(key, self.shared.settings.partitions);
-        self.shared.directory.leader(cx.now.mono, point)
-    }
-
     /// Returns whether every partition has a live leader and is on its assigned nodes, as far as this node knows.
     pub(crate) fn is_settled(&self, cx: &NodeContext) -> bool {
         self.shared.directory.all_in_place(cx.now.mono, |route| {
