@@ -18,8 +18,8 @@ pub(crate) fn in_page(name: &str, request: &Value) -> Result<Value, Declined> {
     respond(name, request, &crate::clock::uptime)
 }
 
-/// Handles a call. `uptime` moves the request's time on, so that the journal shows how long a simulation took and
-/// doesn't count that against the candidate.
+/// Handles a call. The interview clock is the request's time plus the `uptime` that has elapsed during the call. The
+/// journal can then exclude a simulation's duration from the candidate's time.
 fn respond(name: &str, request: &Value, uptime: &dyn Fn() -> Duration) -> Result<Value, Declined> {
     let started = uptime();
     let malformed = |message: &str| Declined::new(Declined::MALFORMED, message);
@@ -122,7 +122,7 @@ mod tests {
 
     #[test]
     fn the_page_stores_an_interview_and_reopens_its_report() {
-        // The first entry stands for one that storage has damaged.
+        // The first entry simulates an entry that was corrupted in storage.
         let mut entries = vec![json!("torn")];
         let mut call = |name: &str, mut request: Value| {
             request["now_ms"] = json!(1000);

@@ -23,7 +23,8 @@ const TRAFFIC_S: u64 = 9;
 /// The latency above which a timeline marks an acknowledged write as slow.
 const SLOW_WRITE: Duration = Duration::from_millis(50);
 
-/// A fault that the reader can choose, as the script lines that start it and end it. The first label names its node.
+/// A fault that the reader can choose, with the script lines that start and end it. The first script label in `start`,
+/// such as `target:`, identifies the affected node.
 struct ComparedFault {
     name: &'static str,
     label: &'static str,
@@ -327,8 +328,8 @@ impl TimelineMark {
         }
     }
 
-    /// Draws a mark at each of the ascending `times`. A mark lasts until its node's next turn, and marks that touch
-    /// become one rectangle.
+    /// Draws a mark at each of the ascending `times`. A mark is as wide as the interval between two requests to the
+    /// same node, and marks that touch become one rectangle.
     fn path(&self, times: &[u128]) -> String {
         let width = TRAFFIC_INTERVAL.as_millis() * NODES as u128;
         let Self { top, bottom, .. } = self;

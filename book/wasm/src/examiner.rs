@@ -24,7 +24,7 @@ const HINTS_MAX: u64 = 100;
 /// The placeholder lesson number for predictions on pages that don't belong to a lesson.
 const BESIDE_LESSONS: u8 = 99;
 
-/// A line of a lab that readers predict.
+/// A line of a lab script whose output the reader is asked to predict.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub struct AskedLine {
     /// The lab's path.
@@ -156,7 +156,7 @@ impl Examiner {
     }
 
     /// Returns the most recent graded prediction for each of the request's `labs`. If the request lists `questions`,
-    /// the response has the saved answers to them under the same name.
+    /// the response's `questions` field holds the saved answers to them.
     fn recall(&self, sent: &Value, answers: &dyn AnswerStore) -> Result<Value, Declined> {
         let labs: Vec<String> = read(&sent["labs"])?;
         let mut told = json!({});

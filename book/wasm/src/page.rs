@@ -14,8 +14,8 @@ thread_local! {
     static EXAMINER: RefCell<Option<Examiner>> = RefCell::default();
 }
 
-/// The questions and labs of one page, which it sends before its first answer. Loading them at run time lets them change
-/// without a rebuild of the WebAssembly module.
+/// The quiz questions and lab predictions on one book page. The page sends them in a `bank` call before it submits any
+/// answer, so they can change without a rebuild of the WebAssembly module.
 #[derive(Deserialize)]
 struct PageQuestions {
     bank: BankExcerpt,
@@ -45,7 +45,8 @@ fn answer(asked: &Value) -> Result<Value, Declined> {
     }
     let kept: Vec<Attempt> = read(&asked["kept"])?;
     if call == "read" || call == "finished" {
-        // These are the study module's calls, for a log that has no resets. They spare a lesson that module's download.
+        // Handle these two study calls here, so that a lesson page needn't download the study module. This version
+        // works only for an answer log without lesson resets.
         let mut finished = lessons_finished_in(&kept);
         let mut added = Vec::new();
         if call == "read" {

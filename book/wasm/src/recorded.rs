@@ -1,4 +1,5 @@
-//! Converts a run that the page can't repeat, because it used a learner's code, to the player's format.
+//! Converts a finished simulator run to the cluster player's format. The page can't rerun the script itself, because
+//! the run used a learner's code.
 
 use std::collections::BTreeMap;
 
@@ -21,8 +22,8 @@ pub fn of_cluster(steps: &[Step], cluster: &Cluster) -> Option<Value> {
     Some(ran(steps, scene(cluster)?))
 }
 
-/// Returns the steps and the scene of a trace. `starts` has the number of events before each step and its time, and
-/// `messages` has the contents of each message, by its number.
+/// Converts a trace to the player's steps and scene. For each step, `starts` holds the number of earlier events and the
+/// step's start time. `messages` holds the contents of each message, indexed by message number.
 #[must_use]
 pub fn of_trace(
     steps: &[Step],
@@ -34,7 +35,7 @@ pub fn of_trace(
     let (nothing, events) = (Recording::default(), trace.events());
     let mut lines = steps.iter().zip(starts).peekable();
     let line = |(step, (_, at)): (&Step, &(usize, Mono))| json!({ "kind": "line", "line": step.line, "at": at.0 });
-    // The player needs a line before the first event.
+    // The player needs a frame for a script line before the first event.
     let mut frames = Vec::from_iter(lines.next().map(line));
     for (index, it) in events.iter().enumerate().take(EVENTS_MAX) {
         while let Some(next) = lines.next_if(|(_, (before, _))| *before <= index) {

@@ -81,7 +81,7 @@ fn leaders(cluster: &Cluster, recording: &Recording) -> Value {
     })
 }
 
-/// Converts a snapshot of a node's storage engine that follows the first `frames_before` frames of the scene.
+/// Converts a snapshot of a node's storage engine to JSON. The snapshot was taken after `frames_before` frames.
 fn store(change: &StoreChange, frames_before: usize, has_crdts: bool) -> Value {
     let cause = match change.cause {
         StoreCause::Crash => "crash",

@@ -28,7 +28,7 @@ impl Room<'_> {
             self.block("  ", ASIDE, &format!("You said: \"{quote}\""))?;
             self.write("\n")?;
         }
-        // Discard type-ahead, so that it isn't read as ticks.
+        // Discard type-ahead, so that it isn't read as the numbers of the covered key points.
         self.terminal.forget_typed().map_err(gone)?;
         let how = "Type the numbers of the points that you covered, such as 1 3, or 0 for none. Press Enter to skip.";
         self.styled(ASIDE, &format!("{} {how}", review.note))?;

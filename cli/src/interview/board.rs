@@ -285,7 +285,7 @@ impl Room<'_> {
         self.show_changes(run.changes)
     }
 
-    /// Prints and saves the script in which a claim fell at the line `step`.
+    /// Prints and saves the script in which a claim failed. `step` is the number of the failing line.
     fn show_script(
         &mut self,
         claim: &Claimed,
@@ -317,8 +317,8 @@ impl Room<'_> {
         self.write(&format!("{INDENT}{command}\n"))
     }
 
-    /// Prints a possible fix for each claim that fell in the last run, once the candidate has explained the failure or
-    /// skipped the question.
+    /// Prints a possible fix for each claim that failed in the last run, once the candidate has explained the failure
+    /// or skipped the question.
     pub(super) fn show_cures(&mut self) -> Result<(), Stop> {
         let trials = self.session.transcript.trials();
         let fell = trials.last().into_iter().flat_map(|claims| claims.iter());

@@ -65,7 +65,8 @@ pub(super) fn choose(
     }))
 }
 
-/// Asks the user to pick a scenario. Enter, a drill and piped input all get the default, which is the first.
+/// Asks the user to pick a scenario. Pressing Enter picks the first one. Drills and sessions with piped input use the
+/// first one without asking.
 fn scenario(
     length: Length,
     record: &Record,

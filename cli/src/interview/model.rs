@@ -40,7 +40,7 @@ pub(super) fn configured(args: &InterviewArgs) -> Result<Option<ModelClient>, St
         (None, _) => return Ok(None),
     };
     let client = endpoint.and_then(|endpoint| {
-        // If the environment names an endpoint, its key belongs to that one.
+        // If the environment names an endpoint, never send the environment's API key to a different endpoint.
         let key = match own_url.is_none_or(|url| endpoint.is_at(&url)) {
             true => environment_key()?,
             false => None,
@@ -50,7 +50,8 @@ pub(super) fn configured(args: &InterviewArgs) -> Result<Option<ModelClient>, St
     client.map(Some).map_err(Stop::Usage)
 }
 
-/// Prints `disclosure` and asks for consent, unless `--allow-sending` has given it. Piped input never does.
+/// Prints `disclosure` and returns whether the candidate consents to sending data. `--allow-sending` gives consent
+/// without a prompt, and is the only way to consent when input is piped.
 pub(super) fn consents(
     args: &InterviewArgs,
     disclosure: &str,
@@ -94,7 +95,8 @@ impl AgreedModel {
     }
 }
 
-/// Lets the model carry out a task, if there is one of each. The candidate's text must already be saved.
+/// Has the language model carry out `task`. Does nothing if there is no model or no task. The candidate's text must
+/// already be saved.
 pub(super) fn consult(room: &mut Room<'_>, task: Option<ModelTask>) -> Result<(), Stop> {
     let Some((mut model, task)) = task.and_then(|task| Some((room.model.take()?, task))) else {
         return Ok(());

@@ -142,7 +142,7 @@ pub(super) fn review(
             })
         };
         let row: String = scores.clone().map(cell).collect();
-        // Keyword scores can't be compared with the others.
+        // Skip scores from the keyword matching of version 0.1.0, which aren't comparable with the other scores.
         let known: Vec<u8> = scores
             .flatten()
             .filter(|(.., letter)| *letter != 'k')

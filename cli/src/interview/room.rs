@@ -80,7 +80,7 @@ pub(super) fn minutes(ms: i64) -> String {
 }
 
 impl Room<'_> {
-    /// Carries out an action, saves the entries that it appends, and shows them. A refusal is shown as well.
+    /// Carries out an action, then saves and shows its new transcript entries. If the action is rejected, shows why.
     pub(super) fn act(
         &mut self,
         action: impl FnOnce(&mut Session, i64) -> Result<(), InterviewRefusal>,
@@ -320,8 +320,9 @@ impl Room<'_> {
         self.styled(ASIDE, &text)
     }
 
-    /// Reads one line at the timer's prompt, and handles the commands that work everywhere. Plain output prompts with
-    /// `label` instead, or not at all if that is empty.
+    /// Reads one line, and handles the commands that work at every prompt, such as `/pause`. The prompt normally shows
+    /// the time left in the phase. In plain (screen reader) mode, the prompt starts with `label`, and an empty `label`
+    /// means no prompt.
     pub(super) fn enter(&mut self, label: &str) -> Result<Entered, Stop> {
         loop {
             let left = minutes(self.session.left_ms(now_ms()));

@@ -322,7 +322,8 @@ fn width() -> usize {
     size.map_or(COLUMNS_USUAL, |(width, _)| usize::from(width.0))
 }
 
-/// Writes directly to the screen. The filter that removes colors would also remove the codes that move the cursor.
+/// Writes directly to standard output. This bypasses the color-stripping filter, which would also strip the escape
+/// codes that move the cursor.
 fn shown(text: &str) -> io::Result<()> {
     let mut screen = io::stdout().lock();
     screen.write_all(text.as_bytes())?;

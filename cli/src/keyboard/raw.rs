@@ -64,7 +64,7 @@ fn set_bracketed_paste(is_on: bool) -> io::Result<()> {
     use crossterm::event::{DisableBracketedPaste, EnableBracketedPaste};
 
     match is_on {
-        // crossterm doesn't recognize the marks on Windows.
+        // crossterm doesn't support bracketed paste on Windows.
         _ if cfg!(windows) => Ok(()),
         true => crossterm::execute!(io::stdout(), EnableBracketedPaste),
         false => crossterm::execute!(io::stdout(), DisableBracketedPaste),

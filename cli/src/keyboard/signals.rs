@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::channel;
 
-/// Remembers whether such a signal has arrived.
+/// Records whether the process has received an exit signal: on Unix, SIGINT, SIGTERM or SIGHUP.
 #[derive(Debug)]
 pub(super) struct Signals {
     arrived: Arc<AtomicBool>,
@@ -76,7 +76,8 @@ fn exit_signal() -> io::Result<impl Future<Output = ()>> {
     })
 }
 
-/// Sends SIGINT until the process exits. The line editor reacts to no other signal, and only while it is reading.
+/// Sends SIGINT to this process repeatedly until it exits. The line editor reacts only to SIGINT, and only while it is
+/// reading, so it could miss a single signal.
 #[cfg(unix)]
 fn interrupt_line_editor() {
     use nix::sys::signal::{Signal, kill};

@@ -168,15 +168,16 @@ pub struct Exercise {
     pub ordeal: Option<NodeFaultProfile>,
     /// Returns the tests of the time complexity.
     pub(super) growth: fn() -> Vec<GrowthTest>,
-    /// Set if every rule of the task has a directed test, in which case the linter checks the mutants without random
-    /// cases. It lists the tests of a whole node. In other exercises, a directed test is a property with one case.
+    /// Set if every rule of the task has a directed (fixed, seed-independent) test. The linter then checks the mutants
+    /// without random cases. Only whole-node exercises list their tests here. Other exercises define a directed test as
+    /// a property with one case.
     pub(super) directed: Option<&'static [DirectedTest]>,
-    /// Returns the fixed cases that run after the properties. The linter requires them to catch every mutant that
-    /// isn't left to the cluster.
+    /// Returns the fixed cases that run after the properties. The linter requires them to catch every mutant except
+    /// those that the cluster test is meant to catch.
     pub(super) rules: Option<fn() -> Vec<DirectedRule>>,
     /// The thread-safety tests.
     pub(super) races: Option<RaceChecks>,
-    /// The checks of the levels after the first, whose checks are in `checks`.
+    /// The checks for level 2 and above. The checks for level 1 are in `checks`.
     pub(super) later_levels: &'static [Checks],
     pub(super) extras: CardExtras,
     pub(super) task: Cow<'static, str>,
@@ -273,7 +274,7 @@ impl Exercise {
         self.java_file(of(&self.starters, Language::Java))
     }
 
-    /// Replaces the words in `text` with the constants of the enums that the learner's `source` has, if it is Java.
+    /// For Java, replaces quoted words in `text` with the matching enum constants from the learner's `source`.
     pub(crate) fn with_enums(&self, language: Language, source: &str, text: &str) -> String {
         match language {
             Language::Python => text.to_owned(),
@@ -393,7 +394,7 @@ pub fn coding_round() -> Vec<&'static Exercise> {
 const HARD_ABOVE: u8 = 3;
 
 /// Returns the exercise that lets a learner test out of a lesson. It is the lesson's hardest exercise, provided that it
-/// is rated hard. The coding round doesn't cover a lesson's material, so it doesn't count.
+/// is rated hard. Coding round exercises are excluded, because they don't cover a lesson's material.
 #[must_use]
 pub fn tests_out(lesson: u8) -> Option<&'static Exercise> {
     let all = exercises().iter().filter(|one| !one.is_coding_round());

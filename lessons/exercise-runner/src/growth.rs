@@ -26,15 +26,17 @@ const LARGE_ROUNDS: u64 = 100_000;
 const RATIO_MAX: f64 = 20.0;
 /// The allowed ratio when the large object could only be filled partway, which hides some of the growth.
 const PARTIAL_RATIO_MAX: f64 = 10.0;
-/// A faster call on the small object counts as taking this long. Below it, a few cache misses would dominate the ratio.
+/// The floor for the measured time of a call on the small object. Without it, a few cache misses would dominate the
+/// ratio for very fast calls.
 const CALL_NS_MIN: f64 = 100.0;
 /// The time limit for filling an object. A solution that is too slow to finish is timed at the size that it reached.
 const FILL_NS_MAX: u64 = 1_500_000_000;
-/// Batches of rounds that fill an object double in size until one takes this long.
+/// While an object is being filled, the batch size doubles until one batch takes this long.
 const FILL_BATCH_NS: u64 = 30_000_000;
 /// Timed batches double in size until one takes this long. Some browsers round their clock to 1 ms.
 const SAMPLE_NS: u64 = 3_000_000;
-/// A shorter batch also counts if it takes this long, because the timed calls may make the small object grow.
+/// The minimum duration at which a batch shorter than `SAMPLE_NS` still counts toward a sample. Early batches matter
+/// because the timed calls may make the small object grow.
 const SAMPLE_NS_MIN: u64 = 200_000;
 /// The maximum number of rounds in a batch, which bounds the memory for its arguments.
 const BATCH_ROUNDS_MAX: u64 = 16_384;
@@ -43,8 +45,8 @@ const SAMPLES_MIN: u32 = 3;
 /// The number of samples of the large object that must be within the limit. A virtual machine's CPU clock can report too
 /// little time, so one sample isn't enough.
 const FAST_SAMPLES_MIN: usize = 2;
-/// How often a solution must pass if the large object could only be filled partway. One stall of the machine can end the
-/// filling so early that linear work doesn't show.
+/// The number of times that a solution must pass if the large object could only be filled partway. A single machine
+/// stall can leave the object too small to reveal linear work.
 const PARTIAL_PASSES_MIN: u32 = 2;
 /// The number of samples of each object before a solution fails.
 const SAMPLES_MAX: u32 = 12;

@@ -15,8 +15,7 @@ pub(crate) struct JavaFile {
 }
 
 impl JavaFile {
-    /// Reads `source`. Enums that the learner added to `starter` are private details, and are
-    /// ignored.
+    /// Reads the declarations in `source`. Enums that aren't in `starter` are the learner's own, and are ignored.
     pub(crate) fn read(starter: &str, source: &str) -> Self {
         let kept: Vec<&str> = enums(source).map(|(name, _)| name).collect();
         let mut constants = Vec::new();

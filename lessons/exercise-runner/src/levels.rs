@@ -1,4 +1,4 @@
-//! Exercises in levels, where each level is revealed when the previous one passes.
+//! Multi-level exercises, in which each level is revealed when the previous one passes.
 //!
 //! A check always runs the levels in order until a test fails, so the failure tells how many levels pass. If it is in a
 //! level that the learner hasn't seen, they get that level's task instead of the failure.
@@ -80,7 +80,7 @@ impl<'a> ExerciseLevels<'a> {
         self.clock().record(passed, settings, now_ms);
         let (id, earlier) = (&self.exercise.card.id, self.key("earlier"));
         let is_revealed = passed < self.count() && self.current(settings) > before;
-        // Each level has its own hints. The final pass counts with the most that any level took.
+        // Each level has its own hint count. The final passing attempt records the highest count of any level.
         if is_revealed || passed == self.count() {
             let most = settings
                 .hints

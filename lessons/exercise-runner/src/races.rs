@@ -43,7 +43,7 @@ const RANDOM_TEST: &str = "Random calls from three threads are linearizable";
 /// The thread-safety tests of an exercise.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RaceChecks {
-    /// Returns calls that take every path through the methods, to find a deadlock that needs no race.
+    /// Returns calls that take every path through the methods, to find a deadlock that occurs even without a race.
     pub every_path: fn() -> Vec<Step>,
     /// Returns the tests that don't depend on the seed.
     pub tests: fn() -> Vec<RaceTest>,
@@ -94,7 +94,8 @@ struct RaceBench<'a, 't> {
     latest: Option<Step>,
 }
 
-/// Looks for a deadlock that needs no race. This runs before the examples, where it would only show as a timeout.
+/// Looks for a deadlock that occurs even without a race. This check runs before the examples, which would report the
+/// deadlock only as a timeout.
 pub(super) fn check_locks(trial: &mut Trial<'_>) -> Result<Option<Failure>, ExerciseError> {
     run_test(trial, LOCKS_TEST, Layer::Properties, |bench| {
         let calls = (bench.checks.every_path)();
@@ -107,7 +108,7 @@ pub(super) fn check_locks(trial: &mut Trial<'_>) -> Result<Option<Failure>, Exer
             let history = bench.run(&program, &[])?;
             match history.problem(|_| Ok(())) {
                 Some(problem) if problem.is_hang => return Err(bench.found(&history, problem)),
-                // The examples explain an exception better.
+                // Leave exceptions to the example tests, which report them more clearly.
                 Some(_) => break,
                 None => {}
             }
@@ -223,7 +224,8 @@ fn run_test(
 impl RaceBench<'_, '_> {
     /// Pauses the first thread at each of its points in turn, and runs the second thread in that gap.
     fn explore(&mut self, program: &RaceProgram, pauses_both: bool) -> Result<(), RaceStop> {
-        // The first row of schedules shows how many points the second thread has. A thread that spins has more.
+        // The schedules with `first == 0` count the second thread's pause points. That count limits later schedules, in
+        // which a thread that spins on a lock would keep reaching more points.
         let mut second_max = if pauses_both { WHOLE_TURN_POINTS } else { 0 };
         let (mut first, mut second, mut unpaused) = (0, 0, 0);
         for _ in 0..SCHEDULES_MAX {
@@ -237,7 +239,8 @@ impl RaceBench<'_, '_> {
                 second += 1;
                 continue;
             }
-            // One run without a pause doesn't prove that the points are used up, because the runtime can block a thread.
+            // Stop after two consecutive runs in which the first thread wasn't paused. One run doesn't prove that every
+            // pause point was tried, because the runtime can block a thread.
             unpaused = if history.was_paused(0) {
                 0
             } else {

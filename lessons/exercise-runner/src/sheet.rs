@@ -85,7 +85,7 @@ impl Sheet {
             return Ok(());
         }
         workshop.update_test_helpers(self.exercise, self.language)?;
-        // The learner gets a new level's task instead of its failure.
+        // Don't save a test for a failure in a level that the learner hasn't seen. They get that level's task instead.
         let is_hidden = ExerciseLevels::of(self.exercise)
             .is_some_and(|levels| levels.passed_in(checked) >= levels.current(&workshop.settings));
         match &checked.failure {

@@ -80,7 +80,8 @@ pub struct Settings {
     pub work: BTreeMap<String, Work>,
 }
 
-/// The work done on an exercise since its last attempt in the progress database.
+/// Tracks the learner's working time and latest check result for one exercise. The time accumulates until a check is
+/// saved as an attempt in the progress database, and then restarts from zero.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Work {

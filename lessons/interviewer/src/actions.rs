@@ -22,9 +22,10 @@ use super::{estimates, probe, review};
 pub const TEXT_BYTES_MAX: usize = 1 << 16;
 /// The maximum size of a language model's name, in bytes.
 const MODEL_NAME_BYTES_MAX: usize = 200;
-/// The minimum length of the quote for a model's score, in words. Any transcript contains a shorter one.
+/// The minimum length of the quote that supports a model's score, in words. A shorter quote could match almost any
+/// transcript.
 const QUOTE_WORDS_MIN: usize = 3;
-/// The longest idle time that counts against the clock, in milliseconds. After that, the candidate has left.
+/// The longest idle time that counts against the clock, in milliseconds. A longer gap is treated as an absence.
 const IDLE_MS_MAX: i64 = 30 * 60_000;
 
 /// The reason that an action wasn't carried out.
@@ -121,7 +122,8 @@ impl Session {
         }
     }
 
-    /// Does the same as [`Session::advance`], and takes the time to simulate the predictions off the clock.
+    /// Calls [`Session::advance`]. Any time spent simulating the prediction questions doesn't count against the
+    /// candidate.
     pub fn advance_with_clock(&mut self, clock: &dyn Fn() -> i64) {
         let (started_ms, known) = (clock(), self.transcript.entries.len());
         self.advance(started_ms);
@@ -143,7 +145,8 @@ impl Session {
         })
     }
 
-    /// Takes the time since the last event off the clock, if it is so long that the candidate must have left.
+    /// Excludes the time since the last event from the interview clock if the gap is so long that the candidate must
+    /// have left.
     pub fn forgive_absence(&mut self, now_ms: i64) {
         let last_ms = self
             .transcript
@@ -405,7 +408,8 @@ impl Session {
         posed.iter().map(|one| one.open.clone()).collect()
     }
 
-    /// Records the chosen option for each of the [`Session::open_predictions`]. The others count as not right.
+    /// Records the chosen option for each of the [`Session::open_predictions`]. A prediction that is missing from
+    /// `given` earns no credit.
     ///
     /// # Errors
     /// Fails if no run is due, or if a prediction or an option doesn't exist.
@@ -574,8 +578,8 @@ impl Session {
         }
     }
 
-    /// Returns whether a language model may ask a follow-up question now. That is the case right after an answer, while
-    /// the phase has time left and neither the numbers, the design nor its run is due.
+    /// Returns whether a language model may ask a follow-up question now. It may do so right after an answer, if the
+    /// phase has time left and the next step isn't the capacity estimate, the design or its simulation.
     #[must_use]
     pub fn takes_follow_up(&self, now_ms: i64) -> bool {
         let mut events = self.transcript.events().rev();

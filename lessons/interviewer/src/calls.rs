@@ -108,7 +108,7 @@ pub struct InterviewReply {
     pub change: Option<JournalChange>,
 }
 
-/// Returns whether a call reads the stored journals. The others can run alongside any call.
+/// Returns whether a call reads the stored journals. Calls that don't can run concurrently with any other call.
 #[must_use]
 pub fn needs_journals(name: &str) -> bool {
     !matches!(name, "model-setup" | "model-read" | "check" | "board")
@@ -256,7 +256,7 @@ fn act(
     }
     let holds = matches!(name, "say" | "ask" | "model-line") && flag("hold")?;
     session.forgive_absence(now_ms);
-    // The journal may stop short of the candidate's turn, after a crash or a held call.
+    // After a crash or a call with `hold`, the interviewer may not have responded yet, so let it catch up first.
     if name != "model-line" {
         session.advance_with_clock(clock);
     }

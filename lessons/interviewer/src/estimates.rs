@@ -9,7 +9,7 @@ use super::cost::{
 };
 use super::scenario::Scenario;
 
-/// The question that asks for the numbers.
+/// The question that asks for the capacity estimates.
 pub const PROMPT: &str = "Let's write down your numbers. Within a factor of two is close enough.";
 /// The id of the node count, which the design is later compared with.
 pub(crate) const NODES: &str = "nodes";

@@ -36,9 +36,9 @@ pub struct DesignSituation<'a> {
     pub design: Option<&'a Design>,
     /// How many times a design has been run.
     pub runs: usize,
-    /// The text and the fault id of each claim that fell in the latest run.
+    /// The text and the fault id of each claim that failed in the latest run.
     pub fell: Vec<(String, String)>,
-    /// Whether a claim fell in an earlier run.
+    /// Whether a claim failed in an earlier run.
     pub fell_before: bool,
 }
 
@@ -54,9 +54,9 @@ struct FollowUpCondition {
     writes: Option<AcceptedValues>,
     quorums: Option<QuorumOverlap>,
     run: Option<LatestRun>,
-    /// Part of the text of a claim that fell.
+    /// Part of the text of a claim that failed.
     fell: Option<AcceptedValues>,
-    /// The fault under which that claim fell.
+    /// The fault under which the claim in `fell` failed.
     under: Option<AcceptedValues>,
 }
 

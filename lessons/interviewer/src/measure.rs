@@ -211,8 +211,8 @@ fn implies(scenario: &Scenario, made: &str, required: &str) -> bool {
     }
 }
 
-/// Returns whether a run's claim stands for a required one. A stronger claim does, unless the design also makes the
-/// required claim itself.
+/// Returns whether `claim` counts as one of the scenario's required claims. A stronger form of a required claim counts,
+/// unless the design also makes the required claim itself.
 pub(crate) fn is_required(scenario: &Scenario, claims: &[Claimed], claim: &Claimed) -> bool {
     required(scenario).iter().any(|required| {
         match claims.iter().any(|one| one.claim == *required) {
@@ -234,7 +234,7 @@ pub fn unclaimed(scenario: &Scenario, claims: &[Claimed]) -> Vec<String> {
     required
 }
 
-/// Simulates the questions about a design's behavior.
+/// Builds the prediction questions for a design, and gets their answers from the simulator.
 pub(crate) fn pose(design: &Design) -> Vec<PosedPrediction> {
     let pose = |one: predict::DesignPrediction| PosedPrediction {
         open: OpenPrediction {

@@ -218,7 +218,7 @@ fn race(design: &Design, write: &ClientOperation) -> Option<DesignPrediction> {
     survey.asked("race", question, &choices, answer, &rule)
 }
 
-/// Plans two runs for each victim, in which the cluster has had time to fail over.
+/// Plans two runs for each node that the fault can hit. In each run, the cluster has time to fail over first.
 fn each_victim(victims: usize, spot: ClientSpot) -> Vec<Staging> {
     let mut stagings = Staging::seeds(2 * victims as u64);
     for (index, staging) in stagings.iter_mut().enumerate() {

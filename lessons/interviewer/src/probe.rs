@@ -13,7 +13,7 @@ use super::transcript::{Event, Transcript};
 /// The maximum number of consecutive follow-ups before the interviewer returns to the main questions.
 const FOLLOW_UPS_MAX: usize = 2;
 
-/// The question after a run in which a claim fell. The fixes are shown once it has been answered or skipped.
+/// The question after a run in which a claim failed. The fixes are shown once the question is answered or skipped.
 pub const EXPLAIN: &str = "One of your claims just fell. Can you explain why in one sentence, and tell me what would fix it?";
 const EXPLAIN_STRONG: &str = "I'd accept that the claim is wrong and trace how the failure broke it, step by step. Then I'd \
                               propose a change and say what it costs.";

@@ -1,6 +1,7 @@
-//! Scores an interview. Every score names its source, and the words of an answer never decide one.
+//! Scores an interview. Every score names its source, and this module never derives a score from keywords in an answer.
 //!
-//! A checked score takes precedence over a language model's, and a model's over self-assessment.
+//! A checked score, which comes from the simulator or the capacity estimates, takes precedence over a language model's
+//! score. A model's score takes precedence over self-assessment.
 
 use std::collections::BTreeSet;
 
@@ -325,8 +326,8 @@ fn by_candidate(session: &Session, of: &'static Dimension) -> Option<DimensionSc
         })
 }
 
-/// Converts ticked key points to a score. Each of the rubric levels 2, 3 and 4 is worth one point, shared equally by its
-/// key points, and the sum is rounded down.
+/// Converts ticked key points to a score. The score starts at 1, and each of the rubric levels 2, 3 and 4 adds the
+/// fraction of its key points that were ticked. The sum is rounded down.
 pub(crate) fn of_points(points: &[&AnswerPoint], covered: &[String]) -> u8 {
     /// Keeps a sum such as 1/3 + 2/3 from being rounded down to 0.
     const ROUNDING: f64 = 1e-9;
@@ -342,7 +343,7 @@ pub(crate) fn of_points(points: &[&AnswerPoint], covered: &[String]) -> u8 {
     MARKS.start() + (earned + ROUNDING) as u8
 }
 
-/// Scores the numbers against the scenario's load, and the node count against the candidate's own design.
+/// Scores the capacity estimates against the scenario's load, and the node count against the candidate's own design.
 fn estimation(session: &Session, dimension: &'static Dimension) -> Option<DimensionScore> {
     let all: &[CheckedEstimate] =
         session

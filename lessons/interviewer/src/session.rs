@@ -242,8 +242,8 @@ impl Session {
             .any(|entry| is_it(&entry.event))
     }
 
-    /// Returns the step that is due in `phase` regardless of the clock, if any. The numbers, the design and the run
-    /// each follow the first answer of their phase.
+    /// Returns the step that is due in `phase` regardless of the clock, if any. The capacity estimate, the design and
+    /// its simulation each become due after the first answer in their phase.
     fn action(&self, phase: Phase) -> Option<Step> {
         let has_answered =
             self.in_phase(|event| matches!(event, Event::Said { .. } | Event::Passed));

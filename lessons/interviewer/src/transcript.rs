@@ -174,7 +174,7 @@ pub struct Claimed {
 }
 
 impl Claimed {
-    /// Returns whether a counterexample was found. A claim that no run could test neither held nor fell.
+    /// Returns whether a counterexample was found. For a claim that no run could test, both this and `held` are false.
     #[must_use]
     pub fn fell(&self) -> bool {
         !self.held && !self.script.is_empty()

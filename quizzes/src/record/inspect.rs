@@ -154,7 +154,8 @@ fn checks(connection: &Connection) -> rusqlite::Result<&'static [&'static str]> 
     Ok(if is_long { READ_AT_ONCE } else { ALL })
 }
 
-/// Runs the SQLite integrity pragma `check`, and returns a `Damaged` error if it finds a problem.
+/// Runs an SQLite integrity check, and returns a `Damaged` error if it finds corruption. `check` is the SQL statement
+/// to run, such as `PRAGMA quick_check(1)`.
 pub(super) fn check_pages(
     connection: &Connection,
     path: &Path,

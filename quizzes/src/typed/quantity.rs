@@ -187,7 +187,8 @@ enum DataUnit {
     Ambiguous,
 }
 
-/// Splits a rate into its amount per second, written as a size, and the unit that the amount counts.
+/// Splits a data rate into the size transferred per second and whether that size is in bits or bytes. For example,
+/// `10Mbps` becomes `("10mb", DataUnit::Bits)`.
 fn data_rate(text: &str) -> (String, DataUnit) {
     let plain = unhedged(text);
     let lower = plain.to_ascii_lowercase();

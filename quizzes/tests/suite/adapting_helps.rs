@@ -1,9 +1,9 @@
-//! The book's figures on schedules are what the simulation says, and the adaptive schedule is ahead.
+//! Checks that the book's figures on study schedules match the simulation, and that the adaptive schedule is ahead.
 
 use kvorum_quiz::Bank;
 use kvorum_quiz::simulate::{Law, ScheduleKind, SimulationOptions, SimulationReport, one_learner};
 
-/// How far a figure may be off, 0 to 1: another machine's mathematics library rounds otherwise.
+/// The tolerance for a figure, on a scale of 0 to 1. Math libraries round differently on different machines.
 const OFF_MAX: f64 = 0.002;
 
 fn simulated(options: &SimulationOptions) -> SimulationReport {
@@ -25,7 +25,8 @@ fn simulated(options: &SimulationOptions) -> SimulationReport {
     SimulationReport::of(options, &laws)
 }
 
-/// When this fails: `kvorum quiz simulate --json > quizzes/simulation.json`, and read what the book says of it.
+/// If this test fails, run `kvorum quiz simulate --json > quizzes/simulation.json`, and check that the book's text
+/// still fits the new figures.
 #[test]
 fn the_published_figures_are_what_the_command_prints() {
     let published = SimulationReport::published();
@@ -88,7 +89,7 @@ fn the_same_seed_gives_the_same_learners_and_another_gives_others() {
     assert_ne!(first.outcomes, simulated(&other).outcomes);
 }
 
-/// A learner who has no time learns nothing, under any schedule; more time never recalls much less.
+/// With no study time, all schedules give the same recall. More study time gives higher recall under every schedule.
 #[test]
 fn time_spent_is_what_is_recalled() {
     let recall = |minutes| {

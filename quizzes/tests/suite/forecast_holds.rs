@@ -5,7 +5,7 @@ use kvorum_quiz::Bank;
 use kvorum_quiz::plan::StudyKind;
 use kvorum_quiz::simulate::{FollowedPlan, Law, followed};
 
-/// How far the mean forecast of a group may be from its mean result, from 0 to 1.
+/// The maximum difference between a group's mean forecast and its mean result, on a scale of 0 to 1.
 const OFF_MAX: f64 = 0.07;
 
 fn seed() -> u64 {
@@ -88,7 +88,7 @@ fn every_horizon_has_an_early_drill_and_a_late_mock_interview() {
         };
         let (drills, interviews) = (on(StudyKind::Drill), on(StudyKind::Interview));
         let told = format!("{days} days: drills on {drills:?}, interviews on {interviews:?}");
-        // With one day left, the placement test takes the time of the drill.
+        // With one day left, the placement test leaves no time for a drill.
         assert!(
             days == 1 || drills.first().is_some_and(|day| *day <= 3),
             "{told}"
@@ -99,7 +99,7 @@ fn every_horizon_has_an_early_drill_and_a_late_mock_interview() {
                 .is_some_and(|day| (1..=2).contains(&(days - day))),
             "{told}"
         );
-        // What was done isn't proposed again on the next days.
+        // After a drill or a mock interview, the plan waits several days before it proposes another.
         assert!(
             drills.windows(2).all(|pair| pair[1] - pair[0] >= 7),
             "{told}"

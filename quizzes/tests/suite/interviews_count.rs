@@ -1,4 +1,4 @@
-//! An interview in the record: what was marked comes back, and counts towards readiness.
+//! Checks that the progress database stores a mock interview's scores, and that they count toward readiness.
 
 use kvorum_quiz::interview::{Held, Mark, held, keep};
 use kvorum_quiz::{Bank, Progress, Record};

@@ -1,14 +1,15 @@
-//! Readiness means what it says: of those who are told p, about p of an exam's unseen questions are right at that moment.
+//! Checks that the readiness estimate is calibrated. Learners whose estimate is p should correctly answer about a
+//! fraction p of the unseen questions in an exam taken at that moment.
 
 use kvorum_quiz::learner::Learner;
 use kvorum_quiz::simulate::{Examined, Law, examined};
 use kvorum_quiz::{Bank, Readiness};
 
-/// Learners of each law of forgetting.
+/// The number of simulated learners per forgetting model.
 const LEARNERS: u32 = 40;
-/// How far the mean of those who were told about the same may be off, 0 to 1.
+/// The maximum difference between the mean estimate and the mean exam score in a bucket, on a scale of 0 to 1.
 const OFF_MAX: f64 = 0.06;
-/// Moments that a tenth must have to say something.
+/// Estimates are grouped into buckets of width 0.1. A bucket with fewer samples than this is skipped.
 const MOMENTS_MIN: usize = 12;
 
 fn moments() -> Vec<(Law, Examined)> {
@@ -67,7 +68,7 @@ fn of_those_who_are_told_p_about_p_is_right() {
     assert!((0.84..=0.98).contains(&held), "{held}");
 }
 
-/// Whoever misses more than half is not told to be ready, however many answers were read since.
+/// A learner who misses more than half of the questions isn't rated as ready, despite having seen the correct answers.
 #[test]
 fn a_question_that_was_missed_makes_nobody_ready() {
     let bank = Bank::embedded().unwrap();

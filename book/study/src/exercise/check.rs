@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::PageTask;
 
-/// The width of the text diagram that shows the end of a hunt's run, in columns.
+/// The width of the text diagram that shows the end of a bug hunt's run, in columns.
 const EVENT_COLUMNS: usize = 76;
 /// The height of that diagram, in lines.
 const EVENT_LINES: usize = 12;

@@ -99,7 +99,7 @@ fn check(task: PageTask, text: &str, seed: u64, now_ms: i64) -> Result<PageCheck
     let checked = checked.map_err(Declined::impossible)?;
     let is_starter = text == exercise.starter(Language::Python);
     let mut check = PageCheck::of_exercise(exercise, &checked, is_starter, seed, now_ms);
-    // The report names the file to which the command saves the diagram. Here there is no such file.
+    // Remove the report's line about the saved diagram, because the browser doesn't write that file.
     let run = checked.failure.and_then(|failure| failure.run);
     if let (Some(run), Some(details)) = (run, check.told["details"].as_array_mut()) {
         details.retain(|line| !line.as_str().is_some_and(|line| line.ends_with(&run.kept)));

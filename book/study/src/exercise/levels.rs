@@ -1,4 +1,4 @@
-//! What the exercises page shows about an exercise in levels. Levels that aren't revealed are never sent.
+//! Builds the exercises page's data for a multi-level exercise. Levels that aren't revealed yet are never sent.
 
 use kvorum_lessons::exercise::{ExerciseLevels, Language, Settings};
 use kvorum_stage::Declined;
@@ -55,7 +55,7 @@ impl PageTask {
     }
 
     /// Adds the levels to `told`, the result of a recorded check that began with the settings `before`. If the check
-    /// revealed a level, that news replaces the failure.
+    /// revealed a new level, the result announces that level instead of reporting its failing test.
     #[must_use]
     pub fn with_levels(
         self,

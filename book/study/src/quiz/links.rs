@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::StudyContext;
 
-/// Returns the link to a lesson's page, which the anchors of its questions name.
+/// Returns the link to a lesson's page. The page's name is taken from a question's anchor into that lesson.
 pub(super) fn lesson_href(bank: &Bank, lesson: u8) -> String {
     let prefix = format!("{lesson:02}-");
     let anchors = bank.questions().iter().map(|question| &question.anchor);

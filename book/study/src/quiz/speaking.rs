@@ -13,7 +13,7 @@ use super::{ELAPSED_MS_MAX, StudyContext, known_lesson, store_failed};
 
 /// The time for one spoken answer, in seconds.
 const ANSWER_SECONDS: u32 = 60;
-/// The number of prompts in a session, unless the page asks for another.
+/// The number of prompts in a session, unless the request gives a `count`.
 const PROMPTS_USUAL: usize = 3;
 
 #[derive(Deserialize)]

@@ -235,7 +235,7 @@ fn an_answer_from_a_fast_clock_comes_due_like_one_given_now() {
         let review = tab.call("next", json!({ "mode": "review" }))["question"].take();
         assert_eq!(review["id"], question["id"], "{ahead_ms}");
 
-        // A new answer replaces the wrong time, so the question doesn't stay due.
+        // The new answer's timestamp supersedes the one from the fast clock, so the question doesn't stay due.
         let sent =
             json!({ "id": review["id"], "seed": review["seed"], "answer": some_answer(&review) });
         let attempt = tab.call("answer", sent)["attempt"].take();
@@ -366,7 +366,8 @@ fn a_lesson_page_recalls_every_answer_with_its_verdict() {
         let asked = kvorum_quiz::DrawnQuestion::new(question, kvorum_stage::PAGE_SEED);
         let typed = some_answer(&json!(asked.view()));
         let mut verdict = examine("answer", json!({ "id": id, "answer": typed, "hints": 1 }));
-        // A review asks another variant, which must not hide the page's own answer.
+        // A review answers another variant of the question. The lesson page must still recall the answer to its own
+        // variant.
         let other = kvorum_quiz::Attempt {
             seed: 9,
             at_ms: 2,

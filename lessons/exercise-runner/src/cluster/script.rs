@@ -60,7 +60,8 @@ impl Trial<'_> {
     ) -> Result<ScriptOutcome, ExerciseError> {
         let text = script::check(name, text).map_err(invalid)?;
         let mut lines = Vec::new();
-        // The cache's own run skips a line that doesn't apply, so a plain cluster looks for such lines first.
+        // The run with the cache silently skips lines that it can't execute. Run the script on a cluster without the
+        // cache first, so that those lines are reported.
         let mut plain = Session::new(&RunOptions::default());
         for (number, line) in (1..).zip(text.lines()) {
             let code = line.split('#').next().unwrap_or_default();

@@ -125,8 +125,8 @@ impl Jdk {
         if run(&quick)?.status.success() {
             return Ok(());
         }
-        // Those options only save time. The JVM rejects them if the JDK has no class data archive of its own, or if
-        // the environment selects another garbage collector.
+        // Retry without the `quick` options, which only save time. The JVM rejects them if the JDK has no class data
+        // archive of its own, or if the environment selects another garbage collector.
         let plain = run(&[])?;
         if plain.status.success() {
             return Ok(());

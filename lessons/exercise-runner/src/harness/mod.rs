@@ -51,7 +51,7 @@ enum HarnessTransport {
         process: Option<Process>,
     },
     Embedded(EmbeddedPython),
-    /// The learner's test, which has started this process.
+    /// Calls run in the learner's own test process, which started this process.
     Attached {
         language: Language,
         exchange: fn(&str) -> Option<String>,

@@ -136,8 +136,8 @@ impl Runtime {
 
     fn java(jdk: &Jdk, cache: &Path) -> Result<(Self, Process), ExerciseError> {
         let kept = jdk.prepared(cache)?;
-        // The JVM splits these paths at every colon (a semicolon on Windows) and has no way to escape one. In that
-        // case the harness runs in the cache folder and uses relative paths.
+        // The JVM splits the class path and the archive path at every colon (a semicolon on Windows), with no way to
+        // escape one. If the cache folder's path contains that separator, run the harness there with relative paths.
         let (folder, kept) = match std::env::join_paths([&kept]) {
             Ok(joined) if joined == kept.as_os_str() => (None, kept),
             _ => (Some(kept), PathBuf::new()),

@@ -68,7 +68,7 @@ impl LevelClock<'_> {
         })
     }
 
-    /// Notes the time of each of the first `passed` levels that hasn't passed since the clock started.
+    /// Records the elapsed time for each of the first `passed` levels, unless that level already has a time.
     pub(super) fn record(self, passed: usize, settings: &mut Settings, now_ms: i64) {
         let Some(spent_ms) = self.elapsed_ms(settings, now_ms) else {
             return;

@@ -9,7 +9,7 @@ use crate::harness::Raised;
 use crate::language::Language;
 use crate::workshop::Workshop;
 
-/// The module that runs the example below the solution, and each supplied test.
+/// A Python module that runs the starter's example in the solution's namespace, and runs the supplied tests by name.
 const PYTHON_DRIVER: &str = "\
 import sys
 from pathlib import Path

@@ -14,8 +14,8 @@ const LISTED_MAX: usize = 6;
 /// The maximum number of lines for one listed message.
 const LISTED_LINES_MAX: usize = 2;
 
-/// Returns the trace with a summary on each arrow, and the contents of each message. A message's contents come from
-/// `described` or, if that is too short, from its label.
+/// Returns the trace with a summary on each arrow, and the contents of each message. A message's contents come from its
+/// entry in `described` or, if it has no entry, from its label.
 pub(super) fn summarized(trace: &Trace, described: &[&str]) -> (Trace, Vec<String>) {
     let labels = trace.events().iter().filter_map(|event| match &event.what {
         EventKind::Send { label, .. } => Some(&**label),
@@ -126,7 +126,7 @@ fn summary(text: &str, with_type: bool) -> String {
             (_, Some(_)) => value.push(c),
             ('\'' | '"', None) => quote = Some(c),
             (',', None) if depth == 0 => values.push(String::new()),
-            // What came before is the field's name.
+            // The text before the separator is the field's name, so discard it.
             ('=' | ':', None) if depth == 0 => value.clear(),
             _ => {
                 depth += u32::from("([{<".contains(c));

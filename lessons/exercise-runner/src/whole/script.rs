@@ -47,7 +47,8 @@ pub(super) struct SceneScript {
     pub(super) last_line: usize,
 }
 
-/// Formats an action. It calls the current leader `leader`, because that depends on the learner's code.
+/// Formats an action. The current leader is written as `leader`, because which node leads depends on the learner's
+/// code.
 pub(super) fn script_line(act: &Act) -> String {
     let (line, leader) = (act.to_string(), LEADER.to_string());
     let words = line
@@ -74,7 +75,8 @@ impl Scene {
     }
 }
 
-/// What an exercise's own scenarios contain. A script must keep to it, because the exercise's judge relies on it.
+/// The requests, keys and other inputs that an exercise's own scenarios use. A learner's script is limited to these,
+/// because the exercise's judge assumes them.
 #[derive(Debug)]
 pub(super) struct ScriptVocabulary {
     nodes: BTreeSet<u32>,
@@ -171,7 +173,7 @@ impl ScriptVocabulary {
             node.filter(|node: &NodeId| (1..=size).contains(&node.0))
                 .ok_or_else(|| format!("there is no node '{word}'; use n1 to n{size}"))
         };
-        // Only a cluster without keys has one leader.
+        // `leader` is valid only in exercises without keys, where the whole cluster has a single leader.
         let target = |word: &&str| match *word {
             "leader" if self.keys.is_empty() => Ok(LEADER),
             _ => node(word),

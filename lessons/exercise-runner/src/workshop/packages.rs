@@ -19,8 +19,8 @@ impl Workshop {
             .unwrap_or_else(|| root.join(exercise.java_starter().folder()).join(name))
     }
 
-    /// Renames the test of the learner's `source` to a backup if the starter has another package or other enums. The
-    /// test might not compile with the starter, and Maven would then run no test at all.
+    /// Backs up the test file for the learner's `source` if the starter declares a different package or different
+    /// enums. The old test might not compile with the starter, and Maven would then run no tests at all.
     pub(super) fn back_up_outdated_test(
         &self,
         exercise: &Exercise,

@@ -58,7 +58,7 @@ impl Workshop {
     }
 
     fn python_failure_test(&self, exercise: &Exercise) -> PathBuf {
-        // pytest needs a name that no other folder has.
+        // pytest requires test file names to be unique across folders.
         let number = exercise.card.number.replace('.', "_");
         let name = format!("test_failure_{number}.py");
         self.folder(exercise).join(name)
@@ -172,7 +172,8 @@ impl Workshop {
         failure: &Failure,
         case: &FailingCase,
     ) -> Result<(), ExerciseError> {
-        // The engine's own nodes record which requests a fault made fail, and `kvorum run` needs that.
+        // If the learner's code ran inside the engine's nodes, save the recorded script. It notes which requests failed
+        // because of a fault, which `kvorum run` needs for a replay.
         let lines = match (case, &failure.run) {
             (_, Some(run)) if exercise.part.is_some() => Some(&run.script),
             (FailingCase::Script(lines), _) => Some(lines),

@@ -154,7 +154,7 @@ fn step(session: &Session, now_ms: i64) -> Value {
     }
 }
 
-/// Returns the score to choose, in the shape that the page of version 0.1.0 expects.
+/// Returns a dimension's proposed score and allowed range, in the format that the page of version 0.1.0 expects.
 fn proposal(session: &Session, id: &str) -> Option<Value> {
     let dimension = rubric().dimension(id)?;
     let score = score::of(session, dimension);

@@ -9,10 +9,10 @@ use crate::scenario::Scenario;
 
 /// How far a rate or a size may be from the computed one, as a factor in either direction.
 const TOLERANCE: f64 = 2.0;
-/// The same for a node count, which also depends on assumptions about the hardware.
+/// The tolerance factor for a node count. It is wider because the count also depends on hardware assumptions.
 const NODES_TOLERANCE: f64 = 3.0;
-/// The smallest size that is read as bytes if it has no unit. Below that, the candidate has most likely left the unit
-/// out, and a checked estimate can't be corrected.
+/// The smallest number without a unit that is accepted as a size in bytes. A smaller number most likely lacks its unit
+/// by mistake, and the candidate can't correct an estimate once it has been graded.
 const BARE_BYTES_MIN: f64 = 100_000.0;
 
 /// The quantities to estimate, as id, label, unit and the name of the worksheet's step.

@@ -165,7 +165,8 @@ fn file_problems(
             "replication" => Some(BoxKind::Partition),
             _ => field.map(|field| field.kind),
         };
-        // A setting that the file omits has no line of its own. All that can conflict are on the partition.
+        // A setting that the file omits has no line number. Attach its problem to the partition box, which holds all
+        // the settings whose defaults can cause a conflict.
         let is_omitted = kind.is_none() && problem.line == 1 && !line.contains("claims");
         let kind = kind.or(is_omitted.then_some(BoxKind::Partition));
         let owner = kind.and_then(|kind| board.of_kind(kind).next_back());

@@ -36,7 +36,8 @@ impl Design {
         other.validated(self.number("nodes"))
     }
 
-    /// Returns a copy of the design with the settings and levels of `model`, except for its size.
+    /// Returns a copy of the design with the settings and consistency levels of the reference design `model`. The node
+    /// and partition counts come from `self`, though nodes are added if the new settings need them.
     pub(crate) fn modeled_on(&self, model: &Self) -> Option<Self> {
         let mut other = self.clone();
         other.settings.clone_from(&model.settings);
@@ -49,8 +50,8 @@ impl Design {
         other.validated(self.number("nodes").max(least))
     }
 
-    /// Returns a copy of the design in which the line `key` of a [`SettingEdit`] is as in `original`, or `None` if the
-    /// result is invalid.
+    /// Returns a copy of the design with one setting restored to its value in `original`, or `None` if the result is
+    /// invalid. `key` names the setting as in a [`SettingEdit`].
     pub(crate) fn reverted(&self, original: &Self, key: &str) -> Option<Self> {
         let mut other = self.clone();
         if let Some(operation) = key.strip_prefix("levels.") {

@@ -81,7 +81,7 @@ impl DesignReader<'_> {
         for (name, value) in table.iter() {
             let span = name.span();
             match name.get_ref().as_ref() {
-                // Only the whiteboard reads its drawing.
+                // The `[board]` section holds the drawing, which only the whiteboard reads.
                 "scenario" | "board" => {}
                 "claims" => self.claims(&mut design, value),
                 "levels" => self.levels(&mut design, value),

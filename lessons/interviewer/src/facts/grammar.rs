@@ -187,8 +187,8 @@ pub(super) fn is_question(words: &[String]) -> bool {
         || words.ends_with(&[",".to_owned(), "right".to_owned()])
 }
 
-/// Returns whether a sentence only opens like a question, as "Any two quorums overlap." and "Have the client retry."
-/// do. It takes a period or a full sentence to tell these from a terse question such as "any latency targets".
+/// Returns whether a sentence is a statement that starts like a question, such as "Any two quorums overlap." Only a
+/// final period or a greater length distinguishes it from a terse question such as "any latency targets".
 pub(super) fn only_opens_like_question(words: &[String], has_period: bool) -> bool {
     let mut rest = words.iter().skip_while(|word| among(LEAD_INS, word));
     rest.next()

@@ -1,5 +1,6 @@
-//! Finds the topics that a question is about. A wrong fact is worse than none, so the lookup gives up on a tie, and on
-//! a question with too many words that the match doesn't explain.
+//! Finds the topics that a question is about. A wrong fact is worse than none, so the lookup gives up if two topics tie
+//! or if too many words are unexplained. A word is unexplained if it is neither filler, nor matched by a pattern, nor
+//! in the topic's vocabulary.
 
 use std::cmp::Reverse;
 
@@ -22,7 +23,8 @@ struct TopicMatch<'s> {
 }
 
 impl TopicMatch<'_> {
-    /// Returns whether this match explains `other` away, as "availability zones" does "availability".
+    /// Returns whether this match contains and overrides `other`. For example, "availability zones" overrides
+    /// "availability".
     fn covers(&self, other: &Self) -> bool {
         self.words != other.words
             && self.words & other.words == other.words
@@ -30,7 +32,7 @@ impl TopicMatch<'_> {
     }
 }
 
-/// What each word that a topic doesn't explain subtracts from that topic's score.
+/// The amount subtracted from a topic's score for each unexplained word.
 const UNEXPLAINED_WORD_PENALTY: i32 = 2;
 
 /// Returns the score of a topic's strongest match, and the most unexplained words that it tolerates.
@@ -52,7 +54,7 @@ fn stems(words: &[String]) -> Vec<String> {
 }
 
 impl FactSheet {
-    /// Returns the topics that a clause clearly asks about, which is none if it's unclear.
+    /// Returns the topics that a clause asks about, or an empty list if the clause is unclear.
     pub(super) fn lookup(&self, clause: &AskingClause<'_>) -> Vec<&SheetTopic> {
         let topics = self.listed(&stems(clause.asking));
         // In "I'm thinking about latency, what do we need there?", only the preamble names the topic.
@@ -161,7 +163,8 @@ impl FactSheet {
             let unexplained = content()
                 .filter(|(at, stem)| matched >> at & 1 == 0 && !topic.explains(stem))
                 .count();
-            // Without a pattern, it takes two telling words, of which one must be a related word.
+            // If no pattern matched, the question needs at least two meaningful words, including one from the topic's
+            // `related` list.
             let has_evidence = strength.is_some()
                 || topic.role == TopicRole::Fact
                     && content().count() > 1

@@ -197,7 +197,8 @@ impl FactSheet {
                 && !one.text.ends_with(':')
                 && self.is_only_topics(&one.words)
         };
-        // Fragments such as "read write ratio" ask only if the message states nothing. Otherwise, they're notes.
+        // Fragments such as "read write ratio" count as questions only if the message contains no statement. Otherwise,
+        // they're the candidate's notes.
         if is_clarifying && sentences.iter().all(|one| one.asks || is_terse(one)) {
             sentences.iter_mut().for_each(|one| one.asks = true);
         }

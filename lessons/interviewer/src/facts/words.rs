@@ -97,7 +97,7 @@ impl KnownWords {
         self.accept(word)
     }
 
-    /// Adds a word that isn't a typo, but that no typo is corrected to. Returns its stem.
+    /// Adds a word that is accepted as correctly spelled but is never used as a correction. Returns its stem.
     pub(super) fn accept(&mut self, word: &str) -> String {
         let stem = stem(word);
         self.stems.insert(stem.clone());
@@ -122,7 +122,7 @@ impl KnownWords {
     }
 }
 
-/// Returns whether one slip of the finger, after the first letter, turns `known` into `typed`.
+/// Returns whether a single typing error after the first letter turns `known` into `typed`.
 fn is_typo(typed: &str, known: &str) -> bool {
     let same = typed.bytes().zip(known.bytes());
     let same = same.take_while(|(one, other)| one == other).count();

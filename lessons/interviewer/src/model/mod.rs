@@ -77,8 +77,8 @@ impl ModelTask {
         (is_answer && session.takes_follow_up(last_ms(session))).then_some(Self::FollowUp)
     }
 
-    /// Returns the task of scoring a dimension. There is none if its phase isn't over, if it has a checked score or a
-    /// model's, or if the candidate said nothing that could be quoted.
+    /// Returns the task of scoring a dimension. Returns `None` if its phase isn't over, if an automatic check or a
+    /// model has already scored it, or if the candidate said nothing that could be quoted.
     #[must_use]
     pub fn scoring(session: &Session, id: &str) -> Option<Self> {
         let dimension = session.assessable(id).ok()?;
@@ -176,7 +176,7 @@ fn shortened(text: &str, chars_max: usize) -> String {
     }
 }
 
-/// Answers with the sheet's own sentences, so that the model can't invent a number.
+/// Replies with the fact sheet's own text for the facts that the model selected, so that it can't invent a number.
 fn record_facts(session: &mut Session, model: &str, reply: &str) -> Result<(), ModelFailure> {
     #[derive(Deserialize)]
     struct SelectedFacts {

@@ -1,4 +1,4 @@
-//! Builds the prompts. The candidate's text appears only as JSON strings between tags, apart from the instructions.
+//! Builds the prompts. The candidate's text is kept separate from the instructions, as JSON strings between tags.
 
 use serde_json::{Value, json};
 
@@ -141,7 +141,7 @@ fn fact_sheet(session: &Session) -> String {
         .collect()
 }
 
-/// Returns a dimension's levels, and its key points if they are no longer a secret.
+/// Returns a dimension's rubric levels. Once its phase is over, the result also includes the key points.
 fn criteria(session: &Session, dimension: &Dimension) -> String {
     let levels = (1..).zip(&dimension.levels);
     let mut text: String = levels

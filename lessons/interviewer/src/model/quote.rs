@@ -7,7 +7,7 @@ use crate::transcript::Answer;
 
 /// The minimum number of different meaningful words in a quote.
 const MEANINGFUL_WORDS_MIN: usize = 4;
-/// The highest score for which a very short answer is evidence, if it is quoted in full.
+/// The highest score that a very short answer can support. The model must quote the whole answer.
 const TERSE_SCORE_MAX: u8 = 2;
 /// The words that say nothing about a design.
 const FILLER: &str = "a about all also am an and any are as at be because been but by can could did do does don't for \

@@ -128,7 +128,7 @@ pub(super) fn judge(
     let mut plain = None;
     match claim {
         Claim::Ends(within) | Claim::Shows { within, .. } => needs.wait = *within,
-        // Where values are meant to expire, expiry isn't loss, but it would hide a real loss.
+        // Turn off the TTL. An expired value isn't a lost write, but expiration could hide a write that was lost.
         Claim::Kept(_) if design.scenario.settings.iter().any(|name| name == "ttl") => {
             plain = design.with("ttl", "")
         }

@@ -88,7 +88,8 @@ impl Rehearsal<'_> {
         })
     }
 
-    /// Reads the counter, unless an increment returns the total. A client whose read fails admits no requests.
+    /// Returns whether a client sees the rate limit as unused. It skips the read if increments return the total,
+    /// because `admit` checks that total. A client whose read fails admits no requests.
     fn has_room(&mut self, side: Client) -> Result<bool, ScriptError> {
         if self.store() == Joining::Agreed {
             return Ok(true);

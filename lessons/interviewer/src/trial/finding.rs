@@ -1,4 +1,5 @@
-//! The results of a search, in a form that can be stored in a transcript or sent to a page.
+//! The results of searching for counterexamples to a design's claims. They can be stored in a transcript or sent to a
+//! page.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,11 +12,11 @@ pub struct DesignFindings {
     pub claims: Vec<ClaimFinding>,
     /// The claims that the prompt requires but the design doesn't make.
     pub unclaimed: Vec<String>,
-    /// The total number of runs, including those that tested cures.
+    /// The total number of runs, including those that tested possible fixes.
     pub runs: u32,
 }
 
-/// Whether a claim survived the search.
+/// The outcome of the search for a counterexample to a claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ClaimStatus {
@@ -42,7 +43,7 @@ pub struct ClaimFinding {
     pub faults: Vec<FaultTally>,
     /// The counterexample, or a passing run if the claim held. `None` if the claim is untested.
     pub example: Option<ExampleRun>,
-    /// A change to the design that makes a fallen claim hold, if one was found.
+    /// A change to the design that makes a failed claim hold, if one was found.
     pub cure: Option<VerifiedCure>,
 }
 
@@ -115,25 +116,25 @@ pub struct SimulatedNode {
     pub leader: bool,
 }
 
-/// A change to a design with which a fallen claim passed the full search.
+/// A fix for a failed claim: a design change with which the claim passed every planned simulator run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VerifiedCure {
     /// A sentence that describes the change.
     pub text: String,
     /// The lines of the design file to change.
     pub changes: Vec<SettingEdit>,
-    /// A claim that held before and falls after the change, if there is one.
+    /// A claim that held before the change and fails after it, if there is one.
     pub breaks: Option<String>,
-    /// The number of runs in which the cured claim was tried.
+    /// The number of runs that tested the claim with the fix applied.
     pub runs: u32,
 }
 
 /// The state of a search, which is reported after every run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SearchProgress {
-    /// The text of the claim that is being tested or cured.
+    /// The text of the claim that is being tested or fixed.
     pub claim: String,
-    /// Whether the search is looking for a cure, as opposed to a counterexample.
+    /// Whether the search is looking for a fix, as opposed to a counterexample.
     pub curing: bool,
     /// The number of runs so far.
     pub runs: u32,

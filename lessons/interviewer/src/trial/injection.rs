@@ -49,7 +49,7 @@ impl Rehearsal<'_> {
             FaultTiming::AtOnce => self.inject(before_wait),
             FaultTiming::Midway => {
                 self.inject(before_wait)?;
-                // From 12% to 24% of the failover time is about when nodes time out and hold an election.
+                // Nodes time out and hold an election after about 12% to 24% of the failover time.
                 let percent = 12 + (self.staging.seed % 5) as u32 * 3;
                 self.wait(self.setup.failover * percent / 100)
             }

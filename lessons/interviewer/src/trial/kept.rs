@@ -19,8 +19,8 @@ const WRITE_GAP: Duration = Duration::from_millis(2);
 const OUTLIVED: &str = "A write was acknowledged, but it is gone, because its TTL ran out.";
 
 impl Rehearsal<'_> {
-    /// Returns whether only one client should write in this run. A second write would hide the loss of one that the
-    /// fault's victim acknowledged at the last moment.
+    /// Returns whether only one client should write in this run. The faulty node may acknowledge a write at the last
+    /// moment and then lose it, and a second write would hide that loss.
     pub(super) fn has_lone_writer(&self) -> bool {
         let timing = self.staging.timing;
         matches!(timing, FaultTiming::AtOnce | FaultTiming::AfterAnswer)

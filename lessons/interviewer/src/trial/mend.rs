@@ -1,4 +1,5 @@
-//! Finds a cure for a fallen claim by putting variants of the design through the same search.
+//! Finds a cure, which is a design change that fixes a failed claim. Each variant of the design goes through the same
+//! counterexample search as the original.
 
 use super::checks::{RunResult, covered, judge, stagings};
 use super::finding::{SearchProgress, VerifiedCure};
@@ -40,9 +41,9 @@ struct CureSearch<'a> {
 
 /// Finds a change to the design with which `claim` passes every run of [`search_claim`](super::search_claim).
 ///
-/// It prefers a change with which the claims in `keep` pass too, and otherwise names one that falls. It tries single
-/// settings first, then other architectures, and then the scenario's reference designs. It then drops every change
-/// that the cure doesn't need. Returns `None` if none works.
+/// It prefers a change with which the claims in `keep` pass too, and otherwise names a claim that the change breaks. It
+/// tries single settings first, then other architectures, and then the scenario's reference designs. It then drops
+/// every change that the cure doesn't need. Returns `None` if no change works.
 pub fn find_cure(
     design: &Design,
     claim: &Claim,
@@ -115,8 +116,8 @@ impl CureSearch<'_> {
         }
     }
 
-    /// Tests a variant against the first `count` claims, and returns the number of runs for the claim to cure. The
-    /// error is the index of a claim that fell, or `None` if a claim couldn't be tested.
+    /// Tests a variant against the first `count` claims, and returns the number of runs for the claim being fixed. The
+    /// error is the index of a claim that failed, or `None` if a claim couldn't be tested.
     fn test(&mut self, variant: &Design, count: usize) -> Result<u32, Option<usize>> {
         let mut plan = Vec::new();
         for (index, claim) in self.claims.iter().enumerate().take(count) {
@@ -129,7 +130,7 @@ impl CureSearch<'_> {
             let mut known = self.refuting.iter();
             known.any(|it| (it.0, &it.1.id, it.2) == (*index, &fault.id, *staging))
         };
-        // Go breadth-first over the faults, because most variants fall in one of a fault's first runs.
+        // Go breadth-first over the faults, because most variants fail in one of a fault's first runs.
         plan.sort_by_cached_key(|run| (!is_refuting(run), run.2.seed, run.0));
         let mut is_tested = vec![false; count];
         for &(index, fault, staging) in &plan {
@@ -165,7 +166,7 @@ fn described(design: &Design, cured: &Design, runs: u32, breaks: Option<&Claim>)
         match &change.value {
             Some(value) => lines.push(format!("{name} = {}", written(value))),
             None if name == "ttl" => lines.push("no ttl".to_owned()),
-            // The setting no longer applies, which the change of architecture or partitioning implies.
+            // Don't mention the removed setting, because the new architecture or partitioning implies its removal.
             None => {}
         }
     }

@@ -45,8 +45,8 @@ use super::design::{Claim, Design};
 use super::fault::{self, InterviewFault};
 use super::scenario::Scenario;
 
-/// Searches for a counterexample to each claim, and for a cure for each claim that falls. It calls `progress` after
-/// every run.
+/// Searches for a counterexample to each claim, and for a fix (a "cure") for each claim that fails. It calls `progress`
+/// after every simulator run.
 pub fn search(design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> DesignFindings {
     let mut runs = 0;
     let mut count = |step: SearchProgress| {

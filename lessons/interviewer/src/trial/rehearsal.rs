@@ -80,7 +80,7 @@ impl<'a> Rehearsal<'a> {
         Self::start(design, fault, Staging::PLAIN, setup, false, heading, keep)
     }
 
-    /// Creates the cluster for one run of a search.
+    /// Creates the cluster for one run of a counterexample search.
     pub(super) fn staged(
         design: &'a Design,
         fault: &'a InterviewFault,

@@ -127,7 +127,8 @@ impl Rehearsal<'_> {
             self.wait(self.setup.failover.min(ACQUIRE_DELAY_MAX))?;
             again = self.do_one(take, Client::Far, want)?;
         }
-        // A lease may expire while the cluster recovers. Everything else, including the order of fencing tokens, must last.
+        // Try again after the fault ends, because exclusive ownership and the order of fencing tokens must survive
+        // recovery. Skip this for a lease without fencing, which may legitimately expire in the meantime.
         if (!lease || fenced) && !is_success(&again) {
             self.end()?;
             again = self.do_one(take, Client::Far, want)?;
@@ -190,7 +191,8 @@ impl Rehearsal<'_> {
             // Ignore rejected requests, because availability is a separate claim.
             let mut timed = self.timed(operation, side, None)?;
             if timed.is_some_and(|(took, _)| took >= under) {
-                // One slow request isn't a percentile. The claim falls if this client's requests stay slow.
+                // One slow request doesn't establish a percentile. The claim fails only if this client's requests stay
+                // slow.
                 self.rest()?;
                 timed = self.timed(operation, side, Some(under))?;
             }

@@ -17,7 +17,7 @@ const GOSSIP_MAX: Duration = Duration::from_secs(3600);
 const HEARTBEAT: Duration = Duration::from_millis(100);
 /// The default election timeout, in heartbeats.
 const ELECTION_HEARTBEATS: u32 = 5;
-/// The time allowed for a failover, in failure detector rounds without a leader and in heartbeats with one.
+/// The time allowed for a failover: in failure detector rounds for a leaderless design, and in heartbeats otherwise.
 const FAILOVER_ROUNDS: u32 = 60;
 const FAILOVER_HEARTBEATS: u32 = 40;
 /// The number of rounds or heartbeats into which a long wait is divided.
@@ -82,7 +82,8 @@ impl RunSetup {
         }
         replication(design, needs, &mut set);
         if !needs.is_brief && fault.waits() > HINT_WINDOW && !design.architecture().has_leaders() {
-            // Hints would expire during the fault, and until then a node would look at them every simulated second.
+            // The hints would expire during the fault anyway. Turning them off saves checking them every simulated
+            // second.
             set("hints", "off");
         }
         let failover = timers(design, fault, needs.wait, &mut set);
@@ -109,11 +110,12 @@ fn nodes(design: &Design, fault: &InterviewFault) -> u32 {
         .max(copies)
         .max(3);
     if design.setting("sloppy") == "on" {
-        // An isolated zone needs enough fallback nodes, and so does a side with no replica at all.
+        // A sloppy quorum needs enough fallback nodes in an isolated zone, and on a side of a network partition that
+        // has no replicas.
         enough = enough.max(zones * quorum).max(copies + quorum);
     }
     if fault.mentions("{write quorum}") {
-        // The other side needs a majority of the nodes to elect a new primary.
+        // The nodes outside the isolated write quorum must form a majority to elect a new primary.
         enough = enough.max(2 * quorum + 1);
     }
     design.number("nodes").min(enough.next_multiple_of(zones))

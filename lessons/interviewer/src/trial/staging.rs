@@ -1,4 +1,5 @@
-//! Plans the runs of a search: which replica a fault hits, when it strikes, where the clients are, and the seed.
+//! Plans the simulator runs that look for a counterexample to a design's claim. Each run's `Staging` sets which node
+//! the fault hits, when the fault starts, which nodes the clients contact, and the random seed.
 //!
 //! There are thousands of combinations, but most are equivalent. The plan starts with the combinations in which bugs
 //! are known to hide, with one client on each side of the fault, and then adds random ones.
@@ -102,7 +103,7 @@ impl Staging {
         runs.extend((1..victims).map(|victim| (victim, [Victim, Peer], timings[0])));
         runs.push((0, [Bystander, Victim], timings[0]));
         let planned = runs.len();
-        // Days of simulated time are expensive, so a long fault gets only the planned runs.
+        // Days of simulated time are expensive, so a long fault gets no additional random runs.
         let random = if fault.is_long() { 0 } else { RANDOM_RUNS };
         let name = fault.id.bytes().map(u64::from).sum();
         let mut rng = Rng::from_seed(name);

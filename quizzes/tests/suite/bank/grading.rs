@@ -1,4 +1,4 @@
-//! Every question of the bank, graded from what a learner types, under many seeds.
+//! Grades typed answers to every question in the bank, with many seeds.
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -18,7 +18,7 @@ fn places(asked: &DrawnQuestion<'_>, keep: impl Fn(&str) -> bool) -> Vec<usize> 
         .collect()
 }
 
-/// Whether a text is this one with its gaps filled.
+/// Returns whether `text` is the template `written` with its `{{...}}` placeholders filled in.
 fn is_filled(text: &str, written: &str) -> bool {
     let mut parts = written.split("{{").map(|part| match part.split_once("}}") {
         Some((_, after)) => after,
@@ -115,7 +115,8 @@ fn a_multiple_choice_is_all_or_nothing_and_says_how_near_it_was() {
     }
 }
 
-/// A known wrong number is off at every draw, which the linter holds; a known print may be the key of another draw.
+/// The linter ensures that a listed wrong number is wrong in every variant of its question. A listed wrong prediction
+/// may be correct in some variants, and then reports no misconception.
 #[test]
 fn a_known_wrong_answer_names_its_misconception() {
     for question in bank().questions() {
@@ -179,7 +180,7 @@ fn an_ordering_is_right_in_its_order_only_and_never_shown_in_it() {
                     assert_eq!(note.contains(&wrong.feedback), is_named, "{note}");
                 }
             }
-            // A slip in two other places is a slip, and no misconception.
+            // Swapping a different pair of items is also wrong, but doesn't indicate the misconception.
             let slip = (0..items.len() - 1)
                 .find(|first| !swapped.contains(&(first + 1)) && !swapped.contains(&(first + 2)))
                 .or_else(|| (0..items.len() - 1).find(|first| [first + 1, first + 2] != *swapped))
@@ -191,7 +192,8 @@ fn an_ordering_is_right_in_its_order_only_and_never_shown_in_it() {
     }
 }
 
-/// Whether the items of the new-then-old ordering can happen as told in this order, on three replicas.
+/// Returns whether the events can occur in `order` on three replicas. They come from the ordering question in which one
+/// read returns the new value and a later read returns the old one.
 fn can_happen(order: &[&String]) -> bool {
     let mut is_new = [false; 3];
     let mut a_is_done = false;
@@ -279,7 +281,7 @@ fn the_ticks_decide_a_short_answer() {
     let asked = DrawnQuestion::new(question(&bank, "product page"), 0);
     let brief = asked.mark(&[1, 2]).unwrap();
     assert!(brief.right && brief.misconceptions.is_empty());
-    // The first point is required, however many others are made.
+    // The first key point is required, however many other points the answer covers.
     let beside = asked.mark(&[2, 3]).unwrap();
     assert!(!beside.right && beside.partial.unwrap().hit == 2);
     assert_eq!(beside.misconceptions[0].id, "vnodes-cure-hot-key");
@@ -427,7 +429,7 @@ fn answers_travel_as_json() {
 }
 
 proptest! {
-    /// Whatever is typed, it is an answer or a sentence that says what is accepted.
+    /// Any input either parses as an answer or produces an error that describes the accepted format.
     #[test]
     fn any_line_is_an_answer_or_is_explained(line in "\\PC{0,40}|[0-9 ,a-i./%-]{0,12}", seed in 0_u64..1000) {
         static BANK: LazyLock<Bank> = LazyLock::new(bank);

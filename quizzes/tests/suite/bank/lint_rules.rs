@@ -1,4 +1,4 @@
-//! Each rule of the linter finds what breaks it, in a small bank that keeps all the others.
+//! Tests each lint rule by violating it in a small question bank that follows all the other rules.
 
 use kvorum_quiz::lint::{Finding, LintReport, lint, lint_watched};
 use toml::Table;
@@ -9,9 +9,10 @@ use super::small_bank::{
     read,
 };
 
-/// The report about the draft with `find` changed to `put` in its questions, misconceptions and polls.
+/// Lints the small bank after replacing the first `find` with `put` in its questions, misconceptions and polls.
 fn changed(find: &str, put: &str) -> LintReport {
-    // Runs take their time: a prediction is among the questions where it is about one, or about none.
+    // Prediction questions run the simulator, which is slow. Include one only if the edit touches it, or if the edit
+    // changes nothing.
     let is_prediction = |question: &&str| question.contains("\"predict\"");
     let is_needed =
         |question: &&str| !is_prediction(question) || find == put || question.contains(find);
@@ -26,7 +27,7 @@ fn changed(find: &str, put: &str) -> LintReport {
     lint(&read(&questions, &misconceptions, &polls), &exists)
 }
 
-/// A change breaks `rule`, with a message that has the expected part, and no other.
+/// Asserts that replacing `find` with `put` violates only `rule`, and that a finding's message contains `expected`.
 fn breaks(rule: &str, find: &str, put: &str, expected: &str) {
     let report = changed(find, put);
     let text = report.render(80);
@@ -146,7 +147,7 @@ fn a_sound_draft_has_no_findings_whatever_its_hints_say() {
         let report = changed("Look closer.", fine.as_str().unwrap());
         assert!(report.is_clean(), "{}", report.render(80));
     }
-    // A source keeps the spelling of its title.
+    // A cited title keeps its original spelling, even if that is British.
     let report = changed("source = \"Calculation\"", "source = \"Colour theory\"");
     assert!(report.is_clean(), "{}", report.render(80));
 }

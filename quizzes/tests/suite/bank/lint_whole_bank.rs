@@ -1,4 +1,4 @@
-//! The rules about shares and counts hold for a bank that covers every lesson, and each finds what breaks it.
+//! Tests the lint rules about proportions and counts of questions, which apply to a bank that covers every lesson.
 
 use kvorum_quiz::LESSON_COUNT;
 use kvorum_quiz::lint::{Finding, LintReport, lint};
@@ -8,7 +8,7 @@ use super::small_bank::{
     completed, exists, found, read,
 };
 
-/// A bank that covers every lesson: fourteen questions of each, in all types and difficulties.
+/// Returns the questions and polls of a bank with 14 questions per lesson, covering all types and difficulties.
 fn whole_bank() -> (String, String) {
     let difficulties = [1, 1, 2, 2, 2, 3, 3, 3, 3, 4, 4, 4, 5, 5];
     let kinds = [
@@ -36,7 +36,7 @@ fn whole_bank() -> (String, String) {
                 } else if line.starts_with("anchor = ") {
                     *line = format!("anchor = \"{lesson:02}-x\"");
                 } else if line.starts_with("params = { w") || line.starts_with("params = { f") {
-                    // One draw is enough here: what is looked at are shares.
+                    // One variant is enough, because these tests check only the proportions of questions.
                     *line = "params = { w = [2], key = [\"k\"], value = [1], first = [1], second = [1] }".to_owned();
                 }
             }
@@ -52,7 +52,7 @@ fn whole_bank() -> (String, String) {
     (questions, polls)
 }
 
-/// The question with its right option moved to another place, where it has the four options of [`SINGLE`].
+/// Moves the correct option in the copies of [`SINGLE`] at indexes 9 and 11, so that its position varies in the bank.
 fn placed(question: &str, at: usize) -> String {
     let right =
         "  { text = \"The one that is nearest\", correct = true, feedback = \"It is near.\" },\n";
@@ -77,7 +77,7 @@ fn of_whole(change: impl Fn(&mut String, &mut String, &mut String)) -> LintRepor
     let everywhere = |_: &str| true;
     let mut report = lint(&read(&questions, &misconceptions, &polls), &everywhere);
     assert!(report.whole);
-    // The predictions have one draw each.
+    // Ignore the findings that result from giving each prediction question only one variant.
     report
         .findings
         .retain(|finding| finding.rule != "predict" && finding.rule != "duplicates");

@@ -1,4 +1,4 @@
-//! The bank: what refuses a file, what the linter finds, and how every question of the bank that ships is judged.
+//! Tests the question bank: file validation, the linter, and the grading of every built-in question.
 
 mod grading;
 mod lint_rules;
@@ -18,20 +18,21 @@ fn bank() -> Bank {
     Bank::embedded().unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// The question whose stem has this part.
+/// Returns the first question whose stem (the question text) contains `part`.
 fn question<'b>(bank: &'b Bank, part: &str) -> &'b Question {
     let mut questions = bank.questions().iter();
     let found = questions.find(|question| question.stem.contains(part));
     found.unwrap_or_else(|| panic!("no question asks: {part}"))
 }
 
-/// The cases in a list of a table.
+/// Returns the test cases in the array `name` of a TOML table.
 fn cases(table: &Table, name: &str) -> Vec<Vec<Value>> {
     let list = |value: &Value| value.as_array().expect("a list").clone();
     list(&table[name]).iter().map(list).collect()
 }
 
-/// Changes to a sound bank from a part of `mistakes.toml`: what is found, what is put there, and what is said to it.
+/// Returns the edits under `part.name` in `mistakes.toml`, each of which breaks a valid bank. An edit consists of the
+/// text to find, its replacement, and the expected message.
 fn mistakes(part: &str, name: &str) -> Vec<[String; 3]> {
     let table: Table = include_str!("../../mistakes.toml").parse().unwrap();
     let text = |case: &Vec<Value>, at: usize| case[at].as_str().unwrap().to_owned();

@@ -1,4 +1,5 @@
-//! The keys of the numeric questions, computed a second time: by counting and trying, not by the bank's formulas.
+//! Recomputes the answer key of each numeric question independently of the bank's formula, by counting or searching
+//! where possible.
 
 use kvorum_quiz::bank::Body;
 use kvorum_quiz::{AnswerInput, DrawnQuestion};
@@ -25,7 +26,7 @@ fn numeric_keys_agree_with_counts_and_enumerations() {
     assert!(checked >= 20, "{checked}");
 }
 
-/// The numbers in a text, in their order.
+/// Returns the numbers in `text`, in order.
 fn numbers(text: &str) -> Vec<f64> {
     let words = text.split(|c: char| !c.is_ascii_digit() && c != ',' && c != '.');
     words
@@ -34,7 +35,7 @@ fn numbers(text: &str) -> Vec<f64> {
         .collect()
 }
 
-/// The key of the numeric question whose id begins so, from the numbers in its stem.
+/// Computes the answer to the question whose id starts with `id`. `given` holds the numbers in the question's text.
 fn second_key(id: &str, given: &[f64]) -> Option<f64> {
     of_one_machine(id, given)
         .or_else(|| of_copies(id, given))
@@ -42,11 +43,12 @@ fn second_key(id: &str, given: &[f64]) -> Option<f64> {
         .or_else(|| of_far_parts(id, given))
 }
 
-/// Reads by key, regions, partitions and transactions that need several of them.
+/// Computes the answers about point reads, regions, partitions and distributed transactions.
 fn of_far_parts(id: &str, given: &[f64]) -> Option<f64> {
     let whole = |at: usize| given[at] as u64;
     Some(match id {
-        // A thousandth of the records, in rounds of as many reads as are under way.
+        // Count the rounds of concurrent reads for 1/1000 of the records. Their time in milliseconds equals the time
+        // for all records in seconds.
         "613f6fff" => {
             let rounds = (0..whole(0) * 1000).step_by(whole(3) as usize).count();
             rounds as f64 * given[2]
@@ -56,7 +58,7 @@ fn of_far_parts(id: &str, given: &[f64]) -> Option<f64> {
             let slow = given[2] / 100.0;
             100.0 * (0..whole(0)).fold(0.0, |any, _| any + (1.0 - any) * slow)
         }
-        // Ten round trips of silence, and one for the votes.
+        // The election timeout takes ten round trips, and the vote takes one more.
         "e0dcd075" => [given[0]; 10 + 1].iter().sum(),
         "872f0bcb" => {
             let mut answers = [&[0.0], given].concat();
@@ -65,7 +67,7 @@ fn of_far_parts(id: &str, given: &[f64]) -> Option<f64> {
         }
         "7b32f235" => (0..=whole(0)).fold(100.0, |up, _| up * given[1] / 100.0),
         "286a1511" => (1..=1000).filter(|order| order * whole(0) <= 1000).count() as f64,
-        // A step after the first fails, and those before it have committed.
+        // A saga needs compensation if a step other than the first fails, because the earlier steps have committed.
         "7bdf0f60" => {
             let fails = given[1] / 100.0;
             let later = 1..whole(0) as i32;
@@ -80,10 +82,10 @@ fn of_far_parts(id: &str, given: &[f64]) -> Option<f64> {
 fn of_copies(id: &str, given: &[f64]) -> Option<f64> {
     let whole = |at: usize| given[at] as u64;
     Some(match id {
-        // Puts that fit between two syncs; puts that were still on their way.
+        // Count the writes between two fsyncs or, for the second question, the writes that aren't replicated yet.
         "2596b42b" => events(whole(0), whole(1)),
         "ea88b93c" => events(whole(3), whole(4)),
-        // Misses while the first one rebuilds.
+        // Count the cache misses that arrive while the first miss rebuilds the entry.
         "20b684c7" => events(whole(0), whole(1)),
         "9b396b85" => {
             let slow = given[0] / 100.0;
@@ -95,7 +97,8 @@ fn of_copies(id: &str, given: &[f64]) -> Option<f64> {
             let share = given[1] * 1e6 / (given[0] + 1.0);
             share / given[2] / 3600.0
         }
-        // A node's share of a circle cut at random is a Beta variable; a thousand nodes are many.
+        // With random tokens, a node's fraction of the ring follows a beta distribution. Use 1,000 nodes to approximate
+        // a large cluster.
         "e6a63554" => 100.0 * (999.0 / (1000.0 * given[0] + 1.0)).sqrt(),
         "02621ecb" => three_distinct(whole(0)),
         "d7ed9894" => {
@@ -103,7 +106,8 @@ fn of_copies(id: &str, given: &[f64]) -> Option<f64> {
             100.0 * misses as f64 / given[0]
         }
         "62f40233" => {
-            // Two rounds; in each the coordinator's own replica answers at once, and one more is awaited.
+            // In each of two rounds, the coordinator's local replica responds immediately, and the coordinator waits
+            // for one more replica.
             let mut answers = [0.0, given[0], given[1]];
             answers.sort_by(f64::total_cmp);
             2.0 * answers[1]
@@ -136,7 +140,8 @@ fn of_copies(id: &str, given: &[f64]) -> Option<f64> {
             bits / (given[2] * 8.0 * 1024.0 * 1024.0) / 3600.0
         }
         "afeaccfc" => {
-            // The file that began on day 0 is dropped when its last day is so far past its deadline.
+            // The SSTable that starts on day 0 is deleted after its time window, the TTL and the grace period have
+            // passed.
             let dropped = given[2] + given[1] + given[3];
             (0..dropped as u64).map(|_| given[0]).sum()
         }
@@ -153,14 +158,14 @@ fn of_copies(id: &str, given: &[f64]) -> Option<f64> {
     })
 }
 
-/// How many things that happen so often a second happen in so many milliseconds.
+/// Counts the events in `ms` milliseconds, at a rate of `a_second` events per second.
 fn events(a_second: u64, ms: u64) -> f64 {
     (1..=a_second)
         .filter(|event| event * 1000 <= a_second * ms)
         .count() as f64
 }
 
-/// Keys that `hash mod n` and `hash mod m` put on different nodes, in per cent.
+/// Returns the percentage of keys that `hash mod n` and `hash mod m` place on different nodes.
 fn moved(n: u64, m: u64) -> f64 {
     let hashes = n * m * 50;
     let moved = (0..hashes).filter(|hash| hash % n != hash % m).count();
@@ -182,19 +187,19 @@ fn three_distinct(m: u64) -> f64 {
     100.0 * distinct as f64 / (m * m * m) as f64
 }
 
-/// Lessons 1, 5 and 9, and the estimates of lesson 10.
+/// Computes the answers for lessons 1, 5 and 9, and for the estimates in lesson 10.
 fn of_one_machine(id: &str, given: &[f64]) -> Option<f64> {
     let whole = |at: usize| given[at] as u64;
     let minutes = 30.0 * 24.0 * 60.0;
     Some(match id {
-        // Orders whose number begins with the digit of the scan's first key.
+        // Count the orders whose number starts with the digit in the scan's start key.
         "4c0323d7" => {
             let digit = whole(4).to_string();
             let orders = (1..=whole(1)).map(|order| order.to_string());
             orders.filter(|order| order.starts_with(&digit)).count() as f64
         }
         "f52fcae7" => given[0] * (1000.0 / given[2]),
-        // The mean number in the queue, from the chance of each length; then Little's law.
+        // Compute the mean queue length from the probability of each length, and then apply Little's law.
         "017e82da" => {
             let busy = given[2] / 100.0;
             let chance = |length: i32| (1.0 - busy) * busy.powi(length);
@@ -232,7 +237,7 @@ fn of_one_machine(id: &str, given: &[f64]) -> Option<f64> {
             let chance = (0..7).fold(1.0, |chance, _| chance / given[0]);
             links * (links - 1.0) / 2.0 * chance
         }
-        // A thousandth of a month at a time, until the disks are full.
+        // Advance in steps of 1/1000 of a month until the disks are full.
         "b47d1c6f" => {
             let grown = |months: f64| given[0] * (1.0 + given[1] / 100.0).powf(months);
             (0..)
@@ -248,7 +253,7 @@ fn of_one_machine(id: &str, given: &[f64]) -> Option<f64> {
     })
 }
 
-/// Lessons 2 to 4 and 6 to 8: nodes, replicas and what goes between them.
+/// Computes the answers for lessons 2 to 4 and 6 to 8, which cover nodes, replicas and the traffic between them.
 fn of_the_cluster(id: &str, given: &[f64]) -> Option<f64> {
     let whole = |at: usize| given[at] as u64;
     Some(match id {
@@ -269,7 +274,7 @@ fn of_the_cluster(id: &str, given: &[f64]) -> Option<f64> {
         }
         "9a5ec802" => given[1] / given[0] + given[1] / given[0],
         "f8567458" => given[0] / given[1] + given[0] / given[1],
-        // Of all threes of nodes, those with both node 0 and node 1.
+        // Compute the percentage of three-node replica sets that contain both node 0 and node 1.
         "0c1ee0ad" => {
             let nodes = whole(0);
             let pairs = (0..nodes).flat_map(|a| (a + 1..nodes).map(move |b| (a, b)));
@@ -302,13 +307,13 @@ fn of_the_cluster(id: &str, given: &[f64]) -> Option<f64> {
             let fits = |levels: &i32| given[0] * 1e6 / 2_f64.powi(*levels) <= given[1];
             f64::from((0..).find(fits)?)
         }
-        // What came meanwhile, and what came while that was worked off, and so on.
+        // Add the time to process the backlog, the time for the changes that arrive meanwhile, and so on.
         "a5843666" => (1..500).map(|k| given[0] / given[1].powi(k)).sum(),
         _ => return None,
     })
 }
 
-/// How many of all have it, in per cent.
+/// Returns the percentage of the items in `all` that satisfy `has`.
 fn share<T>(all: impl Iterator<Item = T>, has: impl Fn(&T) -> bool) -> f64 {
     let has: Vec<bool> = all.map(|each| has(&each)).collect();
     100.0 * has.iter().filter(|has| **has).count() as f64 / has.len() as f64

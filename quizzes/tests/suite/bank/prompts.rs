@@ -1,4 +1,4 @@
-//! Prompts to answer aloud: what refuses their file, and what the linter finds.
+//! Tests the validation and linting of speaking prompts, which the learner answers aloud.
 
 use kvorum_quiz::Prompt;
 use kvorum_quiz::lint::{lint, lint_prompts};
@@ -16,7 +16,7 @@ weak = "Three is more than two."
 anchor = "03-replication"
 "#;
 
-/// The prompts of a folder with this file.
+/// Writes `text` to a temporary `prompts.toml` and loads the prompts from it.
 fn written(text: &str) -> Result<Vec<Prompt>, String> {
     let folder = TempDir::new().unwrap();
     #[expect(clippy::disallowed_methods, reason = "a test makes a real folder")]

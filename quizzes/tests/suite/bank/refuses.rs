@@ -1,4 +1,4 @@
-//! A mistake in a bank file is refused at load, and the message names file, entry and field.
+//! Checks that an invalid bank file is rejected on load, with a message that names the file, the entry and the field.
 
 use kvorum_quiz::{Bank, BankFile};
 

@@ -1,13 +1,14 @@
-//! Figures that the bank teaches, counted again on the engine's own ring.
+//! Checks the bank's figures about consistent hashing against the engine's hash ring.
 
 use kvorum::ring::{Member, Ring};
 use kvorum::{NodeId, Zone};
 use kvorum_quiz::bank::Body;
 
-/// Rings of each size that are averaged; the standard error is then below a hundredth of the mean.
+/// The number of rings to average for each size. It keeps the standard error below 1% of the mean.
 const RINGS: u64 = 400;
 
-/// The mean, over many rings of ten nodes, of the largest share against the fair one.
+/// Returns the ratio of the largest node's fraction of the ring to the mean fraction, averaged over many ten-node
+/// rings.
 fn largest_to_mean(tokens: u32) -> f64 {
     let nodes = 10;
     let members = || {

@@ -1,4 +1,4 @@
-//! The bank that ships keeps its authors' rules. Run with `--nocapture` to see its figures.
+//! Checks that the built-in question bank passes the linter. Run with `--nocapture` to see the bank's statistics.
 
 use kvorum_lessons::has_place;
 use kvorum_quiz::bank::Body;
@@ -7,7 +7,7 @@ use kvorum_quiz::{DrawnQuestion, Prompt};
 
 use super::{bank, question};
 
-/// Draws of each single choice that are looked at.
+/// The number of variants to sample for each single-choice question.
 const DRAWS: u64 = 40;
 
 #[test]
@@ -38,7 +38,8 @@ fn the_right_option_s_place_is_even_on_the_screen() {
         for seed in 0..DRAWS {
             let options = DrawnQuestion::new(question, seed).options();
             let place = options.iter().position(|option| *option == right.text);
-            // An option with gaps is filled: it is shuffled like the others.
+            // An option with placeholders no longer matches its template, so it isn't counted. It is shuffled in the
+            // same way as the other options.
             if let Some(place) = place {
                 shown[place] += 1;
             }
@@ -50,7 +51,7 @@ fn the_right_option_s_place_is_even_on_the_screen() {
     }
 }
 
-/// Overlap must never be sold as linearizability.
+/// The bank must never teach that quorum overlap (R + W > N) implies linearizability.
 #[test]
 fn the_overlap_question_is_not_keyed_yes() {
     let bank = bank();

@@ -1,4 +1,4 @@
-//! A small bank that keeps every rule: one question of each type. Each test changes what it is about.
+//! A small bank that has one question of each type and passes every lint rule. Each test edits the part that it checks.
 #![allow(dead_code, reason = "the command's tests use a part of it")]
 
 use kvorum_quiz::BankFile;
@@ -154,7 +154,7 @@ pub const ALL: [&str; 8] = [
     SINGLE, MULTIPLE, NUMERIC, ORDERING, SHORT, TEXT, NUMBER, SECOND,
 ];
 
-/// Another choice, whose right option stands elsewhere.
+/// A second single-choice question, with its correct option in a different position.
 pub const SECOND: &str = r#"
 [[question]]
 id = "7a4e2f0c-3d55-4a0e-9f6b-0d2c8b1e5a18"
@@ -171,7 +171,7 @@ options = [
 ]
 "#;
 
-/// What every question has besides its own fields.
+/// The fields that all of the test questions share.
 pub const COMMON: &str = r#"
 hint = "Look closer."
 explanation = "The rule is plain: what was acknowledged by enough replicas is found again by a read that asks enough of them, and what was not may be found or not. The trap is to take the one for the other, since both look alike from where the client stands."
@@ -180,7 +180,7 @@ source = "Calculation"
 anchor = "03-replication"
 "#;
 
-/// `text` with the common fields after each question's first lines.
+/// Returns `text` with the common fields inserted before each question's `stem`.
 pub fn completed(text: &str) -> String {
     let complete = |question: &str| {
         let at = question.find("stem =").unwrap();
@@ -196,7 +196,7 @@ pub fn read(questions: &str, misconceptions: &str, polls: &str) -> Bank {
         .unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// Every finding is of `rule`, and one of them says what is expected.
+/// Asserts that every finding belongs to `rule`, and that at least one message contains `expected`.
 pub fn found(report: &LintReport, rule: &str, expected: &str) {
     let text = report.render(80);
     assert!(!report.findings.is_empty(), "{text}");
@@ -207,7 +207,7 @@ pub fn found(report: &LintReport, rule: &str, expected: &str) {
     assert!(report.findings.iter().any(is_it), "{expected}:\n{text}");
 }
 
-/// The places of the course that the small bank names.
+/// Stubs the check that a lesson anchor exists. It accepts only the anchor that the small bank uses.
 pub fn exists(anchor: &str) -> bool {
     anchor == "03-replication"
 }

@@ -1,5 +1,5 @@
-//! The table of what people type, `cases.toml`, as the terminal reads and judges it. The book's server has the
-//! same table in its tests.
+//! Checks how the terminal parses and grades the typed answers in `cases.toml`. The tests of the book's server use the
+//! same file.
 
 use jiff::civil::date;
 use kvorum_quiz::{DrawnQuestion, agrees, typed};
@@ -9,7 +9,7 @@ fn cases(name: &str) -> Vec<Vec<Value>> {
     super::cases(&include_str!("../../cases.toml").parse().unwrap(), name)
 }
 
-/// Whether a reading is the number that the table has, or an error whose text it has a part of.
+/// Asserts that `read` is the expected number or, if `expected` is a string, an error that contains that string.
 fn check(told: &str, read: Result<f64, String>, expected: &Value) {
     let number = expected
         .as_float()
@@ -26,7 +26,7 @@ fn check(told: &str, read: Result<f64, String>, expected: &Value) {
     }
 }
 
-/// Reads a number from what is typed, or says in words why not.
+/// A parser that converts typed text to a number, or returns an error message.
 type Reader = fn(&str) -> Result<f64, String>;
 
 #[test]

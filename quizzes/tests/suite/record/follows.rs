@@ -1,4 +1,4 @@
-//! What follows from the answers can be folded again, carried to another machine, and reset, and stays right.
+//! Checks that the state derived from the answer log stays correct after a rebuild, an export and import, or a reset.
 
 use std::path::Path;
 
@@ -12,7 +12,7 @@ use tempfile::TempDir;
 
 use super::{all, exported, fresh};
 
-/// An answer whose question is known, and which shows a misconception where it is wrong.
+/// Returns an attempt with a known difficulty. A wrong attempt also records a misconception.
 fn attempt(item: &str, lesson: u8, right: bool, at_ms: i64) -> Attempt {
     let shown = Some(format!("wrong-{lesson}")).filter(|_| !right);
     Attempt {
@@ -25,7 +25,7 @@ fn attempt(item: &str, lesson: u8, right: bool, at_ms: i64) -> Attempt {
     }
 }
 
-/// Every row of the tables that follow from the answers.
+/// Returns every row of the tables that are derived from the answer log.
 fn derived(path: &Path) -> Vec<String> {
     let other = rusqlite::Connection::open(path).unwrap();
     let mut tables = other
@@ -53,7 +53,7 @@ fn derived(path: &Path) -> Vec<String> {
     rows
 }
 
-/// What somebody may do to a record.
+/// An operation on the progress database.
 #[derive(Clone, Debug)]
 enum RecordChange {
     Answer(Attempt),
@@ -67,7 +67,7 @@ fn changes() -> impl Strategy<Value = Vec<RecordChange>> {
         1 => Just(AttemptKind::Poll),
         1 => Just(AttemptKind::Mock),
     ];
-    // Clocks go back now and then.
+    // The timestamps are in random order, because a clock can go backward.
     let answer = (
         kinds,
         0..5_u8,
@@ -130,7 +130,7 @@ proptest! {
         if distinct.len() == mine.len() {
             prop_assert_eq!(theirs, mine);
         }
-        // A second time nothing is new.
+        // Importing the same export again adds nothing.
         let again = other.import(&mut lines.as_bytes()).unwrap();
         prop_assert_eq!((again.answers, again.marks), (0, 0));
         let before = derived(&there);
@@ -156,7 +156,7 @@ fn two_machines_are_joined_by_the_times_of_their_answers() {
     assert_eq!((imported.answers, imported.known), (2, 0));
     let memory = |record: &Record| record.learner().unwrap().item("a").unwrap().memory;
     assert_eq!(memory(&laptop), memory(&whole));
-    // What comes later counts after all of it.
+    // A later answer is applied after the whole merged history.
     let later = attempt("a", 2, true, 30 * DAY_MS);
     whole.append(&later).unwrap();
     laptop.append(&later).unwrap();
@@ -206,7 +206,7 @@ fn a_lesson_that_is_reset_begins_anew_and_keeps_its_answers() {
         record.append(&attempt("a", 2, false, at_ms)).unwrap();
         record.append(&attempt("b", 3, false, at_ms)).unwrap();
     }
-    // One answer is dated after the reset by a fast clock; it is meant as well.
+    // A fast clock gave one existing answer a timestamp after the reset. The reset must cover that answer too.
     let reset = Reset {
         at_ms: 500,
         lesson: 2,
@@ -219,7 +219,7 @@ fn a_lesson_that_is_reset_begins_anew_and_keeps_its_answers() {
     let weak: Vec<_> = record.weak_misconceptions().unwrap();
     assert_eq!(weak.len(), 1);
     assert_eq!(weak[0].misconception, "wrong-3");
-    // The next answer counts, even with a clock that stands before the reset.
+    // An answer given after the reset counts, even if its timestamp is before the reset's cutoff.
     record.append(&attempt("a", 2, true, 600)).unwrap();
     assert_eq!(record.learner().unwrap().item("a").unwrap().answers, 1);
     assert_eq!(record.reset_lesson(reset).unwrap(), 1);
@@ -239,7 +239,7 @@ fn an_import_takes_a_reset_back_that_came_after_the_export() {
     }
     let reset = exported(&record);
     assert!(record.learner().unwrap().item("a").is_none());
-    // What was exported after the reset leaves it in force, and what came before takes it back.
+    // Importing an export from after the reset keeps the reset. Importing one from before the reset undoes it.
     let import = |text: &str| record.import(&mut text.as_bytes()).unwrap();
     assert!(import(&reset).restored.is_empty());
     assert!(record.learner().unwrap().item("a").is_none());
@@ -248,7 +248,7 @@ fn an_import_takes_a_reset_back_that_came_after_the_export() {
     assert_eq!(derived(&path), before);
     assert_eq!(exported(&record), whole);
     assert!(import(&whole).restored.is_empty());
-    // The lesson can begin anew again.
+    // The restored lesson can be reset again.
     let again = record.reset_lesson(Reset {
         at_ms: 9,
         lesson: 2,
@@ -289,7 +289,8 @@ fn the_forecast_is_kept_before_the_answer_is_known() {
     record.append(&foretold).unwrap();
     record.append(&attempt("a", 2, false, 10 * DAY_MS)).unwrap();
     let forecasts: Vec<f64> = all(&record).iter().filter_map(|one| one.forecast).collect();
-    // Known with one half, guessed with a quarter; what the caller says of the forecast does not count.
+    // The learner knows the answer with probability 0.5, and otherwise guesses it with probability 0.25, for a total of
+    // 0.625. The forecast that the caller supplied is ignored.
     assert!((forecasts[0] - 0.625).abs() < 1e-9, "{forecasts:?}");
     assert!((0.7..0.95).contains(&forecasts[1]), "{forecasts:?}");
     let held = record.calibration().unwrap();
@@ -328,7 +329,7 @@ fn the_latest_plan_holds() {
     assert!(matches!(refused, RecordError::Refused { .. }), "{refused}");
 }
 
-/// Another program may have put any time that fits the schema into the file; nothing breaks on it, then or later.
+/// Another program can write any timestamp that the schema allows. Even `i64::MAX` must not break later operations.
 #[test]
 fn times_at_the_end_of_the_world_break_nothing() {
     let (_folder, mut record) = fresh();

@@ -1,4 +1,4 @@
-//! What goes into the record comes out again, counted rightly, and nothing takes it back.
+//! Checks that the progress database returns the answers that it stored, counts them correctly, and is append-only.
 
 use kvorum_quiz::record::{ANSWER_CHARS_MAX, InterviewPlan, LessonCount, Reset};
 use kvorum_quiz::{Attempt, AttemptFilter, AttemptKind, Record, RecordError};
@@ -188,7 +188,7 @@ fn a_pasted_novel_is_cut_at_a_character() {
     assert_eq!(all(&record)[0].answer, "é".repeat(ANSWER_CHARS_MAX));
 }
 
-/// People copy the file alone, with a quiz open.
+/// Users may copy only the main database file, even while a quiz has it open.
 #[test]
 fn a_plain_copy_of_an_open_record_has_every_answer() {
     let (folder, record) = fresh();

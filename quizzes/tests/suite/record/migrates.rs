@@ -1,4 +1,4 @@
-//! A record from every earlier release climbs to today's schema with all its answers.
+//! Checks that a progress database from any earlier release migrates to the current schema without losing answers.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -8,17 +8,17 @@ use tempfile::TempDir;
 
 use super::{all, exported};
 
-/// Written by the first build that had a record, before misconceptions were kept: three answers.
+/// A database with three answers in the first schema, which didn't store misconceptions.
 const V1: &[u8] = include_bytes!("../../fixtures/record-v1.sqlite");
 
-/// Written by the build before forecasts were kept: five answers to the quiz, one of them right, one showing a
-/// misconception.
+/// A database in the second schema, which didn't store forecasts. Of its five quiz answers, one is correct and one
+/// shows a misconception.
 const V2: &[u8] = include_bytes!("../../fixtures/record-v2.sqlite");
 
-/// Written by release 0.1.0: answers of a quiz, an exam and a poll, a plan, and a lesson that began anew.
+/// A database from release 0.1.0, with quiz, exam and poll answers, a study plan, and a lesson reset.
 const V3: &[u8] = include_bytes!("../../fixtures/record-v3.sqlite");
 
-/// What that release exported of it.
+/// The export of `V3`, as release 0.1.0 wrote it.
 const V3_LINES: &str = include_str!("../../fixtures/record-v3.jsonl");
 
 /// Written by release 53f1c7c with these commands, where every question was answered with `1`:
@@ -45,7 +45,7 @@ fn in_v1(at_ms: i64) -> Attempt {
     }
 }
 
-/// An older record in a folder of its own.
+/// Writes a database fixture to a temporary folder, and asserts that its schema version is `written_by`.
 fn placed(bytes: &[u8], written_by: i64) -> (TempDir, PathBuf) {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("record.sqlite");
@@ -111,7 +111,7 @@ fn a_record_and_an_export_of_release_0_1_0_open_whole() {
     assert_eq!(exported(&imported), V3_LINES);
     assert_eq!(record.learner().unwrap(), imported.learner().unwrap());
 
-    // From the first answer on the file is whole by itself.
+    // The first new answer takes the database out of WAL mode, so the main file then holds all the data.
     assert!(record.lacks_log(), "a log may have been there");
     record.append(&in_v1(9)).unwrap();
     drop(record);
@@ -163,7 +163,7 @@ fn a_climbed_record_has_the_schema_of_a_new_one() {
 fn a_climb_that_fails_half_way_leaves_the_old_record() {
     let (_folder, path) = placed(V1, 1);
     let other = rusqlite::Connection::open(&path).unwrap();
-    // The second rung adds a column first and then this index, whose name is now taken.
+    // The second migration adds a column and then creates this index. Taking the index's name makes it fail halfway.
     other
         .execute_batch("CREATE INDEX attempt_by_item ON attempt (lesson)")
         .unwrap();

@@ -1,4 +1,4 @@
-//! The learner's record: what goes in comes out again, whatever happens to the file.
+//! Tests the learner's progress database (`Record`), including crashes, corruption and migrations.
 #![allow(
     clippy::disallowed_methods,
     reason = "the tests place and damage real files"
@@ -29,7 +29,7 @@ fn fresh() -> (TempDir, Record) {
     (folder, record)
 }
 
-/// Every answer, oldest first.
+/// Returns every answer, oldest first.
 fn all(record: &Record) -> Vec<Attempt> {
     let kept = record.attempts(&AttemptFilter::default()).unwrap();
     kept.into_iter().map(|kept| kept.attempt).collect()

@@ -1,6 +1,6 @@
-//! Several processes on one record; one of them killed; one of them without the right to write.
+//! Tests the progress database with concurrent processes, a killed process, and a process without write permission.
 //!
-//! Each test starts this test binary again, telling it by an environment variable to play a child's part.
+//! Each test runs this test binary as a child process, and passes the child's role in an environment variable.
 
 use std::env;
 use std::fs;
@@ -16,9 +16,9 @@ use tempfile::TempDir;
 use super::all;
 
 const PART: &str = "KVORUM_TEST_PART";
-/// The name of a child that opens the record to read it.
+/// The name of a child that opens the database for reading.
 const READER: &str = "reader";
-/// The name of a child that sets a damaged record aside begins so.
+/// The name prefix of a child that moves a corrupt database aside and opens a new one.
 const MOVER: &str = "mover";
 const NOBODY: u32 = 65_534;
 
@@ -26,7 +26,7 @@ fn attempt(item: &str, at_ms: i64) -> Attempt {
     super::attempt(item, 2, true, at_ms)
 }
 
-/// Not a test of its own: the part that a child plays, `COUNT NAME PATH` in the environment.
+/// The entry point of a child process, not a real test. It reads `COUNT NAME PATH` from `KVORUM_TEST_PART`.
 #[test]
 fn child() {
     let Ok(part) = env::var(PART) else { return };
@@ -109,7 +109,8 @@ fn four_processes_open_and_write_one_new_record() {
     }
 }
 
-/// Eight processes make one new record at once, again and again: changing the journal must wait like all else.
+/// Eight processes race to create the same database, in several rounds. Every setup step must wait for the lock instead
+/// of failing.
 #[test]
 fn a_new_record_is_made_by_many_at_once() {
     for _ in 0..12 {
@@ -154,7 +155,8 @@ fn what_was_saved_survives_sigkill() {
     }
 }
 
-/// Four find the record damaged at once. One sets it aside, all answer into the next one, and nothing is lost.
+/// Four processes find the database corrupt at the same time. Only one moves it aside, and all four write to its
+/// replacement without losing an answer.
 #[test]
 fn a_damaged_record_is_set_aside_once() {
     for round in 0..5 {
@@ -182,7 +184,7 @@ fn a_damaged_record_is_set_aside_once() {
     }
 }
 
-/// Root may write anywhere, so as root the child plays its part as nobody.
+/// Returns the user id of `nobody` for the child if the tests run as root, because root ignores file permissions.
 fn without_rights(folder: &Path) -> Option<u32> {
     (fs::metadata(folder).unwrap().uid() == 0).then_some(NOBODY)
 }
@@ -228,7 +230,7 @@ fn a_record_without_the_right_to_write_can_be_read() {
         allow(folder.path(), 0o755);
         said
     };
-    // While its writer holds it open, the answers still stand in the write-ahead log.
+    // Read once while the writer still has the database open, and once after it has closed it.
     let beside_its_writer = read();
     drop(record);
     let alone = read();
@@ -258,7 +260,7 @@ fn a_record_without_the_right_to_write_can_be_read() {
     assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
 }
 
-/// An earlier schema is brought up to date in memory where it cannot be in the file.
+/// A read-only database with an old schema is migrated in memory.
 #[test]
 fn an_older_record_without_the_right_to_write_can_be_read() {
     for (older, answers) in [
@@ -287,7 +289,8 @@ fn an_older_record_without_the_right_to_write_can_be_read() {
     }
 }
 
-/// Release 0.1.0 kept the latest answers in a log, which stands beside the file and not beside the link.
+/// Release 0.1.0 kept the latest answers in a write-ahead log (WAL). The WAL is next to the symlink's target, not next
+/// to the symlink.
 #[test]
 fn a_linked_record_is_read_with_its_log() {
     let folder = TempDir::new().unwrap();

@@ -1,4 +1,5 @@
-//! A file that is not a sound record of a known version is refused in words that help, and stays as it is.
+//! Checks that a file is rejected with a helpful message, and left unchanged, unless it is a valid progress database
+//! with a known schema version.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -19,7 +20,7 @@ fn attempt(at_ms: i64) -> Attempt {
     }
 }
 
-/// A record of `answers` answers, its write-ahead log already folded into the one file.
+/// Creates a database with `answers` answers, in a single file without a write-ahead log (WAL).
 fn written(folder: &TempDir, answers: i64) -> PathBuf {
     let path = folder.path().join("it's a record.sqlite");
     let record = Record::open(&path).unwrap();
@@ -71,7 +72,7 @@ fn what_never_was_a_record_is_refused_and_not_moved() {
     }
 }
 
-/// A record as release 0.1.0 leaves it when it is killed: the answers stand in the log beside the file.
+/// Creates a database as release 0.1.0 leaves it when killed, with the latest answers still in the WAL.
 fn killed(folder: &TempDir) -> PathBuf {
     let path = written(folder, 40);
     let open = rusqlite::Connection::open(&path).unwrap();
@@ -94,7 +95,7 @@ fn a_damaged_record_is_set_aside_whole_with_its_log() {
     let path = killed(&folder);
     let mut bytes = fs::read(&path).unwrap();
     bytes[3 * 4096..][..64].fill(0xA5);
-    // Also a header that says nothing any more hides no record.
+    // The file must be treated as a corrupt database even if its header is overwritten.
     for header in [None, Some(0xA5)] {
         if let Some(header) = header {
             bytes[..100].fill(header);
@@ -108,14 +109,14 @@ fn a_damaged_record_is_set_aside_whole_with_its_log() {
         assert!(matches!(error, RecordError::Damaged { .. }), "{error}");
         assert_eq!(fs::read(&log).unwrap(), latest, "the log is as it was");
 
-        // Somebody who had the record open goes on in the next one.
+        // After the corrupt database is moved aside, new answers go to a replacement at the same path.
         let aside = Record::set_aside(&path).unwrap().unwrap();
         assert!(!path.exists() && !log.exists());
         Record::open(&path).unwrap().append(&attempt(1)).unwrap();
         assert!(aside.ends_with("killed.sqlite.damaged-1/killed.sqlite"));
         assert_eq!(fs::read(&aside).unwrap(), bytes);
         assert_eq!(fs::read(companion(&aside, "-wal")).unwrap(), latest);
-        // Whoever comes second finds a sound record, and leaves it.
+        // A second caller finds the valid replacement and leaves it in place.
         assert_eq!(Record::set_aside(&path).unwrap(), None);
         assert_eq!(Record::open(&path).unwrap().count().unwrap(), 1);
         fs::remove_file(&path).unwrap();
@@ -142,7 +143,7 @@ fn what_can_be_read_of_a_damaged_record_goes_into_the_next_one() {
     let pages = sound.len() / 4096;
     for page in [0, 3, pages / 2, pages - 1] {
         let mut bytes = sound.clone();
-        // The first page begins with the file's header.
+        // Skip the 100-byte file header at the start of the first page.
         let begin = if page == 0 { 100 } else { page * 4096 };
         bytes[begin..][..64].fill(0xA5);
         fs::write(&path, &bytes).unwrap();
@@ -178,7 +179,8 @@ fn an_answer_given_while_the_record_is_set_aside_goes_into_the_next_one() {
     assert_eq!(times(&open), [101, 102, 103]);
 }
 
-/// SQLite finds a journal by its name, and would take that of the next record for a leftover of the one that it has open.
+/// SQLite finds a rollback journal by its path. A connection to the moved database could therefore mistake the
+/// replacement's journal for one left by a crash.
 #[test]
 fn who_reads_a_record_that_was_set_aside_leaves_the_next_one_s_journal_alone() {
     let folder = TempDir::new().unwrap();
@@ -187,7 +189,7 @@ fn who_reads_a_record_that_was_set_aside_leaves_the_next_one_s_journal_alone() {
     fs::rename(&path, folder.path().join("aside")).unwrap();
     Record::open(&path).unwrap().append(&attempt(7)).unwrap();
     let writer = rusqlite::Connection::open(&path).unwrap();
-    // Without syncs a journal is whole from its first byte on, as it is otherwise during a commit.
+    // With fsync off, the journal looks valid from its first write. Normally it looks valid only during a commit.
     let begun = "PRAGMA synchronous = off; BEGIN; CREATE TABLE other (one)";
     writer.execute_batch(begun).unwrap();
     let count = open.count();
@@ -195,14 +197,15 @@ fn who_reads_a_record_that_was_set_aside_leaves_the_next_one_s_journal_alone() {
     assert_eq!(count.unwrap(), 1);
 }
 
-/// The read begins while no file is at the path, and looks for a journal when the next record may be there.
+/// The read starts while there is no file at the database's path. By the time SQLite looks for a rollback journal,
+/// another thread may have created the replacement database.
 #[cfg(unix)]
 #[test]
 fn a_record_made_while_the_one_set_aside_is_read_keeps_its_journal() {
     let folder = TempDir::new().unwrap();
     let path = written(&folder, 3);
     let open = Record::open(&path).unwrap();
-    // With it, the reader waits inside SQLite, just before it looks for a journal.
+    // This exclusive lock blocks the reader inside SQLite, just before it looks for a journal.
     let obstacle = rusqlite::Connection::open(&path).unwrap();
     obstacle.execute_batch("BEGIN EXCLUSIVE").unwrap();
     fs::rename(&path, folder.path().join("aside")).unwrap();
@@ -221,7 +224,7 @@ fn a_record_made_while_the_one_set_aside_is_read_keeps_its_journal() {
         drop(obstacle);
         let (count, writer) = (reader.join().unwrap(), writer.join().unwrap());
         writer.execute_batch("COMMIT").unwrap();
-        // On a busy machine the reader may come second, and then reads the next record.
+        // On a busy machine, the reader may run after the writer, and then reads the empty replacement.
         assert!(matches!(count, Ok(3 | 0)), "{count:?}");
     });
 }
@@ -251,7 +254,7 @@ fn an_emptied_record_does_not_take_its_log_along() {
     assert_eq!(fs::read(companion(&path, "-wal")).unwrap(), log);
 }
 
-/// A long record is not read whole at every start, so that a start stays quick; a check finds what is wrong.
+/// To keep startup fast, opening a large database verifies only part of it. An explicit check finds the corruption.
 #[test]
 fn damage_in_the_depths_of_a_long_record_is_found_by_a_check() {
     let folder = TempDir::new().unwrap();
@@ -274,7 +277,7 @@ fn damage_in_the_depths_of_a_long_record_is_found_by_a_check() {
         matches!(checked, Err(RecordError::Damaged { .. })),
         "{checked:?}"
     );
-    // What a session reads at once is checked at every start.
+    // The pages that a session needs immediately are verified on every open.
     let mut first_page = sound;
     first_page[100..160].fill(0xA5);
     fs::write(&path, &first_page).unwrap();
@@ -311,7 +314,7 @@ fn a_record_cut_short_or_scribbled_over_is_called_damaged() {
     }
 }
 
-/// The bytes of a sound record.
+/// The bytes of a valid progress database.
 static SOUND: LazyLock<Vec<u8>> = LazyLock::new(|| {
     let folder = TempDir::new().unwrap();
     fs::read(written(&folder, 60)).unwrap()
@@ -319,7 +322,7 @@ static SOUND: LazyLock<Vec<u8>> = LazyLock::new(|| {
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 64, ..ProptestConfig::default() })]
-    /// Whatever bytes flip, opening and reading end in a record or an error, never in a panic.
+    /// Opening and reading a database with randomly corrupted bytes may fail, but must never panic.
     #[test]
     fn flipped_bytes_never_panic(flips in prop::collection::vec((0_usize..40_000, any::<u8>()), 1..20)) {
         let folder = TempDir::new().unwrap();

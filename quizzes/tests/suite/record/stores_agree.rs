@@ -181,7 +181,7 @@ fn both_stores_merge_histories_and_resets_alike() {
     for (export, restored) in [(super::exported(&laptop), vec![]), (before_reset, vec![3])] {
         let [one, other] = stores.map(|store| {
             let imported = store.merge(&ParsedExport::parse(&export)).unwrap();
-            // This answer is dated before the reset, so the store has to move it.
+            // This answer is dated before the reset, so the store has to move its timestamp forward.
             store
                 .append(&attempt("late", 3, true, START_MS + restored.len() as i64))
                 .unwrap();

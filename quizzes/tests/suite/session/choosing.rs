@@ -1,4 +1,4 @@
-//! What is asked next: the rules of the chooser, each on learners for whom it matters.
+//! Tests the rules by which `Chooser` picks the next question.
 
 use std::collections::BTreeSet;
 
@@ -27,7 +27,7 @@ fn chooser(bank: &Bank, learner: Learner, purpose: QuestionPool, interview_ms: i
     Chooser::for_learner(practised(bank), learner, purpose, interview_ms, 7)
 }
 
-/// Answers `count` questions, each right where `right` says so; returns them in their order.
+/// Answers up to `count` questions and returns them in order. `right` decides, by position, which answers are correct.
 fn answer<'a>(
     chooser: &mut Chooser<'a>,
     count: usize,
@@ -156,7 +156,8 @@ fn what_is_about_to_be_forgotten_comes_before_what_is_new_while_there_is_time() 
         "known, and not due"
     );
 
-    // In the last days new ones and known ones compete by their gain alone.
+    // Shortly before the interview, due reviews lose their priority. New and seen questions are ranked only by their
+    // expected learning gain.
     let near = answer(
         &mut chooser(&bank, learner.clone(), QuestionPool::Practice, NEAR_MS),
         6,
@@ -250,7 +251,7 @@ fn the_gain_is_high_for_the_forgotten_and_low_for_the_fresh() {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 24, ..ProptestConfig::default() })]
 
-    /// The same seed and answers choose the same; the chances that are foretold are chances.
+    /// The same seed and answers select the same questions, and every forecast is a probability from 0 to 1.
     #[test]
     fn a_session_can_be_played_again(seed: u64, answers in prop::collection::vec(any::<bool>(), 1..30), days in 0..60_i64) {
         let bank = bank();

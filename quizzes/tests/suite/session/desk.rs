@@ -1,4 +1,5 @@
-//! A bank, a record and a clock of their own for one test, and somebody who reads the screen and answers.
+//! Fixtures for session tests. `Desk` gives each test its own question bank, progress database and clock. `Player`
+//! simulates a learner who reads the screen and answers.
 
 use std::cell::Cell;
 use std::cmp::Reverse;
@@ -12,10 +13,10 @@ use kvorum_quiz::{
 };
 use tempfile::TempDir;
 
-/// The seed of every session here.
+/// The seed of every session in these tests.
 pub const SEED: u64 = 5;
 
-/// Moves on by a second each time it is asked.
+/// A clock that advances by one second each time it is read.
 pub struct Ticking(pub Cell<i64>);
 
 impl Clock for Ticking {
@@ -53,7 +54,7 @@ impl Desk {
         run_session(terminal, &self.clock, &self.bank, &self.record, options)
     }
 
-    /// A session over a pipe.
+    /// Runs a session with piped input, and returns its summary and output.
     pub fn piped(&self, input: &[u8], options: &SessionOptions<'_>) -> (Summary, String) {
         let mut output = Vec::new();
         let summary = self
@@ -77,15 +78,16 @@ pub fn options(lesson: Option<u8>, count: usize) -> SessionOptions<'static> {
     }
 }
 
-/// Reads the questions off the screen and answers each as `answers` says.
+/// A simulated learner that identifies each question on the screen and types the lines that `answers` returns.
 pub struct Player<'a, F> {
     variants: Vec<Variant<'a>>,
     pub screen: String,
-    /// What was shown since the last question was answered.
+    /// The output since the last question was answered.
     shown: String,
     queue: VecDeque<String>,
     answers: F,
-    /// Whether it looks on, and then what it types between two questions, before Enter alone.
+    /// Whether the terminal is interactive. If so, the player types the lines in `pauses` between questions, and just
+    /// presses Enter once they run out.
     pub typed: bool,
     pub pauses: VecDeque<String>,
 }
@@ -103,7 +105,7 @@ impl<'a, F: FnMut(&DrawnQuestion<'_>) -> Vec<String>> Player<'a, F> {
         }
     }
 
-    /// One who looks on.
+    /// Makes the player act as an interactive terminal instead of a pipe.
     pub fn typing(self) -> Self {
         Self {
             typed: true,
@@ -111,7 +113,7 @@ impl<'a, F: FnMut(&DrawnQuestion<'_>) -> Vec<String>> Player<'a, F> {
         }
     }
 
-    /// Which question under which seed looks like what stands on the screen.
+    /// Finds the question and seed that match the latest question on the screen.
     fn question_on_screen(&self) -> DrawnQuestion<'a> {
         let screen = solid(&self.shown);
         let shown = self.variants.iter().filter_map(|variant| {
@@ -155,7 +157,7 @@ fn variants(bank: &Bank) -> Vec<Variant<'_>> {
     variants
 }
 
-/// Without any space: a narrow screen breaks words at their hyphens.
+/// Removes all whitespace for comparisons, because a narrow screen can also wrap a word at a hyphen.
 fn solid(text: &str) -> String {
     text.split_whitespace().collect()
 }
@@ -201,7 +203,7 @@ impl<F: FnMut(&DrawnQuestion<'_>) -> Vec<String>> Terminal for Player<'_, F> {
     }
 }
 
-/// The line that answers a question rightly.
+/// Returns an input line that answers the question correctly.
 pub fn right_line(asked: &DrawnQuestion<'_>) -> String {
     let count = asked.options().len();
     let key = |input: AnswerInput| asked.grade(&input).unwrap().key;
@@ -221,7 +223,7 @@ pub fn right_line(asked: &DrawnQuestion<'_>) -> String {
             let shown: Vec<usize> = (1..=count).collect();
             vec![in_order(&key(AnswerInput::Order(shown)), &asked.options())]
         }
-        // Only the learner's ticks can make this one right.
+        // A short answer counts as correct only after the learner ticks its key points.
         Body::Short { .. } => return asked.question().interview.clone(),
         Body::Predict {
             reads: PrintReading::Text,
@@ -238,7 +240,7 @@ pub fn right_line(asked: &DrawnQuestion<'_>) -> String {
     right.unwrap_or_else(|| panic!("none is right of {all}: {}", asked.stem()))
 }
 
-/// The places of the items that a key tells in their right order.
+/// Converts an ordering question's answer key, such as `b > a`, to the 1-based item numbers that a learner types.
 fn in_order(key: &str, items: &[String]) -> String {
     let mut places = Vec::new();
     let mut rest = key;
@@ -254,7 +256,7 @@ fn in_order(key: &str, items: &[String]) -> String {
     places.join(" ")
 }
 
-/// A line that answers it wrongly.
+/// Returns an input line that answers the question incorrectly.
 pub fn wrong_line(asked: &DrawnQuestion<'_>) -> String {
     let count = asked.options().len();
     let places: Vec<String> = (1..=count).map(|at| at.to_string()).collect();
@@ -275,7 +277,7 @@ pub fn wrong_line(asked: &DrawnQuestion<'_>) -> String {
         .unwrap()
 }
 
-/// A paragraph for every anchor.
+/// Returns a stub lesson paragraph for any anchor.
 pub fn paragraph(anchor: &str) -> Option<String> {
     Some(format!(
         "This is what {anchor} says.\n\n    node = 1\n\nAnd more of it."

@@ -1,4 +1,5 @@
-//! An exam: what practice never asks, nothing said until the end, and every answer kept at once.
+//! Tests exam mode, which asks questions that practice never uses, withholds feedback until the end, and saves each
+//! answer immediately.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -21,7 +22,7 @@ fn nothing_is_said_until_the_end_and_then_everything() {
     let desk = Desk::new();
     let asked_in_exam = RefCell::new(Vec::<Uuid>::new());
     let mut player = Player::new(&desk.bank, |asked| {
-        // What is kept so far is what was answered so far.
+        // Every earlier answer must already be saved.
         let mut met = asked_in_exam.borrow_mut();
         assert_eq!(desk.attempts().len(), met.len());
         met.push(asked.question().id);
@@ -85,7 +86,7 @@ fn nothing_is_said_until_the_end_and_then_everything() {
     );
     assert_eq!(report.matches(" Why: ").count(), summary.missed.len());
 
-    // Practice asks others.
+    // A practice session asks none of the exam's questions.
     let mut practised = BTreeSet::new();
     let mut player = Player::new(&desk.bank, |asked| {
         practised.insert(asked.question().id);

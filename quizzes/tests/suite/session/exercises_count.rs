@@ -1,4 +1,4 @@
-//! What checks of exercises change in the quiz: how ready the learner is, and what is asked.
+//! Tests how exercise results affect the readiness estimate and the choice of quiz questions.
 
 use kvorum_quiz::choose::{Chooser, ExerciseCall, QuestionPool};
 use kvorum_quiz::learner::Learner;
@@ -54,7 +54,7 @@ fn a_passed_exercise_makes_ready_for_its_lesson() {
     );
 }
 
-/// Sessions of eight questions that are looked at.
+/// The number of eight-question sessions to sample.
 const SESSIONS: u64 = 20;
 
 #[test]

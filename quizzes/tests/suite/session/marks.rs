@@ -1,4 +1,5 @@
-//! Marks that the learner sets: the points of a short answer, and "I had that". The record keeps both.
+//! Tests self-grading: ticking a short answer's key points, and overriding a grade with "I had that". The progress
+//! database keeps both the original grade and the learner's.
 
 use std::collections::VecDeque;
 use std::io;
@@ -46,7 +47,7 @@ fn the_record_keeps_the_proposed_mark_and_the_learner_s_which_counts() {
         (1, 0, true)
     );
     assert_eq!(desk.record.count().unwrap(), 1);
-    // No point that it does not have, and no answer of another question.
+    // A nonexistent key point, another question's attempt and a nonexistent attempt are all rejected.
     assert!(mark(&desk.record, &asked, judged.attempt, &[9]).is_err());
     assert!(mark(&desk.record, &short(&desk, 2), judged.attempt, &[1]).is_err());
     assert!(had_that(&desk.record, 99).is_err());
@@ -67,13 +68,13 @@ fn the_record_keeps_the_proposed_mark_and_the_learner_s_which_counts() {
     );
 }
 
-/// Somebody at a keyboard, key by key, on a screen of 24 rows.
+/// A simulated interactive terminal with 24 rows and scripted key presses.
 struct Keys {
     keys: VecDeque<&'static str>,
-    /// Answers that it thinks of itself when the keys are used up.
+    /// The number of answers to generate after `keys` runs out.
     own_answers: usize,
     screen: String,
-    /// Lines since the last key.
+    /// The number of lines printed since the last key press.
     lines: usize,
     most_lines: usize,
 }
@@ -91,7 +92,7 @@ impl Keys {
 }
 
 impl Keys {
-    /// An answer to any question, and Enter where nothing is asked.
+    /// Generates an answer to the current question, or an empty line (Enter) if no question is open.
     fn own_answer(&mut self) -> Option<String> {
         if !self.screen.ends_with("> ") {
             return Some(String::new());
@@ -138,7 +139,7 @@ impl Terminal for Keys {
 #[test]
 fn i_had_that_corrects_a_verdict() {
     let desk = Desk::new();
-    // Where the verdict takes two screens, the first key reads on.
+    // If the feedback takes two screens, the first `i` only advances to the second screen.
     let mut keys = Keys::new(&["4", "i", "i", "i", "", "q"]);
     let summary = desk.run(&mut keys, &options(Some(2), 1)).unwrap();
     let marks: Vec<bool> = desk

@@ -1,4 +1,4 @@
-//! A quiz session: what is asked and why, what is said, what the record keeps of it, and what to do next.
+//! Tests quiz sessions: question selection, feedback, saved answers and the suggested next step.
 
 mod choosing;
 mod desk;

@@ -1,4 +1,5 @@
-//! The placement test says truthfully how long it is, and its result shows in the readiness estimate and the plan.
+//! Checks that the placement test announces its length correctly, and that its result affects the readiness estimate
+//! and the study plan.
 
 use kvorum::base::rng::Rng;
 use kvorum_quiz::choose::next_placement;

@@ -1,4 +1,4 @@
-//! What a screen reader is given: sentences with labels, and nothing that only the eye sees.
+//! Tests the plain output for screen readers, which uses labeled sentences and no purely visual elements.
 
 use kvorum_quiz::{Lines, Mode, SessionOptions};
 
@@ -38,7 +38,7 @@ fn every_thing_is_said_in_a_sentence_with_its_label() {
             for line in player.screen.lines() {
                 assert!(!line.starts_with([' ', '#', '>']), "{line}");
             }
-            // Key names such as t' are ASCII; boxes, bars and colours are not.
+            // Reject box-drawing characters, bars and color codes. ASCII symbols, as in the key name t', are allowed.
             let odd = |c: &char| matches!(c, '\u{2500}'..='\u{25ff}' | '\u{1b}');
             assert_eq!(player.screen.chars().find(odd), None, "{screen}");
         }

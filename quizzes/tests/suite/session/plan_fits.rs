@@ -1,4 +1,5 @@
-//! A plan fits into its minutes, has every kind of work, begins where the learner stands, and ends with review.
+//! Checks that a study plan fits its daily time budget, includes every kind of activity, starts from the learner's
+//! current progress, and ends with review.
 
 use kvorum_quiz::choose::{Depth, placing};
 use kvorum_quiz::interview::{Mark, keep};
@@ -23,7 +24,7 @@ impl Desk {
         self.record.append(&attempt).unwrap();
     }
 
-    /// Answers so many practice questions of a lesson.
+    /// Answers `count` of a lesson's practice questions, alternating between correct and wrong answers.
     fn practises(&self, lesson: u8, count: usize, at_ms: i64) {
         let questions = self.bank.lesson_questions(lesson);
         let practice = questions.iter().filter(|question| !question.is_exam);
@@ -180,7 +181,7 @@ fn who_knows_much_starts_further_on() {
     assert_eq!(reads(&outlook), Some(4), "{outlook:#?}");
 }
 
-/// Whoever answers in the middle of the day finds the same plan, with less to do.
+/// Answering questions during the day reduces the remaining work, but doesn't change that day's activities.
 #[test]
 fn a_day_s_plan_stays_and_is_worked_off() {
     let desk = Desk::new();

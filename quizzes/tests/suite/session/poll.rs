@@ -1,4 +1,4 @@
-//! A lesson's poll: an answer before it, an answer after it, and how the idea moved.
+//! Tests polls, which ask a question before and after a lesson and show how the learner's answer changed.
 
 use kvorum_quiz::{AttemptKind, Ending, Lines, Mode, SessionOptions, Terminal as _};
 
@@ -12,7 +12,7 @@ fn poll(lesson: u8, plain: bool) -> SessionOptions<'static> {
     }
 }
 
-/// The line that chooses what holds, or what does not.
+/// Returns the input line that picks the correct option if `holds` is true, and the wrong option otherwise.
 fn line(options: &[kvorum_quiz::bank::PollSide; 2], holds: bool) -> String {
     let place = options
         .iter()
@@ -57,7 +57,7 @@ fn a_poll_opens_closes_and_tells_how_the_answer_moved() {
         moved("(correct).");
         moved(&unwrapped(&about.because));
 
-        // A third time both answers stand there, and the closing poll is open again.
+        // The third run shows both earlier answers, and asks the closing question again.
         let (summary, screen) = desk.piped(b"q\n", &poll(2, plain));
         assert_eq!((summary.answered, summary.ending), (0, Ending::Stopped));
         let third = unwrapped(&screen);

@@ -1,4 +1,4 @@
-//! A session over a pipe: what it asks, what it accepts, what it keeps, and how it ends.
+//! Tests practice sessions: the questions, the accepted input, the saved answers, and the ways that a session ends.
 
 use std::io;
 
@@ -8,7 +8,7 @@ use kvorum_quiz::{
 };
 use proptest::prelude::*;
 
-/// When progress is looked at, in these tests: after every answer.
+/// The time at which these tests render the progress report. It is later than every answer.
 const NOW_MS: i64 = 2_000_000;
 
 use super::desk::{Desk, Player, options, paragraph, right_line, unwrapped, wrong_line};
@@ -78,7 +78,7 @@ fn everything_on_the_screen_fits_its_width() {
                     nonsense.into_iter().chain([wrong_line(asked)]).collect()
                 }
             });
-            // Each question's run is looked at.
+            // Press `s` after each question to show its simulator run, so that the run's width is checked too.
             player = player.typing();
             player.pauses = ["s", ""]
                 .repeat(50)
@@ -96,7 +96,7 @@ fn everything_on_the_screen_fits_its_width() {
             assert!(summary.answered > 10);
             let progress = render_progress(&desk.record, &desk.bank, NOW_MS, width, false).unwrap();
             for line in player.screen.lines().chain(progress.lines()) {
-                // The learner's Enter ends the prompt's line.
+                // Strip the prompt. On a real terminal, the learner's Enter would put the following text on a new line.
                 let line = line.strip_prefix("> ").unwrap_or(line);
                 let line = line.strip_prefix("Your answer: ").unwrap_or(line);
                 let columns = line.trim_end().chars().count();
@@ -169,7 +169,7 @@ fn a_person_is_asked_until_an_answer_comes_and_waits_between_two_questions() {
         lines
     });
     player = player.typing();
-    // What means nothing between two questions is passed over.
+    // Unrecognized input between two questions is ignored.
     player.pauses = ["x", "?", ""].map(str::to_owned).into();
     let summary = desk.run(&mut player, &options(Some(2), 100)).unwrap();
     let screen = player.screen;
@@ -179,7 +179,7 @@ fn a_person_is_asked_until_an_answer_comes_and_waits_between_two_questions() {
         (summary.chosen, Ending::Done)
     );
     let count = |text: &str| screen.matches(text).count();
-    // Enter alone is no wrong answer.
+    // An empty line isn't reported as an invalid answer.
     assert_eq!(count("That isn't a valid answer"), 6 * numbers, "{screen}");
     assert_eq!(count("was skipped"), 0, "{screen}");
     assert_eq!(count("Press Enter "), summary.answered + 2, "{screen}");
@@ -227,7 +227,8 @@ fn s_shows_the_run_of_the_prediction_that_was_answered() {
         let picture = player.screen.split(title).nth(1).unwrap();
         let picture = picture.split("\nPress Enter").next().unwrap();
         assert!(picture.lines().count() <= 40 || plain, "{picture}");
-        // In a pipe nobody waits, and s still shows the run, at the next question.
+        // With piped input, the session doesn't pause between questions. Typing `s` at the next question still shows
+        // the previous question's run.
         let mut has_run = false;
         let mut piped = Player::new(&desk.bank, |asked| {
             let mut lines = vec![right_line(asked)];
@@ -314,7 +315,7 @@ fn piped_answers_work_and_the_end_of_the_pipe_ends_the_session() {
     );
     assert!(screen.ends_with("kvorum plan\n"), "{screen}");
     let mut output = Vec::new();
-    // Some of them are answered by a sentence, for which anything will do; most are not.
+    // Free-text questions accept `zzz`, but most questions reject it.
     let lines = "zzz\n".repeat(60);
     let mut echoing = Lines::new(lines.as_bytes(), &mut output).echoing();
     desk.run(&mut echoing, &options(None, 10)).unwrap();
@@ -346,7 +347,7 @@ fn q_stops_and_keeps_what_was_answered() {
     assert_eq!(desk.attempts().len(), 2);
 }
 
-/// Ctrl-C where an answer is wanted.
+/// A terminal that responds to every prompt with Ctrl-C.
 struct Interrupting;
 
 impl Terminal for Interrupting {
@@ -372,7 +373,7 @@ fn ctrl_c_stops_and_is_told_apart() {
     }
 }
 
-/// Lines that no question about a number takes.
+/// Returns `times` lines that no numeric question accepts.
 fn nonsense(times: usize) -> Vec<String> {
     let lines = ["#", "", "nan", "5 apples", "\u{fffd}", "\u{1b}[A", "many"];
     lines
@@ -406,7 +407,7 @@ fn a_line_that_is_no_answer_says_what_is_and_does_not_go_on_for_ever() {
         4 * passed_over,
         "{screen}"
     );
-    // A line without end is no answer either, and takes no room.
+    // A huge line is rejected too, and isn't repeated in the output.
     let desk = Desk::new();
     let mut input = vec![b'9'; 5_000_000];
     input.extend(b"\n\xFF\xFE\nq\n");
@@ -432,7 +433,7 @@ fn a_lesson_without_questions_says_which_have_some() {
     );
 }
 
-/// Fails as soon as a verdict is to be shown, like a terminal that is closed at that moment.
+/// A terminal that fails when an answer's feedback is printed, as if it were closed at that moment.
 struct Closing<'a>(&'a mut dyn Terminal);
 
 impl Terminal for Closing<'_> {
@@ -491,7 +492,7 @@ fn exercises_and_quiz_answers_stand_side_by_side_in_progress() {
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 32, ..ProptestConfig::default() })]
-    /// Any bytes through the pipe end in a summary, and only whole answers are kept.
+    /// A session with arbitrary piped bytes still ends with a summary, and saves only the answers that it counted.
     #[test]
     fn any_input_ends_in_a_summary(input in prop::collection::vec(any::<u8>(), 0..400)) {
         let desk = Desk::new();

@@ -1,4 +1,4 @@
-//! Answering aloud: which prompts come, how a speech ends, and what the record keeps of it.
+//! Tests speaking practice: the choice of prompts, how a spoken answer ends, and what the progress database stores.
 
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -18,7 +18,7 @@ use super::desk::Desk;
 const START_MS: i64 = 1_000_000;
 const MINUTE: Duration = Duration::from_secs(60);
 
-/// A desk with the prompts that ship.
+/// A `Desk` fixture together with the built-in speaking prompts.
 struct Lectern {
     desk: Desk,
     prompts: Vec<Prompt>,
@@ -45,7 +45,7 @@ impl Lectern {
     }
 }
 
-/// A clock that stands still unless somebody waits.
+/// A clock that advances only while the session waits for a key.
 #[derive(Clone, Default)]
 struct Waited(Rc<Cell<i64>>);
 
@@ -55,7 +55,7 @@ impl Clock for Waited {
     }
 }
 
-/// Somebody at a keyboard: each key comes after so many seconds.
+/// A simulated terminal that delivers each key after its given delay in seconds.
 struct Speaker {
     clock: Waited,
     keys: VecDeque<(i64, Line)>,
@@ -193,7 +193,7 @@ fn ctrl_c_ends_a_speech_and_keeps_nothing_of_it() {
 #[test]
 fn a_screen_reader_hears_the_time() {
     let lectern = Lectern::new();
-    // The key comes after the time, so it is a mark.
+    // The key arrives after the time limit, so it is read as the self-assessment instead of ending the answer.
     let mut speaker = Speaker::new(&[(90, "a")]);
     let plain = SessionOptions {
         plain: true,

@@ -15,16 +15,16 @@ const RECOVERY_SECONDS_MAX: u32 = 60;
 /// The time for which one leader must last, in seconds. It is longer than any election timeout.
 const STABLE_SECONDS: u32 = 3;
 
-/// Waits until one leader lasts or, if the nodes replicate commands, until all of them apply a new one.
+/// Waits for a stable leader or, if the nodes replicate commands, until every node applies a new command.
 pub(super) fn recover(world: &mut NodeWorld<'_>, lines: &mut ScriptLines) -> Result<(), Halt> {
-    // The latest leader and term that all nodes accepted, and the second since which they have.
+    // The latest leader and term that all nodes accepted, and the time in seconds at which they first agreed.
     let mut reign: Option<((NodeId, i64), u32)> = None;
     let mut command = None;
     for second in 0..RECOVERY_SECONDS_MAX {
         let leader = world.raft.accepted_leader();
         if leader != reign.map(|(leader, _)| leader) {
             reign = leader.map(|leader| (leader, second));
-            // An earlier leader's command may have been overwritten, so each leader gets its own.
+            // An earlier leader's command may have been overwritten, so propose a new command to each leader.
             if let Some((via, term)) = leader.filter(|_| world.raft.has_commands()) {
                 let step = call!("propose", command.insert(format!("z{term}")).as_str());
                 let waits = true;

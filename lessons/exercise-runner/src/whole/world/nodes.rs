@@ -44,7 +44,7 @@ impl<'a> NodeWorld<'a> {
     pub(in crate::whole) fn labeled_trace(&mut self) -> (Trace, Vec<String>) {
         let describes = self.harness.adapter_defines("describe");
         let reply = describes.then(|| self.harness.call(&Step::new("describe", Vec::new()), 0));
-        // After a timeout, the messages are gone with the learner's process.
+        // A timeout ends the learner's process, which held the messages, so their contents may be unavailable.
         let described = reply.and_then(|reply| reply.ok()?.answer.ok());
         let texts = described.as_ref().and_then(Value::texts);
         summarized(&self.trace, &texts.unwrap_or_default())

@@ -57,7 +57,7 @@ fn has(boxes: &[&BoardBox], wanted: &BoardBox) -> bool {
     boxes.iter().any(|each| each.id == wanted.id)
 }
 
-/// Asks for an arrow, or for the one that points the other way to be turned around.
+/// Returns a message that asks the candidate to add an arrow, or to reverse one that points the wrong way.
 fn ask_for_arrow(board: &BoardGraph, from: &BoardBox, to: &BoardBox) -> String {
     let (start, end) = (from.name(), to.name());
     match board.has_arrow(to, from) {

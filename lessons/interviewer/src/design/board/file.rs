@@ -128,12 +128,13 @@ impl BoardFile {
         let mut board = self.stored.clone().unwrap_or_else(BoardGraph::skeleton);
         let mut wanted = board.counts();
         for (count, (name, most)) in wanted.iter_mut().zip(DRAWN) {
-            // A drawing that has no zones or no replicas yet leaves the setting out.
+            // If the stored drawing has no zones or no replicas yet, the file omits that setting. Don't apply its
+            // default, which would add boxes.
             let has_default = *count > 0 || self.stored.is_none();
             let default = setting::find(name).filter(|_| has_default);
             let value = (self.get(name)).or_else(|| Some(default?.usual.to_owned()));
             let value = value.and_then(|value| value.parse::<u32>().ok());
-            // `Design::read` reports any other value.
+            // Ignore an invalid value here, because `Design::read` reports it.
             if let Some(value) = value.filter(|value| (1..=most).contains(value)) {
                 *count = value as usize;
             }
@@ -259,7 +260,8 @@ impl BoardFile {
 
     /// Moves a setting to another name, together with its comments.
     fn relocate(&mut self, from: &str, to: &str) {
-        // The saved settings live in `[board]`, and an empty one would replace a generated drawing.
+        // Inactive settings are saved in `[board]`. Store the generated drawing first, because a `[board]` section
+        // without boxes would be read as an empty drawing.
         if self.get(from).is_some() && !self.document.contains_key("board") {
             self.draw(&self.drawing());
         }

@@ -214,7 +214,8 @@ impl BoardGraph {
         self.reachable(&partition.id, |kind| kind == BoxKind::Replica)
     }
 
-    /// Returns the replicas of each partition. Unless there are several partitions, arrows aren't needed to tell.
+    /// Returns the replicas of each partition. With fewer than two partitions, all replicas form one group regardless
+    /// of the arrows.
     fn groups(&self) -> Vec<(Option<String>, Vec<String>)> {
         let ids = |boxes: Vec<&BoardBox>| boxes.iter().map(|each| each.id.clone()).collect();
         let partitions: Vec<&BoardBox> = self.of_kind(BoxKind::Partition).collect();

@@ -1,4 +1,5 @@
-//! Sizes and places the boxes. Requests flow from top to bottom, so a design with three zones fits a phone.
+//! Computes the size and position of each box on the whiteboard. The request path runs from clients at the top to
+//! replicas at the bottom, which keeps a three-zone design narrow enough for a phone screen.
 
 use serde::Serialize;
 
@@ -18,7 +19,7 @@ const REPLICA_WIDTH_PIXELS: i32 = 96;
 /// The gap around a zone's replicas, and between zones.
 const ZONE_GAP_PIXELS: i32 = 6;
 const ZONE_TITLE_PIXELS: i32 = 24;
-/// The gap between two other boxes in a row, which leaves room for an arrow.
+/// The gap between neighboring boxes in a row, other than zones. It leaves room for an arrow.
 const BOX_GAP_PIXELS: i32 = 32;
 /// The maximum number of lines in a box's name. A note can have more.
 const NAME_LINES_MAX: usize = 3;
