@@ -50,7 +50,8 @@ pub const KEPT_LOG_BYTES_MAX: usize = 32 << 20;
 pub const KEPT_LOG_ENTRIES_MAX: u64 = 1 << 15;
 /// The maximum product of the lengths of the two strings that `LCS` compares. Its time and memory grow with this number.
 pub const LCS_CELLS_MAX: usize = 1 << 25;
-/// The size of a client's pipelined commands, in bytes, at which the rest waits for the next piece of work.
+/// The size of a client's pipelined commands, in bytes, at which a session stops adding commands to one `ClientWork`.
+/// The remaining commands go to the leader later.
 pub const WORK_REQUEST_BYTES_MAX: usize = 1 << 20;
 /// The amount of input that a session reads ahead while it waits for the leader or for its client, in bytes.
 pub const INPUT_AHEAD_BYTES_MAX: usize = 1 << 20;

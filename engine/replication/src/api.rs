@@ -202,8 +202,9 @@ pub trait Replicator: fmt::Debug + Send {
     /// Supplies the snapshot that [`Ready::snapshot_wanted`] asked for.
     fn offer_snapshot(&mut self, now: Mono, snapshot: GroupSnapshot);
 
-    /// Discards the entries up to `index`, which must have been returned in [`Ready::committed`]. A Raft leader keeps
-    /// those that a member needs after a snapshot, up to a limit. [`ReplicatedLog::base`] shows how far the log was compacted.
+    /// Discards the entries up to `index`, which must have been returned in [`Ready::committed`]. A Raft leader keeps,
+    /// up to a limit, the entries that a member will need after it installs a snapshot. [`ReplicatedLog::base`] shows
+    /// how far the log was compacted.
     fn compact(&mut self, index: u64);
 
     /// Adds the pending work to `ready`, which must be empty.
@@ -239,7 +240,7 @@ pub trait Replicator: fmt::Debug + Send {
     /// Handles a node's answer to a [`FailoverRequest`], whether or not it grants the vote.
     fn on_failover_vote(&mut self, _now: Mono, _from: NodeId, _vote: FailoverVote) {}
 
-    /// Returns the position that this replica would compete with in a failover, unless it has no data yet.
+    /// Returns the log position by which this replica is ranked in a failover, or `None` if it has no data yet.
     fn position_for_failover(&self) -> Option<LogPosition> {
         None
     }

@@ -16,8 +16,8 @@ pub const MEMBERS_MAX: usize = 1024;
 
 /// The identity of one replica of a group.
 ///
-/// A node that loses or deletes a replica never uses its id again. It returns to the group as a new member, so it can't
-/// vote as if it remembered its earlier promises.
+/// A node that loses or deletes a replica never reuses that replica's id. The node rejoins the group as a new member,
+/// because it has forgotten the votes and acknowledgments that it gave under the old id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ReplicaId {
     /// The node that hosts the replica.

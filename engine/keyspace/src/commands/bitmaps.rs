@@ -161,7 +161,8 @@ fn combine(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     for key in &words[4..] {
         let source = string(keyspace, key)?.unwrap_or_default();
         length = length.max(source.len());
-        // The result leaves out its trailing zeros until the end, so each step costs only as much as its source is long.
+        // `AND` truncates the result instead of zeroing its tail, and the zeros are added after the loop. Each
+        // iteration therefore takes time proportional only to the length of its source.
         match &operation[..] {
             b"and" => result.truncate(source.len()),
             _ => result.resize(length, 0),

@@ -37,7 +37,7 @@ pub(super) fn restore(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<
     let (mut replaces, mut unit, mut has_idle_time, mut has_frequency) =
         (false, TimeUnit::Ms, false, false);
     while let Some(word) = options.next() {
-        // The last two options only matter for eviction, so they are checked and ignored.
+        // `IDLETIME` and `FREQ` matter only for eviction, so they are validated and then ignored.
         match &keyword(word)[..] {
             b"replace" => replaces = true,
             b"absttl" => unit = TimeUnit::UnixMs,

@@ -179,7 +179,8 @@ fn scan(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
 }
 
 fn random_key(keyspace: &mut Keyspace<'_>, _: &[Bytes]) -> Fallible<Resp> {
-    // The gaps between hashes differ, so choosing among several neighbors makes the choice more even.
+    // Taking the first key after a random hash would favor keys that follow large gaps. Choosing among several
+    // consecutive keys reduces that bias.
     const NEIGHBORS: usize = 16;
     let is_small = keyspace.counts().keys <= NEIGHBORS as u64;
     let mut cursor = if is_small {
@@ -223,8 +224,8 @@ fn object(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     }
 }
 
-/// Each type has one layout in the store. This returns the name that Redis uses for a string like this one, or for a
-/// large collection.
+/// Returns the name that `OBJECT ENCODING` reports. Kvorum has only one layout per type, so it reports the encoding
+/// that Redis would use for the same string, or for a large collection of the same type.
 fn encoding(record: &KeyRecord) -> &'static str {
     match record.kind {
         ValueType::String if record.body.len() > 44 => "raw",

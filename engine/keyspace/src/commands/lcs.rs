@@ -75,7 +75,8 @@ pub(super) fn run(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp
 
 /// Returns the offsets in both strings of each byte of the subsequence, from the last byte to the first.
 fn matched_offsets(one: &[u8], other: &[u8]) -> Vec<[usize; 2]> {
-    // A cell holds the length of the result for two prefixes. That is at most the square root of the number of cells.
+    // Each cell holds the LCS length of two prefixes. That length is at most the square root of the number of cells, so
+    // it fits in a `u16`.
     const _: () = assert!(LCS_CELLS_MAX.isqrt() <= u16::MAX as usize);
     let width = other.len() + 1;
     let mut table = vec![0_u16; (one.len() + 1) * width];

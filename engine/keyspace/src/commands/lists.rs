@@ -4,10 +4,10 @@
 //! |---|---|
 //! | `p` position:8 | one element of the list |
 //!
-//! The positions have no gaps. The record's body holds the first one, which starts in the middle of the 64-bit range so
-//! that the list can grow in both directions. A push, a pop and access by index are therefore point operations, and a
-//! queue never reads the tombstones that it leaves behind. An insertion or a removal in the middle moves the elements on
-//! the shorter side.
+//! The positions have no gaps. The body of the list's `KeyRecord` holds the first position, which starts in the middle
+//! of the 64-bit range so that the list can grow in both directions. A push, a pop and access by index are therefore
+//! point operations, and a queue never reads the tombstones that it leaves behind. An insertion or a removal in the
+//! middle moves the elements on the shorter side.
 
 use core::ops::Range;
 
@@ -351,7 +351,7 @@ fn move_element(
     )?;
     source.shrink(keyspace, from, 1)?;
     if words[1] == words[2] {
-        // The list isn't saved in between, so one with a single element keeps its TTL.
+        // Don't save between the pop and the push: a single-element list would be deleted as empty and lose its TTL.
         source.push(keyspace, to, element.clone())?;
     } else {
         push(keyspace, &words[2], to, core::slice::from_ref(&element))?;

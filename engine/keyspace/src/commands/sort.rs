@@ -81,7 +81,7 @@ pub(super) fn run(keyspace: &mut Keyspace<'_>, words: &[Bytes], may_store: bool)
     let mut elements = read_contents(keyspace, key, kind)?;
     match kind {
         ValueType::SortedSet => elements = elements.into_iter().skip(1).step_by(2).collect(),
-        // A set has no order of its own, so this one makes the result predictable.
+        // A set has no order to keep, so sort its members by their bytes to make the result predictable.
         ValueType::Set if options.keeps_order => elements.sort_unstable(),
         _ => {}
     }

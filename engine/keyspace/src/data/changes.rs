@@ -60,7 +60,8 @@ impl ChangeBatch {
         for [channel, message] in &self.messages {
             change(PUBLISH, &[channel, message]);
         }
-        // The log keeps the entry for a while, and repeated writes to one key make the bound too high.
+        // Release the spare capacity, because the log keeps the entry in memory for a while. `self.bytes` overestimates
+        // the size if a key was written repeatedly.
         out.shrink_to_fit();
         out.into()
     }

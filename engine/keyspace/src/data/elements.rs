@@ -8,8 +8,8 @@ use crate::limits::ELEMENT_KEY_BYTES_MAX;
 use crate::resp::Resp;
 
 const ELEMENTS: u8 = b'e';
-/// The length up to which a collection is deleted element by element. A larger one gets a range tombstone, which is
-/// cheaper to write but slows down reads if there are many of them.
+/// The length up to which a collection is deleted element by element. A larger collection gets a range tombstone. Range
+/// tombstones are cheaper to write, but too many of them slow down reads.
 const DELETED_SINGLY_MAX: u64 = 128;
 
 impl Keyspace<'_> {
@@ -21,7 +21,7 @@ impl Keyspace<'_> {
         }
     }
 
-    /// Stores an element. The caller updates the record's length and saves it.
+    /// Stores an element. The caller must update the length in the collection's record, `of`, and save that record.
     pub fn put_element(&mut self, of: &KeyRecord, key: &[u8], value: Bytes) -> Fallible<()> {
         if key.len() > ELEMENT_KEY_BYTES_MAX {
             return Err(Resp::err(format_args!(
@@ -31,7 +31,7 @@ impl Keyspace<'_> {
         self.write(self.element_key(of, key), Some(value))
     }
 
-    /// Deletes an element. The caller updates the record's length and saves it.
+    /// Deletes an element. The caller must update the length in the collection's record, `of`, and save that record.
     pub fn delete_element(&mut self, of: &KeyRecord, key: &[u8]) -> Fallible<()> {
         match key.len() <= ELEMENT_KEY_BYTES_MAX {
             true => self.write(self.element_key(of, key), None),
@@ -71,7 +71,7 @@ impl Keyspace<'_> {
             ScanOrder::Ascending,
             &mut |key, value| {
                 elements.push((DataKey::from_slice(key), Bytes::copy_from_slice(value)));
-                // Past this point the writes below fail, so there is no need to read more.
+                // Stop reading once the elements reach the write limit, because writing the copy will fail anyway.
                 room = room.saturating_sub(key.len() + value.len());
                 room > 0
             },

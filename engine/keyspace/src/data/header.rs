@@ -23,8 +23,8 @@ pub(super) struct DatabaseHeader {
     /// The id under which the database is stored. `FLUSHDB` replaces it, and `SWAPDB` exchanges two ids.
     pub(super) id: u64,
     pub(super) counts: KeyCounts,
-    /// No key has a deadline before this time, so the search for expired keys skips the tombstones of earlier ones. This
-    /// isn't stored, and a new leader starts at 0.
+    /// No key expires before this time. The sweep for expired keys starts here, which skips the tombstones of earlier
+    /// deadlines. The field isn't persisted, so a new leader starts at 0.
     pub(super) earliest_ms: u64,
 }
 

@@ -115,7 +115,7 @@ impl Keyspace<'_> {
         let second = core::mem::replace(self.database_mut(other), first);
         *self.database_mut(one) = second;
         self.data.replaced.extend([one, other]);
-        // Only the header changes, so it is written now to give the batch something to commit.
+        // A swap changes only the header. Write the header now, or the batch could stay empty and never be proposed.
         self.write(
             DataKey::from_slice(super::HEADER_KEY),
             Some(self.data.header.encode()),
@@ -280,7 +280,8 @@ impl Keyspace<'_> {
     fn record_key(&self, name: &[u8]) -> DataKey {
         let mut key = self.section(RECORDS);
         key.extend_from_slice(&cursor_of(name).to_be_bytes()[8 - CURSOR_BYTES..]);
-        // A longer key can't be saved, so one extra byte is enough to make the lookup miss.
+        // A key longer than `KEY_BYTES_MAX` is never stored. Truncate it to one byte over the limit, which still
+        // matches no stored key.
         key.extend_from_slice(&name[..name.len().min(KEY_BYTES_MAX + 1)]);
         key
     }

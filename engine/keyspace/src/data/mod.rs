@@ -52,8 +52,8 @@ pub(crate) struct LeaderData {
     header_changed: bool,
     /// The databases that the current command has changed, each with its previous state.
     header_undo: Vec<(usize, DatabaseHeader)>,
-    /// The deadline and the index entry at which the last sweep stopped. Many keys can share a deadline, and starting at
-    /// the first of them would step over the tombstones of all earlier sweeps.
+    /// The deadline and the index entry at which the last sweep for expired keys stopped. Many keys can share a
+    /// deadline, so resuming from the deadline alone would scan the tombstones that earlier sweeps left.
     swept_to: Option<(u64, DataKey)>,
     rng: Rng,
     /// Whether to fill `touched`. It is set only while a client watches a key or waits for one.
@@ -220,8 +220,8 @@ impl<'a> Keyspace<'a> {
         self.operations += operations as u64;
     }
 
-    /// Fails if the command or transaction has run for too long. Reads and writes check this, so only a long computation
-    /// between them has to, after it has called [`charge`](Self::charge).
+    /// Fails if the command or transaction has run for too long. Reads and writes already make this check. A long
+    /// computation that does neither must call [`charge`](Self::charge) and then this method.
     pub fn check_time(&mut self) -> Fallible<()> {
         match self.timer.allows(self.operations, self.context.clock) {
             true => Ok(()),
@@ -292,13 +292,15 @@ impl<'a> Keyspace<'a> {
                 break;
             }
             self.db = expired_db;
-            // The key was readable a moment ago, and the background sweep deletes it if it no longer is.
+            // `get` deletes the expired key. A read error is unlikely, because the key was just read, and can be
+            // ignored, because the background sweep will delete the key.
             let _ = self.get(&key);
         }
         self.db = db;
         self.expired.clear();
         self.write_limit = usize::MAX;
-        // Those deletions count toward the limits, because the batch must fit in a log entry. These errors reveal nothing.
+        // Deleting the expired keys counts toward the limits, because the batch must fit in a log entry. Undoing the
+        // deletions here is safe, because a limit error doesn't tell the client that any key has expired.
         if core::mem::take(&mut self.is_over_limit) {
             reply = undo(self, too_much_written());
         } else if self.timer.has_run_out {

@@ -15,7 +15,8 @@ use crate::shard::{
     ClientWork, QueuedCommand, ShardMark, WatchedKey, WorkDone, WorkResult, WorkStep,
 };
 
-/// The version of this wire format. It shares a handshake with the other tables' format, so it is far above their versions.
+/// The version of this wire format. The other table types use the same handshake with a different format, so this
+/// number is far above their versions to keep the two formats apart.
 pub const HOST_WIRE_VERSION: u32 = 1001;
 
 /// A message between two nodes. The network may lose or delay messages, but like TCP it must not duplicate them.

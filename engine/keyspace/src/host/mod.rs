@@ -39,7 +39,7 @@ const SUBSCRIPTION_REPORT_TICKS: u64 = 20;
 /// The number of silent heartbeat intervals after which a node holds new work instead of forwarding it to the leader. If
 /// the leader is dead, the work can then go to its successor instead of ending with an unknown outcome.
 const SILENT_TICKS_MAX: u32 = 4;
-/// How long a node doesn't ask for room after that has failed.
+/// How long a node waits after `Store::make_room` has failed before it asks the driver to try again.
 const ROOM_RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// The settings of a node.
@@ -117,7 +117,8 @@ pub struct ShardHost {
     pub output: HostOutput,
     /// Whether any node has served a client that uses the Redis Cluster protocol. Once set, it spreads to the other nodes.
     pub cluster_clients: bool,
-    /// A problem that only the driver can see, such as a full disk. It precedes the reason for every failed request.
+    /// A problem that only the driver can see, such as a full disk. It is prepended to the reason in the error of every
+    /// failed request.
     pub likely_cause: Option<String>,
     options: HostOptions,
     services: HostServices,
@@ -137,7 +138,8 @@ pub struct ShardHost {
     is_making_room: bool,
     room_retry_at: Mono,
 
-    /// The requests that a leader has, by ticket. Each client has at most one request, which bounds these collections.
+    /// The requests that have been sent to a leader, by ticket. Each client has at most one request, which bounds the
+    /// sizes of `sent` and `waiting`.
     sent: BTreeMap<u64, (ClientRequest, SentTo)>,
     /// The requests that wait for a leader, each with the earliest time for its next attempt.
     waiting: VecDeque<(ClientRequest, Mono)>,
@@ -216,7 +218,8 @@ impl ShardHost {
             waiting: VecDeque::new(),
             deferred: VecDeque::new(),
             deferred_goes_first: false,
-            // A random start keeps the results for this node's previous process from matching new tickets.
+            // Start at a random ticket, so that a late result for this node's previous process doesn't match a new
+            // request.
             next_ticket: rng.next_u64() >> 8,
         })
     }
@@ -368,7 +371,8 @@ impl ShardHost {
                 message,
             } => {
                 self.reconnected.remove(&from);
-                // A message for a replica that this node has lost must not reach its successor.
+                // Check the generation, so that a message for a replica that this node has lost doesn't reach the
+                // replica that replaced it.
                 if let Some(replica) = self
                     .replicas
                     .get_mut(shard)
@@ -417,8 +421,9 @@ impl ShardHost {
         }
     }
 
-    /// Reports that a peer has opened a new connection. It has restarted or lost messages, so this node stops waiting for
-    /// the results of the work that it has sent there, and returns the peer's work that hasn't had an effect.
+    /// Reports that a peer has opened a new connection, which means that it has restarted or lost messages. This node
+    /// stops waiting for the results of work that it sent to the peer. It also tells the peer to retry the peer's own
+    /// blocked or deferred work, which has had no effect yet.
     pub fn peer_reconnected(&mut self, peer: NodeId) {
         for (request, _) in self.sent.values_mut().filter(|(_, to)| to.node == peer) {
             request.has_lost_contact = true;
@@ -554,7 +559,8 @@ impl ShardHost {
         self.heard_at.retain(|_, at| now.since(*at) < election);
         let is_reachable = |node| node == id.node || self.heard_at.contains_key(&node);
         self.services.subscriptions.retain(is_reachable);
-        // Blocked requests get a reminder several times within their timeout, and each one extends it.
+        // A leader repeats `WorkResult::Blocked` for each blocked request several times per request timeout. Each of
+        // these reminders extends the request's deadline.
         let reminds = self
             .ticks
             .is_multiple_of((timeout.div_duration_f64(heartbeat) as u64 / 4).max(1));
@@ -567,8 +573,8 @@ impl ShardHost {
         self.give_up_on_sent();
     }
 
-    /// Sends a message to the nodes that should be members, to those that still are, and to those that are in touch. A new
-    /// node knows a leader that is about to be removed only in the last way.
+    /// Sends a message to the desired members, the current members, and all nodes heard from recently. The last group
+    /// matters to a new node, which has no other way to know of a leader that is about to be removed.
     fn broadcast(&mut self, message: impl Fn() -> HostMessage) {
         let mut nodes = self.members.nodes.clone();
         nodes.extend(
@@ -584,7 +590,8 @@ impl ShardHost {
             .extend(nodes.into_iter().map(|node| (node, message())));
     }
 
-    /// Returns whether commands have used up this turn, so that heartbeats must go out before the next one runs.
+    /// Returns whether commands have used up this turn's budget of operations. If so, heartbeats must be sent before
+    /// another command runs.
     fn is_busy(&self) -> bool {
         self.services.turn_operations.get() >= WORK_OPERATIONS_MAX
     }

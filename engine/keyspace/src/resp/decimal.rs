@@ -36,7 +36,8 @@ pub fn add_floats(one: &[u8], other: &[u8]) -> Result<Bytes, Resp> {
     ))
 }
 
-/// Converts a number to a multiple of the last working place. Returns `None` if it is too large or has too many digits.
+/// Parses a number as fixed point with `WORKING_PLACES` decimal places. Returns `None` if the number is too large or
+/// has too many digits.
 fn fixed_point(text: &[u8]) -> Option<i128> {
     let text = str::from_utf8(text).ok()?;
     let (digits, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));

@@ -107,7 +107,7 @@ impl ScanWords {
             .is_none_or(|pattern| pattern.matches(name))
     }
 
-    /// Builds a scan reply with all matching elements in one page, because a collection is always read in full.
+    /// Builds a scan reply with all matching elements in one page, for callers that always read a collection in full.
     pub fn only_page<'a>(&self, all: impl Iterator<Item = (&'a Bytes, Option<Resp>)>) -> Resp {
         let wanted = all.filter(|(name, _)| self.wants(name));
         let flat = wanted

@@ -24,11 +24,12 @@ pub(super) enum Awaited {
     Nothing,
     /// The replies to its pipelined commands.
     Replies,
-    /// The mark for the keys of a `WATCH`.
+    /// The leader's `ShardMark` for a `WATCH` of these keys, which records when the watch began.
     Watch(Vec<Bytes>),
     /// One shard's part of a reply.
     Tour(Box<ShardTour>),
-    /// The log index of the next shard, which this node must apply before it runs a `BACKUP` command.
+    /// The log index of the next shard. `BACKUP` collects one index from each shard's leader, and runs only after this
+    /// node has applied them all.
     Marks(Vec<Bytes>, Vec<u64>),
     /// This node's replicas, which must reach these log indexes by a deadline.
     Applied(Vec<Bytes>, Vec<u64>, kvorum::base::time::Mono),
@@ -290,7 +291,8 @@ impl ClientSession {
             ("id", []) => Ok(Resp::Integer(self.id as i64)),
             ("getname", []) => Ok(self.name.as_ref().into()),
             ("setname", [name]) => self.set_name(name),
-            // Client libraries report their name and version, and nothing is ever evicted.
+            // Accept and ignore both subcommands. Client libraries send `SETINFO` to report their name and version, and
+            // `NO-EVICT` has no effect because nothing is ever evicted.
             ("setinfo", [_, _]) => Ok(Resp::OK),
             ("no-evict", [mode]) => match &*option(mode) {
                 "on" | "off" => Ok(Resp::OK),

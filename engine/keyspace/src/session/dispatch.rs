@@ -1,4 +1,4 @@
-//! Turns one client's requests into work for the leaders, and answers the others itself.
+//! Dispatches one client's requests. Each is either sent to a shard's leader or answered by this node.
 
 use std::collections::BTreeMap;
 
@@ -67,7 +67,8 @@ impl SessionTurn<'_> {
             Ok(words) => words?,
             Err(why) => return Some(SessionRequest::Malformed(why)),
         };
-        // An HTTP request gets an answer and ends the connection. Otherwise any web page could send commands in a body.
+        // Answer an HTTP request and close the connection. Otherwise any web page could make a browser send Redis
+        // commands in the body of a request.
         if !core::mem::replace(&mut client.has_spoken, true)
             && let [method, path, version] = &words[..]
             && path.starts_with(b"/")
@@ -85,7 +86,8 @@ impl SessionTurn<'_> {
         Some(SessionRequest::of(words))
     }
 
-    /// Adds an ordinary command to the next work, or returns a request that needs more than that.
+    /// Adds an ordinary command to the steps that go to the leader next. Returns the request instead if it must be
+    /// handled separately.
     fn pipeline(&mut self, request: SessionRequest) -> Option<SessionRequest> {
         let client = &mut *self.client;
         let is_plain =

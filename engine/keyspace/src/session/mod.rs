@@ -105,7 +105,7 @@ struct SharedSessionState {
 /// All the sessions of one node.
 #[derive(Default)]
 pub struct ClientSessions {
-    /// A session is taken out of its place during its own turn.
+    /// The sessions by client id. An entry is `None` while its session has been taken out to run.
     sessions: BTreeMap<u64, Option<Box<ClientSession>>>,
     shared: SharedSessionState,
 }

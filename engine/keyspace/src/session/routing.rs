@@ -24,7 +24,8 @@ pub fn advertised_leader(host: &ShardHost, shard: usize) -> NodeId {
         .voters
         .iter()
         .map(|id| id.node);
-    // Starting after this node sends a client around all members, even if several of them are isolated.
+    // Try the members in cyclic order, starting after this node. Successive redirects then take a client through all
+    // members, even if several of them are isolated.
     let others = voters
         .clone()
         .filter(|node| *node > here)
@@ -114,8 +115,8 @@ enum ReplyMerge {
 
 /// A command without keys that runs on several shards, one after the other.
 ///
-/// As in Redis Cluster, a node lists and counts only the keys of the shards that it leads, and clients add up the nodes.
-/// Commands that change something run on all shards.
+/// As in Redis Cluster, a node lists and counts only the keys of the shards that it leads, and clients combine the
+/// results from all nodes. Commands that change something run on all shards.
 #[derive(Debug)]
 pub(super) struct ShardTour {
     pub(super) call: KeyspaceCall,
@@ -188,7 +189,7 @@ impl ShardTour {
         })
     }
 
-    /// Adds one shard's encoded reply. An error ends the tour.
+    /// Adds one shard's encoded reply. After an error, the remaining shards are skipped.
     pub(super) fn add(&mut self, reply: Vec<u8>) {
         let number = |line: &[u8]| option(line).trim().parse::<u64>().unwrap_or(0);
         let mut lines = reply.splitn(4, |byte| *byte == b'\n');
@@ -210,7 +211,7 @@ impl ShardTour {
             }
             (ReplyMerge::FirstFound, b"$-1\r" | b"_\r")
             | (ReplyMerge::Last, [b'+' | b'$' | b'*', ..]) => self.body = reply,
-            // The error says that the command had no effect, but it has had one on the earlier shards.
+            // `CLUSTERDOWN` would tell the client that the command had no effect, but it already ran on earlier shards.
             (ReplyMerge::Last, _)
                 if !self.body.is_empty() && reply.starts_with(b"-CLUSTERDOWN") =>
             {

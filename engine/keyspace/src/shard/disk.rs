@@ -105,7 +105,8 @@ pub fn import_chunk(store: &Store, shard: usize, chunk: &[u8]) -> Result<()> {
     )
 }
 
-/// Every method leaves this struct unchanged if the store rejects a write, so the caller can try again.
+/// A replica's state and log in the store. If the store rejects a write, every method leaves this struct unchanged, so
+/// the caller can try again.
 #[derive(Debug)]
 pub(super) struct ShardDisk {
     pub(super) store: Arc<Store>,

@@ -27,8 +27,8 @@ use crate::limits::{
 };
 use crate::resp::{Protocol, Resp};
 
-/// The number of expired keys to delete at a time. A sweep also gets one key for each step since the previous sweep, so
-/// that it keeps pace with the clients.
+/// The base number of expired keys that one sweep deletes. To keep pace with the clients, a sweep may delete one extra
+/// key for each step (command or transaction) that has run since the previous sweep.
 const SWEEP_KEYS: usize = 256;
 /// The maximum number of extra keys in one sweep, so that a sweep never delays the clients for long.
 const SWEEP_KEYS_MAX: usize = 1 << 14;
@@ -65,7 +65,7 @@ pub(super) struct ShardLeader {
     step: u64,
     watches: WatchTable,
     blocked: BlockedTable,
-    /// The written keys that blocked commands wait for, and that they haven't been offered yet.
+    /// The keys that have been written, and whose blocked commands haven't been retried yet.
     ready_keys: VecDeque<(usize, Bytes)>,
 
     /// The log index of each batch that is proposed and not yet applied.
@@ -260,7 +260,8 @@ impl ShardLeader {
             true => self.proposed_batches() + u64::from(has_open_batch),
             false => 0,
         };
-        // Committing a batch that is proposed later also proves that this replica was still the leader.
+        // A reply that waits for the open batch needs no ReadIndex round. That batch is proposed after the command ran,
+        // so its commit proves that this replica was still the leader.
         let needs_round = !(is_uncommitted && has_open_batch);
         let round = if needs_round {
             self.started_round + 1
@@ -302,7 +303,7 @@ impl ShardLeader {
         self.data.tracks_keys = !self.watches.is_empty() || self.blocked.len() > 0;
     }
 
-    /// Runs the blocked commands again whose keys were written.
+    /// Retries the blocked commands whose keys have been written.
     fn serve_blocked(&mut self, view: LeaderView<'_>) {
         while let Some(key) = self.ready_keys.pop_front() {
             let mut from = 0;
@@ -357,7 +358,8 @@ impl ShardLeader {
         self.blocked.remove_if(|command| command.origin == origin);
     }
 
-    /// Hands a node's blocked commands back to it. If it has crashed, their clients are gone and must not pop anything.
+    /// Removes the blocked commands that came from `node`, and tells the node to retry them. If the node has crashed,
+    /// its clients are gone, so their commands must not pop any elements.
     pub(super) fn return_blocked(&mut self, node: NodeId, results: &mut WorkResults) {
         let returned = self
             .blocked
@@ -369,7 +371,8 @@ impl ShardLeader {
         );
     }
 
-    /// Ends the waits that have timed out, and those whose node is unreachable, which would lose the popped element.
+    /// Ends the blocked commands that have timed out. Also ends those whose client's node is unreachable, because an
+    /// element that they popped would never reach the client.
     pub(super) fn tick(
         &mut self,
         view: LeaderView<'_>,

@@ -73,9 +73,11 @@ pub(crate) struct ShardOutput {
     pub(crate) skipped_messages: bool,
     /// The number of log writes so far that need an fsync.
     pub(crate) writes: u64,
-    /// Whether a replica has put off a write because the store needs room.
+    /// Whether a replica has postponed a write because the store needs room: its memtable is full, or its background
+    /// maintenance is behind.
     pub(crate) wants_room: bool,
-    /// Whether to write even if the store needs room. After a failure to make room, a write reports the reason.
+    /// Whether to write even if the store needs room. This is set after `Store::make_room` fails, so that the next
+    /// write reports the underlying error.
     pub(crate) ignores_room: bool,
 }
 
@@ -113,12 +115,12 @@ pub struct ShardReplica {
     disk: ShardDisk,
     /// Work that Raft has handed over. It stays here while the disk is full or the store needs room.
     ready: Ready,
-    /// The work that Raft has handed over since then, oldest first. Raft's flow control bounds it, because this replica
-    /// acknowledges nothing in the meantime.
+    /// The work that Raft has handed over while `ready` was waiting, oldest first. Raft's flow control bounds the
+    /// queue, because this replica acknowledges nothing in the meantime.
     deferred: VecDeque<Ready>,
     /// Set once this replica is the leader and has applied all entries of earlier terms.
     leader: Option<ShardLeader>,
-    /// The log writes that wait for an fsync: the node's count of writes, and Raft's id.
+    /// The log writes that wait for an fsync. Each has its node-wide sequence number and its Raft write id.
     unsynced: VecDeque<(u64, u64)>,
     /// The size of the applied entries that are still in the log, in bytes.
     kept_bytes: usize,
@@ -383,7 +385,8 @@ impl ShardReplica {
                 self.problem = Some(full);
                 Ok(())
             }
-            // A write that now waits for room hasn't shown that the disk has space again.
+            // Keep any disk-full error. The pending write is waiting for `Store::make_room`, so the disk may still be
+            // full.
             Ok(()) if has_store_work(&self.ready) => Ok(()),
             driven => {
                 self.problem
@@ -457,7 +460,8 @@ impl ShardReplica {
         }
     }
 
-    /// Returns whether a write to the store can go ahead without waiting for the disk. If not, this asks for room.
+    /// Returns whether the store can accept a write without stalling. If not, asks the driver to call
+    /// `Store::make_room`.
     fn can_write(&self, out: &mut ShardOutput) -> bool {
         let needs_room = !out.ignores_room && self.disk.store.needs_room();
         out.wants_room |= needs_room;
@@ -474,7 +478,8 @@ impl ShardReplica {
             || write.hard != self.disk.state.hard
             || write.snapshot.is_some()
             || !self.unsynced.is_empty();
-        // The fsync also flushes the store's buffer, which keeps that system call off this thread.
+        // If an fsync follows, leave the write in the store's buffer. The fsync flushes that buffer, which saves this
+        // thread a `write` system call.
         self.disk.append(
             write,
             if needs_fsync {
@@ -609,7 +614,8 @@ impl ShardReplica {
                 .after(log.base().index)
                 .take_while(|entry| entry.position.index <= applied);
             self.kept_bytes = kept.map(LogEntry::command_bytes).sum();
-            // Raft keeps the entries that a new member still needs, and asking again at once would be wasted work.
+            // Raft may have kept entries that a new member still needs. Postpone the next compaction, because an
+            // immediate retry would be wasted work.
             self.compact_after = applied + 1 + (applied - log.base().index) / 16;
         }
         match self.raft.log().base() {

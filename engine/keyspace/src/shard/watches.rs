@@ -1,7 +1,7 @@
 //! Remembers when watched keys last changed, so that `EXEC` can tell whether to abort.
 //!
-//! The leader doesn't know the clients, which may be connected to other nodes. It only numbers its steps, and each client
-//! presents the number at which it started watching.
+//! The leader doesn't track the clients, which may be connected to other nodes. It only numbers the steps (commands and
+//! transactions) that it runs. Each `EXEC` carries the step number at which its client started watching each key.
 
 use std::collections::BTreeMap;
 

@@ -29,8 +29,8 @@ impl ClientWork {
 pub enum WorkStep {
     /// A single command.
     Command(KeyspaceCall),
-    /// Starts watching keys, and replies `OK`. The leader stops after this step, so the [`ShardMark`] of its result is
-    /// the mark of these keys. Without keys, the step only obtains a mark.
+    /// Starts watching keys, and replies `OK`. The leader stops after this step, so the [`ShardMark`] in its result is
+    /// the point at which the watch began. Without keys, the step only obtains the shard's current mark.
     Watch(Vec<Bytes>),
     /// The commands between `MULTI` and `EXEC`. They run only if none of the watched keys has changed.
     Transaction(Vec<QueuedCommand>, Vec<WatchedKey>),

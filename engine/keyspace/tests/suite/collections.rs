@@ -301,7 +301,7 @@ fn cost(sim: &mut Sim, rng: &mut Rng, commands: &str, size: u64) -> [u64; 2] {
     let mut total = [0; 2];
     for command in (0..ROUNDS).flat_map(|_| commands.split(';')) {
         store.flush().unwrap();
-        // Otherwise the command would do some of the compaction work, and be charged for it.
+        // Finish compaction first. Otherwise the command would do some of that work, and be charged for it.
         store.settle().unwrap();
         let before = figures();
         let number = rng.below(size);

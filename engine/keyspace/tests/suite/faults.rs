@@ -13,7 +13,7 @@ use crate::cluster::{Connection, START_WALL_MS, Sim, shown};
 const TOKEN_BYTES: usize = 8;
 const GROUPS: u64 = 3;
 const CLIENTS: usize = 8;
-/// With this, a script's two writes are one step.
+/// A script that appends to two strings atomically.
 const APPEND_SCRIPT: &str =
     "redis.call('APPEND', KEYS[1], ARGV[1]) return redis.call('APPEND', KEYS[2], ARGV[1])";
 
@@ -23,7 +23,7 @@ enum Action {
     Append,
     /// An append that succeeds only if the string still has the length that the client has read.
     AppendAfter(usize),
-    /// The `WATCH` and the read before such an append.
+    /// The `WATCH` and the read that precede an `AppendAfter`.
     Watch,
     Push,
     Pop,
@@ -274,7 +274,8 @@ impl Run {
             .collect();
         let positions: BTreeMap<usize, usize> = order.iter().copied().zip(1..).collect();
         assert_eq!(positions.len(), order.len(), "a write was applied twice");
-        // Each operation gets a rank: twice the position of a write, or one more for a read that saw that write last.
+        // Rank the operations in serial order. Write number `n` has rank `2n`, and a read that saw exactly the first
+        // `n` writes has rank `2n + 1`.
         let mut ranked = Vec::new();
         for (number, call) in self
             .calls
@@ -563,7 +564,7 @@ fn a_full_memtable_on_a_slow_disk_stops_neither_heartbeats_nor_reads() {
         };
         assert_eq!(reply, Resp::OK);
     }
-    // The leader left the work to its driver for longer than an election timeout.
+    // The leader waited longer than an election timeout for its driver to make room in the store, and kept its term.
     assert!(longest_ms > 750, "{longest_ms}");
     assert_eq!(sim.host(1).replicas()[0].status().hard.term, term);
     assert_eq!(sim.say(reader, "DBSIZE"), "31");

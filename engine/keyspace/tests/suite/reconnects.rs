@@ -57,7 +57,7 @@ fn a_write_that_starts_after_the_leader_was_killed_waits_for_the_next_leader() {
         let client = sim.connect(2);
         sim.kill(1);
         if restarts {
-            // n2 hears from the new process before its own connection to it is open.
+            // n2 hears from the restarted n1 before the connection from n2 to n1 is open.
             sim.cut.insert((2, 1));
             sim.start(1);
             sim.run_ms(10);

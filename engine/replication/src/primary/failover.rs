@@ -113,7 +113,8 @@ impl FailoverAttempt {
         self.answers.values().filter(|vote| test(vote)).count()
     }
 
-    /// Counts the replicas that should take over first. Among equals, that is the voter with the lowest node id.
+    /// Counts the replicas that rank ahead of this candidate. A later log position ranks first. A tie goes to the voter
+    /// with the lowest node id.
     fn rank(&self, config: &GroupConfig) -> u32 {
         let (me, mine) = (self.request.candidate, Some(self.request.position));
         let wins_tie = |node: NodeId| {
@@ -140,7 +141,7 @@ pub(super) struct FailoverElection {
     used_epoch: u64,
     /// When to start the next poll, unless the primary is heard first.
     poll_at: Mono,
-    /// Since when a majority has agreed that the primary is down. Redis Cluster calls this state `FAIL`.
+    /// When a majority first agreed that the primary is down. Redis Cluster calls this state `FAIL`.
     failed_since: Option<Mono>,
     attempt: Option<FailoverAttempt>,
     send: bool,
@@ -220,7 +221,8 @@ impl FailoverElection {
         let complete = attempt.answers.len() >= self.reachable;
         let polling = attempt.request.kind == FailoverKind::Poll;
         let failed = polling && attempt.count(|vote| !vote.primary_alive) >= self.majority();
-        // The race is lost if every node has answered and too few of them still have a vote in this epoch.
+        // The election is lost once all reachable nodes have answered, if the votes granted plus the votes still unused
+        // in this epoch fall short of a majority.
         let usable = attempt.count(|vote| vote.granted || vote.used_epoch < vote.epoch);
         let lost = !polling && complete && usable < self.majority();
 

@@ -60,7 +60,7 @@ struct HistoryOffset {
 struct PrimaryHandover {
     to: ReplicaId,
     deadline: Mono,
-    /// Whether the target has been told to take over. After that, resuming writes could lose them.
+    /// Whether the target has been told to take over. From then on, any write that this primary accepted could be lost.
     offered: bool,
 }
 
@@ -162,7 +162,7 @@ impl Primary {
 
     // The log.
 
-    /// Returns the next write, which stores the current history.
+    /// Returns the pending disk write, creating it if necessary, and records the current history's name in it.
     fn write(&mut self) -> &mut LogWrite {
         let write = self.pending.write.get_or_insert_with(|| LogWrite {
             id: self.last_write + 1,
@@ -322,7 +322,8 @@ impl Primary {
             if stream.could_have(at.index) {
                 return stream.on_ack(now, at.index, &self.log);
             }
-            // This primary's disk has lost entries that it had reported as durable, so their positions are ambiguous.
+            // The replica has entries that this primary's disk lost after reporting them as durable. Start a new epoch,
+            // so that new entries don't reuse the positions of the lost ones.
             self.bump_epoch(now);
             return self.ancestors.clear();
         }
@@ -345,8 +346,8 @@ impl Primary {
         }
     }
 
-    /// Sends heartbeats, entries and snapshots. Only what is on the primary's own disk leaves it, so a primary that
-    /// restarts never reuses an epoch or a position that a replica has seen.
+    /// Sends heartbeats, entries and snapshots. The primary sends only what is already on its own disk, so after a
+    /// restart it never reuses an epoch or a position that a replica has seen.
     fn replicate(&mut self, now: Mono) {
         let Some(role) = &mut self.role else { return };
         if self.durable.history != self.history {
@@ -377,7 +378,7 @@ impl Primary {
 
     // The replica's side.
 
-    /// Returns whether `from` is the newest primary. If it isn't, tells it which one is.
+    /// Returns whether `from` is the newest known primary. If not, sends `from` the newest primary's id and epoch.
     fn accept_primary(&mut self, now: Mono, from: ReplicaId, epoch: u64) -> bool {
         self.observe_primary(now, epoch, from);
         let current = self.newest.term == epoch && self.followed() == Some(from);
@@ -454,7 +455,8 @@ impl Replicator for Primary {
         role.streams.values_mut().for_each(|s| s.tick(now));
         let expired = role.handover.take_if(|handover| now >= handover.deadline);
         if expired.is_some_and(|handover| handover.offered) {
-            // The target may still win, so only an election can make it safe to accept writes again.
+            // The handover timed out, but its target may still win the election. Step down, because accepting writes is
+            // unsafe until an election has settled which replica is the primary.
             self.role = None;
         }
     }
@@ -636,14 +638,16 @@ impl Replicator for Primary {
         self.isolated = isolated;
     }
 
-    /// The higher epoch wins. If two primaries share an epoch, the one with the lower id moves to the next epoch, as in
-    /// the specification's "configEpoch conflicts resolution algorithm". Until then, it already counts as the newer one.
+    /// Follows the primary with the higher epoch. If two primaries share an epoch, the one with the lower id moves to
+    /// the next epoch, as in Redis Cluster's "configEpoch conflicts resolution algorithm". That primary counts as the
+    /// newer of the two even before it has moved.
     fn observe_primary(&mut self, now: Mono, term: u64, primary: ReplicaId) {
         let vote = Some(primary);
         let collision = self.role.is_some() && term == self.history.term && primary != self.id;
         if (term, Reverse(vote)) > (self.newest.term, Reverse(self.newest.vote)) {
             if collision {
-                // This claim tells the other primary about the collision.
+                // Both replicas are primaries in the same epoch, and this one loses the tie. Send a last heartbeat
+                // before stepping down, so that the winner also sees the collision and moves to the next epoch.
                 self.send(primary, PrimaryMessage::Heartbeat { epoch: term });
             }
             self.set_newest(now, HardState { term, vote });

@@ -22,7 +22,7 @@ enum StreamPhase {
     Streaming {
         /// The last index of each unacknowledged batch, oldest first.
         in_flight: VecDeque<u64>,
-        /// Since when the replica has owed an acknowledgment.
+        /// When the primary started waiting for the replica's next acknowledgment.
         waiting_since: Mono,
     },
     WantsSnapshot,
@@ -115,8 +115,8 @@ impl ReplicaStream {
         }
     }
 
-    /// Handles an acknowledgment that doesn't confirm `matched`. Returns whether the stream has to start over, which it
-    /// doesn't if the message is only late or a snapshot is already on its way.
+    /// Handles an acknowledgment that is below `matched` or belongs to another history. Returns whether the stream must
+    /// restart. No restart is needed if the message may just be late, or if a snapshot is already on its way.
     pub fn on_regression(&mut self, now: Mono) -> bool {
         self.heard_at = Some(now);
         if self.is_recent(now, self.matched_at) {

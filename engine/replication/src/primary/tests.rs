@@ -497,7 +497,7 @@ fn a_group_converges_after_random_faults() {
         c.run(5000);
         let primaries = c.primaries();
         assert_eq!(primaries.len(), 1);
-        // The host's part of the repair is to replace the members that were wiped, and to add back the others.
+        // Restore the membership as a real host would: replace the wiped members, and add back the removed ones.
         let everyone = GroupConfig {
             voters: c.nodes.iter().map(|node| node.id).collect(),
             ..GroupConfig::default()

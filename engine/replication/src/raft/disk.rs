@@ -1,14 +1,14 @@
 //! Tracks how much of a replica's state has reached the disk (§3.8).
 //!
-//! Writes are asynchronous. The replica changes its state in memory, hands the change to the host as a [`LogWrite`], and
-//! keeps working. It only holds back the promises that depend on the write.
+//! Writes are asynchronous. The replica changes its state in memory, hands the change to the host as a [`LogWrite`],
+//! and keeps working. It holds back only the messages that depend on the write, such as votes and acknowledgments.
 
 use std::collections::VecDeque;
 
 use super::Raft;
 use crate::{GroupSnapshot, HardState, LogWrite};
 
-/// The number of unfinished writes at which new entries wait, so that they share the next write.
+/// Once this many writes are unfinished, new entries wait and are batched into the next write.
 const WRITES_IN_FLIGHT_MAX: usize = 2;
 
 /// The state on disk after a write.

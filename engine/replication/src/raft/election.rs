@@ -48,7 +48,8 @@ impl Raft {
 
     pub(super) fn tick_election(&mut self, now: Mono) {
         if !self.disk.has(self.hard) {
-            // Another election would only queue another write behind the one that is holding up this one.
+            // The current term and vote aren't on disk yet. A new election wouldn't help, because its write would queue
+            // behind the unfinished one.
             return;
         }
         if now >= self.election_deadline && self.can_campaign() {

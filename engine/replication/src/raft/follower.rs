@@ -7,7 +7,7 @@ use super::{APPENDS_IN_FLIGHT_MAX, Raft, RaftMessage, RaftRole};
 use crate::transfer::{ChunkOutcome, SnapshotReceiver};
 use crate::{GroupMessage, LogEntry, LogPosition, ReplicaId, ReplicatedLog, SnapshotChunk};
 
-/// The state of a follower or learner. It lasts for one leader, so nothing in it can refer to an overwritten entry.
+/// The state of a follower or learner. It is reset for each new leader, so it never refers to an overwritten entry.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct RaftFollower {
     pub(super) leader: Option<ReplicaId>,
@@ -47,7 +47,8 @@ impl Raft {
         found
     }
 
-    /// The consistency check. A new replica always fails it, because the log alone doesn't describe the initial state.
+    /// Runs Raft's log consistency check for an append. A new replica always fails the check: the log doesn't contain
+    /// the initial state, so the replica needs a snapshot first.
     fn can_append_after(&mut self, previous: LogPosition) -> bool {
         if self.configs.latest().voters.is_empty() {
             return false;
@@ -122,7 +123,7 @@ impl Raft {
         }
     }
 
-    /// Records that the entries after `previous` up to `last` match the leader's, and that it awaits an acknowledgment.
+    /// Records that the entries after `previous`, up to `last`, match the leader's log and must be acknowledged.
     fn accept(&mut self, previous: u64, last: u64) {
         if let RaftRole::Follower(follower) = &mut self.role {
             if follower.verified == 0 {

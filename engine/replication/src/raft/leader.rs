@@ -49,7 +49,8 @@ pub(super) struct RaftLeader {
     pub(super) reads: VecDeque<UnconfirmedRead>,
     pub(super) transfer: Option<LeadershipTransfer>,
     pub(super) lease_revoked: bool,
-    /// While committed entries are missing from the leader's disk: its durable index, and the first tick that saw it.
+    /// Detects a stalled disk. While the leader's disk lacks committed entries, this holds the last durable index and
+    /// the time of the first tick that observed that index.
     pub(super) disk_behind: Option<(u64, Mono)>,
 }
 
@@ -377,7 +378,7 @@ impl Raft {
         }
     }
 
-    /// Retransmits an append if a heartbeat that was sent a whole tick later has arrived before it.
+    /// Retransmits an append that the follower still lacks when it answers a heartbeat sent at least one tick later.
     ///
     /// A plain timeout would also retransmit to followers that are down, or are only waiting for a slow disk.
     pub(super) fn detect_lost_append(

@@ -84,8 +84,9 @@ impl Raft {
             return Err(Rejected::Invalid);
         }
         if !self.bugs.unsafe_membership() {
-            // An earlier leader may have started a change that this one never saw, and the two results could differ by
-            // two voters. Committing an entry of this term first ensures that the other change can never commit.
+            // An earlier leader may have started a membership change that this leader never saw, and the two new
+            // configurations could differ by two voters. Committing an entry of this term first ensures that the
+            // earlier change can never commit.
             let settled = self.configs.is_committed() && self.commit >= leader.term_start;
             if !settled || leader.transfer.is_some() {
                 return Err(Rejected::Busy);
@@ -113,7 +114,8 @@ impl Raft {
         Ok(())
     }
 
-    /// Steps down once this leader's removal is committed. That happens if it was elected while it was being removed.
+    /// Steps down once this leader's removal is committed. A leader can't remove itself, but a replica can be elected
+    /// while its removal is still uncommitted.
     pub(super) fn step_down_if_removed(&mut self, now: Mono) {
         if !self.configs.may_need_as_leader(self.id) {
             self.become_follower(now);

@@ -18,7 +18,8 @@ pub enum RaftMessage {
         last: LogPosition,
         /// Whether the sender only asks if it would get the vote (§9.6).
         pre_vote: bool,
-        /// Whether the leader asked for this election, so voters shouldn't protect it (§4.2.3).
+        /// Whether the leader requested this election to transfer leadership. If so, replicas vote even though the
+        /// leader appears healthy (§4.2.3).
         transfer: bool,
     },
     /// The answer to [`RequestVote`](Self::RequestVote).
@@ -90,7 +91,7 @@ pub enum RaftMessage {
     InstallSnapshot {
         /// The leader's term.
         term: u64,
-        /// The part.
+        /// One chunk of the snapshot.
         chunk: Box<SnapshotChunk>,
     },
     /// A follower asks for the next part of a snapshot. It answers the last part with [`Appended`](Self::Appended).

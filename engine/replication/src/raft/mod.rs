@@ -74,7 +74,8 @@ pub struct Raft {
     election_deadline: Mono,
     /// The number of elections that this replica has started. It varies the timeout while the term stays the same.
     attempts: u64,
-    /// One election timeout after this replica last heard from a leader. Until then it doesn't help to replace it.
+    /// One election timeout after this replica last heard from a leader. Until then, the replica doesn't help a
+    /// candidate replace that leader (leader stickiness).
     sticky_until: Mono,
 
     messages: Vec<(ReplicaId, GroupMessage)>,
@@ -138,7 +139,7 @@ impl Raft {
                 transfer: false,
                 ..
             } if self.protects_leader(now, pre_vote) => return false,
-            // These carry the term of an election that hasn't started, so nobody adopts it.
+            // Pre-vote requests and grants carry the term of an election that hasn't started, so don't adopt that term.
             RaftMessage::RequestVote { pre_vote: true, .. }
             | RaftMessage::Vote {
                 pre_vote: true,
@@ -152,7 +153,7 @@ impl Raft {
             self.enter_term(message.term(), None);
         } else if message.term() < term {
             match message {
-                // The refusal tells the candidate the current term.
+                // Handle the stale request, because rejecting the vote tells the candidate the current term.
                 RaftMessage::RequestVote { .. } => return true,
                 RaftMessage::AppendEntries { .. }
                 | RaftMessage::Heartbeat { .. }
@@ -202,8 +203,9 @@ impl Raft {
 
     /// Returns the highest index up to `limit.index` whose term is at most `limit.term`, as far as the log can tell.
     ///
-    /// If another log contains `limit`, no later entry up to that index can match it, because terms never decrease
-    /// within a log. Both sides use this to skip whole terms while they search for the last entry they share.
+    /// If another log contains `limit`, this log's entries after the returned index, up to `limit.index`, can't match
+    /// that log, because terms never decrease within a log. The leader and the follower both use this method to skip
+    /// whole terms while they search for the last entry that they share.
     fn last_possible_match(&self, limit: LogPosition) -> u64 {
         let mut index = limit.index.min(self.log.last().index);
         while index > 0 && self.log.term_at(index) > Some(limit.term) {
@@ -317,7 +319,8 @@ impl Replicator for Raft {
         let was_waiting = !self.disk.has(self.hard);
         self.disk.persisted(write);
         if was_waiting && self.disk.has(self.hard) && self.hard.vote.is_some() {
-            // The vote or the vote requests leave only now, so the election gets its full timeout from here.
+            // This replica's vote or vote requests were held until the write finished. Restart the timer, so that the
+            // wait for the disk doesn't count against the election timeout.
             self.reset_election_timer(now);
             self.count_votes(now);
         }
@@ -360,7 +363,8 @@ impl Replicator for Raft {
     }
 
     fn ready(&mut self, now: Mono, ready: &mut Ready) {
-        // Messages are built here rather than in `propose` or `step`, so that one covers everything since the last call.
+        // Messages are built here rather than in `propose` or `step`, so that one message can cover everything since
+        // the last call to `ready`.
         match self.role {
             RaftRole::Leader(_) => {
                 ready.snapshot_wanted = self.replicate(now);

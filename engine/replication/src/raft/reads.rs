@@ -96,7 +96,8 @@ impl Raft {
         if !self.options.lease_reads || leader.lease_revoked || !self.knows_commit_index(leader) {
             return false;
         }
-        // A follower's promise starts when the heartbeat arrives. The leader knows only that this was after it was sent.
+        // A follower's promise not to vote starts when a heartbeat arrives. The leader doesn't know the arrival time,
+        // so it conservatively starts the lease at the time when it sent the heartbeat.
         let start = self.configs.majority(|voter| match leader.peer(voter) {
             Some(peer) => peer.confirmed.map(|(_, sent_at)| sent_at),
             None => Some(now),
@@ -104,7 +105,8 @@ impl Raft {
         start.is_some_and(|start| now.since(start) < self.lease_duration())
     }
 
-    /// Returns a duration that ends on the slowest allowed clock before an election timeout ends on the fastest (§6.4.1).
+    /// Returns the length of a lease. It is short enough to expire on the slowest allowed clock before an election
+    /// timeout expires on the fastest allowed clock (§6.4.1).
     fn lease_duration(&self) -> Duration {
         let (slow, fast) = (100 - CLOCK_DRIFT_PERCENT_MAX, 100 + CLOCK_DRIFT_PERCENT_MAX);
         let (leader_rate, follower_rate) = match self.bugs.lease_drift() {

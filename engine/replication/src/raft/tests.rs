@@ -376,7 +376,8 @@ impl RaftTestGroup {
             self.require(leader == host, "election safety");
             self.require(has(last), "leader append-only");
         }
-        // By log matching, a leader that has the newest of these entries has them all.
+        // The leader must have every entry committed in an earlier term. By log matching, checking the newest is
+        // enough.
         let earlier = self.committed.values().rev().find(|(_, at)| *at < term);
         let complete = earlier.is_none_or(|(entry, _)| has(entry.position));
         self.require(complete, "leader completeness");

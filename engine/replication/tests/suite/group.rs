@@ -277,7 +277,8 @@ impl TestGroup {
         self.deliver(to, from);
     }
 
-    /// Finishes writes and delivers messages in order until `done` holds, which it returns, or until nothing is left.
+    /// Finishes writes and delivers messages in order until `done` holds or no work is left. Returns whether `done`
+    /// holds.
     pub fn settle_until(&mut self, done: impl Fn(&Self) -> bool) -> bool {
         for _ in 0..SETTLE_ROUNDS_MAX {
             for node in self.nodes() {

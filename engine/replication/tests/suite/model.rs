@@ -48,7 +48,7 @@ pub struct ActionBudget {
     pub duplicates: u8,
 }
 
-/// Something that a model must reach to show that its bounds aren't too tight to be interesting.
+/// A situation that the model checker must reach, to show that a model's bounds allow the behavior under test.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Milestone {
     TwoLeadersAtOnce,

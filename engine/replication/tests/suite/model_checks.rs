@@ -1,4 +1,5 @@
-//! The bounds within which the model checker explores every state. `../README.md` lists them with their sizes.
+//! Exhaustive model checks of Raft. Each model limits the number of events, such as elections and crashes, so that the
+//! checker can visit every reachable state. `../README.md` lists each model's limits and number of states.
 
 use kvorum_base::base::mutant::Mutant;
 use kvorum_replication::GroupOptions;
@@ -112,7 +113,8 @@ fn failover(options: GroupOptions, large: bool) -> RaftModel {
     model
 }
 
-/// Figure 8 on three replicas: the leaders of terms 1 and 2 each stored an entry that nobody else has.
+/// Figure 8 of the Raft paper on three replicas: the leaders of terms 1 and 2 each stored an entry that no other
+/// replica has.
 fn figure_8(options: GroupOptions, large: bool) -> RaftModel {
     let start = TestGroup::from_logs(options, 2, &[&[1], &[], &[2]]);
     let mut model = model(start, &[1, 3], &[EntryOverwritten, TwoLeadersAtOnce]);
@@ -148,8 +150,9 @@ fn membership(options: GroupOptions, large: bool) -> RaftModel {
     model
 }
 
-/// The setting of the 2015 bug. Of four voters, replica 1 has stored a change that nobody else has, and replica 2 has
-/// just replaced it as the leader. Each change removes only one voter.
+/// The scenario of the bug in Raft's single-server membership changes that was reported in 2015. Of four voters, only
+/// replica 1 has stored a membership change, and replica 2 has just replaced replica 1 as the leader. Each change
+/// removes only one voter.
 fn competing_changes(options: GroupOptions, large: bool) -> RaftModel {
     let mut start = TestGroup::new(options, 4).started();
     start.reconfigure(1, &[1, 3, 4], &[]).unwrap();

@@ -12,7 +12,7 @@ fn a_vote_waits_for_fsync() {
     group.campaign(1);
     group.sync(1);
     let request = group.take(1, 2);
-    // The duplicate needs no write of its own, but its reply must wait for the first one.
+    // The duplicate request needs no write of its own, but its reply must wait for the first request's write.
     group.inject(&request);
     group.inject(&request);
     group.deliver(2, 1);

@@ -27,9 +27,9 @@ use crate::driver::{
 
 const HEARTBEAT: Duration = Duration::from_millis(50);
 const ELECTION: Duration = Duration::from_millis(750);
-/// The key of the [`StoredNode`]. The keys of the shards start with the shard's number, which is lower.
+/// The key of the [`StoredNode`]. It can't collide with a shard's keys, which start with a shard number below `0xff`.
 const NODE_KEY: &[u8] = b"\xffn";
-/// Completes the sentence "The store ...", like the other ways in which a store can lack data.
+/// One of the reasons that `find_loss` returns. Each reason completes the sentence "The store ...".
 const DIVERGED: &str = "has a Raft log that contradicts the leader's";
 
 /// Everything that the event loop needs to run a node.
@@ -65,8 +65,8 @@ impl StoredNode {
         reader.end().map(|()| Some(node))
     }
 
-    /// Records the start of this incarnation. The store goes first: in the other order, a crash between the writes
-    /// would make it look like an old copy.
+    /// Records the start of this incarnation, first in the store and then in the cluster folder. In the opposite order,
+    /// a crash between the writes would make the store look like an old copy.
     fn begin(self, store: &Store, folder: &ClusterFolder, id: NodeId) -> Result<HighWaterFile> {
         let (mut value, mut batch) = (Vec::new(), WriteBatch::new());
         put_varint(&mut value, self.generation);
@@ -165,8 +165,8 @@ pub(super) fn boot(folder: &ClusterFolder, plan: LivePlan, id: NodeId) -> Result
     })
 }
 
-/// Turns a store that holds restored data into that of a founding member that has already started once. If the store
-/// goes missing later, the node then can't found the cluster again without the data.
+/// Initializes a store of restored data as a founding member's store, and records that the node has already started
+/// once. That record keeps the node from founding an empty cluster if the store later goes missing.
 pub(crate) fn found_restored(
     store: &Store,
     folder: &ClusterFolder,
@@ -236,7 +236,8 @@ fn open_store(
     Ok((store, stored))
 }
 
-/// Says why the store may lack votes or entries that this node has acknowledged, if it may.
+/// Returns the reason why the store may lack votes or entries that this node has acknowledged, or `None` if the store
+/// is intact.
 fn find_loss(
     folder: &ClusterFolder,
     id: NodeId,

@@ -22,7 +22,7 @@ use super::syncer::{FinishedSync, StoreSyncer, SyncReason};
 use crate::cluster::LiveFaults;
 use crate::driver::frame::greeting_in_version;
 
-/// The link to node `n` has the token `n`.
+/// The listener's poll token. Low tokens are reserved for outgoing links: the link to node `n` has token `n`.
 const LISTENER: Token = Token(FIRST_SOCKET - 1);
 const WAKER: Token = Token(FIRST_SOCKET - 2);
 const EVENTS_PER_TURN: usize = 1024;
@@ -117,7 +117,8 @@ fn watch_input(waker: Arc<Waker>) -> io::Result<Arc<AtomicBool>> {
     let ended = Arc::new(AtomicBool::new(false));
     let flag = Arc::clone(&ended);
     std::thread::Builder::new().spawn(move || {
-        // A read error also means that the supervisor is gone, and without the wakeup the next tick notices the flag.
+        // Both errors can be ignored. A read error means that the supervisor is gone, just as the end of input does. If
+        // the wakeup fails, the event loop sees the flag on its next tick.
         drop(io::copy(&mut io::stdin(), &mut io::sink()));
         flag.store(true, Ordering::Relaxed);
         drop(waker.wake());

@@ -21,7 +21,8 @@ use crate::limits::{
 
 const HEADER_BYTES: usize = 8;
 const RECONNECT_EVERY: Duration = Duration::from_millis(50);
-/// The size of the messages to keep for a peer that hasn't started yet, in bytes. The first election is among them.
+/// The size of the messages to keep for a peer that hasn't started yet, in bytes. They include the vote requests of the
+/// first election.
 const EARLY_BYTES_MAX: usize = 4 << 10;
 /// The capacity that an empty queue keeps, in bytes.
 const KEPT_BYTES: usize = 1 << 20;
@@ -216,7 +217,8 @@ impl HostLink {
             log(format_args!("cannot connect to {}: {why}", self.address));
         }
         if self.is_connected {
-            // The queue may start in the middle of a frame. Sending a frame again could also run a command twice.
+            // Discard the queue, because it may start in the middle of a frame, and resending a frame could run a
+            // command twice.
             (self.queue, self.sent, self.delayed, self.delayed_bytes) = Default::default();
         }
         (self.stream, self.is_connected, self.retry_at) = (None, false, now.after(RECONNECT_EVERY));

@@ -25,7 +25,7 @@ use crate::limits::{SILENCE_MAX, STALL_MAX, UNREAD_REPLY_BYTES_MAX};
 pub(super) const FIRST_SOCKET: usize = 1 << 20;
 /// The most that one connection can send in one turn of the event loop, in bytes.
 const READ_BYTES: usize = 256 << 10;
-/// How long a connection above the client limit has to show that it comes from a peer.
+/// The time allowed for a connection that exceeds the client limit to identify itself as a peer.
 const PEER_GREETING_WAIT: Duration = Duration::from_secs(1);
 /// How long to keep reading from a connection that is closing. Closing with unread input would reset the connection, and
 /// the client could lose the last reply.

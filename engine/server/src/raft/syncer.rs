@@ -9,11 +9,11 @@ use kvorum::storage::Store;
 use kvorum::{Error, Result};
 use mio::Waker;
 
-/// The longest fsync after which the event loop may run the next one itself. On a fast disk, waking another thread and
-/// being woken by it is a large part of the wait.
+/// If the last fsync took no longer than this, the event loop may run the next one itself. On a fast disk, switching to
+/// another thread and back is a large part of the wait.
 const FAST_SYNC_MAX: Duration = Duration::from_millis(2);
 
-/// At most one request for each [`SyncReason`] is outstanding.
+/// A handle to the thread that waits for the disk. At most one request for each [`SyncReason`] is outstanding.
 #[derive(Debug)]
 pub(super) struct StoreSyncer {
     store: Arc<Store>,
@@ -44,7 +44,7 @@ pub(super) struct FinishedSync {
 
 fn run(store: &Store, reason: SyncReason, syncs_often: bool) -> FinishedSync {
     let (started, sequence) = (Instant::now(), store.visible());
-    // The hint applies only to the current WAL segment.
+    // Call `expect_syncs` every time, because it applies only to the current WAL segment.
     if syncs_often {
         store.expect_syncs();
     }

@@ -719,7 +719,7 @@ impl Cluster {
         skipped_note(&self.skipped(check))
     }
 
-    /// What the linearizability check skips when it is limited to one table, or to one full key.
+    /// Describes what the linearizability check skips when it is limited to one table, or to one table-prefixed key.
     #[doc(hidden)]
     pub fn skipped_by_linearizable(
         &self,

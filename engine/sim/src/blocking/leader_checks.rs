@@ -267,7 +267,9 @@ impl PartitionChecks<'_> {
         let held = self.applied_keys()?.held.into_iter();
         let held = held.filter(|(key, _)| key.first() == Some(&table));
         let standing = |(key, held): (Bytes, RegisterState)| {
-            // The leader's clock decides whether a key has expired. If any clock says so, the key counts as changing.
+            // The leader's clock decides whether a key has expired, and any node may become the leader. If the key has
+            // expired on any node's clock, mix the current time into its state, so that the scan check sees it as
+            // changing.
             let changing = held.value_at(latest).map_or(self.0.now().0, |_| 0);
             let standing = StandingKey {
                 state: hash64_with(changing, &held.version.to_le_bytes()),

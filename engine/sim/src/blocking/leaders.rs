@@ -84,7 +84,8 @@ impl Cluster {
         })
     }
 
-    /// Describes every partition, in hash order, without advancing time.
+    /// Returns a report on each partition, ordered by hash range. This call doesn't advance virtual time, so it doesn't
+    /// wait for a partition to elect a leader.
     ///
     /// # Errors
     /// Returns [`Error::InvalidArgument`] in leaderless mode.
@@ -95,7 +96,8 @@ impl Cluster {
         Ok(groups.iter().map(report).collect())
     }
 
-    /// Describes the partition that holds `key` in every table, without advancing time.
+    /// Returns a report on the partition that holds `key`. A key maps to the same partition in every table. This call
+    /// doesn't advance virtual time.
     ///
     /// # Errors
     /// Returns [`Error::InvalidArgument`] in leaderless mode.
@@ -209,7 +211,8 @@ impl Cluster {
         Ok(Level::Count(replicas + 1))
     }
 
-    /// Like [`Cluster::as_line`], but a line that fails expects its error, so that the replay script still passes.
+    /// Like [`Cluster::as_line`], but if the call fails, the recorded script line expects that error, so that the
+    /// replay script still passes.
     fn as_command<T>(
         &mut self,
         line: impl FnOnce() -> String,
@@ -229,8 +232,8 @@ impl Cluster {
         done
     }
 
-    /// Sends `command` to the leader of `key` once per heartbeat until `done` holds, because a busy leader ignores it.
-    /// Returns whether that happened in time.
+    /// Sends `command` to the leader of `key` until `done` holds. The command is repeated once per heartbeat, because a
+    /// busy leader ignores it. Returns whether `done` held before the timeout.
     fn command_until(
         &mut self,
         key: &[u8],
@@ -302,7 +305,7 @@ impl Cluster {
         Some(self.running_group(key).leader()?.id.node)
     }
 
-    /// Returns the nodes that have a replica of a full key, with the leader first.
+    /// Returns the nodes that have a replica of a table-prefixed key, with the leader first.
     pub(super) fn partition_members(&self, full: &[u8]) -> Vec<NodeId> {
         let mut group = self.world.group_of(full, GroupDetail::Running);
         if group.leader().is_none() {

@@ -99,7 +99,7 @@ pub struct Operation {
     pub session: Option<u32>,
     /// The node that the client sent the request to.
     pub via: NodeId,
-    /// The full key, including the table id prefix.
+    /// The table-prefixed key.
     pub key: Bytes,
     /// The kind of request and its arguments.
     pub asked: Asked,

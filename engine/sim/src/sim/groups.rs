@@ -244,7 +244,7 @@ impl World {
         self.gather(detail, |_| true)
     }
 
-    /// Returns the partition that holds a full key.
+    /// Returns the partition that holds a table-prefixed key.
     pub(crate) fn group_of(&self, key: &[u8], detail: GroupDetail) -> GroupFacts {
         let point = PartitionId::of_key(key, self.leaders().partitions);
         let mut groups = self.gather(detail, |id| id.root == point.root && id <= point);
@@ -333,7 +333,8 @@ impl World {
         }
     }
 
-    /// Returns the state that a node's replica has applied for the full key `key`, whether the node is up or down.
+    /// Returns the state that a node's replica has applied for the table-prefixed key `key`, whether the node is up or
+    /// down.
     ///
     /// # Errors
     /// Returns [`Error::InvalidArgument`] in leaderless mode or if the node doesn't exist, and [`Error::Corruption`] if

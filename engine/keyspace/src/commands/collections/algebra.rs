@@ -12,7 +12,7 @@ use crate::data::{Fallible, Keyspace, ValueType};
 use crate::limits::{COMBINE_STEPS_MAX, REPLY_BYTES_MAX};
 use crate::resp::Resp;
 
-/// The number of bytes of a member that count as one more step.
+/// A member costs one step toward `COMBINE_STEPS_MAX`, plus one step for every `STEP_BYTES` bytes of its length.
 const STEP_BYTES: usize = 256;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

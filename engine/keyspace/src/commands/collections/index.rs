@@ -11,8 +11,8 @@
 //! ```
 //!
 //! A leaf has no children, and its entries are the members in order. The entries of an inner node are separators: entry
-//! `n` is greater than everything in child `n`, and at most the first entry of child `n + 1`. The record's body holds the
-//! id of the root and the next unused id.
+//! `n` is greater than everything in child `n`, and at most the first entry of child `n + 1`. The body of the sorted
+//! set's `KeyRecord` holds the id of the root and the next unused id.
 //!
 //! Finding a member's rank, or the member at a rank, takes two point reads per level, and a million members need four
 //! levels. An insertion changes a count on every level, so the counts are stored apart from the much larger separators.
@@ -324,7 +324,7 @@ impl IndexNode {
         self.entries.splice(entries, with)
     }
 
-    /// Returns the child that has the member with a rank, and the member's rank within that child.
+    /// Returns the child that contains the member at `rank`, and the member's rank within that child.
     fn child_with(&self, mut rank: u64) -> (usize, u64) {
         let mut at = 0;
         while rank >= self.children[at].count {
@@ -360,7 +360,8 @@ impl IndexNode {
         }
     }
 
-    /// Returns the number of members before the target in a leaf, or the child that the target belongs in.
+    /// In a leaf, returns the number of members before the target. In an inner node, returns the index of the child
+    /// that the target belongs in.
     fn search(
         &self,
         storage: &mut IndexStorage<'_, '_>,
@@ -497,7 +498,7 @@ impl RankIndex {
         })
     }
 
-    /// Writes the changed nodes, and returns the new body of the record.
+    /// Writes the changed nodes, and returns the new body of the sorted set's `KeyRecord`.
     pub(super) fn write(self, storage: &mut IndexStorage<'_, '_>) -> Fallible<Bytes> {
         self.root.write(storage)?;
         let mut body = Vec::new();
@@ -530,7 +531,7 @@ impl RankIndex {
         }
     }
 
-    /// Returns the entry with a rank, which must be less than the length.
+    /// Returns the entry at `rank`, which must be less than the number of members.
     pub(super) fn get(
         &mut self,
         storage: &mut IndexStorage<'_, '_>,
@@ -568,7 +569,7 @@ impl RankIndex {
         Ok(())
     }
 
-    /// Removes the entry with a rank, which must be less than the length.
+    /// Removes the entry at `rank`, which must be less than the number of members.
     pub(super) fn remove(
         &mut self,
         storage: &mut IndexStorage<'_, '_>,

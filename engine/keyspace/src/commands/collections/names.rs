@@ -5,8 +5,8 @@
 //!     | first 64 bytes  SHA-1:20  XXH3:8      otherwise
 //! ```
 //!
-//! The length of a key tells the two forms apart. A long name is stored once, in the element `t` key. SHA-1 has published
-//! collisions, and the second hash keeps those apart.
+//! The length of a key tells the two forms apart. A long name is stored in full once, under the tag `t` followed by its
+//! key. SHA-1 has published collisions, so the XXH3 hash is added to give colliding names different keys.
 
 use bytes::Bytes;
 use kvorum::base::hash::hash64;

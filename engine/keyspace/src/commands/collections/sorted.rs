@@ -152,13 +152,13 @@ impl StoredSortedSet {
             .transpose()
     }
 
-    /// Returns the member with a rank, which must be less than the length.
+    /// Returns the member at `rank`, which must be less than the number of members.
     pub(in crate::commands) fn get(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         rank: u64,
     ) -> Fallible<ScoredMember> {
-        // Most calls find their leaf in memory, so the store doesn't count them.
+        // Charge one operation explicitly. Most calls find their leaf in memory, so no store read is counted for them.
         keyspace.charge(1);
         let (score, key) = self.index.get(
             &mut IndexStorage {
@@ -170,7 +170,7 @@ impl StoredSortedSet {
         Ok((names::load(keyspace, &self.record, key)?, score.get()))
     }
 
-    /// Removes the member with a rank, which must be less than the length.
+    /// Removes the member at `rank`, which must be less than the number of members.
     pub(in crate::commands) fn remove(
         &mut self,
         keyspace: &mut Keyspace<'_>,
@@ -276,7 +276,7 @@ impl StoredSortedSet {
             if !page.is_full() {
                 return Ok(0);
             }
-            // The members are too large for one page, and a cursor can continue only in the order of their hashes.
+            // The members don't fit in one page. Start over in hash order, because a cursor can't resume in rank order.
             (page.items, page.examined_bytes) = (Vec::new(), 0);
         }
         if cursor >> (8 * CURSOR_BYTES) != 0 {

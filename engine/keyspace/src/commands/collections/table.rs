@@ -31,7 +31,7 @@ const INLINE_VALUE_BYTES_MAX: usize = 1 << 10;
 #[derive(Debug)]
 pub(in crate::commands) struct SlotTable(KeyRecord);
 
-/// A name of a table, in the short form under which it is stored.
+/// A hash field or set member, in the short form under which it is stored.
 #[derive(Debug)]
 pub(in crate::commands) struct TableKey(Bytes);
 

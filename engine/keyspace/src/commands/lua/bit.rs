@@ -34,7 +34,7 @@ fn shift(call: &LibraryCall<'_>, apply: fn(i32, u32) -> i32) -> Result<MultiValu
     call.returns(apply(bits(call, 0)?, bits(call, 1)?.cast_unsigned()))
 }
 
-/// A negative number of digits asks for uppercase.
+/// Implements `bit.tohex`. A negative digit count selects uppercase.
 fn to_hex(call: &LibraryCall<'_>) -> Result<MultiValue> {
     let (value, digits) = (
         bits(call, 0)?,

@@ -114,7 +114,8 @@ fn write_value(
     Ok(())
 }
 
-/// With a limit, the first result is the offset of the next value, or -1 at the end of the input.
+/// Decodes values starting at `offset`. If `limit` is set, the values are preceded by the offset of the next unread
+/// value, or by -1 if no input remains.
 fn unpack(call: &LibraryCall<'_>, limit: Option<i64>, offset: i64) -> Result<MultiValue> {
     let input = call.string(0)?.as_bytes();
     let rest = usize::try_from(offset)

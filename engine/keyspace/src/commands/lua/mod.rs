@@ -98,7 +98,7 @@ impl RunsScripts for LuaScripts {
         call.read_only = match header.is_read_only(call.read_only, keyspace.context.slots.is_some())
         {
             Ok(read_only) => read_only,
-            // As in Redis, the script stays stored.
+            // Return the error reply as `Ok`, because `Err` would undo storing the script. Redis keeps the script too.
             Err(refusal) => return Ok(refusal),
         };
         self.with_interpreter(|interpreter| {
@@ -203,7 +203,8 @@ impl LuaInterpreter {
                 "a script can use 'and', 'or', 'elseif' and 'break' at most {SCRIPT_JUMPS_MAX} times; look values up in a table"
             )));
         }
-        // Even an empty script takes some memory. Scripts that are still in use are compiled again from their source.
+        // Add a fixed overhead, because even an empty script takes memory. A full cache is simply cleared, and scripts
+        // that are still in use are recompiled from their source.
         let bytes = 512 + source.len();
         if self.cached_bytes.replace(self.cached_bytes.get() + bytes) > COMPILED_BYTES_MAX {
             self.cache.clear().map_err(internal)?;
@@ -326,8 +327,8 @@ impl LuaInterpreter {
     }
 }
 
-/// Converts an error that was caught to the value that a script would see in Redis. Fails if the script has reached a
-/// limit, so that no script can catch that.
+/// Converts a caught error to the value that a script would see in Redis. Fails if the script has reached a limit, so
+/// that a script can't catch the limit error and keep running.
 fn caught(lua: &Lua, budget: &ScriptBudget, error: Value) -> Result<Value> {
     let is_out_of_memory = match &error {
         Value::String(text) => *text == "not enough memory",

@@ -6,7 +6,8 @@ use mlua::{Error, MultiValue, Result, Value};
 use super::budget::ScriptBudget;
 use super::library::{LibraryCall, LibraryFn};
 
-/// `sandbox.lua` builds `gmatch` and `gsub` on `search`, which is `find` for a pattern that is never plain text.
+/// The pattern functions. `search` is like `find`, but never treats its pattern as plain text. `sandbox.lua` uses it to
+/// implement `gmatch` and `gsub`.
 pub(super) const FUNCTIONS: &[(&str, LibraryFn)] = &[
     ("find", find),
     ("match", |call| search(call, false)),

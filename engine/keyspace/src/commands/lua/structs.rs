@@ -17,7 +17,8 @@ enum PackedKind {
     Unsigned,
     Float,
     Padding,
-    /// A string of a fixed size. With size 0, it is packed whole, and the previous value is its size when it is unpacked.
+    /// A fixed-size string. With size 0, packing writes the whole string, and unpacking uses the previously unpacked
+    /// value as the size.
     Characters,
     /// A string that ends with a zero byte.
     Terminated,

@@ -45,7 +45,8 @@ impl StreamEntryId {
             .ok_or_else(|| Resp::err("invalid end ID for the interval"))
     }
 
-    /// An exclusive bound moves by `inward`. Returns `None` if there is no such ID.
+    /// Parses one end of a range. An exclusive bound is made inclusive by adding `inward` (1 or -1). Returns `None` if
+    /// that addition overflows.
     fn parse_bound(word: &[u8], default: u64, inward: i128) -> Fallible<Option<Self>> {
         Ok(match word {
             b"-" => Some(Self::MIN),

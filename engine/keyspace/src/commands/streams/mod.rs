@@ -256,7 +256,7 @@ impl<'a> StreamRead<'a> {
     }
 }
 
-/// Rejects the stream commands that a script can't call, which is `XREAD` with `BLOCK`.
+/// Rejects `XREAD` with `BLOCK`, which a script isn't allowed to call.
 pub(super) fn check_for_script(words: &[Bytes]) -> Fallible<()> {
     match words[0].eq_ignore_ascii_case(b"xread") {
         true => StreamRead::read(words, true).map(drop),
@@ -304,7 +304,8 @@ fn read(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     }
     if let Some(ms) = block_ms {
         keyspace.block(keys, (ms > 0 && ms as f64 <= TIMEOUT_MS_MAX).then_some(ms));
-        // `$` means the last ID now, and not when the command runs again.
+        // Replace `$` with the stream's current last ID. Otherwise the command would evaluate `$` again when it
+        // resumes, and miss the entries that were added while it waited.
         if ids.iter().any(|id| id == "$") {
             let unchanged = words[..words.len() - ids.len()].iter().cloned();
             keyspace.resume_as(

@@ -4,8 +4,9 @@
 //! |---|---|
 //! | `p` position:8 | an entry: its ID in 16 bytes, then its fields and values, each preceded by its length |
 //!
-//! Entries are added only at the end and removed only at the start, so the positions have no gaps, as in a list. An ID is
-//! found by binary search, which never reads a tombstone. The record's body holds the last ID and the first position.
+//! Entries are added only at the end and removed only at the start, so the positions have no gaps, as in a list. An ID
+//! is found by binary search, which never reads a tombstone. The body of the stream's `KeyRecord` holds the last ID and
+//! the first position.
 
 use core::ops::Range;
 
@@ -169,7 +170,8 @@ impl StoredStream {
         Ok(Resp::Array(entries))
     }
 
-    /// Returns how many of the oldest `count` entries are in blocks that they fill completely.
+    /// Rounds down `count`, the number of oldest entries to trim, so that the trim ends at a block boundary. A count
+    /// that covers the whole stream is not rounded.
     pub(super) fn in_whole_blocks(&self, count: u64) -> u64 {
         match count == self.len() {
             true => count,

@@ -15,13 +15,14 @@ impl NodeContext {
         self.view.epoch()
     }
 
-    /// Returns the N replicas of a full key, primary replica first.
+    /// Returns the N replicas of a table-prefixed key, primary replica first.
     pub(crate) fn owners(&self, key: &[u8]) -> Nodes {
         let copies = self.view.copies(key, self.tables.of(key).replication);
         self.preferred(key, copies)
     }
 
-    /// Returns the first `count` nodes of a full key's preference list: its replicas, followed by fallback nodes.
+    /// Returns the first `count` nodes of a table-prefixed key's preference list: its replicas, followed by fallback
+    /// nodes.
     pub(crate) fn preferred(&self, key: &[u8], count: usize) -> Nodes {
         let mut nodes = self.view.owners.preference(client_key(key), count);
         injected_bugs::preference(self, &mut nodes);
@@ -32,14 +33,14 @@ impl NodeContext {
         self.owners(key).contains(&self.id)
     }
 
-    /// Returns the replicas that a full key will have once the current topology change completes. The list is empty if
-    /// no change is in progress.
+    /// Returns the replicas that a table-prefixed key will have once the current topology change completes. The list is
+    /// empty if no change is in progress.
     pub(crate) fn pending_owners(&self, key: &[u8]) -> Nodes {
         self.view
             .pending_owners_of(key, self.tables.of(key).replication)
     }
 
-    /// Returns the current replicas of a full key, followed by its pending replicas.
+    /// Returns the current replicas of a table-prefixed key, followed by its pending replicas.
     pub(crate) fn holders(&self, key: &[u8]) -> Nodes {
         let mut all = self.owners(key);
         for node in self.pending_owners(key) {
@@ -50,13 +51,13 @@ impl NodeContext {
         all
     }
 
-    /// Returns whether this node is a current or pending replica of a full key.
+    /// Returns whether this node is a current or pending replica of a table-prefixed key.
     pub(crate) fn holds_key(&self, key: &[u8]) -> bool {
         self.owns(key) || self.pending_owners(key).contains(&self.id)
     }
 
-    /// Returns whether this node accepts data for a full key. A pending replica accepts data only after it has cleaned
-    /// up the keys that it no longer replicates.
+    /// Returns whether this node accepts data for a table-prefixed key. A pending replica accepts data only after it
+    /// has cleaned up the keys that it no longer replicates.
     pub(crate) fn takes_key(&self, key: &[u8]) -> bool {
         self.owns(key) || !self.cleanup_pending && self.pending_owners(key).contains(&self.id)
     }

@@ -21,7 +21,7 @@ pub struct MessageContents<'m> {
 
 /// The state of one key that a message carries.
 pub enum CarriedState<'m> {
-    /// A full key and its cell.
+    /// A table-prefixed key and its cell.
     Cell(&'m [u8], &'m Cell),
     /// A cell in a read reply. The request id identifies the key.
     Reply(RequestId, &'m Cell),
@@ -68,7 +68,7 @@ pub fn shown(bytes: &[u8]) -> String {
     one_line(bytes, SHOWN_CHARS_MAX)
 }
 
-/// Formats a full key for a trace, without its table prefix.
+/// Formats a table-prefixed key for a trace, omitting the prefix.
 pub(crate) fn named(key: &[u8]) -> String {
     shown(client_key(key))
 }

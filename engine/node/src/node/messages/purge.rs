@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::wire;
 
-/// Identifies a tombstone by its full key and the digest of its cell.
+/// Identifies a tombstone by its table-prefixed key and the digest of its cell.
 pub type Tombstone = (Bytes, u64);
 
 /// A message of the tombstone purge protocol. The leading `u64` is the new repair epoch, which identifies the round.

@@ -24,7 +24,8 @@ pub(crate) const REGISTERS: u8 = 0xf3;
 /// The key prefix byte of the replica's metadata records.
 pub(super) const METADATA: u8 = 0xf2;
 
-/// Maps a full key to its table, replicas and conflict policy. The results depend only on the key, not on stored data.
+/// Maps a table-prefixed key to its table, replicas and conflict policy. The results depend only on the key, not on
+/// stored data.
 #[derive(Clone, Debug)]
 pub struct Keyspace {
     view: TopologyView,
@@ -131,12 +132,12 @@ impl Keyspace {
     }
 }
 
-/// Returns the part of a full key that determines its placement: the key without its table prefix.
+/// Returns the part of a table-prefixed key that determines its placement: everything after the table id.
 fn placed(key: &[u8]) -> &[u8] {
     client_key(key)
 }
 
-/// Returns the full key of a register, if `stored` is the stored key of one.
+/// Returns the table-prefixed key of a register, if `stored` is the stored key of one.
 pub(crate) fn register_key(stored: &[u8]) -> Option<&[u8]> {
     stored.strip_prefix(&[REGISTERS])
 }

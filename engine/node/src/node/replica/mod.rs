@@ -6,9 +6,9 @@
 //!                 '------> StoreResult, and whether an fsync is needed
 //! ```
 //!
-//! The first byte of a full key is its table id, from 0 to 239. Prefixes from 240 up hold the replica's internal
-//! records, which peers can't write directly: hints, metadata, Paxos acceptor state and the partitions of the leader-based
-//! modes.
+//! The first byte of a table-prefixed key is its table id, from 0 to 239. Prefixes from 240 up hold the replica's
+//! internal records, which peers can't write directly: hints, metadata, Paxos acceptor state and the partitions of the
+//! leader-based modes.
 //!
 //! Invariants:
 //!

@@ -31,14 +31,14 @@ pub enum StoreOp {
     /// Reads the cells of several keys in order, stopping before their total size exceeds `bytes_max`. The first cell
     /// is returned even if it is larger.
     ReadMany {
-        /// The full keys to read.
+        /// The table-prefixed keys to read.
         keys: Vec<Bytes>,
         /// The maximum stored size of the returned keys and cells, in bytes.
         bytes_max: usize,
     },
     /// Writes a new version of a key under the writer's next dot.
     Write {
-        /// The full key, including its table prefix.
+        /// The table-prefixed key.
         key: Bytes,
         /// The value to write, or `None` to write a tombstone.
         value: Option<Bytes>,
@@ -49,7 +49,7 @@ pub enum StoreOp {
     },
     /// Merges a CRDT's stored states, applies `change`, and writes the result as a single version.
     Update {
-        /// The full key, which must belong to a CRDT table.
+        /// The table-prefixed key, which must belong to a CRDT table.
         key: Bytes,
         /// The CRDT operation to apply.
         change: crdt::Change,
@@ -58,7 +58,7 @@ pub enum StoreOp {
     },
     /// Deletes a key, or removes an element or field from a CRDT.
     Remove {
-        /// The full key, including its table prefix.
+        /// The table-prefixed key.
         key: Bytes,
         /// The part to remove, and the result of any read that preceded the removal.
         removal: Box<Removal>,
@@ -89,7 +89,7 @@ pub enum StoreOp {
     Hint {
         /// The replica that missed the write.
         target: NodeId,
-        /// The full key, including its table prefix.
+        /// The table-prefixed key.
         key: Bytes,
         /// The cell to replay to the target.
         cell: Cell,
@@ -200,9 +200,9 @@ pub enum RegisterOp {
     Dead(Option<Bytes>, usize, Wall),
     /// Reads a page of acceptor states for the registers in a key range.
     Scan {
-        /// The inclusive start of the range, as a full key.
+        /// The inclusive start of the range, as a table-prefixed key.
         from: Bytes,
-        /// The exclusive end of the range, as a full key.
+        /// The exclusive end of the range, as a table-prefixed key.
         to: Bytes,
         /// The maximum number of registers in the page.
         keys_max: usize,
@@ -244,7 +244,7 @@ pub enum Content {
 pub struct Hint {
     /// The hint's sequence number among the hints for its target, starting at 1.
     pub number: u64,
-    /// The full key, including its table prefix.
+    /// The table-prefixed key.
     pub key: Bytes,
     /// The cell to replay to the target.
     pub cell: Cell,
@@ -335,7 +335,7 @@ pub enum TreeOp {
 /// A key with the digest and size of its cell, which replicas compare during repair.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyDigest {
-    /// The full key, including its table prefix.
+    /// The table-prefixed key.
     pub key: Bytes,
     /// The digest of the key's cell.
     pub digest: u64,

@@ -1,7 +1,7 @@
 //! The on-disk format of registers: this node's Paxos acceptor state for each key.
 //!
 //! ```text
-//! key   = f3  full key
+//! key   = f3  table-prefixed key
 //! value = promised  accepted  chosen  state
 //! ```
 

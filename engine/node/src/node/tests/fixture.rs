@@ -24,7 +24,7 @@ use crate::storage::{Options, Store};
 use crate::vfs::MemoryDisk;
 use crate::{Code, NodeId, Zone};
 
-/// A full key whose replicas are n1, n2 and n3, in that order. Its fallback nodes are n4 and n5.
+/// A table-prefixed key whose replicas are n1, n2 and n3, in that order. Its fallback nodes are n4 and n5.
 pub(crate) const KEY: Bytes = Bytes::from_static(b"\0k1");
 
 /// The default client timeout in tests, in milliseconds.

@@ -116,7 +116,7 @@ pub struct PartitionId {
 }
 
 impl PartitionId {
-    /// Returns the point of a full key in a cluster that started with `partitions` partitions.
+    /// Returns the point of a table-prefixed key in a cluster that started with `partitions` partitions.
     #[must_use]
     pub fn of_key(key: &[u8], partitions: u32) -> Self {
         let hash = hash64(client_key(key));

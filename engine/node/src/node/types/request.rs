@@ -15,7 +15,7 @@ use crate::ring::TopologyChange;
 /// A client request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Request {
-    /// The full key: the table id byte followed by the client's key. For a scan, the first key of the range.
+    /// The table-prefixed key: the table id byte followed by the client's key. For a scan, the first key of the range.
     pub key: Bytes,
     /// The operation to perform on the key.
     pub kind: RequestKind,
@@ -76,7 +76,7 @@ pub enum RequestKind {
     Reshape(TopologyChange),
     /// Reads a page of keys in ascending order, starting at the request's `key`.
     Scan {
-        /// The exclusive end of the range, as a full key. `None` scans to the end of the table.
+        /// The exclusive end of the range, as a table-prefixed key. `None` scans to the end of the table.
         to: Option<Bytes>,
         /// The maximum number of keys per page.
         limit: usize,
@@ -138,7 +138,7 @@ impl Answer {
 /// One page of a range scan's results.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Page {
-    /// Full keys with their values, in key order.
+    /// Table-prefixed keys with their values, in key order.
     pub rows: Vec<(Bytes, Vec<Bytes>)>,
     /// The cursor for the next page, which starts at the first key greater than this key. `None` at the end of the
     /// range.

@@ -13,7 +13,7 @@ use crate::base::time::Wall;
 use crate::causal::{Causality, Cell, KeepLatest, KeepSiblings, KeepStanding, Resolve};
 use crate::{Error, Result, crdt};
 
-/// A table's id, which is the first byte of each of its full keys. The default table has id 0.
+/// A table's id, which is the first byte of a table-prefixed key. The default table has id 0.
 pub type TableId = u8;
 
 /// A table's policy for resolving concurrent writes to the same key.
@@ -184,8 +184,9 @@ impl Tables {
         self
     }
 
-    /// Returns the resolver that a node applies to a full key's concurrent versions, including any custom causality
-    /// check. Correctness checkers use the resolver of the [`Table`] instead, which is always the built-in one.
+    /// Returns the resolver that a node applies to a table-prefixed key's concurrent versions, including any custom
+    /// causality check. Correctness checkers use the resolver of the [`Table`] instead, which is always the built-in
+    /// one.
     #[must_use]
     pub fn resolve(&self, key: &[u8]) -> &dyn Resolve {
         let table = self.of(key);
@@ -244,7 +245,7 @@ impl Tables {
         self.all.iter().map(|table| table.name.as_str())
     }
 
-    /// Returns the table that a full key belongs to, or the default table if the key's table id is unknown.
+    /// Returns the table that a table-prefixed key belongs to, or the default table if the key's table id is unknown.
     #[must_use]
     pub fn of(&self, key: &[u8]) -> &Table {
         let id = key.first().copied().unwrap_or(0);
@@ -258,7 +259,7 @@ impl Tables {
     }
 }
 
-/// Builds a full key: the table id byte followed by the client's key.
+/// Builds a table-prefixed key: the table id byte followed by the client's key.
 #[must_use]
 pub fn full_key(table: TableId, key: &[u8]) -> Bytes {
     let mut full = Vec::with_capacity(key.len() + 1);
@@ -267,8 +268,8 @@ pub fn full_key(table: TableId, key: &[u8]) -> Bytes {
     full.into()
 }
 
-/// Returns a full key without its table prefix. Placement hashes only this part, so a key has the same preference list
-/// in every table.
+/// Strips the table id from a table-prefixed key. Placement hashes only the rest, so a key has the same preference
+/// list in every table.
 #[must_use]
 pub fn client_key(full: &[u8]) -> &[u8] {
     full.get(1..).unwrap_or_default()

@@ -115,8 +115,8 @@ impl TopologyView {
         self.topology.epoch
     }
 
-    /// Returns the replication factor of a full key: the topology's override for its table if there is one, and
-    /// otherwise `replication`, the factor that the table was created with.
+    /// Returns the replication factor of a table-prefixed key: the topology's override for its table if there is one,
+    /// and otherwise `replication`, the factor that the table was created with.
     #[must_use]
     pub fn copies(&self, key: &[u8], replication: usize) -> usize {
         let table = key.first().copied().unwrap_or(0);
@@ -124,15 +124,15 @@ impl TopologyView {
         set.copied().unwrap_or(replication)
     }
 
-    /// Returns the current replicas of a full key.
+    /// Returns the current replicas of a table-prefixed key.
     #[must_use]
     pub fn owners_of(&self, key: &[u8], replication: usize) -> Nodes {
         let copies = self.copies(key, replication);
         self.owners.preference(client_key(key), copies)
     }
 
-    /// Returns the replicas that a full key will have once the current topology change completes. The list is empty if
-    /// no change is in progress.
+    /// Returns the replicas that a table-prefixed key will have once the current topology change completes. The list is
+    /// empty if no change is in progress.
     #[must_use]
     pub fn pending_owners_of(&self, key: &[u8], replication: usize) -> Nodes {
         let (Some(placement), Some(coming)) = (&self.coming, &self.topology.coming) else {
@@ -143,14 +143,14 @@ impl TopologyView {
         placement.preference(client_key(key), copies)
     }
 
-    /// Returns whether `node` is a current or pending replica of a full key.
+    /// Returns whether `node` is a current or pending replica of a table-prefixed key.
     #[must_use]
     pub fn holds(&self, node: NodeId, key: &[u8], replication: usize) -> bool {
         self.owners_of(key, replication).contains(&node)
             || self.pending_owners_of(key, replication).contains(&node)
     }
 
-    /// Returns whether `node` is a pending replica of a full key but not a current one.
+    /// Returns whether `node` is a pending replica of a table-prefixed key but not a current one.
     #[must_use]
     pub fn gains(&self, node: NodeId, key: &[u8], replication: usize) -> bool {
         self.pending_owners_of(key, replication).contains(&node)
@@ -169,7 +169,7 @@ pub fn log_key(epoch: u64) -> Bytes {
     key.into()
 }
 
-/// Returns whether a full key belongs to a Paxos register that decides a topology document.
+/// Returns whether a table-prefixed key belongs to a Paxos register that decides a topology document.
 #[must_use]
 pub fn is_log_key(key: &[u8]) -> bool {
     key.first() == Some(&LOG)

@@ -15,7 +15,7 @@ use crate::{Zone, crdt};
 /// expiry time, so that a delayed copy is not mistaken for a newer write.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StampedWrite {
-    /// The full key, including its table prefix.
+    /// The table-prefixed key.
     pub key: Bytes,
     /// The value, CRDT update or removal to apply.
     pub change: WriteChange,

@@ -53,7 +53,7 @@ impl SplitCost {
         (offset, -cost.at(f64::from(offset)))
     }
 
-    /// Returns `true` if no offset lowers the cost by `gain`, even one outside the segment.
+    /// Returns `true` if no offset, even one outside the segment, lowers the cost by as much as `gain`.
     ///
     /// This is much cheaper than [`best_split`](Self::best_split), but rounds differently, so `gain` needs a margin.
     pub(super) fn gains_less_than(

@@ -9,7 +9,8 @@ use super::super::sweep::{Indices, MemberIndex, ZoneRule, to_front};
 use super::cost::{Deviations, Holding, SplitCost};
 use super::fair::fair_copies;
 
-/// The length of the ring in search units. The allocator uses only the upper 32 bits of each position.
+/// The length of the ring in the allocator's units. It is 2^32, because the allocator uses only the upper 32 bits of
+/// each position.
 const UNITS: f64 = 4_294_967_296.0;
 
 /// The weight of even segment lengths in the cost function, relative to even node loads. Without this term, balance
@@ -17,8 +18,9 @@ const UNITS: f64 = 4_294_967_296.0;
 /// too short to split.
 const EVENNESS: f64 = 1e-3;
 
-/// The search skips a segment only if its estimated gain falls short by this fraction of the largest possible cost.
-/// That is far more than the estimate's rounding error, so skipping never changes which segment wins.
+/// The allocator skips a segment only if its estimated gain is below the best gain so far by this fraction of the
+/// largest possible cost. That is far more than the estimate's rounding error, so skipping never changes which segment
+/// wins.
 const ROUNDING_MARGIN: f64 = 1e-11;
 
 /// 2^32 divided by the golden ratio. Steps of this size spread samples evenly, whatever their number.
@@ -44,9 +46,10 @@ struct LayoutSegment {
     length: f64,
     /// Its preference list.
     list: SmallVec<[MetMember; 4]>,
-    /// How many tokens past this one the walk that builds the list ends. It is `None` until the first survey.
+    /// The number of further tokens that the clockwise walk visits to build `list`. It is `None` until `survey` has
+    /// run.
     reach: Option<usize>,
-    /// The joiner for which `cost` is up to date. A change nearby clears it.
+    /// The joining node for which `cost` is up to date. Adding or removing a nearby token resets this to `None`.
     cost_for: Option<MemberIndex>,
     /// The cached effect of a new token in this segment.
     cost: SplitCost,
@@ -62,10 +65,11 @@ fn primaries_of(member: MemberIndex) -> Holding {
     2 * member + 1
 }
 
-/// A ring, and each member's holdings on it. The joiner is a member from the start.
+/// A ring, and each member's loads (holdings) on it. The joining node (joiner) is a member even before it has tokens.
 ///
-/// Adding or removing a token updates only the segments whose walks reach it. Holdings are sums of whole numbers far
-/// below 2^53, so these updates give exactly the same result as a full recount.
+/// A segment's preference list is built by a clockwise walk. Adding or removing a token updates only the segments whose
+/// walks reach that token. Holdings are sums of integers far below 2^53, so these updates give exactly the same result
+/// as a full recount.
 pub(super) struct RingLayout {
     rule: ZoneRule,
     members: usize,
@@ -80,7 +84,7 @@ pub(super) struct RingLayout {
     vacant: Option<u32>,
     /// The size of each [`Holding`], in units.
     held: Vec<f64>,
-    /// What each member should hold, in the same order.
+    /// The fair size of each holding, indexed like `held`.
     fair: Vec<f64>,
     /// The position of the last sampled segment, as a fraction of 2^32.
     sampled: u32,
@@ -111,7 +115,7 @@ impl Effects {
     }
 }
 
-/// One owner of a segment, and how many tokens ahead the walk from that segment first meets it.
+/// One replica of a segment, and the distance in tokens at which the clockwise walk from that segment first meets it.
 type MetMember = (MemberIndex, usize);
 
 /// The effect that a new token has on the replica list of a segment that precedes it.
@@ -175,10 +179,12 @@ impl RingLayout {
         layout
     }
 
-    /// Starts the next join. `members` must be the current members followed by the new joiner.
+    /// Adds the next joining node to the layout, without any tokens yet. `members` must list the current members,
+    /// followed by that node.
     ///
-    /// The result is the same as that of [`new`](Self::new), but the preference lists are usually kept. A member
-    /// without tokens changes them only if they were short of nodes or zones.
+    /// The result is the same as that of [`new`](Self::new), but this method usually avoids recomputing the preference
+    /// lists. A node without tokens can affect them only if the ring had fewer nodes or zones than the replication
+    /// factor `copies`.
     pub(super) fn admit(&mut self, members: &MemberList, copies: usize) {
         assert_eq!(members.as_slice().len(), self.members + 1);
         let (rule, joiner) = (ZoneRule::of(members), self.members as MemberIndex);
@@ -217,8 +223,8 @@ impl RingLayout {
             .unwrap_or_else(|| token + self.ring.len() - back)
     }
 
-    /// Returns the length of the segment that ends at `token`, in search units. If all tokens share one position, the
-    /// first token gets the whole ring.
+    /// Returns the length of the segment that ends at `token`, out of a total of `UNITS`. If all tokens share one
+    /// position, the first token gets the whole ring.
     fn length(&self, token: usize) -> f64 {
         let before = self.segment(self.behind(token, 1)).cut.0;
         match (self.segment(token).cut.0.wrapping_sub(before), token) {
@@ -244,7 +250,8 @@ impl RingLayout {
     /// whose walk ends before the change, because the walks from earlier segments end no later.
     fn survey(&mut self, start: usize) {
         let tokens = self.ring.len();
-        // The members in the order in which the current walk meets them, and where it does. `start` is at `tokens`.
+        // `order` lists the members in the order in which the current walk meets them. `next` holds the index at which
+        // the walk first meets each member. Indexes are shifted so that the token `start` has the index `tokens`.
         let (mut order, mut next) = (Vec::new(), vec![usize::MAX; self.members]);
         let mut list = Indices::new();
         let walk = (0..tokens).filter_map(|ahead| {
@@ -284,7 +291,8 @@ impl RingLayout {
             segment.cost_for = None;
             self.count(token, 1.0);
         }
-        // A segment's cost depends on every list whose walk reaches it, or did before the change.
+        // Invalidate the cached costs ahead of the change. A segment's cost depends on every preference list whose walk
+        // reaches that segment, or reached it before the change.
         for ahead in 1..=stale_ahead.min(tokens) {
             self.segment_mut((start + ahead) % tokens).cost_for = None;
         }
@@ -329,13 +337,15 @@ impl RingLayout {
         merged
     }
 
-    /// The best place in the whole ring for one more token of the joiner, which should then hold `part` of its fair share.
+    /// Returns the best position in the whole ring for the joiner's next token. `part` is the fraction of its fair
+    /// share that the joiner should hold with that token.
     pub(super) fn best(&mut self, part: f64) -> Candidate {
         self.best_of(0..self.ring.len(), part)
             .expect("so few tokens leave a segment of two units")
     }
 
-    /// Like [`best`](Self::best), but compares only the segment `also` and `samples` others. Each call samples new ones.
+    /// Like [`best`](Self::best), but compares only a sample of `samples` segments, plus the segment `also` if it is
+    /// given. Each call takes a new sample.
     pub(super) fn best_sampled(
         &mut self,
         part: f64,
@@ -409,7 +419,8 @@ impl RingLayout {
         segment.cost_for = Some(self.joiner);
     }
 
-    /// What a token of `joiner` in the segment that ends at `before` does to copies and to first owners.
+    /// Returns how the members' replica loads and primary ranges change if `joiner` gets a token in the segment that
+    /// ends at the token `before`.
     ///
     /// Keys in that segment that precede the new token now reach `joiner` first. An earlier segment is affected too if
     /// its clockwise walk extends as far as `before`. Walks that start earlier also end earlier, so the backward scan
@@ -440,7 +451,8 @@ impl RingLayout {
         effects
     }
 
-    /// What a token of `joiner` does to the segment at `token`, if the walk meets it after `before` other tokens.
+    /// Returns how a new token of `joiner` changes the preference list of the segment that ends at `token`. The walk
+    /// from that segment passes `before` other tokens and then meets the new one.
     ///
     /// If there are at least as many zones as replicas, the list holds the first node from each of the first zones on
     /// the walk. Otherwise it holds the first node from every zone, followed by other nodes in walk order.
@@ -496,7 +508,8 @@ mod tests {
     use crate::ring::Member;
     use crate::{NodeId, Zone};
 
-    /// Members in `zones` zones, of which the last is the joiner, and `tokens` random tokens of the others.
+    /// Builds a layout of `nodes` members in `zones` zones. The last member is the joiner, and the others share
+    /// `tokens` random tokens.
     fn layout(nodes: u32, zones: u32, tokens: u32, copies: usize) -> (MemberList, RingLayout) {
         let member = |id| Member {
             node: NodeId(id),
@@ -554,7 +567,7 @@ mod tests {
             let (_, mut layout) = layout(nodes, zones, 8 * nodes, 3);
             for step in 1..=16 {
                 let part = f64::from(step) / 16.0;
-                // A search of a single segment has no gain to beat, so it skips nothing.
+                // Given a single segment, `best_of` has no earlier gain to beat, so it skips nothing.
                 let expected = (0..layout.tokens())
                     .filter_map(|token| layout.best_of(token..=token, part))
                     .reduce(|best, other| if other.gain > best.gain { other } else { best });

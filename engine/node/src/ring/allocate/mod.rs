@@ -8,11 +8,12 @@
 //! about 25%. This allocator instead puts each new token where it improves the balance most.
 //!
 //! Comparing every segment for every token takes quadratic time. So once a join takes the ring past
-//! [`FULL_SEARCH_TOKENS_MAX`] tokens, the search compares only [`SAMPLED_SEGMENTS`] segments for each token.
+//! [`FULL_SEARCH_TOKENS_MAX`] tokens, the allocator compares only [`SAMPLED_SEGMENTS`] segments for each token.
 //!
-//! The idea is that of Cassandra's `ReplicationAwareTokenAllocator` (CASSANDRA-7032), which tries the middle of
-//! each segment; the search is Kvorum's own. It is the same on every machine: whole numbers, and of binary64 only
-//! sums, products, quotients and comparisons, which IEEE 754 rounds the same everywhere.
+//! The idea comes from Cassandra's `ReplicationAwareTokenAllocator` (CASSANDRA-7032), which tries the midpoint of each
+//! segment. The algorithm that finds the best position is Kvorum's own. It gives the same result on every machine,
+//! because it uses only integers and the `f64` operations that IEEE 754 defines exactly: sums, products, quotients and
+//! comparisons.
 
 mod cost;
 mod fair;
@@ -37,17 +38,17 @@ const FULL_SEARCH_TOKENS_MAX: usize = 2048;
 /// the balance only slightly.
 const SAMPLED_SEGMENTS: u32 = 32;
 
-/// Converts a 32-bit search position to a 64-bit token at the midpoint of the range it represents.
+/// Converts one of the allocator's 32-bit positions to the 64-bit token at the midpoint of the range it represents.
 fn token(position: u32) -> Token {
     Token((u64::from(position) << 32) | (1 << 31))
 }
 
-/// Converts a token to its 32-bit search position.
+/// Converts a token to the allocator's 32-bit position.
 fn position(token: Token) -> u32 {
     (token.0 >> 32) as u32
 }
 
-/// Chooses `count` tokens for `joiner` that balance the load as well as the search can, given the replication factor
+/// Chooses `count` tokens for `joiner` that balance the load as well as the allocator can, given the replication factor
 /// `copies`. The tokens are distinct and returned in ring order.
 ///
 /// `joiner` must be in `members` and must not own any of `tokens`.

@@ -151,8 +151,8 @@ impl<'a> TextPage<'a> {
         }
     }
 
-    /// Writes `text` next to the drawing in columns `from` to `to`: on the right if it fits, and otherwise on the side
-    /// with more room.
+    /// Writes the label `text` beside the symbol or arrow that occupies columns `from` to `to`. The label goes on the
+    /// right if it fits there. Otherwise it goes on the side with more room, and is truncated if necessary.
     fn label_beside(&self, cells: &mut Vec<char>, (from, to): (usize, usize), text: &str) {
         let (left, right) = (from - CLOCK, self.width - to - 2);
         if columns(text) <= right || right >= left {

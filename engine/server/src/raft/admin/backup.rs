@@ -64,7 +64,8 @@ impl OpenBackups {
     }
 
     fn next(&mut self, client: u64) -> Result<Resp, Resp> {
-        // The backup goes back only after a successful read, so that a client can't skip a chunk that failed.
+        // Remove the backup from the map, and reinsert it only after a successful read. A failed read thus ends the
+        // backup, so a client can't skip the failed chunk.
         let Some(mut backup) = self.0.remove(&client) else {
             return Err(Resp::err(
                 "this connection has no backup in progress; send BACKUP START",

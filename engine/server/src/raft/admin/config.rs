@@ -33,7 +33,8 @@ impl RaftAdmin {
                 Err(wrong_count(b"config|set"))
             }
             ("set", pairs) => {
-                // Setting the current value succeeds, so that a library can make sure of what it needs.
+                // Setting a parameter to its current value succeeds, because client libraries set the values they rely
+                // on.
                 for pair in pairs.chunks(2) {
                     let (name, value) = (shown(&pair[0]), option(&pair[1]));
                     match settings

@@ -130,8 +130,9 @@ impl RaftAdmin {
         self.wants_refresh
     }
 
-    /// Records, outside the store, that the writes up to `sequence` are durable, so that any older copy of the store is
-    /// detected. It must run before they are acknowledged. A failure only weakens that detection.
+    /// Records, outside the store, that the writes up to `sequence` are durable, so that the node can detect if its
+    /// store is replaced by an older copy. Call this before acknowledging those writes. A failure only weakens the
+    /// detection.
     pub(super) fn synced(&mut self, sequence: u64) {
         let result = self.mark.advance(sequence);
         if let Err(why) = &result

@@ -107,7 +107,8 @@ impl RaftAdmin {
         ])
     }
 
-    /// Returns a node's ID of 40 hexadecimal digits. It is a hash, because the cluster ID is what admits a peer.
+    /// Returns a node's Redis ID: 40 hexadecimal digits, hashed from the cluster ID and the node ID. Hashing hides the
+    /// cluster ID from clients, because a connection that presents it is accepted as a peer.
     pub(super) fn redis_id(&self, node: NodeId) -> String {
         sha1_smol::Sha1::from(format!("{} {node}", self.plan.id))
             .digest()

@@ -117,7 +117,9 @@ impl PartitionDirectory {
                 known.route = route.clone();
             }
         } else if route.term > known.route.term
-            // A deposed Raft leader is harmless. A deposed primary would accept writes and then lose them.
+            // Once the known leader is silent, accept another leader of the same term. Accept an older term only in
+            // Raft mode: a deposed Raft leader is harmless, but a deposed primary would accept writes and then lose
+            // them.
             || silent && (route.term == known.route.term || self.mode == ReplicationMode::Raft)
         {
             *known = fresh();
@@ -162,7 +164,7 @@ impl PartitionDirectory {
         })
     }
 
-    /// Returns the peer's record, or `None` if `incarnation` has ended.
+    /// Returns what this node knows about a peer, or `None` if the peer has restarted since `incarnation`.
     fn current(&mut self, node: NodeId, incarnation: u32) -> Option<&mut KnownPeer> {
         let peer = self.peers.entry(node).or_default();
         if incarnation > peer.incarnation {
@@ -191,7 +193,7 @@ impl PartitionDirectory {
         Some(is_first)
     }
 
-    /// Returns whether `node` is up. A node that has just started assumes so until it has had time to hear from it.
+    /// Returns whether `node` appears to be up. For one timeout after this node starts, every peer is assumed to be up.
     pub(super) fn hears(&self, cx: &NodeContext, node: NodeId) -> bool {
         let heard = self.peers.get(&node).and_then(|peer| peer.heard);
         node == cx.id || cx.now.mono.since(heard.unwrap_or(self.started)) < self.timeout

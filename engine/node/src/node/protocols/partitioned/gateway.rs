@@ -227,7 +227,7 @@ impl Gateway {
         let numbers = self.numbers.entry(point.root).or_default();
         let sequence = numbers.next;
         let oldest = numbers.open.first().copied().unwrap_or(sequence);
-        // Replicas keep the results of all writes from the oldest open one onward.
+        // Replicas keep the result of every write since this node's oldest unanswered write, so limit that range.
         if sequence - oldest >= REQUESTS_PENDING_MAX as u64 {
             return Err(Error::Overloaded {
                 detail: format!(
@@ -273,7 +273,8 @@ impl Gateway {
         let Some(call) = self.calls.get_mut(&id) else {
             return;
         };
-        // A write that was sent again to a newer primary gets its result from there. The old primary's may be discarded.
+        // If the write was resent to a newer primary, wait for that primary's result. Ignore the old primary's result,
+        // because the failover may discard its write.
         if io.shared.settings.mode == ReplicationMode::Primary
             && matches!(call.work, CallWork::Write(..))
             && call.unanswered.is_some_and(|sent| sent.to != from)

@@ -69,7 +69,7 @@ struct WaitingProposal {
     until: Mono,
 }
 
-/// The state that a replica has only while it leads one term. Callers retry whatever is dropped with it.
+/// The state that a replica has only while it leads one term. When it is dropped, the callers retry its waiting calls.
 #[derive(Debug, Default)]
 pub(super) struct Leadership {
     term: u64,
@@ -186,7 +186,8 @@ impl HostedGroup {
         let Some(leadership) = &mut self.leadership else {
             return caller.reject(io, Refusal::WrongNode);
         };
-        // A rejection would be wrong here, because the earlier attempt may still take effect.
+        // Ignore a retry of a call that is still running. A rejection would tell the caller that the call had no
+        // effect, but the earlier attempt may still take effect.
         if !leadership.serving.insert((caller.node, caller.call)) {
             return;
         }
@@ -424,14 +425,15 @@ impl HostedGroup {
                 io.cx
                     .note(format!("{partition}: splits off {}", child.range.id));
             }
-            // The followers create their replicas of the new partition when they learn that the split is committed.
+            // Send heartbeats now, because the followers create their replicas of the new partition only when they
+            // learn that the split is committed.
             self.core.tick(now);
             self.announce(io);
         }
         progress.children
     }
 
-    /// Replies to the applied writes that enough replicas have. In Raft mode, that is all of them.
+    /// Replies to each applied write that has reached enough replicas. In Raft mode, every applied write qualifies.
     fn reply_to_replicated(&mut self, io: &mut PartitionIo<'_>) {
         let Some(leadership) = &mut self.leadership else {
             return;
@@ -457,7 +459,8 @@ impl HostedGroup {
             let Caller { node, call, .. } = proposal.caller;
             leadership.serving.remove(&(node, call));
             if is_replicated(&proposal) {
-                // The dot names the write's log entry, so that a checker can tell whether a failover discarded it.
+                // In primary mode, the answer's `dot` carries the term and index of the write's log entry, so that a
+                // checker can tell whether a failover discarded the entry.
                 let position = match outcome {
                     WriteOutcome::Applied(.., position) => position,
                     _ => proposal.position,

@@ -55,8 +55,8 @@ impl ReplicaHost {
         self.failure.as_ref().map(|(error, _)| error)
     }
 
-    /// Returns the partition whose local replica contains `point`. A replica that hasn't applied a split yet overlaps the
-    /// new partition, so the search goes backward to find the new one first.
+    /// Returns the partition whose local replica contains `point`. A replica that hasn't applied a split yet overlaps
+    /// the new partition, so the replicas are checked in reverse order to find the new partition first.
     pub(super) fn covering(&self, point: PartitionId) -> Option<PartitionId> {
         let mut candidates = self
             .groups
@@ -308,7 +308,7 @@ impl ReplicaHost {
             self.on_group_message(io, from, envelope);
         }
         if is_first {
-            // The node has just started and can't forward requests until it knows the leaders.
+            // The sender has just started and can't forward requests until it knows the leaders.
             send_heartbeat(io, from, self.routes());
         }
     }
@@ -338,7 +338,8 @@ impl ReplicaHost {
     }
 
     pub(super) fn on_call(&mut self, io: &mut PartitionIo<'_>, from: NodeId, call: ForwardedCall) {
-        // An attempt for an earlier incarnation gets no reply, because that incarnation may have accepted a copy of it.
+        // Ignore an attempt that is addressed to an earlier incarnation of this node. A rejection could be wrong,
+        // because this node may have accepted a duplicate of the attempt before it restarted.
         let (theirs, ours) = call.incarnations;
         if from != io.cx.id
             && (ours != io.cx.actor.incarnation
@@ -422,7 +423,7 @@ impl ReplicaHost {
     ) {
         let is_known =
             partition.offset == 0 && u32::from(partition.root) < io.shared.settings.partitions;
-        // A node that lost its disk has forgotten its votes.
+        // A node that lost its disk has forgotten its votes, so it must not vote until it is readmitted.
         if !is_known || !self.is_loaded || io.cx.awaiting_readmission {
             return;
         }
@@ -474,8 +475,9 @@ fn is_removed(io: &PartitionIo<'_>, group: &HostedGroup) -> bool {
     else {
         return false;
     };
-    // A replica whose log goes past the leader's announcement may have been added since then. A primary's history starts
-    // with its epoch, while a Raft leader first has to commit an entry.
+    // Find the log position as of which the announced members are current. A replica whose log goes further may have
+    // been added after the announcement. A primary's announcement supersedes all entries of earlier epochs at once,
+    // while a Raft leader first has to commit an entry of its own term.
     let current_at = match io.shared.settings.mode {
         ReplicationMode::Raft => route.applied,
         _ => route.applied.max(LogPosition {
@@ -491,8 +493,9 @@ fn is_removed(io: &PartitionIo<'_>, group: &HostedGroup) -> bool {
             .contains(&group.id.node)
 }
 
-/// Records a leader's announcement. If it comes from a primary whose successor has gone silent, tells that primary, as
-/// Redis Cluster's `UPDATE` message does. This node won't send it requests, so the partition needs another failover.
+/// Records a leader's announcement. If the sender is a deposed primary whose successor has gone silent, tells the
+/// sender that it was superseded, as Redis Cluster's `UPDATE` message does. This node won't send requests to a deposed
+/// primary, so the sender must step down to allow another failover.
 fn learn_route(io: &mut PartitionIo<'_>, leader: NodeId, route: &Route) {
     let (now, partition) = (io.cx.now.mono, route.range.id);
     let directory = &mut io.shared.directory;

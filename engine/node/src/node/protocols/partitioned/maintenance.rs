@@ -128,7 +128,8 @@ impl HostedGroup {
             return self.change_members(io, without(config, member));
         }
 
-        // Until a learner's log has the entry that adds it, its node may take it for a removed replica and delete it.
+        // Until a learner's log has the entry that adds the learner to the group, its node may mistake it for a removed
+        // replica and delete it.
         let is_ready = |learner: &ReplicaId| {
             let matched = progress(learner).map_or(0, |peer| peer.matched);
             is_caught_up(learner) && matched >= last_config_index(self.core.log())

@@ -93,8 +93,8 @@ impl TopologyProtocol<'_> {
             self.start_cleanup();
         }
         self.cx.zones = zones(&self.cx.view);
-        // Switch to a new actor id. If this node drops a range and later regains it, it must not reuse a dot that it
-        // assigned before.
+        // Switch to a new actor id. Each write is identified by a dot: an actor id and a counter. If this node drops a
+        // range and later regains it, the node must not reuse a dot that it assigned before.
         self.cx.actor.epoch += 1;
         let members = self.cx.view.topology.everybody();
         let members: Vec<NodeId> = members.map(|member| member.node).collect();

@@ -35,7 +35,8 @@ impl TopologyProtocol<'_> {
             && matches!(message, Message::Topology(TopologyMessage::Drained))
             && self.cx.tables.leaders().mode.has_leaders()
         {
-            // The sender may have received replicas since then, and would delete them if it were no longer listed.
+            // Ignore a `Drained` message from an earlier epoch. The sender may have received replicas since that epoch,
+            // and would delete them if the topology stopped listing it as draining.
             self.resend_document(from);
             return None;
         }

@@ -59,8 +59,8 @@ pub use crate::node::types::{TopologyView, is_log_key, log_epoch, log_key};
 pub(crate) struct Reshaping {
     /// The epoch of the topology document that is being written to disk, if any.
     adopting: Option<u64>,
-    /// Messages that are buffered until this node reaches their epoch or finishes its cleanup, each with its sender and
-    /// epoch.
+    /// Messages that this node can't handle yet, as (sender, sender's epoch, message). A message waits until this node
+    /// has entered that epoch and has finished deleting the keys that it no longer replicates.
     pub(crate) buffered: VecDeque<(NodeId, u64, Message)>,
     /// When this node last sent each peer a topology document or a request for one, for rate limiting.
     last_sent: BTreeMap<NodeId, Mono>,
@@ -122,7 +122,7 @@ pub(crate) trait TopologyHost {
     /// Reschedules the failure detector, whose list of members has been replaced.
     fn on_members_changed(&mut self, cx: &mut NodeContext);
 
-    /// Abandons the repair exchanges and the purge round of the previous epoch.
+    /// Abandons the previous epoch's repair exchanges and its round of tombstone purging.
     fn stop_background_work(&mut self, cx: &mut NodeContext);
 
     /// Restarts in-flight requests against the new replicas. If the node has skipped an epoch, any replica may have
@@ -132,7 +132,8 @@ pub(crate) trait TopologyHost {
     /// Handles an acknowledgment of a write that was sent in the previous epoch.
     fn on_earlier_ack(&mut self, cx: &mut NodeContext, id: RequestId, from: NodeId);
 
-    /// Replaces the hint counts after a cleanup, which may have turned keys into hints.
+    /// Replaces the hint counts after the cleanup of keys that this node no longer replicates. The cleanup may have
+    /// turned some of those keys into hints.
     fn on_hints_counted(&mut self, cx: &mut NodeContext, hints: &BTreeMap<NodeId, HintCount>);
 
     /// Returns whether any write is in flight.
@@ -164,6 +165,6 @@ pub(crate) trait TopologyHost {
     /// Starts streaming all of this node's data back after a disk loss.
     fn start_rebuild(&mut self, cx: &mut NodeContext);
 
-    /// Streams only the registers again during a rebuild.
+    /// Streams only the Paxos registers again during a rebuild.
     fn rebuild_registers(&mut self, cx: &mut NodeContext);
 }

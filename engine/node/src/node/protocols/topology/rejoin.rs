@@ -50,7 +50,7 @@ impl TopologyProtocol<'_> {
             }
         }
         // Data streamed in an earlier epoch must be streamed again. If key placement is unchanged, the cells remain
-        // valid and only the registers are repeated.
+        // valid and only the Paxos registers are streamed again.
         if self.cx.rebuilding && self.cx.is_member() {
             match same_owners {
                 true => self.host.rebuild_registers(self.cx),

@@ -65,7 +65,7 @@ pub(super) fn split_deadline_name(name: &[u8]) -> Result<(Wall, &[u8])> {
     Ok((Wall(u64::from_be_bytes(*deadline)), record))
 }
 
-/// Returns the full key that a record belongs to.
+/// Returns the table-prefixed key that a record belongs to.
 pub(super) fn key_of(name: &[u8]) -> Result<&[u8]> {
     match name {
         [VALUE, key @ ..] => Ok(key),

@@ -355,7 +355,8 @@ impl PartitionMachine<'_> {
         old
     }
 
-    /// Writes a large batch without the header, so that its records stay invisible.
+    /// Writes the batch if it exceeds `BATCH_BYTES`. The header is left out, so the records stay invisible until a
+    /// flush.
     fn spill(&mut self) -> Result<()> {
         match self.batch.record_bytes() > BATCH_BYTES {
             true => write(self.store, self.batch),

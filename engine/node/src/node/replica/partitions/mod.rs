@@ -96,7 +96,7 @@ pub(crate) enum KeyQuery {
 /// How a read treats a value whose TTL has passed but whose removal the log doesn't contain yet.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum ExpiredValues {
-    /// Returns it. A follower doesn't decide time.
+    /// Returns the value. Only the leader's clock decides when a value expires, so a follower still serves it.
     Return,
     /// Treats it as absent.
     Hide(Wall),
@@ -145,7 +145,7 @@ pub struct PartitionResult(pub(crate) Box<TaskResult>);
 pub(crate) enum TaskResult {
     Loaded(Vec<StoredPartition>, BTreeMap<PartitionId, HardState>),
     Created(StoredPartition),
-    /// The replicas that the removed one has left behind.
+    /// The empty replicas that were created for splits that the removed replica never applied.
     Removed(Vec<StoredPartition>),
     Advanced(ReplicaProgress),
     Queried(QueryResult),
@@ -246,7 +246,7 @@ impl PartitionStorage {
                 };
                 return Ok((TaskResult::Queried(found), Disk::Clean));
             }
-            // A load needs an fsync too, because it may see the first part of an operation that then failed.
+            // A load needs an fsync too, because it may read unsynced writes from an operation that failed partway.
             PartitionTask::Load => {
                 self.open.clear();
                 let mut replicas = Vec::new();

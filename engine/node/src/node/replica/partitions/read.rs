@@ -181,7 +181,7 @@ pub fn read_partitions(store: &Store) -> Result<Vec<StoredPartition>> {
     headers(store)?.iter().map(stored).collect()
 }
 
-/// Returns the full keys and values of one partition's replica in a node's store, in key order.
+/// Returns the table-prefixed keys and values of one partition's replica in a node's store, in key order.
 ///
 /// # Errors
 /// Returns [`Error::Corruption`] if stored data is malformed.
@@ -202,7 +202,7 @@ pub fn scan_partition(
     Ok(rows)
 }
 
-/// Returns the value of a full key in a node's store, in a cluster that started with `partitions` partitions.
+/// Returns the value of a table-prefixed key in a node's store, in a cluster that started with `partitions` partitions.
 ///
 /// # Errors
 /// Returns [`Error::Corruption`] if stored data is malformed.

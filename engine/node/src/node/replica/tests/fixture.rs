@@ -119,7 +119,7 @@ pub(crate) fn merge(replica: &mut Replica, cells: Vec<(Bytes, Cell)>) -> usize {
     }
 }
 
-/// Returns a numbered full key in the default table.
+/// Returns a numbered table-prefixed key in the default table.
 pub(crate) fn key(number: u64) -> Bytes {
     full_key(0, format!("key-{number:05}").as_bytes())
 }
